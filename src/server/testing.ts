@@ -50,12 +50,19 @@ export interface TestSeed {
 export interface TestServerOptions extends ChronikOptions {
   /** The state at the start and after `reset`: the path of a seed file, or its content. `topics` are added to it. */
   readonly seed?: string | TestSeed;
+  /** Id of the first node; those of the others follow. Default 1. */
+  readonly firstNodeId?: number;
+  /** Refuses the short sessions and heartbeat intervals that Kafka refuses. Default false. */
+  readonly kafkaLimits?: boolean;
 }
 
-export interface TestClusterOptions extends Pick<TestServerOptions, 'settings' | 'topics' | 'seed' | 'logger'> {
-  /** Number of nodes, from 1 to 9; their ids start at 1. Default 3. */
+export interface TestClusterOptions
+  extends Pick<TestServerOptions, 'settings' | 'topics' | 'seed' | 'logger' | 'firstNodeId' | 'kafkaLimits'> {
+  /** Number of nodes, from 1 to 9. Default 3. */
   readonly nodes?: number;
-  /** Port on which node 1 serves the schema registry, the console, search and SQL; 0: a free port. */
+  /** Port of the first node for Kafka clients; the others take the next ones. Default: free ports. */
+  readonly port?: number;
+  /** Port on which the first node serves the schema registry, the console, search and SQL; 0: a free port. */
   readonly consolePort?: number;
 }
 
@@ -67,7 +74,7 @@ export interface TestCluster extends TestControls, AsyncDisposable {
   readonly brokers: string[];
   /** URL of the schema registry, the console and the routes below /test/. */
   readonly url: string;
-  /** URL of the schema registry and the console of node 1; undefined unless `consolePort` was given. */
+  /** URL of the schema registry and the console of the first node; undefined unless `consolePort` was given. */
   readonly consoleUrl: string | undefined;
   /** Stops all nodes. For test runners with hooks: `after(() => kafka.stop())`. Further calls wait for the first. */
   stop(): Promise<void>;
@@ -85,7 +92,7 @@ export async function startTestServer(
 export async function startTestServer(options?: ChronikOptions): Promise<TestServer>;
 export async function startTestServer(options?: TestServerOptions): Promise<TestServer>;
 export async function startTestServer(options: TestServerOptions = {}): Promise<TestServer> {
-  checkOptions(options, [...SERVER_OPTIONS, 'seed']);
+  checkOptions(options, [...SERVER_OPTIONS, 'seed', 'firstNodeId', 'kafkaLimits']);
   return start(undefined, options);
 }
 
@@ -95,7 +102,17 @@ export async function startTestCluster(
 ): Promise<TestCluster & { readonly consoleUrl: string }>;
 export async function startTestCluster(options?: TestClusterOptions): Promise<TestCluster>;
 export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  checkOptions(options, ['nodes', 'topics', 'seed', 'settings', 'consolePort', 'logger']);
+  checkOptions(options, [
+    'nodes',
+    'topics',
+    'seed',
+    'settings',
+    'consolePort',
+    'logger',
+    'port',
+    'firstNodeId',
+    'kafkaLimits',
+  ]);
   const { nodes = 3 } = options;
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX) {
     throw new RangeError(`nodes is ${nodes}: it must be from 1 to ${NODES_MAX}`);
@@ -110,7 +127,9 @@ async function start(nodes: number | undefined, options: TestServerOptions): Pro
     (options.onFatal ?? rethrow)(error);
   };
   const seed = await seedOfOptions(options).catch(asConfigError);
-  const mode = await TestMode.start({ nodes, seed, options: { ...options, onFatal } });
+  const { firstNodeId, kafkaLimits, port } = options;
+  const ports = port === undefined ? undefined : [Number(port)];
+  const mode = await TestMode.start({ nodes, seed, firstNodeId, ports, kafkaLimits, options: { ...options, onFatal } });
   const { server } = mode.nodes;
   const metricsUrl = urlOf(server, server.httpPort, server.isHttpEncrypted);
   const stop = (): Promise<void> => within(mode.stop(), options.stopTimeoutMs).then(() => ending.resolve(undefined));

@@ -55,7 +55,7 @@ test('mistakes in the options are refused by name', async () => {
     for (const start of [startTestServer, startTestCluster] as ((options: never) => Promise<unknown>)[])
       await assert.rejects(start(options as never), { name: 'ConfigError', message });
   await assert.rejects(startTestServer({ storage: './data' as never }), /storage must be 'memory' or/);
-  await assert.rejects(startTestCluster({ port: 1 } as never), /unknown option "port"/);
+  await assert.rejects(startTestCluster({ metricsPort: 0 } as never), /unknown option "metricsPort"/);
 });
 
 test('an import on an old Node.js says which version the package needs', () => {

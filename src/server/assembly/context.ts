@@ -15,6 +15,7 @@ import { ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import type { LinkServices } from '../../links/index.ts';
 import type { Disk, LogManagerOptions } from '../../log/index.ts';
+import type { Controller } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
 
@@ -22,6 +23,10 @@ import type { ReplicaManager } from '../../replication/index.ts';
 export interface NodeHooks {
   /** Applies to the requests of clients, not to those of nodes. */
   readonly wrapHandler?: (handler: AnyApiHandler) => AnyApiHandler;
+  /** Applies to the changes that clients ask for. */
+  readonly wrapController?: (controller: Controller) => Controller;
+  /** Expires transactions, offsets and the locks of share groups ahead of the real time, which all else keeps. */
+  readonly expiryClock?: Clock & { readonly skippedMs: number };
   /** Applies to the connections between nodes. */
   readonly wrapNetwork?: (network: Network) => Network;
   /** True: the node stops without handing over its partitions. */

@@ -64,7 +64,7 @@ function brokerOf(
   { nodeRequests, coordinators, recovery, links }: ServicesPart,
 ): Broker {
   const { makeListener, onFatal } = dependencies;
-  const wrapHandler = dependencies.hooks?.wrapHandler;
+  const { wrapHandler, wrapController, expiryClock } = dependencies.hooks ?? {};
   const schemaThread = new SchemaThread(nodeId, config, nodeRequests);
   disposers.defer(() => schemaThread.close());
   return createBroker(
@@ -72,7 +72,7 @@ function brokerOf(
       nodeId,
       config,
       metadata,
-      controller,
+      controller: wrapController?.(controller) ?? controller,
       audit,
       attachTopic: recovery?.attachTopic,
       links: () => links.admin(),
@@ -97,6 +97,7 @@ function brokerOf(
       share: {
         states: coordinators.shareStates,
         requests: nodeRequests,
+        lockClock: expiryClock,
         settingsOf: (groupId) => shareGroupSettings(config, metadata, groupId),
       },
       nodeRequests,

@@ -35,6 +35,7 @@ export async function startServices(
     controller,
     config,
     clock,
+    skippedMs: () => dependencies.hooks?.expiryClock?.skippedMs ?? 0,
     defer: defer ?? ((callback) => void setImmediate(callback)),
     random,
     logger: loggerOf('coordinator'),

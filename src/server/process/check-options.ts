@@ -2,6 +2,7 @@
 import { ConfigError } from '../../config/index.ts';
 import type { ChronikOptions, ChronikTopic } from '../options.ts';
 
+type TestOption = 'nodes' | 'seed' | 'firstNodeId' | 'kafkaLimits';
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
@@ -11,7 +12,7 @@ const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
 const NUMBER: Rule = ['a whole number', (value) => /^-?\d+$/.test(String(value))];
 const SETTINGS: Rule = ["an object such as { 'name.of.setting': 1 }", isObject];
 
-const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | 'nodes' | 'seed', Rule | undefined>> = {
+const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | TestOption, Rule | undefined>> = {
   storage: [
     "'memory' or { folder: PATH }",
     (value) => value === 'memory' || (isObject(value) && typeof value['folder'] === 'string'),
@@ -32,6 +33,8 @@ const RULES: Readonly<Record<keyof ChronikOptions | keyof ChronikTopic | 'nodes'
     'the path of a seed file, or its content as an object',
     (value) => typeof value === 'string' || isObject(value),
   ],
+  firstNodeId: ['a whole number from 0 on', (value) => Number.isInteger(value) && (value as number) >= 0],
+  kafkaLimits: ['true or false', (value) => typeof value === 'boolean'],
   name: TEXT,
   partitions: ['a whole number', Number.isInteger],
   configs: SETTINGS,

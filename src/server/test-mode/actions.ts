@@ -1,24 +1,31 @@
 import { HttpError } from '../../base/index.ts';
 import { existingTopics, fenceProducer, type KafkaClient, transactionState } from '../../client/index.ts';
-import { encodeRecords, type Fields } from '../../seed/index.ts';
+import { encodeRecords, type Fields, recordJson, type Seed, seedOf } from '../../seed/index.ts';
 import { localRegistry } from '../seeding/local-registry.ts';
+import { advanceTime } from './advance-time.ts';
 import { RULE_FIELDS, readRule } from './fault-rule.ts';
 import type { Faults } from './faults.ts';
 import { rebalance, waitForGroup } from './groups.ts';
 import { coordinatorPartition, moveLeader } from './leaders.ts';
 import type { TestNodes } from './nodes.ts';
 import { READ_FIELDS, readRecords } from './records.ts';
+import type { TestState } from './reset.ts';
+import { userTopics } from './settle.ts';
 import { waitUntil } from './wait.ts';
 
 /** Under a constant load the followers never have everything. */
 const FOLLOWERS_WAIT_MS = 1_000;
+/** The schema registry creates it itself. */
+const SCHEMAS_TOPIC = '_schemas';
+/** A hundred years. */
+const JUMP_MS_MAX = 100 * 365 * 86_400_000;
 
-export interface ActionContext {
-  readonly nodes: TestNodes;
+export interface ActionContext extends TestState {
   readonly faults: Faults;
   /** Closed after the action. */
   client(): KafkaClient;
-  reset(): Promise<void>;
+  /** Applies `more` after the seed. Resolves with warnings. */
+  reset(more: Seed): Promise<string[]>;
 }
 
 interface Action {
@@ -34,7 +41,7 @@ function nodeAction(act: (nodes: TestNodes, id: number) => Promise<void> | void)
     fields: ['node'],
     isExclusive: true,
     run: (fields, { nodes }) =>
-      act(nodes, fields.integer('node') ?? (nodes.ids.length === 1 ? 1 : fields.missing('node'))),
+      act(nodes, fields.integer('node') ?? (nodes.ids.length === 1 ? nodes.ids[0]! : fields.missing('node'))),
   };
 }
 
@@ -42,7 +49,7 @@ function nodeAction(act: (nodes: TestNodes, id: number) => Promise<void> | void)
 export const ACTIONS = {
   'POST faults': {
     fields: RULE_FIELDS,
-    run: (fields, { faults, nodes }) => faults.add(readRule(fields, nodes.ids.length)),
+    run: (fields, { faults, nodes }) => faults.add(readRule(fields, nodes.ids)),
   },
   'GET faults': { fields: [], run: (_, { faults }) => ({ faults: faults.list() }) },
   'DELETE faults': { fields: ['id'], run: (fields, { faults }) => faults.remove(fields.integer('id')) },
@@ -106,7 +113,34 @@ export const ACTIONS = {
     },
   },
 
-  'POST reset': { fields: [], isExclusive: true, run: (_, { reset }) => reset() },
+  'POST advance-time': {
+    fields: ['ms'],
+    isExclusive: true,
+    run: (fields, { nodes, client, clock }) =>
+      advanceTime(nodes, client(), clock, fields.integer('ms', 0, JUMP_MS_MAX) ?? fields.missing('ms')),
+  },
+
+  'GET topics': {
+    fields: [],
+    run: (_, { nodes }) => ({
+      topics: userTopics(nodes)
+        .filter(({ name }) => name !== SCHEMAS_TOPIC)
+        .map(({ name, partitions, configs }) => ({
+          name,
+          partitions: partitions.length,
+          replicationFactor: partitions[0]!.replicas.length,
+          configs: Object.fromEntries(configs),
+        })),
+    }),
+  },
+  'POST reset': {
+    fields: ['topics'],
+    isExclusive: true,
+    async run(fields, { reset }) {
+      const warnings = await reset(seedOf({ topics: fields.any('topics') }, (path) => fields.place(...path), {}));
+      return warnings.length === 0 ? {} : { warnings };
+    },
+  },
   'POST records': {
     fields: ['topic', 'records'],
     async run(fields, { nodes, client }) {
@@ -114,7 +148,7 @@ export const ACTIONS = {
       if (fields.any('records') === undefined) fields.missing('records');
       const records = fields
         .list('records')
-        .map((each, index) => ({ json: JSON.stringify(each), place: `record ${index + 1}` }));
+        .map((each, index) => ({ json: recordJson(each), place: `record ${index + 1}` }));
       const [found] = await existingTopics(client(), [topic]);
       const outbox = await encodeRecords(
         records,
@@ -127,12 +161,13 @@ export const ACTIONS = {
   },
   'GET records': {
     fields: READ_FIELDS,
-    run: (fields, { nodes, client }) => readRecords(client(), localRegistry(client(), nodes.server.config), fields),
+    run: (fields, { nodes, client }) =>
+      readRecords(nodes, client(), localRegistry(client(), nodes.server.config), fields),
   },
   'POST wait-for-group': {
     fields: ['group', 'until', 'members', 'timeoutMs'],
-    run: (fields, { client }) =>
-      waitForGroup(client(), {
+    run: (fields, { nodes, client, gate }) =>
+      waitForGroup(nodes, client(), gate.positions, {
         group: fields.requiredText('group'),
         until: fields.choice('until', ['stable', 'no-lag']),
         members: fields.integer('members'),

@@ -12,8 +12,12 @@ Usage: chronik-server test [FLAGS]
 
   --nodes N           Number of nodes, from 1 to ${NODES_MAX} (default 1)
   --seed FILE         Topics, settings, schemas, records, users, ACLs and offsets to start with: YAML or JSON,
-                      or the JSON itself
+                      or the JSON itself, or - for one line of JSON on standard input
   --topics LIST       Topics to start with, such as orders,payments:3 (with three partitions)
+  --port PORT         Port of the first node, such as 9092; the others take the next ones. Or one for each node,
+                      separated by commas
+  --first-node-id ID  Id of the first node (default 1)
+  --kafka-limits      Refuse the short sessions and heartbeat intervals that Kafka refuses
   --set NAME=VALUE    Any setting; may be repeated. CHRONIK_ variables are not read
   --log-level LEVEL   debug, info, warn or error, on standard error (default error)
 
@@ -27,6 +31,9 @@ const FLAGS = {
   nodes: { type: 'string', default: '1' },
   seed: { type: 'string' },
   topics: { type: 'string' },
+  port: { type: 'string' },
+  'first-node-id': { type: 'string', default: '1' },
+  'kafka-limits': { type: 'boolean' },
   set: { type: 'string', multiple: true },
   'log-level': { type: 'string', default: 'error' },
   help: { type: 'boolean', short: 'h' },
@@ -43,6 +50,13 @@ export async function runTestCommand(args: string[]): Promise<void> {
   const nodes = Number(flags.nodes);
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > NODES_MAX)
     throw new ConfigError(`Invalid value "${flags.nodes}" for --nodes: it must be from 1 to ${NODES_MAX}.`);
+  if (!/^\d{1,9}$/.test(flags['first-node-id']))
+    throw new ConfigError(
+      `Invalid value "${flags['first-node-id']}" for --first-node-id: it must be a number from 0 on.`,
+    );
+  const ports = flags.port?.split(',').map(Number);
+  if (ports !== undefined && (!/^\d+(,\d+)*$/.test(flags.port!) || (ports.length !== 1 && ports.length !== nodes)))
+    throw new ConfigError(`Invalid value "${flags.port}" for --port: it must be one port, or one for each node.`);
   const level = LEVELS.find((each) => each === flags['log-level']);
   if (level === undefined)
     throw new ConfigError(`Invalid value for --log-level: it must be one of ${LEVELS.join(', ')}.`);
@@ -52,7 +66,10 @@ export async function runTestCommand(args: string[]): Promise<void> {
   const own = [...Object.keys(settings), ...(seed?.settings.map(({ name }) => name) ?? [])].find((name) =>
     OWN_SETTINGS.test(name),
   );
-  if (own !== undefined) throw new ConfigError(`The command test does not take the setting ${own}: remove it.`);
+  if (own !== undefined) {
+    const advice = own.endsWith('.id') ? 'use --first-node-id' : 'remove it';
+    throw new ConfigError(`The command test does not take the setting ${own}: ${advice}.`);
+  }
 
   const output = standardOutput(2);
   const logger = await createLogger({ level, format: process.stderr.isTTY ? 'text' : 'json', output });
@@ -78,7 +95,14 @@ export async function runTestCommand(args: string[]): Promise<void> {
   process.stdin.on('end', onClosed).on('error', onClosed).resume();
 
   const options = { logger, onFatal, settings: { 'log.level': level, ...settings } };
-  const mode = await TestMode.start({ nodes: nodes === 1 ? undefined : nodes, seed, options }).catch((error) => {
+  const mode = await TestMode.start({
+    nodes: nodes === 1 ? undefined : nodes,
+    seed,
+    firstNodeId: Number(flags['first-node-id']),
+    ports,
+    kafkaLimits: flags['kafka-limits'],
+    options: ports === undefined ? options : { ...options, port: ports[0]! },
+  }).catch((error) => {
     process.stdin.destroy();
     throw error;
   });
@@ -94,7 +118,7 @@ function readFlags(args: string[]) {
     return parseArgs({ args, options: FLAGS }).values;
   } catch (error) {
     const [reason] = (error as Error).message.split(/\.\s/);
-    throw new ConfigError(`${reason}. The command test has --nodes, --seed, --topics, --set and --log-level.`);
+    throw new ConfigError(`${reason}. The command test has --${Object.keys(FLAGS).join(', --')}.`);
   }
 }
 
@@ -106,5 +130,16 @@ function readSetting(pair: string): [string, string] {
 
 function readSeed(seed: string | undefined) {
   if (seed === undefined) return undefined;
+  if (seed === '-') return firstLine().then((line) => parseSeed(line, '--seed', process.env));
   return seed.trimStart().startsWith('{') ? parseSeed(seed, '--seed', process.env) : readSeedFile(seed, process.env);
+}
+
+/** Standard input stays open, because its end stops the server. */
+async function firstLine(): Promise<string> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of process.stdin.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    if (chunk.includes('\n')) return Buffer.concat(chunks).toString();
+  }
+  throw new ConfigError('With --seed -, write one line of JSON to standard input, and keep that open.');
 }

@@ -2,7 +2,7 @@ import type { Route } from './actions.ts';
 import type { TestMode } from './test-mode.ts';
 import type { Fault, FaultRule, GroupFacts, GroupWait } from './types.ts';
 
-/** A record as the HTTP API takes it. Keys and values are text or JSON, unless they name a format. */
+/** A record as the HTTP API takes it. Keys and values are text, JSON or a Uint8Array, unless they name a format. */
 export interface TestRecordInput {
   readonly key?: unknown;
   readonly value?: unknown;
@@ -17,6 +17,12 @@ export interface TestRecordInput {
   readonly keyType?: string;
   readonly valueType?: string;
   readonly headers?: Readonly<Record<string, string | null>>;
+  /** Instead of `headers`, for bytes and for repeated names. */
+  readonly headerList?: readonly {
+    readonly name: string;
+    readonly value?: string | Uint8Array | null;
+    readonly valueBase64?: string;
+  }[];
   readonly partition?: number;
   readonly timestamp?: number | string;
 }
@@ -32,6 +38,12 @@ export interface TestRecord<Value = unknown> {
   readonly keyFormat: string;
   readonly valueFormat: string;
   readonly headers: Readonly<Record<string, string | null>>;
+  /** Only if `headers` loses something: a repeated name, the order, or bytes that are not UTF-8. */
+  readonly headerList?: readonly {
+    readonly name: string;
+    readonly value: string | null;
+    readonly valueBase64?: string;
+  }[];
 }
 
 export interface ReadOptions {
@@ -86,8 +98,13 @@ export interface TestControls {
   fenceProducer(transactionalId: string): Promise<void>;
   /** Runs retention and compaction now, on all records that are written so far. */
   cleanLogs(): Promise<void>;
+  /** Ends now what would time out or expire within `ms`, except the sessions of consumers. */
+  advanceTime(ms: number): Promise<void>;
 
-  /** Returns to the seeded state, with all nodes running and without faults. */
+  /**
+   * Returns to the seeded state, with all nodes running and without faults. A warning of the process names each client
+   * that may carry something into the next test.
+   */
   reset(): Promise<void>;
   produce(topic: string, records: readonly TestRecordInput[]): Promise<{ partition: number; offset: number }[]>;
   /** All records of a topic, ordered by partition and offset. */
@@ -100,9 +117,9 @@ export function controlsOf(mode: TestMode): TestControls {
   const call = async (route: Route, fields: unknown = {}) => JSON.parse(await mode.call(route, fields));
   const act = async (route: Route, fields?: unknown): Promise<void> => void (await call(route, fields));
   const onNode = (route: Route) => async (node?: number) => {
-    const count = mode.nodes.ids.length;
-    if (node !== undefined && !mode.nodes.ids.includes(node))
-      throw new RangeError(`there is no node ${node}: ids are from 1 to ${count}`);
+    const { ids } = mode.nodes;
+    if (node !== undefined && !ids.includes(node))
+      throw new RangeError(`there is no node ${node}: ids are from ${ids[0]} to ${ids.at(-1)}`);
     await act(route, { node });
   };
   return {
@@ -120,7 +137,10 @@ export function controlsOf(mode: TestMode): TestControls {
     rebalance: (group) => act('POST rebalance', { group }),
     fenceProducer: (transactionalId) => act('POST fence-producer', { transactionalId }),
     cleanLogs: () => act('POST clean-logs'),
-    reset: () => act('POST reset'),
+    advanceTime: (ms) => act('POST advance-time', { ms }),
+    reset: async () => {
+      for (const warning of (await call('POST reset')).warnings ?? []) process.emitWarning(warning, 'ChronikWarning');
+    },
     produce: async (topic, records) => (await call('POST records', { topic, records })).offsets,
     records: async (topic, options) => (await call('GET records', { ...options, topic })).records,
     waitForGroup: (group, options) => call('POST wait-for-group', { ...options, group }),

@@ -9,16 +9,17 @@ export function testSettings(
   seed: Seed,
   nodes: number,
   options: ChronikOptions,
+  hasKafkaLimits: boolean,
 ): Record<string, string | number | boolean> {
   const heartbeats = ['consumer', 'share', 'streams'].flatMap((type) => [
     [`group.${type}.heartbeat.interval.ms`, HEARTBEAT_MS],
-    [`group.${type}.min.heartbeat.interval.ms`, 1],
+    ...(hasKafkaLimits ? [] : [[`group.${type}.min.heartbeat.interval.ms`, 1]]),
   ]);
   const given = new Set([...seed.settings.map(({ name }) => name), ...Object.keys(options.settings ?? {})]);
   return {
     ...Object.fromEntries(heartbeats),
     'group.streams.initial.rebalance.delay.ms': 0,
-    'group.min.session.timeout.ms': 0,
+    ...(!hasKafkaLimits && { 'group.min.session.timeout.ms': 0 }),
     'offsets.topic.num.partitions': nodes,
     'transaction.state.log.num.partitions': nodes,
     'share.coordinator.state.topic.num.partitions': nodes,

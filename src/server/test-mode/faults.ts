@@ -5,6 +5,7 @@ import { HttpError } from '../../base/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { changedContext, type Handler, respondWithError } from './injected-error.ts';
+import { matchesRegistry, type RegistryRequest } from './registry-faults.ts';
 import {
   GROUP_APIS,
   groupsOf,
@@ -13,11 +14,10 @@ import {
   ShareSessions,
   TOPIC_APIS,
   type TopicTest,
+  WEB_CLIENT,
 } from './request-subjects.ts';
 import type { Fault, FaultRule } from './types.ts';
 
-/** The console and the schema registry are Kafka clients too, but not those under test. */
-const WEB_CLIENT = /^chronik-(console|sql|search|scan)/;
 const RULES_MAX = 1_000;
 
 interface Entry {
@@ -27,6 +27,12 @@ interface Entry {
   fired: number;
   /** Ends the delays of the rule. */
   readonly removal: AbortController;
+}
+
+export interface RegistryFault {
+  readonly rule: FaultRule;
+  /** Resolves after the rule's `ms`, or when it is removed. */
+  pause(): Promise<void>;
 }
 
 /** One request on one node. */
@@ -46,9 +52,13 @@ export class Faults {
   readonly #shareSessions = new ShareSessions();
   /** The end of the throttle time of a connection. */
   readonly #pauses = new WeakMap<object, Promise<void>>();
+  readonly #onDisconnect: (context: RequestContext) => void;
   #nextId = 1;
-  /** Counts the resets, after which a delayed request must not be handled any more. */
-  #generation = 0;
+
+  /** `onDisconnect` is called before a rule closes a connection. */
+  constructor(onDisconnect: (context: RequestContext) => void) {
+    this.#onDisconnect = onDisconnect;
+  }
 
   add(rule: FaultRule): Fault {
     if (this.#entries.size >= RULES_MAX) throw new HttpError(409, `there are ${RULES_MAX} rules: remove some first`);
@@ -71,10 +81,10 @@ export class Faults {
     }
   }
 
-  /** Removes all rules, and drops the requests that they delay. */
-  reset(): void {
-    this.#generation++;
-    this.remove();
+  /** The rule that fires for a request to the schema registry, if any. */
+  fireForRegistry(request: RegistryRequest): RegistryFault | undefined {
+    const entry = this.#fire((rule) => matchesRegistry(rule, request), 0);
+    return entry && { rule: entry.rule, pause: () => pauseOf(entry) };
   }
 
   wrap(handler: Handler, nodeId: number, metadata: () => MetadataView): Handler {
@@ -92,42 +102,41 @@ export class Faults {
 
   #handle(call: Call): unknown {
     const { handler, context, request } = call;
-    const entry = this.#fire(call, 0);
+    const isMatch = (rule: FaultRule): boolean => matches(rule, call);
+    const entry = this.#fire(isMatch, 0);
     if (entry !== undefined) return this.#inject(entry, call);
     const response = handler.handle(context, request);
     if (handler.api.name !== 'Fetch' || !(response instanceof Promise)) return response;
     // A rule that was added while the request waited for records must keep them from the consumer too.
     const firstNew = this.#nextId;
     return response.then((result) => {
-      const late = this.#fire(call, firstNew);
+      const late = this.#fire(isMatch, firstNew);
       return late === undefined ? result : this.#inject(late, { ...call, request: { ...request, maxWaitMs: 0 } });
     });
   }
 
-  #fire(call: Call, firstId: number): Entry | undefined {
+  #fire(isMatch: (rule: FaultRule) => boolean, firstId: number): Entry | undefined {
     for (const entry of this.#entries.values()) {
       const { times = Number.POSITIVE_INFINITY, skip = 0 } = entry.rule;
-      if (entry.id < firstId || entry.fired >= times || !matches(entry.rule, call) || entry.matched++ < skip) continue;
+      if (entry.id < firstId || entry.fired >= times || !isMatch(entry.rule) || entry.matched++ < skip) continue;
       entry.fired++;
       return entry;
     }
     return undefined;
   }
 
-  async #inject({ rule, removal }: Entry, { handler, context, request, metadata }: Call): Promise<unknown> {
+  async #inject(entry: Entry, { handler, context, request, metadata }: Call): Promise<unknown> {
+    const { rule } = entry;
     // Later requests of the connection wait, so that a fault does not change their order.
     const work = (): unknown => handler.handle(changedContext(context), request);
-    const pause = (): Promise<void> => sleep(rule.ms, undefined, { signal: removal.signal }).catch(() => {});
     switch (rule.action) {
       case 'error': {
         const error = { errorCode: ErrorCode[rule.error!], test: topicTest(rule), isAfter: rule.after === true };
         return respondWithError(handler, context, request, error, metadata());
       }
       case 'delay': {
-        const generation = this.#generation;
         const early = rule.after ? await work() : undefined;
-        await pause();
-        if (generation !== this.#generation) break;
+        await pauseOf(entry);
         return rule.after ? early : work();
       }
       case 'throttle': {
@@ -136,7 +145,7 @@ export class Faults {
         const connection = context.connection!;
         this.#pauses.set(
           connection,
-          pause().then(() => void this.#pauses.delete(connection)),
+          pauseOf(entry).then(() => void this.#pauses.delete(connection)),
         );
         return response && { ...response, throttleTimeMs: rule.ms };
       }
@@ -146,9 +155,14 @@ export class Faults {
       case 'disconnect':
         break;
     }
+    this.#onDisconnect(context);
     context.disconnect?.();
     return undefined;
   }
+}
+
+function pauseOf({ rule, removal }: Entry): Promise<void> {
+  return sleep(rule.ms, undefined, { signal: removal.signal }).catch(() => {});
 }
 
 function shown({ id, rule, fired }: Entry): Fault {

@@ -9,16 +9,22 @@ import {
   partitionLags,
   partitionNames,
   shareProgress,
+  topicsOf,
 } from '../../client/index.ts';
 import { consumerGroupHeartbeatApi } from '../../protocol/generated/consumer-group-heartbeat.ts';
 import { leaveGroupApi } from '../../protocol/generated/leave-group.ts';
 import { shareGroupHeartbeatApi } from '../../protocol/generated/share-group-heartbeat.ts';
 import { streamsGroupHeartbeatApi } from '../../protocol/generated/streams-group-heartbeat.ts';
+import { partitionName } from './clients/partition-items.ts';
+import type { Positions } from './clients/positions.ts';
 import type { TestNodes } from './nodes.ts';
+import { endsOf, unsettledWrites } from './settle.ts';
 import type { GroupFacts, GroupWait } from './types.ts';
-import { waitUntil } from './wait.ts';
+import { WAIT_MS, waitUntil } from './wait.ts';
 
 const LEAVE_EPOCH = -1;
+/** A consumer that is paused or does not poll never fetches. After this time its position is pinned instead. */
+const POSITION_WAIT_MS = 1_000;
 
 /** Undefined if there is no such group. */
 export async function describeGroup(client: KafkaClient, group: string): Promise<GroupState | undefined> {
@@ -57,17 +63,44 @@ export async function rebalance(nodes: TestNodes, client: KafkaClient, group: st
   });
 }
 
-export async function waitForGroup(client: KafkaClient, wait: GroupWait): Promise<GroupFacts> {
-  const { group, until = 'stable', members: count, timeoutMs } = wait;
+export async function waitForGroup(
+  nodes: TestNodes,
+  client: KafkaClient,
+  positions: Positions,
+  wait: GroupWait,
+): Promise<GroupFacts> {
+  const { group, until = 'stable', members: count, timeoutMs = WAIT_MS } = wait;
+  const lastLookMs = performance.now() + timeoutMs / 2;
   let state: GroupState | undefined;
+  let stableSinceMs: number | undefined;
+  const read = new Set<string>();
+  const unsettled = unsettledWrites(nodes, (topic, partition) => read.has(partitionName(topic, partition)));
+  const lookAtPositions = async (stable: GroupState, sinceMs: number): Promise<string | undefined> => {
+    stableSinceMs = sinceMs;
+    const missing = await withoutPosition(client, positions, group, stable);
+    // Only its first fetch gives a share group a position, which cannot be pinned.
+    const limitMs = stable.type === 'share' ? lastLookMs : Math.min(sinceMs + POSITION_WAIT_MS, lastLookMs);
+    if (missing.length > 0 && performance.now() < limitMs) return `${listed(missing, 10)} has no position yet`;
+    const topics = new Set(stable.members.flatMap(topicsOf));
+    positions.pin(
+      group,
+      endsOf(nodes, (topic) => topics.has(topic)),
+    );
+    return undefined;
+  };
   const look = async (): Promise<string | undefined> => {
+    const sinceMs = stableSinceMs;
+    stableSinceMs = undefined;
     state = await describeGroup(client, group);
     if (state === undefined) return 'there is no such group';
     const { members } = state;
     const isSettled = state.state === 'STABLE' || (count === 0 && state.state === 'EMPTY');
     if (members.length !== (count ?? members.length)) return stateText(state);
-    if (until === 'stable') return isSettled ? undefined : stateText(state);
-    const behind = await partitionsBehind(client, group, state);
+    if (until === 'stable') return isSettled ? lookAtPositions(state, sinceMs ?? performance.now()) : stateText(state);
+    for (const each of await progressOf(client, group, state)) read.add(partitionName(each.topic, each.partition));
+    const pending = unsettled();
+    if (pending !== undefined) return pending;
+    const behind = await partitionsBehind(client, await progressOf(client, group, state));
     return behind.length === 0 ? undefined : `${listed(behind, 10)}; ${stateText(state)}`;
   };
   const goal = `group ${group} to ${until === 'stable' ? 'be stable' : 'have no lag'}`;
@@ -85,8 +118,26 @@ function stateText({ state, members }: GroupState): string {
   return `it is ${state} with ${counted(members.length, 'member')}${names.length === 0 ? '' : `: ${listed(names, 10)}`}`;
 }
 
-async function partitionsBehind(client: KafkaClient, group: string, { type, members }: GroupState): Promise<string[]> {
-  const all = await (type === 'share' ? shareProgress(client, group) : partitionLags(client, group, members));
+async function withoutPosition(
+  client: KafkaClient,
+  positions: Positions,
+  group: string,
+  { type, members }: GroupState,
+): Promise<string[]> {
+  const started = type === 'share' ? (await shareProgress(client, group)).filter(({ start }) => start !== null) : [];
+  const shared = new Set(started.map(({ topic, partition }) => partitionName(topic, partition)));
+  return members.flatMap(({ client: clientId, assigned }) =>
+    (assigned ?? [])
+      .map(({ topic, partition }) => partitionName(topic, partition))
+      .filter((name) => !shared.has(name) && !positions.hasPosition(group, clientId, name)),
+  );
+}
+
+function progressOf(client: KafkaClient, group: string, { type, members }: GroupState) {
+  return type === 'share' ? shareProgress(client, group) : partitionLags(client, group, members);
+}
+
+async function partitionsBehind(client: KafkaClient, all: Awaited<ReturnType<typeof progressOf>>): Promise<string[]> {
   if (all.length === 0) return ['it reads no partitions'];
   const behind: string[] = [];
   for (const each of all) {

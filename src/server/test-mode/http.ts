@@ -2,7 +2,9 @@ import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpError } from '../../base/index.ts';
+import type { RegistryFault } from './faults.ts';
 import { HOST } from './nodes.ts';
+import { type RegistryRequest, registryRequest, respondWithStatus } from './registry-faults.ts';
 
 // An `import` would also load the WebSocket client of the module.
 const http = process.getBuiltinModule('node:http');
@@ -18,6 +20,9 @@ export interface HttpTarget {
   call(route: string, fields: unknown): Promise<string>;
   /** The URL of the web process of a node that runs. Throws HttpError. */
   consoleUrl(): string;
+  faultFor(request: RegistryRequest): RegistryFault | undefined;
+  /** Counts the resets that have begun. */
+  resets(): number;
 }
 
 /**
@@ -41,7 +46,7 @@ export async function serveTestRoutes(target: HttpTarget): Promise<{ readonly ur
 
 async function answer(target: HttpTarget, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { method, url = '/', headers } = request;
-  if (!url.startsWith(PREFIX)) return forward(new URL(target.consoleUrl()), request, response);
+  if (!url.startsWith(PREFIX)) return answerOfWeb(target, request, response);
   // Browsers name the page behind a request. The check of Host stops a site that makes its own name point here.
   const isFromPage = headers.origin !== undefined || (headers['sec-fetch-site'] ?? 'none') !== 'none';
   if (isFromPage || !LOCAL_HOST.test(headers.host ?? ''))
@@ -85,16 +90,45 @@ function respond(response: ServerResponse, status: number, json: string): void {
   else response.writeHead(status, { 'content-type': 'application/json' }).end(`${json}\n`);
 }
 
+async function answerOfWeb(target: HttpTarget, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const ofRegistry = registryRequest(request);
+  const fault = ofRegistry && target.faultFor(ofRegistry);
+  const to = new URL(target.consoleUrl());
+  if (fault === undefined && to.protocol === 'https:') return redirect(to, request, response);
+  const work = (): Promise<IncomingMessage> => forward(to, request, response);
+  if (fault === undefined) return relay(await work(), response);
+  const { action, after = action === 'lose-response', status } = fault.rule;
+  if (after && to.protocol === 'https:')
+    throw new HttpError(409, 'a fault that does the work first needs a schema registry without HTTPS');
+  const resets = target.resets();
+  const early = after ? await work() : undefined;
+  if (action === 'delay') await fault.pause();
+  // A reset ends the delay, and the request must not change the next test's schemas.
+  if (action === 'delay' && resets === target.resets())
+    return to.protocol === 'https:' ? redirect(to, request, response) : relay(early ?? (await work()), response);
+  early?.resume();
+  if (action === 'error') respondWithStatus(response, status!);
+  else response.destroy();
+}
+
+function redirect(to: URL, { url = '/' }: IncomingMessage, response: ServerResponse): void {
+  response.writeHead(307, { location: to.origin + url }).end();
+}
+
 /** The headers stay as they are, so that the web process applies its own rules for pages of other sites. */
-async function forward(to: URL, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function forward(to: URL, request: IncomingMessage, response: ServerResponse): Promise<IncomingMessage> {
   const { method, url: path = '/', headers } = request;
-  if (to.protocol === 'https:') return void response.writeHead(307, { location: to.origin + path }).end();
+  if (response.destroyed) throw new HttpError(400, 'the client has closed the connection');
   const onward = http.request(to, { method, path, headers });
   // Errors before the response reject the wait below; later ones end the response.
   onward.on('error', () => {});
   response.once('close', () => response.writableFinished || onward.destroy());
   request.pipe(onward);
   const [result] = (await once(onward, 'response')) as [IncomingMessage];
+  return result.on('error', () => response.destroy());
+}
+
+function relay(result: IncomingMessage, response: ServerResponse): void {
   response.writeHead(result.statusCode!, result.rawHeaders).flushHeaders();
-  result.on('error', () => response.destroy()).pipe(response);
+  result.pipe(response);
 }

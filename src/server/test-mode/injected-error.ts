@@ -54,14 +54,15 @@ export async function respondWithError(
   const served = rest && (await handler.handle(context, { ...rest, maxWaitMs: 0 }));
   // Produce with acks=0 has no response.
   if (refusal === undefined) return undefined;
-  // Handlers may return parts that are encoded already.
-  const decoded = (response: unknown): Message => {
-    const writer = new Writer();
-    api.writeResponse(writer, response, context.apiVersion);
-    return api.readResponse(new Reader(writer.takeBuffer()), context.apiVersion) as Message;
-  };
-  const failed = withError(decoded(refusal), errorCode) as Message;
-  return served === undefined ? failed : merged(decoded(served), failed, metadata);
+  const failed = withError(decoded(handler, context, refusal), errorCode) as Message;
+  return served === undefined ? failed : merged(decoded(handler, context, served), failed, metadata);
+}
+
+/** Handlers may return parts that are encoded already. */
+export function decoded({ api }: Handler, { apiVersion }: RequestContext, response: unknown): Message {
+  const writer = new Writer();
+  api.writeResponse(writer, response, apiVersion);
+  return api.readResponse(new Reader(writer.takeBuffer()), apiVersion) as Message;
 }
 
 /** Replaces the error codes and messages of failed authorizations. */

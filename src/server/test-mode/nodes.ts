@@ -5,6 +5,7 @@ import { formatAddress, HttpError, type Logger, systemClock } from '../../base/i
 import { type KafkaClient, nodeClient } from '../../client/index.ts';
 import { type Disk, memoryDisk } from '../../log/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
+import type { NodeHooks } from '../assembly/context.ts';
 import { type ChronikOptions, serverOptions } from '../options.ts';
 import { type ResolveOptions, securedOptions } from '../process/secured-options.ts';
 import { type Server, startServer } from '../server.ts';
@@ -17,13 +18,19 @@ const RETRY_MS = 3;
 export interface NodesOptions {
   /** Undefined: one standalone server. */
   readonly count: number | undefined;
-  /** Ports and storage apply to node 1. */
+  readonly firstId: number;
+  /** For the clients of each node of a cluster; 0 or none: a free port. */
+  readonly ports: readonly number[];
+  /** Other ports and the storage apply to the first node. */
   readonly options: ChronikOptions;
   /** Below `options.settings`, which are read again at each start of a node. */
   readonly baseSettings: ChronikOptions['settings'];
   readonly logger: Logger;
   readonly onFatal: (error: Error) => void;
   readonly wrapHandler: (handler: AnyApiHandler, nodeId: number, metadata: () => MetadataView) => AnyApiHandler;
+  readonly hooks: Pick<NodeHooks, 'wrapController' | 'expiryClock'>;
+  /** Called before a node closes the connections of its clients. */
+  readonly onStop: (nodeId: number) => void;
 }
 
 /** A node from one start to its stop. */
@@ -54,24 +61,28 @@ export class TestNodes {
 
   /** Chooses the ports. Starts nothing. */
   static async create(options: NodesOptions): Promise<TestNodes> {
-    return new TestNodes(options, await freePorts(2 * (options.count ?? 0)));
+    const { count = 0, ports } = options;
+    const free = (await freePorts(2 * count + ports.length)).filter((port) => !ports.includes(port));
+    return new TestNodes(options, free);
   }
 
-  private constructor(nodesOptions: NodesOptions, ports: readonly number[]) {
+  private constructor(nodesOptions: NodesOptions, free: readonly number[]) {
     this.#options = nodesOptions;
-    const { count, options } = nodesOptions;
-    const ids = Array.from({ length: count ?? 1 }, (_, index) => index + 1);
-    const peers = ids.map((id) => `${HOST}:${ports[2 * id - 2]}:${ports[2 * id - 1]}`).join(',');
+    const { count, firstId, ports, options } = nodesOptions;
+    const ids = Array.from({ length: count ?? 1 }, (_, index) => firstId + index);
+    const portAt = (index: number): number => ports[index] || free[2 * index]!;
+    const peers = ids.map((id, index) => `${id}@${HOST}:${portAt(index)}:${free[2 * index + 1]}`).join(',');
     // A single node has no peer to found the cluster with.
     const member = ['--cluster-peers', peers, ...(count === 1 ? ['--bootstrap'] : []), 'raft-cluster'];
-    this.#nodes = ids.map((id) => ({
+    const standalone = [...(firstId === 1 ? [] : ['--node-id', String(firstId)]), 'standalone'];
+    this.#nodes = ids.map((id, index) => ({
       id,
-      args: count === undefined ? ['standalone'] : ['--node-id', String(id), ...member],
+      args: count === undefined ? standalone : ['--node-id', String(id), ...member],
       disk: typeof options.storage === 'object' ? undefined : memoryDisk(true),
       options: {
         ...options,
-        ...(count !== undefined && { host: HOST, port: ports[2 * id - 2]! }),
-        consolePort: id === 1 ? (options.consolePort ?? 0) : 0,
+        ...(count !== undefined && { host: HOST, port: portAt(index) }),
+        consolePort: index === 0 ? (options.consolePort ?? 0) : 0,
       },
       run: undefined,
     }));
@@ -135,6 +146,7 @@ export class TestNodes {
     if (this.state(id) !== 'running') return this.kill(id);
     const { server } = node.run!;
     node.run = undefined;
+    this.#options.onStop(id);
     await server!.stop();
   }
 
@@ -145,6 +157,7 @@ export class TestNodes {
     if (run === undefined) return;
     node.run = undefined;
     run.isKilled = true;
+    this.#options.onStop(id);
     run.gate.close();
     run.server?.parts.broker.close();
     await run.server?.stop();
@@ -173,8 +186,9 @@ export class TestNodes {
   }
 
   #node(id: number): Node {
-    const node = this.#nodes[id - 1];
-    if (node === undefined) throw new HttpError(404, `there is no node ${id}: ids are from 1 to ${this.#nodes.length}`);
+    const node = this.#nodes[id - this.#options.firstId];
+    if (node === undefined)
+      throw new HttpError(404, `there is no node ${id}: ids are from ${this.ids[0]} to ${this.ids.at(-1)}`);
     return node;
   }
 
@@ -188,17 +202,18 @@ export class TestNodes {
   }
 
   async #start(node: Node, run: Run): Promise<void> {
-    const { baseSettings, logger, onFatal, wrapHandler } = this.#options;
+    const { baseSettings, logger, onFatal, wrapHandler, hooks } = this.#options;
     const settings = { ...baseSettings, ...node.options.settings };
     const resolve: ResolveOptions = (defaults) => serverOptions({ ...node.options, settings }, node.args, defaults);
     const options = await securedOptions(resolve(), resolve);
     this.securityProtocol = options.listeners[0]!.protocol;
-    if (node.id === 1) for (const warning of options.warnings) logger.warn({}, warning);
+    if (node === this.#nodes[0]) for (const warning of options.warnings) logger.warn({}, warning);
     const metadata = (): MetadataView => (run.server ?? this.server).parts.node.metadata;
     const server = await startServer(options, {
       logger,
       ...(node.disk !== undefined && { disk: node.disk }),
       hooks: {
+        ...hooks,
         wrapHandler: (handler) => wrapHandler(handler, node.id, metadata),
         wrapNetwork: (network) => run.gate.wrap(network),
         isKilled: () => run.isKilled,

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { counted, HttpError, listed } from '../../base/index.ts';
 import {
   chosenPartitions,
@@ -10,7 +11,9 @@ import {
 import type { SchemaSource } from '../../decoding/index.ts';
 import { ErrorCode, type KafkaRecord } from '../../protocol/index.ts';
 import type { Fields } from '../../seed/index.ts';
-import { waitUntil } from './wait.ts';
+import type { TestNodes } from './nodes.ts';
+import { unsettledWrites } from './settle.ts';
+import { WAIT_MS, waitUntil } from './wait.ts';
 
 export const READ_FIELDS = ['topic', 'partition', 'count', 'timeoutMs', 'isolation', 'keyFormat', 'valueFormat'];
 
@@ -27,7 +30,12 @@ export class JsonText {
 }
 
 /** Reads all records of a topic, ordered by partition and offset. Waits until there are at least `count`. */
-export async function readRecords(client: KafkaClient, schemas: SchemaSource, fields: Fields): Promise<JsonText> {
+export async function readRecords(
+  nodes: TestNodes,
+  client: KafkaClient,
+  schemas: SchemaSource,
+  fields: Fields,
+): Promise<JsonText> {
   const { FORMATS, jsonOf, RecordSides } = await import('../../decoding/index.ts');
   const [topic, only, count = 0] = [
     fields.requiredText('topic'),
@@ -64,14 +72,16 @@ export async function readRecords(client: KafkaClient, schemas: SchemaSource, fi
     return total >= count ? undefined : `it has ${total} (${listed(each, 10)})`;
   };
   const goal = `${count === 0 ? 'the records' : counted(count, 'record')} in ${topic}`;
-  await waitUntil(goal, look, fields.integer('timeoutMs'));
+  const timeoutMs = fields.integer('timeoutMs');
+  const unsettled = unsettledWrites(nodes, (name, partition) => name === topic && partition === (only ?? partition));
+  await waitUntil(goal, unsettled, Math.max(timeoutMs ?? 0, WAIT_MS));
+  await waitUntil(goal, look, timeoutMs);
   const { decoder } = new RecordSides(schemas, { topic });
   const texts: string[] = [];
   for (const [partition, { records }] of read)
     for (const record of records) {
       const { offset, timestamp } = record;
       const [key, value] = [await decoder.key(record, formats.key), await decoder.value(record, formats.value)];
-      const headers = Object.fromEntries(record.headers.map((each) => [each.key, each.value?.toString() ?? null]));
       const plain = JSON.stringify({
         topic,
         partition,
@@ -79,9 +89,22 @@ export async function readRecords(client: KafkaClient, schemas: SchemaSource, fi
         timestamp,
         keyFormat: key.format,
         valueFormat: value.format,
-        headers,
+        ...headerFields(record),
       });
       texts.push(`${plain.slice(0, -1)},"key":${jsonOf(key)},"value":${jsonOf(value)}}`);
     }
   return new JsonText(`{"records":[${texts.join(',')}]}`);
+}
+
+/** As in the HTTP API, headers that an object would change are also given as a list. */
+function headerFields(record: KafkaRecord): object {
+  const headerList = record.headers.map(({ key, value }) => ({
+    name: key,
+    value: value?.toString() ?? null,
+    ...(value !== null && !isUtf8(value) && { valueBase64: value.toString('base64') }),
+  }));
+  const headers = Object.fromEntries(headerList.map(({ name, value }) => [name, value]));
+  const names = Object.keys(headers);
+  const isExact = headerList.every((each, index) => each.name === names[index] && !('valueBase64' in each));
+  return isExact ? { headers } : { headers, headerList };
 }

@@ -6,6 +6,9 @@ export type Message = Readonly<Record<string, unknown>>;
 /** Whether a rule is about a topic, or a partition of it. */
 export type TopicTest = (topic: string | undefined, partition?: number) => boolean;
 
+/** The console and the schema registry are Kafka clients too, but not those under test. */
+export const WEB_CLIENT = /^chronik-(console|sql|search|scan)/;
+
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 export const PARTITION_APIS =
@@ -37,7 +40,7 @@ export function topicOf(item: unknown, metadata: MetadataView): string | undefin
   return name || topic || (topicId === undefined ? undefined : metadata.topicById(topicId)?.name);
 }
 
-function partitionOf(item: unknown): number {
+export function partitionOf(item: unknown): number {
   if (typeof item === 'number') return item;
   const { index, partition, partitionIndex } = item as Record<string, number | undefined>;
   return (index ?? partition ?? partitionIndex)!;

@@ -1,5 +1,5 @@
 import type { AnyApiHandler } from '../../api/index.ts';
-import { formatAddress, HttpError, Limiter, silentLogger } from '../../base/index.ts';
+import { counted, formatAddress, HttpError, Limiter, silentLogger } from '../../base/index.ts';
 import { type KafkaClient, KafkaError } from '../../client/index.ts';
 import { assign, ConfigError } from '../../config/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -10,23 +10,31 @@ import { asConfigError, withListedTopics } from '../seeding/start-seed.ts';
 import type { Server } from '../server.ts';
 import { StartError } from '../start-error.ts';
 import { actionOf, routeText } from './actions.ts';
-import { ClientGate } from './client-gate.ts';
+import { ClientGate } from './clients/client-gate.ts';
 import { testSettings } from './defaults.ts';
+import { Epochs } from './epochs.ts';
 import { Faults } from './faults.ts';
 import { serveTestRoutes } from './http.ts';
 import type { Handler } from './injected-error.ts';
 import { TestNodes } from './nodes.ts';
 import { JsonText } from './records.ts';
-import { allRegistered, applySeed, reset } from './reset.ts';
+import { allRegistered, applySeed, reset, type TestState } from './reset.ts';
+import { TestClock } from './test-clock.ts';
 
 export const NODES_MAX = 9;
 /** Another process can take one of the free ports that were chosen for a cluster. */
 const START_ATTEMPTS = 3;
+const PORT_MAX = 65_535;
 
 export interface TestModeOptions {
   /** Undefined: one standalone server. */
   readonly nodes: number | undefined;
   readonly seed: Seed | undefined;
+  readonly firstNodeId: number | undefined;
+  /** Of the nodes of a cluster: one port for each (0: a free one), or the first of consecutive ports. */
+  readonly ports: readonly number[] | undefined;
+  /** Refuses the timeouts that Kafka refuses by default. */
+  readonly kafkaLimits: boolean | undefined;
   /** Without `topics`, which belong into the seed. */
   readonly options: ChronikOptions;
 }
@@ -37,37 +45,54 @@ export class TestMode {
   /** The addresses of all nodes. */
   readonly brokers: string[];
   readonly #faults: Faults;
-  readonly #gate: ClientGate;
+  readonly #state: TestState;
   readonly #seed: Seed;
   readonly #exclusive = new Limiter(1);
   #http: Awaited<ReturnType<typeof serveTestRoutes>> | undefined;
+  #resets = 0;
   #stopped: Promise<void> | undefined;
 
-  private constructor(nodes: TestNodes, faults: Faults, gate: ClientGate, seed: Seed) {
-    this.nodes = nodes;
-    this.brokers = nodes.brokers;
+  private constructor(state: TestState, faults: Faults, seed: Seed) {
+    this.nodes = state.nodes;
+    this.brokers = state.nodes.brokers;
     this.#faults = faults;
-    this.#gate = gate;
+    this.#state = state;
     this.#seed = seed;
   }
 
   /** Resolves when the seed is applied. Throws ConfigError and StartError. */
-  static async start({ nodes: count, seed: given, options }: TestModeOptions): Promise<TestMode> {
+  static async start(given: TestModeOptions): Promise<TestMode> {
+    const { nodes: count, firstNodeId: firstId = 1, options } = given;
     const { logger = silentLogger, onFatal = rethrow } = options;
-    const { seed, settings } = await resolveSeed(given, count ?? 1, options).catch(asConfigError);
-    const [faults, gate] = [new Faults(), new ClientGate()];
-    const nodes = await startNodes(() =>
+    const { seed, settings } = await resolveSeed(given).catch(asConfigError);
+    const ports = count === undefined ? [] : portsOf(count, given.ports, { ...settings, ...options.settings });
+    const [epochs, clock] = [new Epochs(), new TestClock()];
+    const gate = new ClientGate(epochs);
+    const faults = new Faults(({ signal }) => gate.cut((each) => each.signal === signal));
+    const nodes: TestNodes = await startNodes(() =>
       TestNodes.create({
         count,
+        firstId,
+        ports,
         options,
         baseSettings: settings,
         logger,
         onFatal,
         wrapHandler: (handler, nodeId, metadata) =>
-          gate.wrap(faults.wrap(handler as Handler, nodeId, metadata)) as AnyApiHandler,
+          gate.wrap(faults.wrap(handler as Handler, nodeId, metadata), nodeId, metadata) as AnyApiHandler,
+        hooks: {
+          wrapController: (controller) =>
+            epochs.wrap(
+              controller,
+              () => nodes.servers,
+              (name) => gate.topicIds.forget(name),
+            ),
+          expiryClock: clock,
+        },
+        onStop: (nodeId) => gate.cut((each) => each.nodeId === nodeId),
       }),
     );
-    const mode = new TestMode(nodes, faults, gate, seed);
+    const mode = new TestMode({ nodes, gate, epochs, clock }, faults, seed);
     const client = nodes.client();
     try {
       await allRegistered(nodes);
@@ -75,6 +100,8 @@ export class TestMode {
       mode.#http = await serveTestRoutes({
         call: (route, fields) => mode.call(route, fields),
         consoleUrl: () => mode.#consoleUrl(),
+        faultFor: (request) => faults.fireForRegistry(request),
+        resets: () => mode.#resets,
       });
       return mode;
     } catch (error) {
@@ -98,15 +125,16 @@ export class TestMode {
     const run = async (): Promise<unknown> => {
       if (this.#stopped !== undefined) throw new HttpError(409, 'the test server is stopped');
       return action.run(new Fields(given, action.fields, () => routeText(route)), {
-        nodes,
+        ...this.#state,
         faults,
         client: () => {
           client ??= nodes.client();
           return client;
         },
-        reset: () => {
-          faults.reset();
-          return reset(nodes, this.#gate, this.#seed);
+        reset: (more) => {
+          this.#resets++;
+          faults.remove();
+          return reset(this.#state, more.topics.length === 0 ? [this.#seed] : [this.#seed, more]);
         },
       });
     };
@@ -124,8 +152,8 @@ export class TestMode {
 
   /** Further calls wait for the first. */
   stop(): Promise<void> {
-    this.#faults.reset();
-    this.#gate.release();
+    this.#faults.remove();
+    this.#state.gate.release();
     this.#http?.close();
     this.#stopped ??= this.nodes.close();
     return this.#stopped;
@@ -152,12 +180,12 @@ export function urlOf(
 }
 
 /** The settings of the seed become those of the start, so that it can have any. Throws InputError and ConfigError. */
-async function resolveSeed(given: Seed | undefined, nodes: number, options: ChronikOptions) {
+async function resolveSeed({ seed: given, nodes = 1, kafkaLimits = false, options }: TestModeOptions) {
   const own = serverOptions({ settings: options.settings ?? {} });
   if (own.settings.has('seed.file'))
     throw new ConfigError('Name the seed with --seed or the option seed, not as a setting.');
   const seed = withListedTopics(given ?? EMPTY_SEED, own);
-  const settings = testSettings(seed, nodes, options);
+  const settings = testSettings(seed, nodes, options, kafkaLimits);
   for (const { name, value, place } of seed.settings) {
     try {
       assign(name, value, name, (spelled) => spelled);
@@ -172,6 +200,19 @@ async function resolveSeed(given: Seed | undefined, nodes: number, options: Chro
     replicationFactor: topic.replicationFactor && Math.min(topic.replicationFactor, nodes),
   }));
   return { seed: { ...seed, topics, settings: [] }, settings };
+}
+
+/** Without ports of their own, the first node takes that of the setting `listeners`. Throws ConfigError. */
+function portsOf(count: number, given: readonly number[] | undefined, settings: Record<string, unknown>): number[] {
+  if (given === undefined) return [Number(/^[^,]*:(\d+)\s*(,|$)/.exec(String(settings['listeners']))?.[1] ?? 0)];
+  const [first = 0] = given;
+  const ports = given.length === 1 ? Array.from({ length: count }, (_, index) => first && first + index) : [...given];
+  const fixed = ports.filter((port) => port !== 0);
+  const isValid = fixed.every((port) => Number.isInteger(port) && port > 0 && port <= PORT_MAX);
+  if (isValid && ports.length === count && new Set(fixed).size === fixed.length) return ports;
+  throw new ConfigError(
+    `Invalid ports ${ports.join(', ')} for ${counted(count, 'node')}: name the first, or another one for each node, from 0 to ${PORT_MAX}.`,
+  );
 }
 
 async function startNodes(create: () => Promise<TestNodes>): Promise<TestNodes> {

@@ -1,5 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { HttpError } from '../../base/index.ts';
+import { isRetriable, KafkaError } from '../../client/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
 
 export const WAIT_MS = 10_000;
 /** For what the cluster does by itself, which only a very busy machine makes slow. */
@@ -29,7 +31,7 @@ export async function waitUntil(
   let seen = 'the cluster does not answer';
   try {
     do {
-      const result = await Promise.race([look(), late.promise]);
+      const result = await Promise.race([Promise.resolve().then(look).catch(asSeen), late.promise]);
       if (result === undefined) return;
       if (result === LATE) {
         waitedMs = limitMs;
@@ -43,4 +45,11 @@ export async function waitUntil(
   }
   // Not 408, after which some HTTP clients repeat the request.
   throw new HttpError(504, `waited ${waitedMs} ms for ${goal}, but ${seen}`);
+}
+
+/** The client gives up after a time of its own, which a long wait may outlast. */
+function asSeen(error: unknown): string {
+  const isPassing = error instanceof KafkaError && isRetriable(error.code);
+  if (isPassing && !error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return error.message;
+  throw error;
 }

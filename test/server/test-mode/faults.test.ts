@@ -55,7 +55,7 @@ test('rules for another topic, group, client or API do not fire', async () => {
   assert.deepEqual(await fired(), [0, 0, 0, 0]);
 });
 
-test('a delayed request continues when its rule is removed, and is dropped by a reset', async () => {
+test('a delayed request continues when its rule is removed, and a reset lets it end in the old topic', async () => {
   const client = await connect(kafka);
   for (const end of [() => kafka.removeFaults(), () => kafka.reset()]) {
     await kafka.addFault({ api: 'Produce', action: 'delay', ms: 1_000_000 });
@@ -64,7 +64,7 @@ test('a delayed request continues when its rule is removed, and is dropped by a 
     await eventually(async () => (await fired())[0] === 1, 'the delay');
     assert.deepEqual(await values(kafka), before);
     await end();
-    assert.deepEqual([await sent, await values(kafka)], before.length === 0 ? [[0], ['late']] : ['closed', []]);
+    assert.deepEqual([await sent, await values(kafka)], [[0], before.length === 0 ? ['late'] : []]);
   }
 });
 
