@@ -2,9 +2,10 @@
 
 import subprocess
 import time
+from datetime import timedelta
 
 import pytest
-from chronik_stream import Chronik, ChronikError
+from chronik_stream import Chronik, ChronikError, ChronikWarning
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient
 
@@ -232,3 +233,50 @@ def test_the_command_of_the_wheel_applies_schemas_and_records(chronik, tmp_path)
 def test_a_failed_start_says_why():
     with pytest.raises(ChronikError, match='unknown field "partition"; did you mean partitions'):
         Chronik(seed={"topics": [{"name": "a", "partition": 1}]})
+
+
+def test_bytes_and_repeated_headers_survive(chronik):
+    headers = [("offset", bytes([200])), ("hop", b"a"), ("hop", None)]
+    chronik.produce("orders", [{"key": b"\xff", "value": b"\x00\x80", "headers": headers}])
+    consumer = Consumer(config(chronik, group_id="bytes"))
+    consumer.assign([TopicPartition("orders", 0, 0)])
+    message = consumer.poll(PATIENCE_S)
+    consumer.close()
+    assert (message.key(), message.value(), message.headers()) == (b"\xff", b"\x00\x80", headers)
+    listed = chronik.records("orders")[0]["headerList"]
+    assert [each.get("valueBase64", each["value"]) for each in listed] == ["yA==", "a", None]
+
+
+def test_a_consumer_that_does_not_poll_misses_nothing_after_the_wait(chronik):
+    consumer = Consumer(config(chronik, group_id="late"))
+    consumer.subscribe(["orders"])
+    chronik.wait_for_group("late", members=1, timeout_ms=PATIENCE_S * 1000)
+    chronik.produce("orders", [{"value": "a"}])
+    message = consumer.poll(PATIENCE_S)
+    consumer.close()
+    assert message.value() == b"a"
+
+
+def test_a_jump_in_time_aborts_a_transaction(chronik):
+    producer = Producer(config(chronik, transactional_id="slow", transaction_timeout_ms=600_000))
+    producer.init_transactions(PATIENCE_S)
+    producer.begin_transaction()
+    assert send(producer, "a") is None
+    chronik.advance_time(timedelta(minutes=10))
+    with pytest.raises(KafkaException):
+        producer.commit_transaction(PATIENCE_S)
+
+
+def test_a_reset_warns_of_a_producer_that_may_send_again(chronik):
+    chronik.add_fault(api="Produce", action="error", error="NOT_ENOUGH_REPLICAS")
+    producer = Producer(config(chronik, client_id="shop", retries=0))
+    assert send(producer, "a") is not None
+    with pytest.warns(ChronikWarning, match="client shop"):
+        chronik.reset()
+
+
+def test_a_seed_of_several_megabytes_and_the_options():
+    seed = {"topics": [{"name": "orders", "records": [{"value": b"x" * 1000}] * 3000}]}
+    with Chronik(seed=seed, first_node_id=0, kafka_limits=True, port=0) as server:
+        assert values(server) == ["x" * 1000] * 3000
+        assert list(AdminClient(config(server)).list_topics(timeout=PATIENCE_S).brokers) == [0]

@@ -11,12 +11,21 @@ const JUNIT = [
   'org.junit.platform:junit-platform-commons:1.9.3',
   'org.apiguardian:apiguardian-api:1.1.2',
 ];
+/** Only to compile the parts for Spring, which no project without Spring loads. */
+const SPRING = [
+  ...['core', 'beans', 'context', 'test'].map((name) => `org.springframework:spring-${name}:7.1.1`),
+  'org.springframework.kafka:spring-kafka-test:4.2.1',
+  'org.apache.kafka:kafka-clients:3.9.1',
+  'org.jspecify:jspecify:1.0.0',
+];
+const NO_TRANSITIVE = '<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>';
 
 /** Writes chronik-junit, and the POM of chronik-runtime, into a folder with the layout of a Maven repository. */
 export function writeExtension(repository: string, work: string): void {
   const [sources, libraries, classes] = [join(ROOT, 'wrappers/java'), join(work, 'junit'), join(work, 'classes')];
-  const dependencies = JUNIT.map(
-    (each) => `<dependency>${coordinates(...(each.split(':') as [string, string, string]))}</dependency>`,
+  const dependencies = [...JUNIT, ...SPRING].map(
+    (each) =>
+      `<dependency>${coordinates(...(each.split(':') as [string, string, string]))}${NO_TRANSITIVE}</dependency>`,
   );
   writeFileSync(join(work, 'pom.xml'), pom('build', `<dependencies>${dependencies.join('')}</dependencies>`));
   run(work, 'mvn', '-q', '-B', 'dependency:copy-dependencies', `-DoutputDirectory=${libraries}`);
@@ -26,8 +35,9 @@ export function writeExtension(repository: string, work: string): void {
   const javadoc = join(work, 'javadoc');
   const javadocFlags = ['-quiet', '-notimestamp', '-Xdoclint:all,-missing', '-cp', join(libraries, '*'), '-d', javadoc];
   run(sources, 'javadoc', ...javadocFlags, ...files);
+  const resources = below('META-INF', folderEntries(join(sources, 'META-INF')));
   const licence = zipEntry('META-INF/LICENSE', readFileSync(join(ROOT, 'LICENSE')));
-  publish(repository, 'chronik-junit', '.jar', [...folderEntries(classes), licence]);
+  publish(repository, 'chronik-junit', '.jar', [...folderEntries(classes), ...resources, licence]);
   publish(repository, 'chronik-junit', '-sources.jar', folderEntries(sources));
   publish(repository, 'chronik-junit', '-javadoc.jar', folderEntries(javadoc));
   // Maven chooses the profile by the machine of the user.

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
 import re
 import subprocess
 import tempfile
+import warnings
+from contextlib import suppress
+from datetime import timedelta
 from http.client import HTTPConnection
 from typing import Any, Iterable, Mapping
 from urllib.parse import urlsplit
@@ -20,8 +24,47 @@ class ChronikError(Exception):
     """The server did not start, refused a call, or a wait timed out."""
 
 
+class ChronikWarning(UserWarning):
+    """A client that has kept running may carry something into the next test."""
+
+
 def _camel_case(fields: Mapping[str, Any]) -> Json:
     return {re.sub(r"_(\w)", lambda match: match[1].upper(), name): value for name, value in fields.items()}
+
+
+def _with_base64(fields: Json, *names: str) -> Json:
+    for name in names:
+        if isinstance(fields.get(name), (bytes, bytearray, memoryview)):
+            fields[f"{name}Base64"] = base64.b64encode(fields.pop(name)).decode()
+    return fields
+
+
+def _header(header: Any) -> Any:
+    if isinstance(header, (tuple, list)) and len(header) == 2:
+        header = {"name": header[0], "value": header[1]}
+    return _with_base64(_camel_case(header), "value") if isinstance(header, Mapping) else header
+
+
+def _record(record: Any) -> Any:
+    """Bytes become Base64. Headers may be pairs, as the Kafka clients take them."""
+    if not isinstance(record, Mapping):
+        return record
+    fields = _with_base64(_camel_case(record), "key", "value")
+    for name in ("headers", "headerList"):
+        headers = fields.get(name)
+        if isinstance(headers, (Mapping, list, tuple)):
+            fields[name] = [_header(each) for each in (headers.items() if isinstance(headers, Mapping) else headers)]
+    return fields
+
+
+def _seed_line(seed: Mapping[str, Any]) -> bytes:
+    def topic(each: Any) -> Any:
+        has_records = isinstance(each, Mapping) and isinstance(each.get("records"), (list, tuple))
+        return {**each, "records": [_record(record) for record in each["records"]]} if has_records else each
+
+    topics = seed.get("topics")
+    content = {**seed, "topics": [topic(each) for each in topics]} if isinstance(topics, (list, tuple)) else dict(seed)
+    return f"{json.dumps(content)}\n".encode()
 
 
 class Chronik:
@@ -43,18 +86,35 @@ class Chronik:
         seed: str | os.PathLike[str] | Mapping[str, Any] | None = None,
         topics: Iterable[str] = (),
         settings: Mapping[str, str | int | float | bool] | None = None,
+        port: int | None = None,
+        first_node_id: int = 1,
+        kafka_limits: bool = False,
     ):
-        """`seed` is the path of a seed file, or its content. A topic is `name` or `name:partitions`."""
+        """`seed` is the path of a seed file, or its content. A topic is `name` or `name:partitions`.
+
+        `port` is that of the first node; the others take the next ones. With `kafka_limits`, the server refuses the
+        short sessions and heartbeat intervals that Kafka refuses.
+        """
         topic_list = topics if isinstance(topics, str) else ",".join(topics)
-        arguments = ["test", f"--nodes={nodes}", f"--topics={topic_list}"]
+        arguments = ["test", f"--nodes={nodes}", f"--topics={topic_list}", f"--first-node-id={first_node_id}"]
+        if port is not None:
+            arguments.append(f"--port={port}")
+        if kafka_limits:
+            arguments.append("--kafka-limits")
+        # A command line is too short for the content of a seed.
+        seed_line = _seed_line(seed) if isinstance(seed, Mapping) else b""
         if seed is not None:
-            arguments.append(f"--seed={json.dumps(seed) if isinstance(seed, Mapping) else os.fspath(seed)}")
+            arguments.append(f"--seed={'-' if seed_line else os.fspath(seed)}")
         for name, value in (settings or {}).items():
             arguments.append(f"--set={name}={value if isinstance(value, str) else json.dumps(value)}")
         self._log = tempfile.TemporaryFile()
         self._process = subprocess.Popen(
             command_line("main") + arguments, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log
         )
+        # A server that refuses its flags ends without reading; its log says why.
+        with suppress(OSError):
+            self._process.stdin.write(seed_line)
+            self._process.stdin.flush()
         line = self._process.stdout.readline()
         if not line:
             error = self._ended()
@@ -66,7 +126,8 @@ class Chronik:
         self.security_protocol = ready["securityProtocol"]
 
     def stop(self) -> None:
-        self._process.stdin.close()
+        with suppress(OSError):
+            self._process.stdin.close()
         # A forked process of the test may hold the pipe open.
         self._process.terminate()
         self._process.wait()
@@ -126,13 +187,21 @@ class Chronik:
         """Runs retention and compaction now."""
         self.call("POST", "clean-logs")
 
+    def advance_time(self, ms: int | timedelta) -> None:
+        """Ends now what would time out or expire within this time, except the sessions of consumers."""
+        self.call("POST", "advance-time", ms=ms // timedelta(milliseconds=1) if isinstance(ms, timedelta) else ms)
+
     def reset(self) -> None:
-        """Returns to the seeded state, with all nodes running and without faults."""
-        self.call("POST", "reset")
+        """Returns to the seeded state, with all nodes running and without faults. May issue a `ChronikWarning`."""
+        for warning in self.call("POST", "reset").get("warnings", ()):
+            warnings.warn(warning, ChronikWarning, stacklevel=2)
 
     def produce(self, topic: str, records: Iterable[Mapping[str, Any]]) -> list[Json]:
-        """Writes records such as `{"key": "a", "value": {"total": 9}}`. Returns their partitions and offsets."""
-        return self.call("POST", "records", topic=topic, records=[_camel_case(each) for each in records])["offsets"]
+        """Writes records such as `{"key": "a", "value": {"total": 9}}`. Returns their partitions and offsets.
+
+        Keys, values and headers may be bytes. `headers` is a dict, or a list of pairs.
+        """
+        return self.call("POST", "records", topic=topic, records=[_record(each) for each in records])["offsets"]
 
     def records(self, topic: str, **options: Any) -> list[Json]:
         """All records of a topic, decoded. With `count`, waits until there are that many."""

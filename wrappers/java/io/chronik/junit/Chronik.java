@@ -9,7 +9,11 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +23,46 @@ import java.util.StringJoiner;
 public final class Chronik implements AutoCloseable {
   /** A decoded record. Keys and values are strings, or JSON as maps, lists, Long, BigDecimal and Boolean. */
   public record TopicRecord(
-      int partition, long offset, long timestamp, Object key, Object value, Map<String, String> headers) {}
+      int partition, long offset, long timestamp, Object key, Object value, Map<String, String> headers, List<Header> headerList) {
+    /** For headers that are text and have distinct names. */
+    public TopicRecord(int partition, long offset, long timestamp, Object key, Object value, Map<String, String> headers) {
+      this(partition, offset, timestamp, key, value, headers, listOf(headers));
+    }
+
+    /** As in a map, the order of headers with different names does not count. */
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof TopicRecord record && compared().equals(record.compared());
+    }
+
+    @Override
+    public int hashCode() {
+      return compared().hashCode();
+    }
+
+    private List<Object> compared() {
+      return Arrays.asList(partition, offset, timestamp, key, value, headers, headerList.stream().sorted(Comparator.comparing(Header::name)).toList());
+    }
+
+    private static List<Header> listOf(Map<String, String> headers) {
+      if (headers == null) return List.of();
+      return headers.entrySet().stream().map(each -> new Header(each.getKey(), each.getValue(), null)).toList();
+    }
+  }
+
+  /** A header as it was written. {@code valueBase64} is null unless the value is not UTF-8. */
+  public record Header(String name, String value, String valueBase64) {
+    public byte[] bytes() {
+      if (valueBase64 != null) return Base64.getDecoder().decode(valueBase64);
+      return value == null ? null : value.getBytes(UTF_8);
+    }
+  }
 
   private final Process process;
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private final Map<String, Object> ready;
+  /** What a reset creates besides the seed. */
+  volatile List<Map<String, Object>> declaredTopics = List.of();
 
   /** Starts a server with flags such as {@code "--nodes=3", "--topics=orders"}. It ends with the JVM at the latest. */
   public static Chronik start(String... flags) {
@@ -138,12 +177,21 @@ public final class Chronik implements AutoCloseable {
     call("POST", "clean-logs", Map.of());
   }
 
-  /** Returns to the seeded state, with all nodes running and without faults. */
-  public void reset() {
-    call("POST", "reset", Map.of());
+  /** Ends now what would time out or expire within this time, except the sessions of consumers. */
+  public void advanceTime(Duration time) {
+    call("POST", "advance-time", Map.of("ms", time.toMillis()));
   }
 
-  /** Writes a record. Key and value are null, strings, or JSON as maps and lists. */
+  /**
+   * Returns to the seeded state, with all nodes running and without faults. Logs a warning for each client that may carry
+   * something into the next test.
+   */
+  public void reset() {
+    List<String> warnings = cast(call("POST", "reset", Map.of("topics", declaredTopics)).getOrDefault("warnings", List.of()));
+    for (String warning : warnings) System.getLogger("io.chronik").log(System.Logger.Level.WARNING, warning);
+  }
+
+  /** Writes a record. Key and value are null, strings, byte arrays, or JSON as maps and lists. */
   public void produce(String topic, Object key, Object value) {
     Map<String, Object> record = new HashMap<>();
     record.put("key", key);
@@ -153,7 +201,7 @@ public final class Chronik implements AutoCloseable {
 
   /** Writes records with the fields of the HTTP API, such as {@code headers} and {@code valueFormat}. */
   public void produce(String topic, List<? extends Map<String, ?>> records) {
-    call("POST", "records", Map.of("topic", topic, "records", records));
+    call("POST", "records", Map.of("topic", topic, "records", records.stream().map(RecordJson::of).toList()));
   }
 
   /** All committed records of a topic, ordered by partition and offset. */
@@ -167,7 +215,7 @@ public final class Chronik implements AutoCloseable {
     return records.stream().map(Chronik::recordOf).toList();
   }
 
-  /** Waits up to 10 s until a group is stable with this many members. */
+  /** Waits up to 10 s until a group is stable with this many members, which then miss no record. */
   public void waitUntilStable(String group, int members) {
     call("POST", "wait-for-group", Map.of("group", group, "members", members));
   }
@@ -204,6 +252,10 @@ public final class Chronik implements AutoCloseable {
     process.onExit().join();
   }
 
+  List<Map<String, Object>> topics() {
+    return cast(call("GET", "topics", Map.of()).get("topics"));
+  }
+
   private void readLog() {
     try {
       process.getErrorStream().transferTo(log);
@@ -215,8 +267,12 @@ public final class Chronik implements AutoCloseable {
   private static TopicRecord recordOf(Map<String, Object> json) {
     long offset = (Long) json.get("offset");
     long timestamp = (Long) json.get("timestamp");
-    return new TopicRecord(
-        intOf(json.get("partition")), offset, timestamp, json.get("key"), json.get("value"), cast(json.get("headers")));
+    Map<String, String> headers = cast(json.get("headers"));
+    List<Map<String, String>> exact = cast(json.get("headerList"));
+    List<Header> headerList = exact == null
+        ? TopicRecord.listOf(headers)
+        : exact.stream().map(each -> new Header(each.get("name"), each.get("value"), each.get("valueBase64"))).toList();
+    return new TopicRecord(intOf(json.get("partition")), offset, timestamp, json.get("key"), json.get("value"), headers, headerList);
   }
 
   private static int intOf(Object number) {

@@ -20,11 +20,13 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class ChronikExtension
     implements BeforeAllCallback, TestInstancePreConstructCallback, BeforeEachCallback, ParameterResolver {
   /** By their flags. They end with the JVM, because Spring keeps its contexts and their clients as long. */
-  private static final Map<List<String>, Chronik> SERVERS = new ConcurrentHashMap<>();
+  private static final Map<List<String>, SharedServer> SERVERS = new ConcurrentHashMap<>();
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    Chronik server = serverOf(context);
+    SharedServer shared = serverOf(context);
+    if (annotationOf(context).reset()) shared.beforeApplication(context);
+    Chronik server = shared.chronik;
     System.setProperty("chronik.bootstrap-servers", server.bootstrapServers());
     System.setProperty("chronik.url", server.url());
     System.setProperty("spring.kafka.bootstrap-servers", server.bootstrapServers());
@@ -38,7 +40,7 @@ final class ChronikExtension
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    if (annotationOf(context).reset()) serverOf(context).reset();
+    if (annotationOf(context).reset()) serverOf(context).beforeTest(context);
   }
 
   @Override
@@ -48,7 +50,7 @@ final class ChronikExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return serverOf(context);
+    return serverOf(context).chronik;
   }
 
   /** That of the class, or of a class around it. */
@@ -57,15 +59,18 @@ final class ChronikExtension
         .orElseGet(() -> annotationOf(context.getParent().orElseThrow()));
   }
 
-  private static Chronik serverOf(ExtensionContext context) {
+  private static SharedServer serverOf(ExtensionContext context) {
     ChronikTest test = annotationOf(context);
     List<String> flags = new ArrayList<>(List.of("--nodes=" + test.nodes(), "--topics=" + String.join(",", test.topics())));
+    flags.add("--first-node-id=" + test.firstNodeId());
+    if (test.port() != 0) flags.add("--port=" + test.port());
+    if (test.kafkaLimits()) flags.add("--kafka-limits");
     for (String setting : test.settings()) flags.add("--set=" + setting);
     if (!test.seed().isEmpty()) {
       URL resource = context.getRequiredTestClass().getClassLoader().getResource(test.seed());
       boolean isResource = resource != null && resource.getProtocol().equals("file");
       flags.add("--seed=" + (isResource ? Path.of(URI.create(resource.toString())) : test.seed()));
     }
-    return SERVERS.computeIfAbsent(flags, key -> Chronik.start(key.toArray(String[]::new)));
+    return SERVERS.computeIfAbsent(flags, key -> new SharedServer(Chronik.start(key.toArray(String[]::new))));
   }
 }

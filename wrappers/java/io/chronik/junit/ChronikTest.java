@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Gives the tests of a class a server, as a parameter of type {@link Chronik}. Classes with the same values share one
  * server. Its addresses are in the system properties {@code chronik.bootstrap-servers}, {@code chronik.url} and
- * {@code spring.kafka.bootstrap-servers}.
+ * {@code spring.kafka.bootstrap-servers}. The topics that a Spring application creates at its start survive a reset.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -27,6 +27,14 @@ public @interface ChronikTest {
 
   /** Each is {@code name=value}. */
   String[] settings() default {};
+
+  /** The port of the first node; the others take the next ones. 0: free ports. */
+  int port() default 0;
+
+  int firstNodeId() default 1;
+
+  /** Whether the server refuses the short sessions and heartbeat intervals that Kafka refuses. */
+  boolean kafkaLimits() default false;
 
   /** Whether the server returns to its seeded state before each test. Tests that run in parallel must turn this off. */
   boolean reset() default true;

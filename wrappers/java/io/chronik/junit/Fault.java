@@ -17,6 +17,11 @@ public final class Fault {
     return new Fault(Map.of("action", "error", "error", name));
   }
 
+  /** The schema registry responds with this HTTP status, and the work is not done. */
+  public static Fault status(int code) {
+    return new Fault(Map.of("action", "error", "status", code)).schemaRegistry();
+  }
+
   public static Fault delay(Duration time) {
     return new Fault(Map.of("action", "delay", "ms", time.toMillis()));
   }
@@ -38,6 +43,21 @@ public final class Fault {
   /** The type of the request, such as {@code Produce} or {@code OffsetCommit}. */
   public Fault api(String name) {
     return with("api", name);
+  }
+
+  /** The rule is for requests to the schema registry, not for those of Kafka's protocol. */
+  public Fault schemaRegistry() {
+    return api("SchemaRegistry");
+  }
+
+  /** Requests to the schema registry whose path begins like this, such as {@code GET /schemas/ids}. */
+  public Fault route(String pattern) {
+    return schemaRegistry().with("route", pattern);
+  }
+
+  /** Requests to the schema registry that name this subject. */
+  public Fault subject(String name) {
+    return schemaRegistry().with("subject", name);
   }
 
   public Fault topic(String name) {
