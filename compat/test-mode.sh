@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Builds the release artifacts for this machine, and runs examples/ and the checks of each action of the test mode from
-# them, outside the checkout. Python, Java and Go find no Node.js on their PATH.
+# them, outside the checkout. Python, Java and Go find no Node.js on their PATH. `sequences` runs generated tests
+# with five clients that keep running, from the checkout and with the clients of compat/setup.sh.
 #
-#   compat/test-mode.sh [typescript] [python] [java] [go]     RELEASE=FOLDER uses artifacts that are built already
+#   compat/test-mode.sh [typescript] [python] [java] [go] [sequences]     RELEASE=FOLDER uses artifacts that are built already
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cache=${COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat}
@@ -39,12 +40,16 @@ python() {
 }
 
 java() {
-  cd "$work/java"
   # Maven would use an earlier build of the same version.
   rm -rf "$cache/maven/io/chronik"
-  without_node mvn -B -q test -Dmaven.repo.local="$cache/maven" -Dchronik.repository="file://$release/maven" \
-    -Dchronik.version="$(node -p "require('$root/package.json').version")" -Dchronik.cache="$work/unpacked"
-  grep -h 'Tests run' target/surefire-reports/*.txt
+  # The example has no spring-kafka-test, which must stay optional.
+  cp -r "$work/java/src/test/resources" "$work/test-mode/java/src/test"
+  for folder in java test-mode/java; do
+    cd "$work/$folder"
+    without_node mvn -B -q test -Dmaven.repo.local="$cache/maven" -Dchronik.repository="file://$release/maven" \
+      -Dchronik.version="$(node -p "require('$root/package.json').version")" -Dchronik.cache="$work/unpacked"
+    grep -h 'Tests run' target/surefire-reports/*.txt
+  done
   # The bundle for Maven Central, signed with a key that is thrown away.
   cp -r "$release/maven" "$work/signed"
   export GNUPGHOME=$work/keys GPG_PASSPHRASE=test
@@ -62,10 +67,14 @@ go() {
   without_node env go test -count=1 ./...
 }
 
-[ $# -gt 0 ] || set -- typescript python java go
+sequences() {
+  for nodes in 1 3; do node "$root/compat/test-mode/sequences/run.ts" --tests 25 --nodes $nodes; done
+}
+
+[ $# -gt 0 ] || set -- typescript python java go sequences
 for language in "$@"; do
   case $language in
-    typescript | python | java | go) ("$language") ;;
+    typescript | python | java | go | sequences) ("$language") ;;
     *) echo "test-mode: there is no example for '$language'" >&2; exit 2 ;;
   esac
   echo "$language: passed after $SECONDS s"
