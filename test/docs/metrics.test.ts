@@ -9,7 +9,7 @@ import { missing, type Page, wordsOf } from './pages.ts';
 
 const METRIC = /\bchronik_[a-z\d_]+/g;
 /** The Python package and its options for pytest, which only look like metrics. */
-const PYTHON_NAMES = new Set(['chronik_stream', 'chronik_seed', 'chronik_nodes']);
+const PYTHON_NAMES = new Set(['chronik_server', 'chronik_stream', 'chronik_seed', 'chronik_nodes']);
 
 test('every metric that a page names exists', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'chronik-docs-'));
