@@ -45,6 +45,14 @@ const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 
 /** `chronik-server test`. Throws ConfigError and StartError. */
 export async function runTestCommand(args: string[]): Promise<void> {
+  await run(args).catch((error: unknown) => {
+    // Once it has been read from, it would keep the process running.
+    process.stdin.destroy();
+    throw error;
+  });
+}
+
+async function run(args: string[]): Promise<void> {
   const flags = readFlags(args);
   if (flags.help) return void process.stdout.write(HELP);
   const nodes = Number(flags.nodes);
@@ -102,9 +110,6 @@ export async function runTestCommand(args: string[]): Promise<void> {
     ports,
     kafkaLimits: flags['kafka-limits'],
     options: ports === undefined ? options : { ...options, port: ports[0]! },
-  }).catch((error) => {
-    process.stdin.destroy();
-    throw error;
   });
   const securityProtocol = mode.nodes.securityProtocol;
   process.stdout.write(

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { ApiKey, ErrorCode, type JoinGroupResponse, type MetadataResponse } from '../../../src/protocol/index.ts';
 import { parseSeed } from '../../../src/seed/index.ts';
 import { startTestCluster, startTestServer, type TestCluster } from '../../../src/server/testing.ts';
+import { within } from '../../support/patience.ts';
 import { connect, values } from './support.ts';
 
 const SERVER = new URL('../../../bin/chronik-server', import.meta.url).pathname;
@@ -68,6 +69,13 @@ test('the command takes ports, the first node id, and a large seed from its stan
   );
   child.stdin.end();
   assert.deepEqual(await once(child, 'exit'), [0, null]);
+});
+
+test('the command ends after a mistake in a seed, although its standard input stays open', async (t) => {
+  const child = spawn(SERVER, ['test', '--seed=-'], { stdio: ['pipe', 'ignore', 'ignore'] });
+  t.after(() => child.kill());
+  child.stdin.write('{"topic":[]}\n');
+  assert.ok((await within(once(child, 'exit'), 'the end of the command'))[0] > 0);
 });
 
 test('the first node of a cluster takes the port of `listeners`', async () => {
