@@ -352,6 +352,7 @@ export const STAGES: readonly Stage[] = [
     commands: [
       'node bench/first-record.ts 1',
       'node bench/protocol.ts',
+      'node bench/counts.ts --seconds 1',
       'node bench/search.ts 20000 10',
       'node bench/schemas.ts 0.2',
       'node bench/indexing.ts 1',
