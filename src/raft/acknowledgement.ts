@@ -10,6 +10,7 @@ import type { Index } from './types.ts';
 
 export function onAppendResponse(core: Core, peer: Progress, message: AppendResponseMessage): void {
   peer.recentlyActive = true;
+  peer.commitMayWait = message.commitMayWait === true;
   if (message.reject) onRefusal(core, peer, message);
   // An index beyond this log comes from a follower whose committed entries are not the leader's.
   else if (message.index <= core.log.lastIndex) onAccepted(core, peer, message.index);

@@ -75,6 +75,8 @@ export interface AppendResponseMessage extends Envelope {
   /** Rejected: the largest (index, term) where both logs may agree, as the sender guesses; else 0. */
   readonly hintIndex: Index;
   readonly hintTerm: Term;
+  /** Accepted: the sender needs no message of its own for a new commit index. */
+  readonly commitMayWait?: true;
 }
 
 export interface VoteMessage extends Envelope {

@@ -130,7 +130,8 @@ export class CoreRaftNode implements RaftNode {
   }
 
   propose(data: Buffer, kind: EntryKind = EntryKind.Data, isCacheable = false): ProposeResult {
-    this.#wakeLeader();
+    // The append wakes the followers.
+    this.#wakeLeader(false);
     return propose(this.core, kind, data, isCacheable);
   }
 
@@ -255,8 +256,8 @@ export class CoreRaftNode implements RaftNode {
   }
 
   /** A follower stays quiesced: it has no work with requests that it forwards or refuses. */
-  #wakeLeader(): void {
-    if (this.core.role === 'leader') wake(this.core);
+  #wakeLeader(sendsHeartbeat = true): void {
+    if (this.core.role === 'leader') wake(this.core, sendsHeartbeat);
   }
 
   status(): RaftStatus {

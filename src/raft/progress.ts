@@ -29,6 +29,8 @@ export class Progress {
   loading = false;
   /** Largest commit index sent; may be beyond the peer's log. */
   sentCommit: Index = 0;
+  /** The peer has said that the next append or heartbeat may bring it the commit index. */
+  commitMayWait = false;
   /** The newest tick and read attempt whose heartbeats the peer has acknowledged. */
   ackedTick = 0;
   ackedReadId = 0;
@@ -52,6 +54,7 @@ export class Progress {
     this.recentlyActive = false;
     this.loading = false;
     this.sentCommit = 0;
+    this.commitMayWait = false;
     this.ackedTick = 0;
     this.ackedReadId = 0;
     this.vote = undefined;
@@ -115,9 +118,9 @@ export class Progress {
     }
   }
 
-  /** Whether a message with this commit index could advance the peer's commit index. */
+  /** Whether a message with this commit index could advance the peer's commit index, and the peer wants that. */
   canBumpCommit(commit: Index): boolean {
-    return commit > this.sentCommit && this.sentCommit < this.next - 1;
+    return !this.commitMayWait && commit > this.sentCommit && this.sentCommit < this.next - 1;
   }
 
   /** The peer has everything up to `index`. Returns false if that was known before. */

@@ -84,12 +84,12 @@ export function wakeVoters(core: Core): void {
 }
 
 /** Ends quiescence. Restarts the timers, because no peer could be heard meanwhile. */
-export function wake(core: Core): void {
+export function wake(core: Core, sendsHeartbeat = true): void {
   core.idleTicks = 0;
   if (!core.quiesced) return;
   core.quiesced = false;
   core.electionElapsed = 0;
   if (core.role !== 'leader') return;
   for (const peer of core.tracker.peers) peer.recentlyActive = true;
-  core.heartbeatWanted = true;
+  if (sendsHeartbeat) core.heartbeatWanted = true;
 }

@@ -53,9 +53,13 @@ export class PartitionListeners {
     };
   }
 
+  get isWatched(): boolean {
+    return hasAny(this.#ofAdvance) || hasAny(this.#ofStable);
+  }
+
   /** Records were committed or deleted. */
   advanced(): void {
-    if (!this.#isNotifying && (hasAny(this.#ofAdvance) || hasAny(this.#ofStable))) this.#notifyLater();
+    if (!this.#isNotifying && this.isWatched) this.#notifyLater();
   }
 
   /** Leadership, membership, ISR or failure have changed. */

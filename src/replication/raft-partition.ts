@@ -222,6 +222,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   read(offset: Offset, bytesMax: number, atLeastOneBatch: boolean, readCommitted: boolean): LogRead | Promise<LogRead> {
+    this.group.commitInterest.noteRead();
     return this.log.read({ offset, endOffset: this.#readableEnd(readCommitted), bytesMax, atLeastOneBatch });
   }
 
@@ -335,6 +336,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
 
   onAdvance(listener: () => void, readCommitted = false): () => void {
     return this.#listeners.onAdvance(listener, readCommitted);
+  }
+
+  get isWatched(): boolean {
+    return this.#listeners.isWatched;
   }
 
   onStateChange(listener: () => void): () => void {

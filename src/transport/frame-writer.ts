@@ -137,7 +137,7 @@ export class FrameWriter {
       case MessageType.AppendResponse:
         this.#number(message.index);
         this.#flag(message.reject);
-        this.#number(message.hintIndex);
+        this.#number(message.commitMayWait === true ? 1 : message.hintIndex);
         this.#number(message.hintTerm);
         break;
       case MessageType.Vote:

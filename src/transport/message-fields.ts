@@ -4,6 +4,7 @@ import { EntryKind } from '../raft/index.ts';
 // A Raft message is a record in the head of a frame. `from` and `to` follow from the connection. Every record has:
 //   message type u8 | group number u32 | term f64 | fields of the type, in the order of message-types.ts
 // with f64 for numbers and u8 for booleans. A granted vote has its `uncertainTerm`, or 0, in place of `commitTerm`.
+// An accepted append has 1 in place of `hintIndex` for `commitMayWait`; earlier releases ignore that.
 // A record of type 0 defines a group's number on this connection, before its first use:
 //   0 u8 | number u32 | topic id, 16 bytes | partition u32
 // Numbers start at 0. When the table is full, 0 is defined again, which makes all earlier numbers invalid.

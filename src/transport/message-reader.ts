@@ -142,17 +142,11 @@ export class MessageReader {
       case MessageType.Append:
       case CACHED_APPEND:
         return this.#append(type, term, false);
-      case MessageType.AppendResponse:
-        return {
-          type,
-          from,
-          to,
-          term,
-          index: head.number(),
-          reject: head.flag(),
-          hintIndex: head.number(),
-          hintTerm: head.number(),
-        };
+      case MessageType.AppendResponse: {
+        const [index, reject, hintIndex, hintTerm] = [head.number(), head.flag(), head.number(), head.number()];
+        if (reject || hintIndex !== 1) return { type, from, to, term, index, reject, hintIndex, hintTerm };
+        return { type, from, to, term, index, reject, hintIndex: 0, hintTerm, commitMayWait: true };
+      }
       case MessageType.Vote:
       case MessageType.PreVote:
         return { type, from, to, term, lastIndex: head.number(), lastTerm: head.number(), transfer: head.flag() };

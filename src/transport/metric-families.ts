@@ -83,11 +83,7 @@ export function transportFamilies(nodeId: NodeId, metrics: TransportMetrics, clo
     perRpc('rpc_errors_total', 'Messages that were not delivered or not answered.', 'counter', (counters) =>
       (['timeout', 'error', 'dropped'] as const).reduce((sum, status) => sum + withOutcome(counters, status), 0),
     ),
-    ownCounter(
-      'append_entries_sent_total',
-      'Appends sent to followers.',
-      () => metrics.counters('append_entries').sent,
-    ),
+    ownCounter('append_entries_sent_total', 'Appends sent to followers.', () => metrics.appendsSent),
     family('append_entries_size_bytes', 'Size of appends sent to followers.', 'histogram', () =>
       metrics.counters('append_entries').sizeBytes.samples({ node_id: nodeId }),
     ),

@@ -32,6 +32,8 @@ export class TransportMetrics {
   bytesSent = 0;
   bytesReceived = 0;
   writes = 0;
+  /** Without responses, which `append_entries` includes. */
+  appendsSent = 0;
   connectionsOpened = 0;
   connectionsAccepted = 0;
   unidentifiedRefused = 0;

@@ -90,6 +90,7 @@ export class Peer implements LinkOwner {
     }
     const counters = metrics.counters(type);
     counters.sent++;
+    if (message.type === MessageType.Append) metrics.appendsSent++;
     counters.sizeBytes.observe(sizeBytes);
     this.roundTrips.sent(type, group, message);
     return true;

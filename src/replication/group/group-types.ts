@@ -68,6 +68,8 @@ export interface GroupOptions {
   readonly owner: {
     /** Returns the replica that should lead when this node no longer does; undefined if none is suitable. */
     successor(): NodeId | undefined;
+    /** Whether someone waits for the next committed record. */
+    readonly isWatched: boolean;
     /** See MembershipTarget. */
     readonly holders: readonly NodeId[];
   };

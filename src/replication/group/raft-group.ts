@@ -25,6 +25,7 @@ import type { GroupMetrics } from '../metrics.ts';
 import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotSource } from '../snapshots/snapshot-types.ts';
 import { takeOwnership } from './batch-memory.ts';
+import { CommitInterest } from './commit-interest.ts';
 import { EntryLoader } from './entry-loader.ts';
 import { FollowerChecks } from './follower-checks.ts';
 import { GroupMemory } from './group-memory.ts';
@@ -55,6 +56,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly id: GroupId;
   readonly log: PartitionLog;
   readonly metrics: GroupMetrics;
+  readonly commitInterest: CommitInterest;
   /** Whether it is in the scheduler's list of groups to pump. */
   isScheduled = false;
   /** Whether the scheduler omits its ticks. */
@@ -103,6 +105,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#context = options.context;
     this.#owner = options.owner;
     this.metrics = options.metrics;
+    this.commitInterest = new CommitInterest(options.context);
     this.#times = new GroupTimes(options.metrics, options.context.clock);
     this.#snapshots = options.snapshots;
     this.#followerChecks = new FollowerChecks(options.log, options.context);
@@ -326,6 +329,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     if (isAppend) this.#emptyUpTo ??= message.commit;
     if (isAppend && message.entries.length > 0) {
       this.metrics.lastHeartbeatMs = this.#context.clock.monotonicMs();
+      this.commitInterest.noteEntries(message.entries);
       // At once, so that the write starts in this turn of the event loop.
       this.#memory.received.whileAppending(message.entries, release, () => this.pump());
       return;
@@ -424,6 +428,10 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     if (message.type === MessageType.Append && message.entries.length > 0) {
       const done = this.#memory.hold(message.entries);
       if (!transport.send(this.id, message, done)) this.#node.reportUnreachable(message.to);
+      return;
+    }
+    if (message.type === MessageType.AppendResponse) {
+      transport.send(this.id, this.commitInterest.mark(message, this.#node.commitIndex, this.#owner.isWatched));
       return;
     }
     const isTaken = transport.send(this.id, message);
