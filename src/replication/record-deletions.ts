@@ -1,3 +1,4 @@
+import type { Clock } from '../base/index.ts';
 import type { Offset } from '../log/index.ts';
 import type { NodeId, Term } from '../raft/index.ts';
 import type { GroupId, Transport } from '../transport/index.ts';
@@ -5,6 +6,8 @@ import type { RaftPartition } from './raft-partition.ts';
 
 const METHOD = 'replication.log-start';
 const TIMEOUT_MS = 2_000;
+/** A follower may learn the commit index only from the next heartbeat, which comes late on a node with many groups. */
+const COMMIT_WAIT_MS = 1_500;
 
 interface DeletionRequest extends GroupId {
   readonly offset: Offset;
@@ -31,13 +34,15 @@ interface Deletion {
  */
 export class RecordDeletions {
   readonly #transport: Transport;
+  readonly #clock: Clock;
   readonly #find: (id: GroupId) => RaftPartition | undefined;
   /** Entries are removed when the partition is closed on this node, or all members have the entry. */
   readonly #deletions = new Map<RaftPartition, Deletion>();
   readonly #sending = new Set<string>();
 
-  constructor(transport: Transport, find: (id: GroupId) => RaftPartition | undefined) {
+  constructor(transport: Transport, clock: Clock, find: (id: GroupId) => RaftPartition | undefined) {
     this.#transport = transport;
+    this.#clock = clock;
     this.#find = find;
     transport.serve(
       METHOD,
@@ -120,6 +125,7 @@ export class RecordDeletions {
    * rebuilt.
    */
   async #apply(from: NodeId, { topicId, partition, offset, leaderEpoch }: DeletionRequest): Promise<Buffer> {
+    await this.#awaitCommit({ topicId, partition }, offset);
     const mine = this.#find({ topicId, partition });
     if (mine === undefined || mine.leaderEpoch > leaderEpoch) return answer(-1);
     const { log } = mine;
@@ -127,6 +133,21 @@ export class RecordDeletions {
     await log.deleteRecordsBefore(offset);
     this.#remember(mine, offset).informed.set(from, 'voter');
     return answer(log.logStartOffset);
+  }
+
+  /** Waits a moment if this node has the records before `offset`, but does not know yet that they are committed. */
+  async #awaitCommit(id: GroupId, offset: Offset): Promise<void> {
+    const mine = this.#find(id);
+    if (mine === undefined || mine.leaderId === -1) return;
+    if (offset <= mine.log.committedOffset || offset > mine.log.logEndOffset) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = this.#clock.setTimer(COMMIT_WAIT_MS, resolve);
+    const stop = mine.onAdvance(() => {
+      if (offset <= mine.log.committedOffset) resolve();
+    });
+    await promise;
+    timer.cancel();
+    stop();
   }
 }
 

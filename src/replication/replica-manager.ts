@@ -122,7 +122,7 @@ export class ReplicaManager implements PartitionDirectory {
     this.#held = new HeldMessages(clock);
     if (transport !== undefined) {
       const bytesPerSecondMax = (): number => this.#replication().snapshotBytesPerSecondMax;
-      this.#deletions = new RecordDeletions(transport, (id) => this.#directory.find(id));
+      this.#deletions = new RecordDeletions(transport, clock, (id) => this.#directory.find(id));
       this.#snapshots = new SnapshotExchange({
         transport,
         disks,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import type { RaftPartition } from '../../src/replication/raft-partition.ts';
 import { RecordDeletions } from '../../src/replication/record-deletions.ts';
@@ -24,8 +25,8 @@ test('a follower deletes all requested records or none', async () => {
       log.logStartOffset = offset;
     },
   };
-  const partition = { leaderEpoch: 3, log } as unknown as RaftPartition;
-  new RecordDeletions(transport, () => partition);
+  const partition = { leaderId: -1, leaderEpoch: 3, log } as unknown as RaftPartition;
+  new RecordDeletions(transport, systemClock, () => partition);
   const tell = async (offset: number, leaderEpoch = 3): Promise<number> => {
     const start = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, offset, leaderEpoch };
     const { reached } = JSON.parse(`${await handler!(1, Buffer.from(JSON.stringify(start)))}`) as { reached: number };
@@ -110,4 +111,21 @@ test('idle readers of both isolation levels are woken on each replica when the l
   cluster.world.machine(2).run(() => void (cluster.log(2) as UnifiedLog).expireBefore(7));
   await cluster.runFor(1_000);
   assert.deepEqual([...woken], ['2 false', '2 true'], 'by retention');
+});
+
+test('records that are deleted right after they were written do not return with the next leader', async () => {
+  const cluster = new TestCluster(7, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  await cluster.append(['first']);
+  await cluster.runFor(5_000);
+  await cluster.append(['second']);
+  let start: number | undefined;
+  cluster.world.machine(1).run(async () => {
+    start = await cluster.partition(1)!.deleteRecordsBefore(2);
+  });
+  await cluster.until(() => start === 2, 200, 'the deletion');
+  cluster.kill(1);
+  await cluster.until(() => cluster.leader() !== undefined, 10_000, 'another leader');
+  await cluster.runFor(5_000);
+  assert.deepEqual(await cluster.values(cluster.leader()!), []);
 });
