@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
 import {
   ApiKey,
+  type DeleteRecordsResponse,
   type DescribeClusterResponse,
   ErrorCode,
   type ListOffsetsResponse,
@@ -170,6 +171,25 @@ test('DescribeCluster includes fenced brokers on request', async () => {
     [2, true],
     [3, false],
   ]);
+});
+
+test('DeleteRecords of the newest records is retried until a new leader knows the high watermark', async () => {
+  const deleteBefore = async (offset: number): Promise<[number, number]> => {
+    const answer = await client.request<DeleteRecordsResponse>(ApiKey.DeleteRecords, 2, {
+      topics: [{ name: 't', partitions: [{ partitionIndex: 0, offset }] }],
+      timeoutMs: 30_000,
+    });
+    const { errorCode, lowWatermark } = answer.topics[0]!.partitions[0]!;
+    return [errorCode, lowWatermark];
+  };
+  for (const value of ['a', 'b']) await partition.append(batchOf(value), APPEND);
+  partition.holdCommits = true;
+  await partition.append(batchOf('c'), APPEND);
+  partition.leaderEpoch = 2;
+  for (const offset of [-1, 3]) assert.deepEqual(await deleteBefore(offset), [LEADER_NOT_AVAILABLE, -1]);
+  assert.deepEqual(await deleteBefore(1), [0, 1]);
+  partition.commit(3);
+  assert.deepEqual(await deleteBefore(-1), [0, 3]);
 });
 
 describe('ListOffsets', () => {

@@ -8,6 +8,7 @@ import {
   type DeleteRecordsResponseInput,
   ErrorCode,
 } from '../../protocol/index.ts';
+import { knowsHighWatermark } from '../partitions/leader-epochs.ts';
 import { leaderError, localPartition } from '../partitions/partition-lookup.ts';
 import { asRefusal, withinTimeout } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
@@ -65,6 +66,9 @@ async function deleteIn(
   const { cleanupCompact, cleanupDelete, isLinked } = partition.settings;
   if ((cleanupCompact && !cleanupDelete) || isLinked) return refusal(partitionIndex, ErrorCode.POLICY_VIOLATION);
   const { highWatermark, logStartOffset } = partition.status;
+  const needsEnd = asked.offset === TO_HIGH_WATERMARK || asked.offset > highWatermark;
+  // Clients retry this error.
+  if (needsEnd && !knowsHighWatermark(partition)) return refusal(partitionIndex, ErrorCode.LEADER_NOT_AVAILABLE);
   const offset = asked.offset === TO_HIGH_WATERMARK ? highWatermark : asked.offset;
   if (offset < 0 || offset > highWatermark) return refusal(partitionIndex, ErrorCode.OFFSET_OUT_OF_RANGE);
   try {
