@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { cannotSyncFolders, volumeSize } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import {
@@ -16,6 +17,8 @@ import { FolderInUse, LockedFolder } from './node-lock.ts';
 import { WindowsRenames } from './windows-renames.ts';
 
 const NO_FOLDER_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
+const NO_HANDLE_CODES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE']);
+const HANDLE_RETRY_MS = 100;
 
 /**
  * A folder of the operating system's file system. Direct writes use O_DIRECT where the file system has it.
@@ -113,7 +116,7 @@ class NodeDisk implements Disk {
   async syncFolder(path: string): Promise<void> {
     if (!this.#syncsFolders) return;
     try {
-      const folder = await fs.promises.open(this.#at(path), 'r');
+      const folder = await this.#openFolder(path);
       try {
         await folder.sync();
       } finally {
@@ -129,6 +132,26 @@ class NodeDisk implements Disk {
         `the file system of ${this.#root} cannot sync folders (${reason}): after a loss of power, files that were new may be missing, ` +
           'and acknowledged records with them; use a local disk for data that matters',
       );
+    }
+  }
+
+  /**
+   * Waits while there is no file handle. To fail as on a full disk would not be safe: callers have renamed files by now,
+   * and what they write next relies on the new names.
+   */
+  async #openFolder(path: string): Promise<fs.promises.FileHandle> {
+    for (let isFirst = true; ; isFirst = false) {
+      try {
+        return await fs.promises.open(this.#at(path), 'r');
+      } catch (error) {
+        if (!NO_HANDLE_CODES.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      }
+      if (isFirst) {
+        this.#warn(
+          `the sync of ${join(this.#root, path)} waits, because there are too many open files: raise the limit (ulimit -n) or lower max.connections`,
+        );
+      }
+      await sleep(HANDLE_RETRY_MS);
     }
   }
 
@@ -206,7 +229,7 @@ function openDescriptor(path: string, flags: number): Promise<number> {
 
 /**
  * Opens a disk in `folder`, which is created if it is missing. Calls `warn` once for each thing that the file system
- * cannot do, with the consequences. Errors: DiskError with the reason for the operator.
+ * cannot do, with the consequences, and for each sync that waits for a file handle. Errors: DiskError with the reason for the operator.
  */
 export async function nodeDisk(folder: string, warn: (message: string) => void = () => {}): Promise<Disk> {
   const root = resolve(folder);
