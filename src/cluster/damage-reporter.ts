@@ -9,6 +9,7 @@ const RETRY_MS = 1_000;
 /** Failed attempts before an error is logged: a group without a leader may elect one soon. */
 const ATTEMPTS_BEFORE_LOGGED = 5;
 const CALL_TIMEOUT_MS = 5_000;
+const NO_LEADER = 'Its group has no leader that could remove it.';
 
 /** Tells the controller that the sender's replica of a partition is damaged. */
 export interface DamagedReplica {
@@ -39,23 +40,19 @@ export class DamageReporter {
    * node has none any more. Retries while the group cannot do without the replica, since other replicas may come back.
    * Never rejects.
    */
-  async report({ topic, topicId, partition, status }: Partition): Promise<void> {
-    const { channel, metadata, nodeId, logger } = this.#options;
+  async report(replica: Partition): Promise<void> {
+    const { channel, metadata, nodeId } = this.#options;
+    const { topicId, partition } = replica;
     const request: DamagedReplica = { topicId, partition };
     let attempts = 0;
     while (!this.#closed && metadata.state.assignment(topicId, partition)?.holders.includes(nodeId) === true) {
       try {
         await channel.call('controller.replica-damaged', request, { timeoutMs: CALL_TIMEOUT_MS, idempotent: true });
-        logger.warn({ topic, partition }, `the replica of ${topic}-${partition} is rebuilt from the others`);
+        void this.#logOutcome(replica);
         return;
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        if (++attempts === ATTEMPTS_BEFORE_LOGGED) {
-          logger.error(
-            { topic, partition },
-            `${topic}-${partition} stays offline on this node: ${status.failure?.message}. It cannot be rebuilt: ${error.message} ${this.#remedy(topic, request)}`,
-          );
-        }
+        if (++attempts === ATTEMPTS_BEFORE_LOGGED) this.#logOffline(replica, error.message);
         await this.#pause();
       }
     }
@@ -66,7 +63,30 @@ export class DamageReporter {
     for (const timer of this.#timers) timer.cancel();
   }
 
-  #remedy(topic: string, { topicId, partition }: DamagedReplica): string {
+  /** The controller decides by the last report of the leader. The group may have come to need the replica since. */
+  async #logOutcome(replica: Partition): Promise<void> {
+    const { metadata, nodeId, logger } = this.#options;
+    const { topic, topicId, partition } = replica;
+    const assignment = () => metadata.state.assignment(topicId, partition);
+    let checksWithoutLeader = 0;
+    while (!this.#closed && assignment()?.lost.includes(nodeId) === true) {
+      if (metadata.state.topicById(topicId)!.partitions[partition]!.leaderId >= 0) checksWithoutLeader = 0;
+      else if (++checksWithoutLeader === ATTEMPTS_BEFORE_LOGGED) this.#logOffline(replica, NO_LEADER);
+      await this.#pause();
+    }
+    if (this.#closed || assignment()?.holders.includes(nodeId) !== true) return;
+    logger.warn({ topic, partition }, `the replica of ${topic}-${partition} is rebuilt from the others`);
+  }
+
+  #logOffline(replica: Partition, reason: string): void {
+    const { topic, partition, status } = replica;
+    this.#options.logger.error(
+      { topic, partition },
+      `${topic}-${partition} stays offline on this node: ${status.failure?.message}. It cannot be rebuilt: ${reason} ${this.#remedy(replica)}`,
+    );
+  }
+
+  #remedy({ topic, topicId, partition }: Partition): string {
     const { state } = this.#options.metadata;
     const restore = 'restore that file from a copy and start again';
     if (state.assignment(topicId, partition)?.holders.length !== 1) {

@@ -96,3 +96,21 @@ it('a move of two replicas ends although the one that stays is damaged while thr
   await nodes.until(() => replica(2).status.highWatermark === 5, 'node 2 has all records');
   await nodes.write('t', 1, 10);
 });
+
+it('a learner that is damaged as it becomes one of two voters says that it stays offline', async () => {
+  await nodes.createTopic('t', [1]);
+  await nodes.write('t', 5, 10);
+  const { group } = replica(1);
+  const change = group.changeMembership.bind(group);
+  group.changeMembership = (next) => {
+    if (group.membership.learners.length > 0) replica(3).log.distrust('the disk has failed');
+    change(next);
+  };
+  const { controller, metadata } = nodes.controller();
+  await controller.reassign([{ topic: 't', partition: 0, replicas: [1, 3] }]);
+  await nodes.sleep(10_000);
+  assert.deepEqual(metadata.state.assignment(replica(1).topicId, 0)!.lost, [3]);
+  const lines = node(3).lines.join('\n');
+  assert.doesNotMatch(lines, /t-0 is rebuilt/);
+  assert.match(lines, /t-0 stays offline on this node: .*the disk has failed.*--recover/);
+});
