@@ -110,6 +110,7 @@ export class ReplicaManager implements PartitionDirectory {
       logger,
       transport,
       isGone,
+      isInternal,
       stopping,
       disks,
       settings,

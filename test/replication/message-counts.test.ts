@@ -7,8 +7,8 @@ const NODES = [1, 2, 3];
 const QUIET_MS = 2_000;
 
 /** A quiesced group that has had a record, so that its leader knows what the followers want. */
-async function idleCluster(replication = {}) {
-  const cluster = new TestCluster(1, { nodes: NODES, replication, commitsLogStart: () => true });
+async function idleCluster(replication = {}, isInternal = false) {
+  const cluster = new TestCluster(1, { nodes: NODES, replication, isInternal, commitsLogStart: () => true });
   await cluster.until(() => cluster.leader() !== undefined, 30_000);
   await cluster.append(['first']);
   await cluster.runFor(4 * QUIET_MS);
@@ -57,6 +57,14 @@ for (const [name, use] of Object.entries({
 test('with rare heartbeats, all followers get the commit index at once', async () => {
   const { cluster } = await idleCluster({ heartbeatIntervalMs: 500, electionTimeoutMs: 3_000 });
   assert.equal((await messagesOf(cluster, () => cluster.append(['second']))).appends, 4);
+});
+
+test('followers of an internal topic get the commit index at once, which a recovery needs as proof', async () => {
+  const { cluster, follower } = await idleCluster({}, true);
+  await cluster.append(['second']);
+  await cluster.runFor(20);
+  cluster.kill(cluster.leader()!);
+  assert.equal(follower.status.highWatermark, 2);
 });
 
 test('an entry that is no batch is applied by all followers at once', async () => {

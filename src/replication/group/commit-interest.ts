@@ -12,12 +12,15 @@ const READER_MS = 1_000;
  */
 export class CommitInterest {
   readonly #context: GroupContext;
+  /** A recovery commits a transaction only if the surviving replica knew that the decision was committed. */
+  readonly #isInternal: boolean;
   #readMs = Number.NEGATIVE_INFINITY;
   /** The last entry that takes effect only when it is committed, such as a membership change. */
   #urgentIndex: Index = 0;
 
-  constructor(context: GroupContext) {
+  constructor(context: GroupContext, topic: string) {
     this.#context = context;
+    this.#isInternal = context.isInternal(topic);
   }
 
   noteRead(): void {
@@ -31,7 +34,7 @@ export class CommitInterest {
   /** Returns the response to send. `isWatched`: someone waits for the next committed record. */
   mark(response: AppendResponseMessage, commitIndex: Index, isWatched: boolean): AppendResponseMessage {
     const { clock, settings } = this.#context;
-    if (response.reject || isWatched || this.#urgentIndex > commitIndex) return response;
+    if (response.reject || isWatched || this.#isInternal || this.#urgentIndex > commitIndex) return response;
     if (settings.heartbeatIntervalMs > DELAY_MS_MAX || clock.monotonicMs() < this.#readMs + READER_MS) return response;
     return { ...response, commitMayWait: true };
   }

@@ -19,6 +19,8 @@ export interface GroupContext {
   readonly transport: Transport | undefined;
   /** Whether a peer is dead or silent. */
   readonly isGone: (peer: NodeId) => boolean;
+  /** Whether the topic holds the metadata or the state of a coordinator. */
+  readonly isInternal: (topic: string) => boolean;
   readonly stopping: StoppingPeers | undefined;
   readonly disks: DiskPressure;
   readonly settings: ReplicationSettings;

@@ -105,7 +105,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#context = options.context;
     this.#owner = options.owner;
     this.metrics = options.metrics;
-    this.commitInterest = new CommitInterest(options.context);
+    this.commitInterest = new CommitInterest(options.context, options.log.id.topic);
     this.#times = new GroupTimes(options.metrics, options.context.clock);
     this.#snapshots = options.snapshots;
     this.#followerChecks = new FollowerChecks(options.log, options.context);

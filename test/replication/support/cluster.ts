@@ -41,6 +41,8 @@ export interface ClusterOptions {
   readonly sync?: boolean;
   /** See LogManagerOptions. */
   readonly commitsLogStart?: () => boolean;
+  /** Whether all topics count as internal. */
+  readonly isInternal?: boolean;
 }
 
 /** One node, from its start until it stops. */
@@ -243,6 +245,7 @@ export class TestCluster {
         logger,
         transport,
         defer,
+        isInternal: () => this.#options.isInternal === true,
         settings: () => replication,
       });
       await transport.start();
