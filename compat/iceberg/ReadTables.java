@@ -5,7 +5,6 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -76,7 +75,6 @@ public class ReadTables {
     if (value instanceof OffsetDateTime time) return "instant " + DateTimeUtil.microsFromTimestamptz(time);
     if (value instanceof LocalDateTime time) return "local " + DateTimeUtil.microsFromTimestamptz(time.atOffset(ZoneOffset.UTC));
     if (value instanceof LocalDate date) return "date " + date;
-    if (value instanceof LocalTime time) return "time " + time.toNanoOfDay() / 1000;
     if (value instanceof List<?> list) return list.stream().map(ReadTables::canonical).toList();
     var fields = new HashMap<Object, Object>();
     if (value instanceof Record record) for (var field : record.struct().fields()) fields.put(field.name(), canonical(record.getField(field.name())));

@@ -74,6 +74,7 @@ def value_of(type_, version, rng, has_nan):
 
 class Avro:
     schema_type = "AVRO"
+    record_type = "Root"
     has_nan = True
     SCALARS = {
         **{name: name for name in ["long", "int", "double", "float", "boolean", "string", "bytes"]},
@@ -110,6 +111,7 @@ class Avro:
 
 class Protobuf:
     schema_type = "PROTOBUF"
+    record_type = "Root"
     has_nan = True
     SCALARS = {"long": "sint64", "int": "int32", "unsigned": "uint64", "double": "double", "float": "float", "boolean": "bool", "string": "string", "bytes": "bytes", "instant": "google.protobuf.Timestamp"}
 
@@ -225,6 +227,7 @@ class PlainJson:
 
 class JsonSchema(PlainJson):
     schema_type = "JSON"
+    record_type = None
 
     def __init__(self, rng):
         super().__init__(rng)

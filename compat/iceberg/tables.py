@@ -112,6 +112,8 @@ def consume(topic):
         elif value is not None:
             version = next(at for at, mark in enumerate(marks) if value.startswith(mark))
             row.update(formats[topic].decode(value[len(marks[version]) :], version))
+            if marks[version]:
+                row.update(_schema_id=int.from_bytes(marks[version], "big"), _record_type=formats[topic].record_type)
         rows.append(row)
     consumer.close()
     return rows
@@ -132,7 +134,7 @@ def canonical(value):
     if isinstance(value, dt.date):
         return f"date {value}"
     if isinstance(value, dt.time):
-        return f"time {((value.hour * 60 + value.minute) * 60 + value.second) * 10**6 + value.microsecond}"
+        return value.isoformat(timespec="microseconds")
     if isinstance(value, list):
         return [canonical(each) for each in value]
     return {name: canonical(each) for name, each in value.items() if each is not None}
@@ -181,7 +183,7 @@ OPERATORS = {"lt": operator.lt, "lt-eq": operator.le, "eq": operator.eq, "gt-eq"
 def filters_of(topic, rows, rng):
     """(column, operator, value). The extremes of a column are the bounds of some file. The first filter leaves out most files."""
     filters = [("_timestamp", "gt-eq", max(row["_timestamp"] for row in rows)), ("name", "is-null", None)]
-    scalars = [name for name, type_ in fields_of(formats[topic].type, 0) if type_ in ("decimal", "unsigned", "date", "time", "local")]
+    scalars = [name for name, type_ in fields_of(formats[topic].type, 0) if type_ in ("decimal", "unsigned", "date", "local")]
     for column in ["_timestamp", "_offset", "id", "name", "ratio", "at", "region", *scalars[:5]]:
         values = sorted(row[column] for row in rows if row.get(column) is not None and (column != "ratio" or math.isfinite(row[column])))
         filters.append(rng.choice([(column, "lt-eq", values[0]), (column, "gt-eq", values[-1])]))
@@ -194,7 +196,7 @@ def expression(column, name, value, schema):
     """A filter in the JSON of Iceberg's REST API."""
     if name == "is-null":
         return {"type": name, "term": column}
-    if isinstance(value, (dt.date, dt.time)):
+    if isinstance(value, dt.date):
         value = value.isoformat()
     elif hasattr(schema.find_field(column).field_type, "scale"):
         value = f"{Decimal(value):.{schema.find_field(column).field_type.scale}f}"

@@ -87,10 +87,10 @@ export type NodeLoad =
   | { readonly nodeId: number; readonly metrics: { readonly loopBusy: readonly (number | null)[] } }
   | { readonly nodeId: number; readonly missing: string };
 
-/** An Iceberg table that cannot be written, is late, or lacks a setting's effect. */
+/** An Iceberg table that cannot be written, is late, has recently lost values, or lacks a setting's effect. */
 export interface TroubledTable {
   readonly topic: string;
-  readonly trouble: 'failing' | 'late' | 'setting';
+  readonly trouble: 'failing' | 'late' | 'incomplete' | 'setting';
 }
 
 /** What the diagnosis of a cluster needs beyond Kafka's APIs. */

@@ -120,9 +120,9 @@ export function linkProblems(links: readonly DescribedLink[]): Problem[] {
   });
 }
 
-/** One problem for the Iceberg tables that fail, and one for those that are only late. */
+/** One problem for each kind of trouble of Iceberg tables. */
 export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVisible): Problem[] {
-  return (['failing', 'late', 'setting'] as const).flatMap((trouble): Problem[] => {
+  return (['failing', 'late', 'incomplete', 'setting'] as const).flatMap((trouble): Problem[] => {
     const some = tables.filter((table) => table.trouble === trouble);
     if (some.length === 0) return [];
     const topics = some.every(isVisible) ? listed(some.map(({ topic }) => topic)) : counted(some.length, 'topic');
@@ -136,6 +136,11 @@ export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVis
       late: {
         state: `${verb} more than ten minutes late`,
         advice: `Check the load of the writing node and the store. ${hurry}`,
+      },
+      incomplete: {
+        state: 'had misfits or missed records in the last day',
+        advice:
+          'The status of the tables counts both. The column _error explains each misfit, and the log names the missed offsets.',
       },
       setting: {
         state: `${verb} not partitioned as iceberg.partition.by says`,

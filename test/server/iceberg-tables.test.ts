@@ -78,3 +78,14 @@ test('tables that fail, or are ten minutes behind their interval, are problems',
     ],
   );
 });
+
+test('misfits and missed records are a problem for a day', async () => {
+  const report = { id: 'c/a', lagRecords: 0, completeMs: NOW_MS, error: null, warning: null };
+  const troubledAfter = (hours: number) => {
+    const tables = tablesOf({ a: {} });
+    const all = tables.all().map((table) => ({ ...table, pointer: { incompleteMs: NOW_MS - hours * 60 * MINUTE_MS } }));
+    return Object.assign(tables, { all: () => all }).troubled(async () => [report]);
+  };
+  assert.match(tableProblems(await troubledAfter(23), () => true)[0]!.text, /had misfits or missed records/);
+  assert.deepEqual(await troubledAfter(25), []);
+});

@@ -17,6 +17,8 @@ const POINTER = 'pointer';
 const CHECK_MS = 1_000;
 /** Lag beyond the commit interval from which a table is late, as for the alert IcebergTableLags. */
 const LATE_MS = 600_000;
+/** How long misfits and missed records are reported. Their counts stay. */
+const INCOMPLETE_MS = 86_400_000;
 
 interface Sources {
   readonly nodeId: number;
@@ -122,6 +124,7 @@ export class IcebergTables {
         report.lagRecords !== null && tableLagMs(pointer, report, nowMs) > settings.commitIntervalMs + LATE_MS;
       if (report.error !== null) return [{ topic, trouble: 'failing' }];
       if (isLate) return [{ topic, trouble: 'late' }];
+      if (nowMs - (pointer?.incompleteMs ?? 0) < INCOMPLETE_MS) return [{ topic, trouble: 'incomplete' }];
       return report.warning === null ? [] : [{ topic, trouble: 'setting' }];
     });
   }

@@ -25,6 +25,8 @@ export interface TablePointer {
   readonly misfitRecords: number;
   /** Offsets that were deleted from the topic before they were read. */
   readonly missedRecords: number;
+  /** Time of the last commit with misfits or missed records. */
+  readonly incompleteMs?: number;
 }
 
 /** A table, or a topic that should get one. */

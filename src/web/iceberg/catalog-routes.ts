@@ -15,6 +15,8 @@ const ENDPOINTS = [
   'HEAD /v1/{prefix}/namespaces/{namespace}/tables/{table}',
 ];
 
+const LEVEL_SEPARATOR = '\x1f';
+
 const ERROR_TYPES: Readonly<Record<number, string>> = {
   400: 'BadRequestException',
   401: 'NotAuthorizedException',
@@ -87,7 +89,10 @@ export function catalogRoutes(app: FastifyInstance, tableStore: TableStore): voi
     '/iceberg/v1/namespaces/:namespace/tables/:table',
     schemaOf('The current metadata of a table'),
     async ({ params, method, services }, reply) => {
-      const table = params.namespace === NAMESPACE ? await findTable(services, params.table, 'Read') : undefined;
+      // ClickHouse and PyIceberg take the dots of a topic's name for levels of the namespace.
+      const [namespace, ...levels] = params.namespace.replaceAll(LEVEL_SEPARATOR, '.').split('.');
+      const name = [...levels, params.table].join('.');
+      const table = namespace === NAMESPACE ? await findTable(services, name, 'Read') : undefined;
       if (table === undefined || !exists(table)) {
         const remedy = `topics with iceberg.enable=true have one in the namespace ${NAMESPACE}`;
         throw new NotFoundError('Table', `there is no table ${params.namespace}.${params.table}: ${remedy}`);

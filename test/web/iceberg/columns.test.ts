@@ -129,7 +129,7 @@ test('a JSON Schema decides the types that it names, and the values decide the o
   });
 });
 
-test('plain JSON gets columns as its fields appear, and what does not fit keeps its bytes', async () => {
+test('plain JSON gets columns as its fields appear, also for values of another type', async () => {
   const table = newTable();
   await table.append(
     '{"n":1,"x":1,"to":{"city":"Oslo"},"later":[]}',
@@ -147,6 +147,7 @@ test('plain JSON gets columns as its fields appear, and what does not fit keeps 
     x: 'double',
     to: 'struct(city varchar, zip bigint)',
     mixed: 'varchar',
+    n_double: 'double',
     later: 'struct(at timestamptz)[]',
     _decoded_value: 'bigint[]',
   });
@@ -154,12 +155,14 @@ test('plain JSON gets columns as its fields appear, and what does not fit keeps 
     { n: 1, x: 1, to: { city: 'Oslo' } },
     { n: 9007199254740993n, x: 1.5, mixed: '1' },
     { mixed: 'a' },
-    { x: 2, _value: '{\\x22n\\x22:1.5,\\x22x\\x22:2}', _error: 'n has the type long, which cannot hold 1.5' },
+    { x: 2, n_double: 1.5 },
     { to: { city: null, zip: 7 }, later: [{ at: '2026-01-01 00:00:00+00' }] },
     { _value: '{broken', _error: 'the value is text, and has no fields' },
     { _decoded_value: [1] },
   ]);
-  assert.equal(table.pointer!.misfitRecords, 2);
+  assert.equal(table.pointer!.misfitRecords, 1);
+  assert.match(table.warnings.join(), /lack values of 1 new record, first at offset 5 of partition 0/);
+  assert.equal(table.pointer!.incompleteMs, table.nowMs);
 });
 
 test('a whole number that JSON writes as a double makes a double column', async () => {
@@ -173,18 +176,18 @@ test('a whole number that JSON writes as a double makes a double column', async 
   assert.deepEqual([(await table.rows()).map((row) => row['a']), table.pointer!.misfitRecords], [[10, 10.5], 0]);
 });
 
-test('a string that Avro promotes to bytes stays text, unless it is no UTF-8', async () => {
+test('a string that Avro promotes to bytes stays text as far as possible, and gets a column for the bytes', async () => {
   const table = newTable();
   const [before, after] = ['string', 'bytes'].map((type) => table.register('AVRO', avro({ text: type })));
   const header = (await after!('{"text":""}')).subarray(0, 5);
   const withByte = (byte: number) => Buffer.concat([header, Buffer.of(2, byte)]);
   await table.append(await before!('{"text":"a"}'), withByte(0x62), withByte(0xff));
   assert.deepEqual(
-    (await table.rows()).map((row) => [row['text'], row['_error']]),
+    (await table.rows()).map((row) => [row['text'], row['text_binary'], row['_error']]),
     [
-      ['a', null],
-      ['b', null],
-      ['/w==', 'text has the type string, which cannot hold bytes'],
+      ['a', undefined, null],
+      ['b', 'b', null],
+      ['/w==', '\\xFF', null],
     ],
   );
 });
@@ -216,6 +219,74 @@ test('objects with many names are maps, and fields beyond the limit are reported
   await table.append(JSON.stringify({ labels: many(101), ...many(1_000) }));
   assert.equal((await table.columns())['labels'], 'map(varchar, bigint)');
   assert.match((await table.rows())[0]!['_error'], /^f986 has no column: a table has at most 1000/);
+});
+
+test('names that are data go to maps, and leave room for other fields', async () => {
+  const table = newTable();
+  const skus = Object.fromEntries(Array.from({ length: 1_000 }, (_, at) => [`sku${at}`, at]));
+  await table.append('{"items":{"sku0":1},"days":{"2026-01-31":1.5},"user12345":true}');
+  await table.append(JSON.stringify({ items: skus }));
+  await table.append('{"coupon":"spring","items":{"sku0":2,"new":3},"user67890":false}');
+  assert.deepEqual(await table.columns(), {
+    items: 'struct(sku0 bigint, _other map(varchar, bigint))',
+    days: 'map(varchar, double)',
+    _other: 'map(varchar, boolean)',
+    coupon: 'varchar',
+  });
+  const [, second, third] = await table.values();
+  const { sku0, ...others } = skus;
+  assert.deepEqual(second, { items: { sku0, _other: others } });
+  assert.deepEqual(third, { coupon: 'spring', items: { sku0: 2, _other: { new: 3 } }, _other: { user67890: false } });
+});
+
+test('a compatible change of a schema keeps its values in typed columns', async () => {
+  const table = newTable();
+  const price = (scale: number) => ({ type: 'bytes', logicalType: 'decimal', precision: 10, scale });
+  const version = (number: string, scale: number) =>
+    table.register(
+      'AVRO',
+      avro({ n: number, price: price(scale), all: { type: 'array', items: number }, to: avro({ n: number }, 'To') }),
+    );
+  const [before, after] = [version('int', 1), version('double', 2)];
+  await table.append(await before('{"n":1,"price":1.5,"all":[1],"to":{"n":1}}'));
+  await table.append(await after('{"n":1.5,"price":1.25,"all":[2.5],"to":{"n":3.5}}'));
+  // A new writer declares both schemas again.
+  table.send(await before('{"n":2,"price":2.5,"all":[2],"to":{"n":2}}'));
+  await table.write(table.newWriter());
+  assert.deepEqual(await table.values(), [
+    { n: 1, price: 1.5, all: [1], to: { n: 1 } },
+    { all: [null], to: { n: null, n_double: 3.5 }, n_double: 1.5, price_decimal2: 1.25, all_list: [2.5] },
+    { n: 2, price: 2.5, all: [2], to: { n: 2, n_double: 2 }, n_double: 2, price_decimal2: 2.5, all_list: [2] },
+  ]);
+});
+
+test('a struct gets new fields also after its name had another type', async () => {
+  const table = newTable();
+  for (const value of ['{"to":{"a":1},"n":1}', '{"to":"Oslo"}', '{"to":{"b":2},"n":2.0}']) await table.append(value);
+  assert.deepEqual(await table.columns(), {
+    to: 'struct(a bigint, b bigint)',
+    n: 'bigint',
+    to_string: 'varchar',
+    n_double: 'double',
+  });
+  assert.equal(table.pointer!.misfitRecords, 0);
+});
+
+test('a row names its schema and type, and a time of day is text', async () => {
+  const table = newTable();
+  const fields = { at: { type: 'int', logicalType: 'time-millis' } };
+  for (const name of ['Paid', 'Refunded'])
+    table.send(await table.register('AVRO', avro(fields, name))('{"at":"09:00:00"}'));
+  await table.append('{"at":"noon"}');
+  assert.deepEqual(await table.columns(), { at: 'varchar' });
+  assert.deepEqual(
+    (await table.rows()).map((row) => [row['_schema_id'], row['_record_type'], row['at']]),
+    [
+      [1, 'Paid', '09:00:00.000'],
+      [2, 'Refunded', '09:00:00.000'],
+      [null, null, 'noon'],
+    ],
+  );
 });
 
 test('lists with more items than a chunk has rows keep their nulls', async () => {
@@ -275,10 +346,10 @@ test('bounds enclose the values of a file', async () => {
   assert.deepEqual(Reflect.get(file!, 'column_sizes'), [], 'PyIceberg needs this map');
   const of = <Value>(entries: readonly { key: number; value: Value }[], id: number) =>
     entries.find(({ key }) => key === id)?.value;
-  assert.deepEqual([of(file!.null_value_counts, 12), of(file!.nan_value_counts, 12)], [1, 1]);
-  assert.deepEqual([of(file!.lower_bounds, 12)!.readDoubleLE(), of(file!.upper_bounds, 12)!.readDoubleLE()], [-0, 0]);
+  assert.deepEqual([of(file!.null_value_counts, 14), of(file!.nan_value_counts, 14)], [1, 1]);
+  assert.deepEqual([of(file!.lower_bounds, 14)!.readDoubleLE(), of(file!.upper_bounds, 14)!.readDoubleLE()], [-0, 0]);
   assert.deepEqual(
-    [`${of(file!.lower_bounds, 13)}`, `${of(file!.upper_bounds, 13)}`],
+    [`${of(file!.lower_bounds, 15)}`, `${of(file!.upper_bounds, 15)}`],
     ['\ufeffa', `\ufeff${'b'.repeat(14)}c`],
   );
   assert.equal(`${lowerBound('string', '😀'.repeat(17))}`, '😀'.repeat(16));

@@ -16,6 +16,7 @@ import { schemaOf } from '../../../src/web/iceberg/format/table-metadata.ts';
 import { ParquetEngine } from '../../../src/web/iceberg/parquet/engine.ts';
 import { typeText } from '../../../src/web/iceberg/parquet/sql-text.ts';
 import { TableFolder } from '../../../src/web/iceberg/table-folder.ts';
+import { ENGINE_BYTES } from '../../../src/web/iceberg/writer-messages.ts';
 import { loadVersion, type TableVersion } from '../../../src/web/iceberg/writing/commit.ts';
 import { TableWriter, type WriterParts } from '../../../src/web/iceberg/writing/table-writer.ts';
 import type { ReadEvent, TopicSource } from '../../../src/web/iceberg/writing/topic-source.ts';
@@ -27,9 +28,11 @@ export const MINUTE_MS = 60_000;
 export type Row = Record<string, any>;
 
 /** Opens DuckDB for the tests of one file, and returns a function that makes a topic with a table. */
-export async function tableMaker(): Promise<(settings?: Partial<IcebergSettings>) => TestTable> {
+export async function tableMaker(
+  engineBytes = ENGINE_BYTES,
+): Promise<(settings?: Partial<IcebergSettings>) => TestTable> {
   const folder = mkdtempSync(join(tmpdir(), 'chronik-test-'));
-  const engine = await ParquetEngine.open(folder, 256 * 1024 * 1024);
+  const engine = await ParquetEngine.open(folder, engineBytes);
   const instance = await DuckDBInstance.create(':memory:', { threads: '1', autoinstall_known_extensions: 'false' });
   const connection = await instance.connect();
   await connection.run("set TimeZone='UTC'");
@@ -174,7 +177,9 @@ export class TestTable implements TopicSource {
 
   /** The columns for values, with their types in SQL. */
   async columns(): Promise<Record<string, string>> {
-    const fields = schemaOf((await this.version()).metadata).fields.slice(8);
+    const fields = schemaOf((await this.version()).metadata)
+      .fields.slice(8)
+      .filter(({ name }) => !/^_(schema_id|record_type)$/.test(name));
     return Object.fromEntries(fields.map(({ name, type }) => [name, typeText(type).replaceAll('"', '')]));
   }
 
@@ -192,10 +197,10 @@ export class TestTable implements TopicSource {
     return rows.sort((a, b) => a['_kafka_partition'] - b['_kafka_partition'] || a['_offset'] - b['_offset']);
   }
 
-  /** The rows without nulls, and without the columns that every record fills. */
+  /** The rows without nulls, and without the columns that every record, or every one with a schema, fills. */
   async values(): Promise<Row[]> {
     const isShown = ([name, value]: [string, unknown]): boolean =>
-      value !== null && !/^_(kafka_partition|offset|timestamp|headers|is_tombstone)$/.test(name);
+      value !== null && !/^_(kafka_partition|offset|timestamp|headers|is_tombstone|schema_id|record_type)$/.test(name);
     return (await this.rows()).map((row) => Object.fromEntries(Object.entries(row).filter(isShown)));
   }
 

@@ -124,6 +124,8 @@ class Walk {
         return ANY_DECIMAL;
       case 'duration':
         return this.#struct(['months', 'days', 'millis'].map((name) => [name, 'long']));
+      // Spark refuses every table that has a column of the type `time`.
+      case 'time':
       case 'uuid':
         return 'string';
       default:

@@ -1,13 +1,12 @@
 import { PARTITION_PREFIX } from '../format/partition-spec.ts';
-import type { Field, Type } from '../format/schema.ts';
+import { type Field, type Primitive, scaleOf, type Type } from '../format/schema.ts';
 import type { Columns } from '../format/table-metadata.ts';
+import { isMap, withOtherNames } from './data-names.ts';
 import { RECORD_COLUMNS, valueFields } from './record-columns.ts';
 import { itemOf, type Shape, type StructShape } from './shape.ts';
 
 /** Maximum number of field ids in a table, nested ones included. */
 export const FIELDS_MAX = 1_000;
-/** An object without a schema that has more names becomes a map. */
-const INFERRED_FIELDS_MAX = 100;
 const NAME_LENGTH_MAX = 200;
 /** Iceberg's metadata columns, and the name that DuckDB gives the id of a nested column. */
 const RESERVED = [
@@ -28,7 +27,7 @@ export function sourceName({ name, doc }: Field): string {
   return doc === undefined ? name : (JSON.parse(doc.slice(RENAMED.length)) as string);
 }
 
-/** Adds columns for the fields of `shape` that have none. No column is changed or removed. */
+/** Adds columns for the fields of `shape` that have none of a suitable type. No column is changed or removed. */
 export function evolved(columns: Columns, shape: StructShape): Columns {
   const evolution = new Evolution(columns.lastId);
   const fields = evolution.fields(valueFields(columns), shape, RECORD_COLUMNS.fields);
@@ -44,17 +43,19 @@ class Evolution {
   }
 
   /** `beside`: other columns of the same struct, whose names are taken. */
-  fields(known: readonly Field[], shape: StructShape, beside: readonly Field[] = []): Field[] {
+  fields(known: readonly Field[], found: StructShape, beside: readonly Field[] = []): Field[] {
+    const bySource = Map.groupBy(known, sourceName);
+    const shape = withOtherNames(found, new Set(bySource.keys()), beside.length === 0);
     const fields = known.map((field) => ({
       ...field,
       type: this.#extended(field.type, shape.fields.get(sourceName(field))),
     }));
-    const sources = new Set(known.map(sourceName));
     const taken = new Set([...RESERVED, ...[...beside, ...known].map(({ name }) => name.toLowerCase())]);
     for (const [source, each] of shape.fields) {
-      const type = sources.has(source) ? undefined : this.#created(each);
+      const earlier = bySource.get(source);
+      const type = earlier?.some((field) => takes(field.type, each)) ? undefined : this.#created(each);
       if (type === undefined) continue;
-      const name = columnName(source, taken);
+      const name = columnName(earlier === undefined ? source : `${source}_${typeName(type)}`, taken);
       taken.add(name.toLowerCase());
       const doc = name === source ? {} : { doc: RENAMED + JSON.stringify(source) };
       fields.push({ id: ++this.lastId, name, required: false, type, ...doc });
@@ -75,7 +76,7 @@ class Evolution {
   #created(shape: Shape): Type | undefined {
     if (this.lastId >= FIELDS_MAX) return undefined;
     if (typeof shape !== 'object') return shape;
-    if (shape.kind === 'struct' && (shape.isDeclared || shape.fields.size <= INFERRED_FIELDS_MAX)) {
+    if (shape.kind === 'struct' && !isMap(shape)) {
       const fields = this.fields([], shape);
       return fields.length === 0 ? undefined : { type: 'struct', fields };
     }
@@ -86,6 +87,29 @@ class Evolution {
     const [keyId, valueId] = [++this.lastId, ++this.lastId];
     return { type: 'map', 'key-id': keyId, key: 'string', 'value-id': valueId, 'value-required': false, value: item };
   }
+}
+
+/** Whether a column needs no sibling for values of this shape. A struct can get further fields. */
+function takes(type: Type, shape: Shape): boolean {
+  if (shape === undefined) return true;
+  if (type === 'string') return shape !== 'binary';
+  if (typeof type === 'string') return typeof shape === 'string' && holds(type, shape);
+  if (typeof shape === 'string') return false;
+  if (type.type === 'struct') return shape.kind === 'struct';
+  if ((type.type === 'list') !== (shape.kind === 'list')) return false;
+  return takes(type.type === 'list' ? type.element : type.value, itemOf(shape));
+}
+
+function holds(type: Primitive, other: Primitive): boolean {
+  if (type === other || (type === 'binary' && other === 'string') || (type === 'double' && other === 'long'))
+    return true;
+  const [scale, otherScale] = [scaleOf(type), other === 'long' ? 0 : scaleOf(other)];
+  return scale !== undefined && otherScale !== undefined && scale >= otherScale;
+}
+
+function typeName(type: Type): string {
+  if (typeof type !== 'string') return type.type;
+  return scaleOf(type) === undefined ? type : `decimal${scaleOf(type)}`;
 }
 
 /** Engines ignore the case of names, and take a dot for nesting. */

@@ -27,6 +27,9 @@ export const RECORD_COLUMNS: Columns = {
 /** The column of values that have no fields, such as arrays. */
 export const WHOLE_VALUE = '_decoded_value';
 
+/** The sources of the columns `_schema_id` and `_record_type`, which come with the first record that has a schema. */
+export const [SCHEMA_ID, RECORD_TYPE] = ['.schema_id', '.record_type'];
+
 export function valueFields({ fields }: Columns): readonly Field[] {
   return fields.slice(RECORD_COLUMNS.fields.length);
 }

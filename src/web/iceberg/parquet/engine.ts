@@ -16,7 +16,19 @@ const OPTIONS = [
   "row_group_size_bytes '32MB'",
   // Gives up a dictionary early for columns with many different values.
   'dictionary_size_limit 2000',
+  // DuckDB allocates this for each text column in advance; its default of 1 MB ends a table with 350 of them.
+  'string_dictionary_page_size_limit 65536',
 ].join();
+
+/**
+ * Each column holds two blocks in memory, and only a database with a file can have small ones. Nothing is committed, and
+ * no row group gets full, so the file stays empty.
+ */
+const STAGING = "block_size 16384, row_group_size 1073741824, storage_version 'v1.2.0'";
+
+export function isOutOfMemory(error: unknown): boolean {
+  return /Out of Memory|(could not|failed to) (allocate|pin)/i.test((error as Error).message);
+}
 
 /** A Parquet file in the engine's folder. */
 export interface LocalFile {
@@ -31,6 +43,7 @@ export class ParquetEngine {
   readonly #folder: string;
   readonly #paths: string[] = [];
   #fields: readonly Field[] = [];
+  #isBegun = false;
   #staging: { readonly appender: DuckDBAppender; readonly chunk: DuckDBDataChunk } | undefined;
 
   private constructor(instance: DuckDBInstance, connection: DuckDBConnection, folder: string) {
@@ -51,14 +64,17 @@ export class ParquetEngine {
       // Required for a limit of row groups in bytes. One thread keeps the order anyway.
       preserve_insertion_order: 'false',
     });
-    return new ParquetEngine(instance, await instance.connect(), folder);
+    const connection = await instance.connect();
+    await connection.run(`attach ${literal(join(folder, 'staging'))} as staging (${STAGING}); use staging`);
+    return new ParquetEngine(instance, connection, folder);
   }
 
   /** Begins work with these columns, without rows. */
   async begin(fields: readonly Field[]): Promise<void> {
     await this.clear();
     this.#fields = fields;
-    await this.#connection.run(`create table staged (${definitions(fields)}, ${GROUP} int)`);
+    this.#isBegun = true;
+    await this.#connection.run(`begin; create table staged (${definitions(fields)}, ${GROUP} int)`);
     const appender = await this.#connection.createAppender('staged');
     const types = Array.from({ length: fields.length + 1 }, (_, column) => appender.columnType(column));
     this.#staging = { appender, chunk: DuckDBDataChunk.create(types) };
@@ -99,7 +115,8 @@ export class ParquetEngine {
     this.#staging = undefined;
     staging?.appender.clear();
     staging?.appender.closeSync();
-    await this.#connection.run('drop table if exists staged');
+    if (this.#isBegun) await this.#connection.run('rollback');
+    this.#isBegun = false;
     for (const path of this.#paths.splice(0)) await rm(path, { force: true });
   }
 

@@ -1,15 +1,17 @@
 import { isObject } from '../../../decoding/index.ts';
 import type { Vector } from '../../duckdb/index.ts';
+import { isOtherName, OTHER_NAMES } from '../columns/data-names.ts';
 import { FIELDS_MAX, sourceName } from '../columns/evolution.ts';
 import { isVoid } from '../columns/shape.ts';
 import type { Field, ListType, MapType, Type } from '../format/schema.ts';
 import { type Builder, mismatch, type RowContext, scalarBuilder } from './scalar-builders.ts';
+import { type FieldBuilder, VariantBuilder } from './variant-builder.ts';
 import { listItems, Slots, structChild } from './vectors.ts';
 
 /** How DuckDB stores a list: the index of its first item and their number, with 64 bits each. */
 const LIST_BYTES = 16;
-/** Limits the memory of one record, whose list may have many empty items of a type with many fields. */
-const ROWS_BYTES_MAX = 128 * 1024 * 1024;
+
+type Fields = Readonly<Record<string, unknown>>;
 
 export function builderOf(id: number, type: Type, place: string, context: RowContext): Builder {
   if (typeof type !== 'string')
@@ -24,31 +26,62 @@ export function builderOf(id: number, type: Type, place: string, context: RowCon
 /** The builders of some fields, which get one value each from an object. */
 export class FieldBuilders {
   readonly builders: readonly Builder[];
-  readonly #bySource: ReadonlyMap<string, Builder>;
+  readonly #bySource = new Map<string, FieldBuilder>();
+  readonly #others: FieldBuilder | undefined;
   readonly #prefix: string;
   readonly #context: RowContext;
 
   constructor(fields: readonly Field[], prefix: string, context: RowContext) {
     this.builders = fields.map(({ id, name, type }) => builderOf(id, type, prefix + name, context));
-    this.#bySource = new Map(fields.map((field, at) => [sourceName(field), this.builders[at]!]));
+    for (const [source, some] of Map.groupBy(this.builders, (_, at) => sourceName(fields[at]!)))
+      this.#bySource.set(source, some.length === 1 ? some[0]! : new VariantBuilder(some, context));
+    this.#others = this.#bySource.get(OTHER_NAMES);
+    this.#bySource.delete(OTHER_NAMES);
     this.#prefix = prefix;
     this.#context = context;
   }
 
-  /** `length`: the number of values that each builder has afterwards. */
-  put(object: Readonly<Record<string, unknown>> | undefined, length: number): void {
+  /** `length`: the number of values that each builder has afterwards. `defaults`: for the fields that `object` lacks. */
+  put(object: Fields | undefined, length: number, defaults?: Fields): void {
+    let others: [string, unknown][] | undefined;
     for (const name in object) {
       const builder = this.#bySource.get(name);
       if (builder !== undefined) builder.put(object[name] ?? null);
-      else if (!isVoid(object[name]))
+      else if (this.#isOther(name)) {
+        others ??= [];
+        others.push([name, object[name]]);
+      } else if (!isVoid(object[name]))
         this.#context.misfit ??= `${this.#prefix}${name.slice(0, 100)} has no column: a table has at most ${FIELDS_MAX}`;
+    }
+    if (others !== undefined) this.#others!.put(Object.fromEntries(others));
+    for (const name in defaults) {
+      const builder = this.#bySource.get(name);
+      if (builder !== undefined && builder.length < length) builder.put(defaults[name] ?? null);
     }
     for (const builder of this.builders) if (builder.length < length) builder.put(null);
   }
 
-  lacks(object: Readonly<Record<string, unknown>>): boolean {
-    for (const name in object) if (this.#bySource.get(name)?.lacks(object[name]) ?? !isVoid(object[name])) return true;
+  lacks(object: Fields): boolean {
+    for (const name in object) if (this.#lacks(name, object[name] ?? null)) return true;
     return false;
+  }
+
+  lacking(object: Fields): Fields {
+    const entries = Object.entries(object).filter(([name, value]) => this.#lacks(name, value ?? null));
+    return Object.fromEntries(
+      entries.map(([name, value]) => [name, this.#bySource.get(name)?.lacking(value) ?? value]),
+    );
+  }
+
+  #lacks(name: string, value: unknown): boolean {
+    const builder = this.#bySource.get(name);
+    if (builder !== undefined) return !builder.fits(value) || builder.lacks(value);
+    if (!this.#isOther(name)) return !isVoid(value);
+    return !this.#others!.fits({ value }) || this.#others!.lacks({ value });
+  }
+
+  #isOther(name: string): boolean {
+    return this.#others !== undefined && isOtherName(name, this.#prefix !== '');
   }
 }
 
@@ -76,8 +109,16 @@ class StructBuilder implements Builder {
     this.#fields.put(object, this.length);
   }
 
+  fits(value: unknown): boolean {
+    return value === null || isObject(value);
+  }
+
   lacks(value: unknown): boolean {
     return isObject(value) && this.#fields.lacks(value);
+  }
+
+  lacking(value: unknown): unknown {
+    return isObject(value) ? this.#fields.lacking(value) : value;
   }
 
   moveTo(vector: Vector): void {
@@ -116,7 +157,7 @@ class ListBuilder implements Builder {
     const first = this.#items.length;
     const keys = items !== undefined && this.#keys !== undefined ? Object.keys(value as object) : undefined;
     for (let index = 0; items !== undefined && index < items.length; index++) {
-      if (this.#context.bytes > ROWS_BYTES_MAX) {
+      if (this.#context.bytes > this.#context.bytesMax) {
         this.#context.misfit ??= `${this.#place} is too large for one row`;
         break;
       }
@@ -132,8 +173,16 @@ class ListBuilder implements Builder {
     this.#slots.view.setUint32(at + 8, this.#items.length - first, true);
   }
 
+  fits(value: unknown): boolean {
+    return value === null || this.#itemsOf(value)?.every((item) => this.#items.fits(item ?? null)) === true;
+  }
+
   lacks(value: unknown): boolean {
     return this.#itemsOf(value)?.some((item) => this.#items.lacks(item)) === true;
+  }
+
+  lacking(value: unknown): unknown {
+    return this.#keys === undefined && Array.isArray(value) ? value.map((item) => this.#items.lacking(item)) : value;
   }
 
   moveTo(vector: Vector): void {

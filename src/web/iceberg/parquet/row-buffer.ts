@@ -11,10 +11,14 @@ import { chunkVector } from './vectors.ts';
 /** The capacity of DuckDB's chunks. */
 const ROWS_MAX = 2_048;
 const BYTES_MAX = 4 * 1024 * 1024;
+/** What a row may take beyond twice its record. A list of many small items of a type with many fields could take far more. */
+const ROW_EXCESS_BYTES = 16 * 1024 * 1024;
 
 /** A record's value, as far as it could be decoded. */
 export interface RowValue {
   readonly fields?: Readonly<Record<string, unknown>> | undefined;
+  /** Fields that say which schema the value has. */
+  readonly origin?: Readonly<Record<string, unknown>> | undefined;
   /** Why the value could not be decoded. */
   readonly error?: string | undefined;
 }
@@ -34,7 +38,7 @@ type RecordBuilders = readonly [
 export class RowBuffer {
   /** The table partitions of all rows so far. */
   readonly partitions: PartitionValues[] = [];
-  readonly #context: RowContext = { bytes: 0, misfit: undefined, scalars: new Map() };
+  readonly #context: RowContext = { bytes: 0, bytesMax: 0, misfit: undefined, scalars: new Map() };
   readonly #spec: PartitionSpec;
   readonly #own: RecordBuilders;
   readonly #values: FieldBuilders;
@@ -67,11 +71,18 @@ export class RowBuffer {
     return this.#values.lacks(fields);
   }
 
-  /** Returns false if the row has an `_error`. */
-  put(partition: number, record: KafkaRecord, { fields, error }: RowValue): boolean {
+  /** The parts of these fields for which new columns are needed. */
+  lacking(fields: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+    return this.#values.lacking(fields);
+  }
+
+  /** Returns the `_error` of the row. */
+  put(partition: number, record: KafkaRecord, { fields, origin, error }: RowValue): string | undefined {
     const [context, own] = [this.#context, this.#own];
     context.misfit = error;
-    this.#values.put(fields, this.rows + 1);
+    context.bytesMax = context.bytes + ROW_EXCESS_BYTES + 2 * (record.value?.length ?? 0);
+    this.#values.put(fields, this.rows + 1, origin);
+    context.bytesMax = Number.POSITIVE_INFINITY;
     const micros = record.timestamp < 0 ? null : inRange(BigInt(record.timestamp) * 1_000n);
     if (micros === undefined) context.misfit ??= `the timestamp ${record.timestamp} is after the year 9999`;
     own[0].store(partition);
@@ -84,7 +95,7 @@ export class RowBuffer {
     own[6].put(fields === undefined || misfit !== undefined ? record.value : null);
     own[7].put(misfit?.toWellFormed() ?? null);
     this.#group.store(this.#groupOfRow());
-    return misfit === undefined;
+    return misfit;
   }
 
   /** Moves the rows to an empty chunk. */

@@ -11,6 +11,8 @@ import { Slots, Strings, type Usage } from './vectors.ts';
 export interface RowContext extends Usage {
   /** The first reason why the columns do not have the current record's value exactly. */
   misfit: string | undefined;
+  /** Lists take no further items of the current record when `bytes` exceeds this. */
+  bytesMax: number;
   /** The builders of primitive fields, by id. */
   readonly scalars: Map<number, ScalarBuilder>;
 }
@@ -20,8 +22,12 @@ export interface Builder {
   readonly length: number;
   /** Takes a decoded value, or null. */
   put(value: unknown): void;
-  /** Whether the value has content in a field without a column. */
+  /** Whether the value is of the column's type, apart from the fields of structs. */
+  fits(value: unknown): boolean;
+  /** Whether the value has content in a field without a column that it fits. */
   lacks(value: unknown): boolean;
+  /** The value without the fields that need no further column. */
+  lacking(value: unknown): unknown;
   moveTo(vector: Vector): void;
 }
 
@@ -156,8 +162,16 @@ class FixedBuilder implements ScalarBuilder {
     if (value !== null) this.#layout.write(this.#slots.view, at, value);
   }
 
+  fits(value: unknown): boolean {
+    return value === null || this.#layout.exact(value) !== undefined;
+  }
+
   lacks(): boolean {
     return false;
+  }
+
+  lacking(value: unknown): unknown {
+    return value;
   }
 
   moveTo(vector: Vector): void {
@@ -209,8 +223,17 @@ class StringBuilder implements ScalarBuilder {
     else this.#strings.add(this.last);
   }
 
+  fits(value: unknown): boolean {
+    if (value instanceof Uint8Array) return this.#isBinary || isUtf8(value);
+    return !this.#isBinary || value === null || typeof value === 'string';
+  }
+
   lacks(): boolean {
     return false;
+  }
+
+  lacking(value: unknown): unknown {
+    return value;
   }
 
   moveTo(vector: Vector): void {

@@ -4,7 +4,7 @@ import type { KafkaRecord } from '../../../protocol/index.ts';
 import { type SchemaSource, schemaMethods } from '../../../schemas/index.ts';
 import { declaredShape } from '../columns/declared.ts';
 import { evolved } from '../columns/evolution.ts';
-import { valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
+import { RECORD_TYPE, SCHEMA_ID, valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
 import { common, type Shape, type StructShape, shapeOf, withFractions } from '../columns/shape.ts';
 import { specFor } from '../format/partition-spec.ts';
 import { type Columns, columnsOf, withColumns, withSpec } from '../format/table-metadata.ts';
@@ -16,6 +16,8 @@ import type { Commit } from './commit.ts';
 export interface AppendLimits {
   readonly bytesMax: number;
   readonly filesMax: number;
+  /** The values are not decoded, and become misfits. */
+  readonly isUntyped?: boolean;
 }
 
 interface Parts {
@@ -26,11 +28,14 @@ interface Parts {
 }
 
 const NO_VALUE: RowValue = {};
+const UNTYPED: RowValue = { error: 'the columns of the value need more memory than the writer has' };
 
 /** Writes records to the data files of one commit, and adds the columns that they need. */
 export class Append {
   /** Rows with an `_error`. */
   misfits = 0;
+  /** Where the first of them is. Its `_error` may quote the record, so it is not for the log. */
+  firstMisfit: string | undefined;
   readonly #commit: Commit;
   readonly #terms: readonly PartitionTerm[];
   readonly #parts: Parts;
@@ -72,16 +77,20 @@ export class Append {
     let hasInferred = false;
     for (let at = 0; at < records.length; at++) {
       const record = records[at]!;
+      if (this.#parts.limits.isUntyped === true) {
+        this.#put(partition, record, record.value === null ? NO_VALUE : UNTYPED);
+        return 1;
+      }
       const decoding = this.#decoder.value(record);
       const decoded = decoding instanceof Promise ? await decoding : decoding;
       const value = this.#valueOf(decoded) ?? (await this.#declare(decoded));
       const isClosed = decoded.format === 'avro' || decoded.format === 'protobuf';
       if (!isClosed && !hasInferred && value.fields !== undefined && this.#rows.lacks(value.fields)) {
-        await this.#infer(records.slice(at));
+        // An append of a single record must not need the columns of the next ones.
+        await this.#infer(this.#parts.limits.bytesMax === 1 ? [record] : records.slice(at));
         hasInferred = true;
       }
-      if (!this.#rows.put(partition, record, value)) this.misfits++;
-      if (this.#rows.isFull) this.#stage();
+      this.#put(partition, record, value);
       if (this.isFull) return at + 1;
     }
     return records.length;
@@ -98,6 +107,15 @@ export class Append {
     this.#stagedBytes = 0;
   }
 
+  #put(partition: number, record: KafkaRecord, value: RowValue): void {
+    const error = this.#rows.put(partition, record, value);
+    if (error !== undefined) {
+      this.misfits++;
+      this.firstMisfit ??= `offset ${record.offset} of partition ${partition}`;
+    }
+    if (this.#rows.isFull) this.#stage();
+  }
+
   /** Undefined if the value has a schema whose columns may be missing. */
   #valueOf({ format, value, schemaId, type, reason }: Decoded): RowValue | undefined {
     if (format === 'null') return NO_VALUE;
@@ -107,7 +125,8 @@ export class Append {
     }
     const isWhole = schemaId === null ? false : this.#isWhole.get(`${this.#schemaKey} ${type}`);
     if (isWhole === undefined) return undefined;
-    return { fields: !isWhole && isObject(value) ? value : { [WHOLE_VALUE]: value } };
+    const origin = schemaId === null ? undefined : { [SCHEMA_ID]: schemaId, [RECORD_TYPE]: type };
+    return { fields: !isWhole && isObject(value) ? value : { [WHOLE_VALUE]: value }, origin };
   }
 
   /** Adds the columns of the newest value's schema. */
@@ -119,9 +138,12 @@ export class Append {
     const shape = await declaredShape(schema, decoded.type);
     const isStruct = typeof shape === 'object' && shape.kind === 'struct';
     this.#isWhole.set(`${key} ${decoded.type}`, shape !== undefined && !isStruct);
-    await this.#evolve(
-      isStruct ? shape : { kind: 'struct', fields: new Map([[WHOLE_VALUE, shape]]), isDeclared: true },
-    );
+    const fields = new Map<string, Shape>([
+      [SCHEMA_ID, 'long'],
+      [RECORD_TYPE, decoded.type === undefined ? undefined : 'string'],
+      ...(isStruct ? shape.fields : [[WHOLE_VALUE, shape] as const]),
+    ]);
+    await this.#evolve({ kind: 'struct', fields, isDeclared: true });
     return this.#valueOf(decoded)!;
   }
 
@@ -132,7 +154,8 @@ export class Append {
       const decoded = await this.#decoder.value(record);
       const { fields } = this.#valueOf(decoded) ?? (await this.#declare(decoded));
       if (fields === undefined || !this.#rows.lacks(fields)) continue;
-      shape = common(shape, shapeOf(decoded.format === 'json' ? await this.#sampleOf(record.value!) : fields));
+      const sample = decoded.format === 'json' ? (await this.#sampleOf(record.value!))! : fields;
+      shape = common(shape, shapeOf(this.#rows.lacking(sample)));
     }
     if (shape !== undefined) await this.#evolve(shape as StructShape);
   }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { backoffMs, type Clock, type Logger } from '../../../base/index.ts';
+import { backoffMs, type Clock, counted, type Logger } from '../../../base/index.ts';
 import { type IcebergSettings, parsePartitionBy } from '../../../config/index.ts';
 import type { ObjectStore } from '../../../object-store/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
@@ -8,7 +8,7 @@ import { RECORD_COLUMNS } from '../columns/record-columns.ts';
 import { dropTable, type Swap } from '../drop-table.ts';
 import { specFor } from '../format/partition-spec.ts';
 import { emptyMetadata, expiredCount, schemaOf, withSpec } from '../format/table-metadata.ts';
-import type { ParquetEngine } from '../parquet/engine.ts';
+import { isOutOfMemory, type ParquetEngine } from '../parquet/engine.ts';
 import { newLocation, type Remove, TableFolder } from '../table-folder.ts';
 import { Append, type AppendLimits } from './append.ts';
 import { Commit, loadVersion, type TableVersion } from './commit.ts';
@@ -18,6 +18,12 @@ import type { Bounds, TopicSource } from './topic-source.ts';
 import { removeUnusedFiles } from './unused-files.ts';
 
 const LIMITS: AppendLimits = { bytesMax: 96 * 1024 * 1024, filesMax: 1_000 };
+/** After each failure for lack of memory, the next one applies. With `bytesMax: 1`, an append has one record. */
+const SMALLER_LIMITS: readonly AppendLimits[] = [
+  { ...LIMITS, bytesMax: 8 * 1024 * 1024 },
+  { ...LIMITS, bytesMax: 1 },
+  { ...LIMITS, bytesMax: 1, isUntyped: true },
+];
 /** Maximum time between two looks at the topic. */
 const LOOK_MS = 5_000;
 /** This many waiting records are written before the interval has passed, since retention by size may be near. */
@@ -130,7 +136,7 @@ export class TableWriter {
     // Once deletion has passed the table, the remaining records are next.
     const isOvertaken = bounds.some((each, at) => !(each instanceof Error) && each.start > (offsets[at] ?? 0));
     const isDue = this.#isBehind || isOvertaken || lag >= EARLY_RECORDS || waitedMs >= this.#settings.commitIntervalMs;
-    if (lag > 0 && isDue) await this.#append(bounds, nowMs);
+    if (lag > 0 && isDue) await this.#appendWithinMemory(bounds, nowMs);
     this.#isBehind = measure() > 0 && isDue;
     this.#checkSpec();
     return problem;
@@ -186,8 +192,19 @@ export class TableWriter {
     return pointer;
   }
 
-  async #append(bounds: readonly (Bounds | Error)[], nowMs: number): Promise<void> {
-    const { engine, schemas, logger, limits = LIMITS } = this.#parts;
+  /** Tries less at once, and finally gives up the columns of one record, so that no record stops the table. */
+  async #appendWithinMemory(bounds: readonly (Bounds | Error)[], nowMs: number): Promise<void> {
+    for (const limits of [this.#parts.limits ?? LIMITS, ...SMALLER_LIMITS]) {
+      try {
+        return await this.#append(bounds, nowMs, limits);
+      } catch (error) {
+        if (!isOutOfMemory(error) || limits.isUntyped === true) throw error;
+      }
+    }
+  }
+
+  async #append(bounds: readonly (Bounds | Error)[], nowMs: number, limits: AppendLimits): Promise<void> {
+    const { engine, schemas, logger } = this.#parts;
     const { topic } = this.#table;
     const { pointer, metadata } = this.#version!;
     const commit = new Commit(this.#version!, this.#folder);
@@ -207,9 +224,15 @@ export class TableWriter {
     await this.#publish(commit, {
       appendedMs: nowMs,
       completeMs: bounds.every(isRead) ? nowMs : Math.max(pointer.completeMs, this.#report.completeMs),
+      ...((append.misfits > 0 || gaps.length > 0) && { incompleteMs: nowMs }),
       misfitRecords: pointer.misfitRecords + append.misfits,
       missedRecords: gaps.reduce((sum, { from, to }) => sum + to - from, pointer.missedRecords),
     });
+    if (append.misfits > 0)
+      logger.warn(
+        { topic },
+        `the columns of the Iceberg table of ${topic} lack values of ${counted(append.misfits, 'new record')}, first at ${append.firstMisfit}: the column _error says why, and _value has their bytes`,
+      );
     for (const { partition, from, to } of gaps)
       logger.warn(
         { topic, partition },
