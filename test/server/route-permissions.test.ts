@@ -28,7 +28,7 @@ const OPEN = [
 /** Answers that are the same for everyone, because nothing of the kind is possible. */
 const IMPOSSIBLE = [
   /^((PUT|POST|DELETE) \/:topic\/_doc\/:id|DELETE \/:topic)$/,
-  / (\/:topic)?\/_(bulk|mget|pit|update_by_query|delete_by_query)$/,
+  / (\/:topic)?\/_(alias|settings|stats|bulk|mget|pit|update_by_query|delete_by_query)$/,
 ];
 
 const query = { query: 'select * from secret' };

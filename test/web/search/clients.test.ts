@@ -93,6 +93,15 @@ test('typed clients get the fields that they need, and errors that they can read
   assert.deepEqual([bulk.status, bulk.body.error.reason.split(':')[0]], [400, '[_bulk] is not supported']);
 });
 
+test('a request about an index that exists is never answered with 404', async () => {
+  for (const path of ['/logs', '/logs/_alias', '/logs/_settings', '/logs/_stats']) {
+    const { status, body } = await web.request(path);
+    assert.deepEqual([status, / is not supported: /.test(body.error.reason)], [400, true], path);
+  }
+  const { status, body } = await web.request('/nothing');
+  assert.deepEqual([status, /there is nothing at GET/.test(body.error)], [404, true]);
+});
+
 test('headers of _msearch are applied or refused', async () => {
   const headers = [{ index: 'nothing' }, { index: 'no*', allow_no_indices: false }, { index: 'logs', scroll: '1m' }];
   const answers = await several(...headers.flatMap((header) => [header, {}]));
