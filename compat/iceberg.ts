@@ -174,6 +174,8 @@ async function oneNode(): Promise<void> {
   const store = {
     'remote.log.storage.system.enable': 'true',
     'object.store.url': join(directory.path, 'folder store'),
+    // After a start, nothing is deleted for three of these intervals.
+    'recovery.copy.interval.ms': '2000',
   };
   const { cluster, compare } = await begin('one-node', 1, { ...store, cores: '2' });
   const node = cluster.nodes[0]!;
