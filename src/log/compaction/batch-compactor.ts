@@ -6,6 +6,8 @@ import { RebuiltBatch } from './rebuilt-batch.ts';
  * Limit for a decompressed batch. Batches were checked against the same limit or a lower one before they were appended.
  */
 export const UNCOMPRESSED_BYTES_MAX = 512 << 20;
+/** Over 100,000 years from now. The timestamps of records are relative to the horizon, so it must be an exact number. */
+const HORIZON_MS_MAX = 2 ** 52;
 
 /** The inputs from which a compaction pass decides which records to keep. */
 export interface CompactionRules {
@@ -115,7 +117,7 @@ export class BatchCompactor {
   }
 
   #newHorizonMs(): TimestampMs {
-    return this.#rules.nowMs + this.#rules.deleteRetentionMs;
+    return Math.min(HORIZON_MS_MAX, this.#rules.nowMs + this.#rules.deleteRetentionMs);
   }
 
   /** Rebuilds the batch with those of its records that are kept, by their number within it. */
