@@ -130,6 +130,43 @@ for (const [name, compression] of Object.entries(Compression)) {
   });
 }
 
+test('with the largest delete.retention.ms, compaction keeps tombstones and their timestamps', async () => {
+  for (const deleteRetentionMs of [2 ** 63, Number.MAX_SAFE_INTEGER]) {
+    const fixture = await new Fixture({ deleteRetentionMs }).open();
+    for (let at = 0; at < 4; at++) {
+      fixture.clock.advance(1);
+      await fixture.put(`key ${at}`, null);
+    }
+    const tombstones = await fixture.records();
+    for (let round = 0; round < 2; round++) {
+      for (let at = 0; at < 40; at++) await fixture.put('other', 'x'.repeat(400));
+      await fixture.turn();
+    }
+    const records = await fixture.records();
+    assert.deepEqual(records.slice(0, 4), tombstones);
+    assert.ok(records.length < 20, `${records.length} records are left`);
+    await fixture.manager.close();
+  }
+});
+
+test('a record with the largest timestamp is flushed, compacted, and there after a crash', async () => {
+  const fixture = await new Fixture().open();
+  const records = ['other', 'kept'].map((key) => ({
+    key: Buffer.from(key),
+    value: Buffer.from('v'),
+    timestamp: 2 ** 63,
+  }));
+  await fixture.writer.appendBatch(buildBatch(records, { baseOffset: 0, partitionLeaderEpoch: 1 }));
+  for (let at = 0; at < 40; at++) await fixture.put('other', 'x'.repeat(400));
+  await fixture.turn();
+  fixture.disk.crash();
+  await fixture.open();
+  const [first] = await fixture.records();
+  assert.deepEqual([first!.offset, first!.timestamp], [1, 2 ** 63]);
+  assert.equal((await fixture.log.offsetForTimestamp(2 ** 62, fixture.log.logEndOffset))?.offset, 1);
+  await fixture.manager.close();
+});
+
 test('a tombstone removes its key at once and itself after delete.retention.ms', async () => {
   const fixture = await new Fixture({ deleteRetentionMs: 10_000 }).open();
   for (let at = 0; at < 40; at++) await fixture.put(`key ${at % 4}`, 'x'.repeat(400));

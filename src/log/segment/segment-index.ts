@@ -126,7 +126,9 @@ export class SegmentIndex {
   encodeTimes(): Buffer {
     const file = Buffer.alloc(this.#timeCount * TIME_ENTRY_BYTES);
     for (let at = 0; at < this.#timeCount; at++) {
-      file.writeBigInt64BE(BigInt(this.#timestamps[at]!), at * TIME_ENTRY_BYTES);
+      // The largest int64 was rounded up when it was read from its batch.
+      const timestamp = this.#timestamps[at]!;
+      file.writeBigInt64BE(timestamp >= 2 ** 63 ? 2n ** 63n - 1n : BigInt(timestamp), at * TIME_ENTRY_BYTES);
       file.writeInt32BE(this.#timeOffsets[at]!, at * TIME_ENTRY_BYTES + 8);
     }
     return file;

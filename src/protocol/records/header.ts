@@ -223,6 +223,11 @@ function readInt64(buffer: Buffer, at: number): number {
 }
 
 function writeInt64(buffer: Buffer, at: number, value: number): void {
+  // The largest int64, which a timestamp can be, is rounded up when it is read.
+  if (value >= 2 ** 63) {
+    buffer.writeBigInt64BE(2n ** 63n - 1n, at);
+    return;
+  }
   const high = Math.floor(value / 0x100000000);
   buffer.writeInt32BE(high, at);
   buffer.writeUInt32BE(value - high * 0x100000000, at + 4);
