@@ -25,8 +25,6 @@ const GROWTH_ASKED_EVERY_MS = 250;
 const PIECE_BYTES = 1 << 20;
 const PIECE_TIMEOUT_MS = 5_000;
 const PIECE_ATTEMPTS = 3;
-/** A manifest has the state of producers and a line per segment: a larger one is invalid. */
-const MANIFEST_BYTES_MAX = 64 << 20;
 
 interface Fetch {
   readonly leader: NodeId;
@@ -110,7 +108,6 @@ export class SnapshotFetches {
     };
     try {
       if (fetch.isCancelled) return;
-      if (manifestBytes > MANIFEST_BYTES_MAX) throw new Error(`a manifest of ${manifestBytes} bytes is too large`);
       logger.info({ topic, partition, index, leader: fetch.leader }, 'fetching a snapshot of a partition');
       const manifest: Buffer[] = [];
       await this.#pieces(fetch, -1, 0, manifestBytes, async (_position, bytes) => {
