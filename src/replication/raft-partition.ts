@@ -253,8 +253,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   async deleteRecordsBefore(offset: Offset): Promise<Offset> {
     if (offset > this.log.committedOffset && offset <= this.log.highWatermark) await this.#untilCommitted(offset);
     const mayCommit = offset > this.log.logStartOffset && offset <= this.log.committedOffset;
-    if (!mayCommit || !(await this.#commitStart(offset))) await this.log.deleteRecordsBefore(offset);
+    const isCommitted = mayCommit && (await this.#commitStart(offset));
+    if (!isCommitted) await this.log.deleteRecordsBefore(offset);
     await this.#deletions?.share(this, offset);
+    // The calls may have reached nobody.
+    if (!isCommitted && !this.log.isDiskFull) this.#throwIfDeposed();
     return this.log.logStartOffset;
   }
 
@@ -409,7 +412,12 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     const timer = this.#context.clock.setTimer(START_COMMIT_MS_MAX, () => late.resolve(false));
     const isCommitted = await Promise.race([this.proposeStart(offset), late.promise]);
     timer.cancel();
-    if (isCommitted || this.isLeader || this.group.failure?.reason === 'disk-full') return isCommitted;
+    if (!isCommitted) this.#throwIfDeposed();
+    return isCommitted;
+  }
+
+  #throwIfDeposed(): void {
+    if (this.isLeader || this.group.failure?.reason === 'disk-full') return;
     throw new LogError('busy', `this node no longer leads ${this.topic}-${this.partition}`);
   }
 

@@ -24,6 +24,8 @@ interface Deletion {
    * that was informed as a voter must be informed again.
    */
   readonly informed: Map<NodeId, 'voter' | 'learner'>;
+  /** The calls that are under way. */
+  readonly calls: Map<NodeId, Promise<void>>;
   isProposed: boolean;
 }
 
@@ -38,7 +40,6 @@ export class RecordDeletions {
   readonly #find: (id: GroupId) => RaftPartition | undefined;
   /** Entries are removed when the partition is closed on this node, or all members have the entry. */
   readonly #deletions = new Map<RaftPartition, Deletion>();
-  readonly #sending = new Set<string>();
 
   constructor(transport: Transport, clock: Clock, find: (id: GroupId) => RaftPartition | undefined) {
     this.#transport = transport;
@@ -90,15 +91,22 @@ export class RecordDeletions {
   #remember(partition: RaftPartition, offset: Offset): Deletion {
     const known = this.#deletions.get(partition);
     if (known !== undefined && known.offset >= offset) return known;
-    const deletion = { offset, leaderEpoch: partition.leaderEpoch, informed: new Map(), isProposed: false };
+    const { leaderEpoch } = partition;
+    const deletion = { offset, leaderEpoch, informed: new Map(), calls: new Map(), isProposed: false };
     this.#deletions.set(partition, deletion);
     return deletion;
   }
 
-  async #send(partition: RaftPartition, { offset, informed }: Deletion, to: NodeId): Promise<void> {
-    const key = `${to}-${partition.topicId}-${partition.partition}`;
-    if (this.#transport.peer(to).state !== 'up' || this.#sending.has(key)) return;
-    this.#sending.add(key);
+  /** Joins a call that is under way for this deletion. */
+  #send(partition: RaftPartition, deletion: Deletion, to: NodeId): Promise<void> {
+    const { calls } = deletion;
+    const call = calls.get(to) ?? this.#call(partition, deletion, to).finally(() => calls.delete(to));
+    calls.set(to, call);
+    return call;
+  }
+
+  async #call(partition: RaftPartition, { offset, informed }: Deletion, to: NodeId): Promise<void> {
+    if (this.#transport.peer(to).state !== 'up') return;
     const role = roleOf(partition, to);
     const start: DeletionRequest = {
       topicId: partition.topicId,
@@ -114,8 +122,6 @@ export class RecordDeletions {
       if (reached >= offset && partition.leaderEpoch === start.leaderEpoch) informed.set(to, role);
     } catch {
       // The next periodic task tries again.
-    } finally {
-      this.#sending.delete(key);
     }
   }
 

@@ -69,6 +69,18 @@ describe('DeleteRecords', () => {
     assert.deepEqual(await deleteTo(1), [ErrorCode.NOT_LEADER_OR_FOLLOWER, -1]);
   });
 
+  test('DeleteRecords below the start of the leader is passed on, for the other replicas', async () => {
+    await start();
+    await deleteTo(2);
+    const asked: number[] = [];
+    partition.deleteRecordsBefore = async (offset) => {
+      asked.push(offset);
+      return 2;
+    };
+    assert.deepEqual(await deleteTo(1), [ErrorCode.NONE, 2]);
+    assert.deepEqual(asked, [1]);
+  });
+
   test('DeleteRecords works for a topic without a cleanup policy', async () => {
     await start();
     partition.settings = { cleanupCompact: false, cleanupDelete: false } as PartitionSettings;

@@ -129,3 +129,39 @@ test('records that are deleted right after they were written do not return with 
   await cluster.runFor(5_000);
   assert.deepEqual(await cluster.values(cluster.leader()!), []);
 });
+
+for (const first of [2, 3]) {
+  test(`a deletion up to 3 reaches the followers while one up to ${first} is under way`, async () => {
+    const cluster = new TestCluster(7, { nodes: [1, 2, 3] });
+    await cluster.until(() => cluster.leader() === 1);
+    await cluster.append(['first']);
+    await cluster.runFor(5_000);
+    await cluster.append(['second', 'third']);
+    const leader = cluster.partition(1)!;
+    cluster.world.machine(1).run(() => void leader.deleteRecordsBefore(first));
+    await cluster.runFor(5);
+    let start: number | undefined;
+    cluster.world.machine(1).run(async () => {
+      start = await leader.deleteRecordsBefore(3);
+    });
+    await cluster.until(() => start === 3, 2_000, 'the deletion');
+    cluster.kill(1);
+    await cluster.until(() => cluster.leader() !== undefined, 10_000, 'another leader');
+    await cluster.runFor(5_000);
+    assert.deepEqual(await cluster.values(cluster.leader()!), []);
+  });
+}
+
+test('a deletion by calls fails if its leader is cut off and deposed', async () => {
+  const cluster = new TestCluster(7, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  await cluster.append(['first']);
+  await cluster.runFor(5_000);
+  cluster.isolate(1);
+  let outcome: unknown;
+  cluster.world.machine(1).run(async () => {
+    outcome = await cluster.partition(1)!.deleteRecordsBefore(1).catch(String);
+  });
+  await cluster.until(() => outcome !== undefined);
+  assert.match(`${outcome}`, /no longer leads/);
+});

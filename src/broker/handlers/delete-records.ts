@@ -72,7 +72,8 @@ async function deleteIn(
   const offset = asked.offset === TO_HIGH_WATERMARK ? highWatermark : asked.offset;
   if (offset < 0 || offset > highWatermark) return refusal(partitionIndex, ErrorCode.OFFSET_OUT_OF_RANGE);
   try {
-    const lowWatermark = offset > logStartOffset ? await partition.deleteRecordsBefore(offset) : logStartOffset;
+    // Also below the start of this replica: the others may still have these records.
+    const lowWatermark = offset > 0 ? await partition.deleteRecordsBefore(offset) : logStartOffset;
     return { partitionIndex, errorCode: ErrorCode.NONE, lowWatermark };
   } catch (error) {
     if (!(error instanceof LogError)) throw error;

@@ -249,7 +249,7 @@ export class FakePartition implements Partition {
   readonly damage = { find: async () => [], skip: async () => {} };
 
   async deleteRecordsBefore(offset: number): Promise<number> {
-    this.logStartOffset = offset;
+    this.logStartOffset = Math.max(this.logStartOffset, offset);
     this.advance();
     return this.logStartOffset;
   }
