@@ -4,8 +4,12 @@ import { InputError, type Path } from './fields.ts';
 import { readText } from './file-text.ts';
 import { type Environment, type Seed, seedOf } from './seed.ts';
 
+const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
+
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
 const STRING_OR_COMMENT = /"[^"\\]*(?:\\.[^"\\]*)*"|\/\/.*|\/\*[\s\S]*?\*\//g;
+/** The parser of YAML takes a second for each MB. Above this length, messages about JSON name a path instead of a line. */
+const LARGE_SEED_LENGTH = 1 << 20;
 /** YAML's types that JSON does not have. */
 const YAML_ONLY_TAG = /^tag:yaml.org,2002:(binary|set|omap)$/;
 /** For all but the first, the parser's messages quote the source, which may be a password without quotes. */
@@ -31,6 +35,8 @@ export async function readSeedFile(path: string, environment: Environment): Prom
 
 /** `name` begins the messages. Files of schemas are relative to `folder`. Throws InputError. */
 export async function parseSeed(text: string, name: string, environment: Environment, folder = '.'): Promise<Seed> {
+  const large = text.length > LARGE_SEED_LENGTH ? jsonOf(text) : undefined;
+  if (large !== undefined) return seedOf(large, (path) => [name, ...path].join('/'), environment, folder);
   const { isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } = (await import('yaml')).default;
   const lineCounter = new LineCounter();
   const document = parseDocument(withoutComments(text), {
@@ -62,8 +68,7 @@ export async function parseSeed(text: string, name: string, environment: Environ
       const { value, source = '' } = node;
       if (typeof value !== 'number' || String(value) === source) return;
       // Records keep the digits of 9007199254740993 and 1.50. JSON has no such numbers as 007, +49, 0x1F and .inf.
-      if (JSON_NUMBER.test(source))
-        node.value = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(source);
+      if (JSON_NUMBER.test(source)) node.value = rawJSON(source);
       else if (parents.some((each) => isPair(each) && String(each.key) === 'records'))
         throw mistake(`${source} would become ${JSON.stringify(value)}; put it in quotes, or write it as in JSON`);
     },
@@ -82,6 +87,17 @@ export async function parseSeed(text: string, name: string, environment: Environ
     return placeAt(position);
   };
   return seedOf(document.toJS({ maxAliasCount: 10_000 }) ?? {}, locate, environment, folder);
+}
+
+/** Undefined if the text is not JSON. Numbers keep their digits. */
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text, (_, value: unknown, context?: { readonly source: string }) =>
+      typeof value === 'number' && String(value) !== context!.source ? rawJSON(context!.source) : value,
+    );
+  } catch {
+    return undefined;
+  }
 }
 
 /** Editors allow comments in JSON. They become spaces, so that the lines in messages stay right. */

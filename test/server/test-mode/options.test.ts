@@ -91,3 +91,10 @@ test('a seed in JSON may have comments, and one in YAML slashes', async () => {
   assert.equal(await recordOf('{topics: [{name: t, records: [{value: http://c}]}]}'), '{"value":"http://c"}');
   await assert.rejects(recordOf('/*\n*/ {\n"topic": []}'), /^InputError: seed:3: unknown field/);
 });
+
+test('a large seed in JSON keeps the digits of numbers, and its mistakes have a path', async () => {
+  const seed = (topic: string) => parseSeed(`{"topics":[${topic}]}${' '.repeat(1 << 20)}`, 'seed', {});
+  const { topics } = await seed('{"name":"t","records":[{"value":1.50}]}');
+  assert.equal(topics[0]!.records[0]!.json, '{"value":1.50}');
+  await assert.rejects(seed('{"nam":"t"}'), /seed\/topics\/0\/nam: unknown field/);
+});
