@@ -27,6 +27,8 @@ export interface Participant {
   readonly connection: ClientConnection;
   /** Undefined while the client does not take itself for a member. */
   memberId: string | undefined;
+  /** Outside of classic groups, a client keeps its id when it joins again, also over another connection. */
+  lastMemberId?: string | undefined;
   /** Members of other groups give up their partitions only after a heartbeat. */
   isClassic: boolean;
   /** kafkajs leaves the group and starts again when one of its connections breaks. */
@@ -81,6 +83,14 @@ export class Members {
     return this.#all().some(({ connection, hasOldOffsets }) => hasOldOffsets && connection.clientId === clientId);
   }
 
+  isInOtherGroup(clientId: string, group: string): boolean {
+    return this.#all().some((each) => each.group !== group && each.connection.clientId === clientId);
+  }
+
+  hasKafkaJs(clientId: string): boolean {
+    return this.#all().some(({ connection, restarts }) => restarts !== 'never' && connection.clientId === clientId);
+  }
+
   /** The test breaks a connection of a consumer with this id. */
   expectRestarts(clientId: string): void {
     for (const each of this.#all()) {
@@ -101,7 +111,8 @@ export class Members {
     const same = this.ofGroup(group).filter((each) => each === own || named.includes(each.memberId ?? null));
     for (const each of same) {
       each.memberId = undefined;
-      if (isVoluntary && each.restarts !== 'now') Object.assign(each, { isSurvivor: false, ends: new Map() });
+      if (isVoluntary && each.restarts !== 'now')
+        Object.assign(each, { isSurvivor: false, ends: new Map(), lastMemberId: undefined });
     }
   }
 
@@ -122,14 +133,20 @@ export class Members {
       this.#deleted.has(groupId) && (memberEpoch ?? 0) > 0 && errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
     if (isDeleted || (REMOVED.includes(errorCode) && (own.isClassic || api !== 'OffsetCommit'))) {
       for (const each of this.ofGroup(groupId)) if (each.memberId === memberId) each.memberId = undefined;
-    } else if (!errorCode && memberId && !isLeave(api, request)) own.memberId = memberId;
+    } else if (!errorCode && memberId && !isLeave(api, request))
+      Object.assign(own, { memberId, lastMemberId: memberId });
     return isDeleted ? { ...answer, errorCode: ErrorCode.UNKNOWN_MEMBER_ID, errorMessage: null } : response;
   }
 
   nextTest(ends: Ends): void {
     this.#deleted = new Set(this.#byGroup.keys());
     for (const group of this.#deleted) {
-      const present = this.ofGroup(group);
+      // A client may close a connection whose request the reset has held back for too long.
+      const mayReturn = ({ isClassic, lastMemberId }: Participant): boolean => !isClassic && lastMemberId !== undefined;
+      const all = this.#byGroup.get(group)!;
+      const present = all.filter((each) => this.#connections.isPresent(each.connection) || mayReturn(each));
+      for (const each of present)
+        if (!this.#connections.isPresent(each.connection) && each.hasOldOffsets) each.lastMemberId = undefined;
       for (const each of present)
         Object.assign(each, { memberId: undefined, isSurvivor: true, ends, hasOldOffsets: true });
       if (present.length === 0) this.#byGroup.delete(group);
@@ -145,7 +162,7 @@ export class Members {
   #add(connection: ClientConnection, group: string, memberId: unknown): Participant {
     const present = this.ofGroup(group);
     const before =
-      this.#byGroup.get(group)?.find((each) => each.memberId !== undefined && each.memberId === memberId) ??
+      this.#byGroup.get(group)?.find((each) => each.lastMemberId !== undefined && each.lastMemberId === memberId) ??
       present.find(
         ({ connection: { clientId, cutInTest } }) => clientId === connection.clientId && cutInTest !== undefined,
       );

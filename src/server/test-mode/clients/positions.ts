@@ -58,9 +58,15 @@ export class Positions {
 
   /** Whether a member has been seen to fetch the partition since it got its assignment. */
   hasPosition(group: string, clientId: string, partition: PartitionName): boolean {
-    const assigned = this.#assignments.get(keyOf(clientId, group))?.step ?? Number.POSITIVE_INFINITY;
-    const fetched = this.#fetches.get(keyOf(clientId, partition)) ?? 0;
-    return fetched > assigned && !this.#starts.isSearching(clientId, partition);
+    const assignment = this.#assignments.get(keyOf(clientId, group));
+    if (assignment === undefined || this.#starts.isSearching(clientId, partition)) return false;
+    // The fetch may be that of another consumer with this id.
+    if (this.#mayShareId(clientId, group, partition) && !assignment.asked.has(partition)) return false;
+    return (this.#fetches.get(keyOf(clientId, partition)) ?? 0) > assignment.step;
+  }
+
+  #mayShareId(clientId: string, group: string, partition: PartitionName): boolean {
+    return this.#members.isInOtherGroup(clientId, group) || this.#readers.count(clientId, partition) > 1;
   }
 
   /** Members that have yet to ask for the end of a partition will get these. */
@@ -169,13 +175,15 @@ export class Positions {
       const partitions = (topic['partitions'] as readonly Message[]).map((item) => {
         const partition = partitionName(topicOf(topic, metadata()), partitionOf(item));
         const query = queries.get(partition);
-        if (item['errorCode'] || query === undefined) return item;
         this.#readers.forget(context.clientId, partition, connection);
+        if (item['errorCode'] || query === undefined) return item;
         const [timestamp, offset] = [Number(query['timestamp']), Number(item['offset'])];
         return { ...item, offset: this.#starts.answer(connection, partition, timestamp, isCommitted, offset) };
       });
       return { ...topic, partitions };
     });
+    if (topics.some(({ partitions }) => partitions.some((item: Message) => item['errorCode'])))
+      this.#starts.onFailure(context.clientId, this.#members.hasKafkaJs(context.clientId));
     return { ...response, topics };
   }
 

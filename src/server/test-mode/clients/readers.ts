@@ -69,6 +69,11 @@ export class Readers {
     return this.#positions(keyOf(clientId, partition)).some((each) => this.#covers(each, partition, offset));
   }
 
+  /** How many clients with this id have fetched the partition in this test. */
+  count(clientId: string, partition: PartitionName): number {
+    return this.#fetches.get(keyOf(clientId, partition))?.offsets.size ?? 0;
+  }
+
   hasReadBefore(clientId: string, partition: PartitionName): boolean {
     return this.#formerKeys.has(keyOf(clientId, partition));
   }

@@ -70,6 +70,18 @@ export class Starts {
     if (this.#searches.get(key)?.every(isOver)) this.#searches.delete(key);
   }
 
+  /** A ListOffsets request has failed. With `repeatsAll`, the client also asks again for the other partitions. */
+  onFailure(clientId: string, repeatsAll: boolean): void {
+    const isOwn = (key: string): boolean => JSON.parse(key)[0] === clientId;
+    const renewed = (search: Search): Search => ({ ...search, sinceMs: performance.now() });
+    const open = [...this.#searches].filter(([key]) => isOwn(key));
+    for (const [key, searches] of open) this.#searches.set(key, searches.map(renewed));
+    if (!repeatsAll) return;
+    const answered = this.#answered.filter(({ key, search }) => isOwn(key) && !isOver(search));
+    for (const { key, search } of [...answered, ...open.map(([key, searches]) => ({ key, search: searches[0]! }))])
+      this.#searches.set(key, [...(this.#searches.get(key) ?? []), renewed(search)]);
+  }
+
   /** The test breaks the connection. */
   onCut(connection: ClientConnection): void {
     for (const { key, search } of this.#answered.filter((each) => each.connection === connection))
