@@ -77,6 +77,7 @@ export class Positions {
 
   onCut(connection: ClientConnection): void {
     this.#starts.onCut(connection);
+    if (connection.isOfConsumer) this.#starts.onFailure(connection.clientId, false);
   }
 
   nextTest(deleted: Ends, seeded: Ends): void {

@@ -44,14 +44,14 @@ export class Readers {
       return old;
     }
     // Each client counts once, so that no position is left over for the fetch of another one to match.
-    const ended = candidates.find(({ isGivenUp }) => isGivenUp) ?? candidates[0];
+    const former = [...fetches.offsets.keys()].find(isFormer);
+    const ended = own ?? candidates.find(({ isGivenUp }) => isGivenUp) ?? (former ? undefined : candidates[0]);
     if (ended !== undefined)
       this.#old.set(
         key,
         positions.filter((each) => each !== ended),
       );
     for (const other of fetches.offsets.keys()) if (!this.#connections.isPresent(other)) fetches.offsets.delete(other);
-    const former = [...fetches.offsets.keys()].find(isFormer);
     if (former !== undefined) fetches.offsets.delete(former);
     this.#fetches.set(key, fetches);
     fetches.offsets.set(connection, offset);

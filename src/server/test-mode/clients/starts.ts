@@ -3,7 +3,7 @@ import type { PartitionName } from './partition-items.ts';
 
 const LATEST = -1;
 /** A client that fetches this long after it has learned that there is no committed offset has chosen its own. */
-const SEARCH_MS_MAX = 2_000;
+const SEARCH_MS_MAX = 5_000;
 
 export interface PartitionEnd {
   readonly highWatermark: number;
