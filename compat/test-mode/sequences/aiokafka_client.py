@@ -6,7 +6,8 @@ import sys
 
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer, TopicPartition
 
-COMMON = {"bootstrap_servers": sys.argv[1]}
+# It does not look for the new leader when ListOffsets fails.
+COMMON = {"bootstrap_servers": sys.argv[1], "metadata_max_age_ms": 1000}
 FAST = {"auto_commit_interval_ms": 100, "heartbeat_interval_ms": 100, "fetch_max_wait_ms": 100}
 
 

@@ -11,9 +11,15 @@ await Promise.all([plain.connect(), transactional.connect()]);
 // Both have the same client id.
 console.log('ready billing audit');
 for (const groupId of ['billing', 'audit']) {
-  const consumer = kafka.consumer({ groupId, heartbeatInterval: 100, maxWaitTimeInMs: 100, retry });
+  // With several nodes it sometimes joins twice at once, and then waits for its other self until a timeout.
+  const timeouts = { sessionTimeout: 10_000, rebalanceTimeout: 2_000 };
+  const consumer = kafka.consumer({ groupId, ...timeouts, heartbeatInterval: 100, maxWaitTimeInMs: 100, retry });
   await consumer.subscribe({ topic: 'orders' });
-  await consumer.run({ eachMessage: async ({ message }) => console.log(`got ${groupId} ${message.value}`) });
+  const run = () =>
+    consumer.run({ eachMessage: async ({ message }) => console.log(`got ${groupId} ${message.value}`) });
+  // It gives up if it looks for its coordinator just when the node is down.
+  consumer.on(consumer.events.CRASH, ({ payload }) => void (payload.restart || setTimeout(run, 100)));
+  await run();
 }
 
 for await (const line of createInterface(process.stdin)) {

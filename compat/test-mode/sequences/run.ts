@@ -95,10 +95,15 @@ async function run(name: string): Promise<void> {
   const fault = (rule: object) => () => call('faults', rule);
   const ofCluster = (steps: Steps): Steps => (flags.nodes === '1' ? {} : steps);
   type Steps = Record<string, () => Promise<unknown>>;
+  // With the new group protocol, librdkafka never starts to read if its first OffsetFetch request fails.
+  const whenPositioned = (act: () => Promise<unknown>) => async () => {
+    if (name === 'librdkafka') await wait('modern', 'stable');
+    await act();
+  };
   const anyTime: Steps = {
     nothing: async () => {},
     wait: () => wait(pick(groups), 'stable'),
-    restart: () => call('restart-node', { node: node() }),
+    restart: whenPositioned(() => call('restart-node', { node: node() })),
     slowOffsets: () =>
       call('faults', { api: pick(['OffsetFetch', 'ListOffsets']), action: 'delay', ms: 100, times: 2 }),
     lostFetch: fault({ api: 'Fetch', action: 'lose-response', times: 1 }),
@@ -107,7 +112,7 @@ async function run(name: string): Promise<void> {
     advanceTime: () => call('advance-time', { ms: 3_600_000 }),
     ...ofCluster({
       moveLeader: () => call('move-leader', { topic: 'orders', partition: pick([0, 1]) }),
-      moveCoordinator: () => call('move-coordinator', { group: pick(groups) }),
+      moveCoordinator: whenPositioned(() => call('move-coordinator', { group: pick(groups) })),
     }),
   };
   const atTheEnd: Steps = {
@@ -132,7 +137,8 @@ async function run(name: string): Promise<void> {
   for (let test = 0; test < Number(flags.tests); test++) {
     try {
       // Before the first reset, a consumer that loses its partitions starts at the end again, as on Kafka.
-      if (test > 0) await step(anyTime);
+      // With several nodes, kafkajs joins again after an error of one while it handles the records of another.
+      if (test > 0 && (name !== 'kafkajs' || flags.nodes === '1')) await step(anyTime);
       const values = Array.from({ length: 1 + randomBelow(random, 5) }, (_, index) => `t${test}.${index}`);
       const how = pick(['helper', 'send', 'commit']);
       history.push(how);
@@ -141,6 +147,8 @@ async function run(name: string): Promise<void> {
       assert.deepEqual((await call('records?topic=orders')).records.map(({ value }) => value).sort(), values);
       await until('records', () => [...seen.values()].every((got) => got.length >= values.length));
       for (const [reader, got] of seen) assert.deepEqual([reader, got.splice(0).sort()], [reader, values]);
+      // It joins again after most errors, and would read once more what it has not committed.
+      if (name === 'kafkajs') for (const group of groups) await wait(group, 'no-lag');
       await step(atTheEnd);
       history.push('reset');
       assert.deepEqual((await call('reset', {})).warnings, undefined);

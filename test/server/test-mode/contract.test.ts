@@ -20,7 +20,10 @@ async function subscriber(kafka: TestCluster) {
   const consumer = kafkajs(kafka).consumer(options);
   const seen: string[] = [];
   await consumer.subscribe({ topic: 'orders' });
-  await consumer.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) });
+  const run = () => consumer.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) });
+  // It gives up if it looks for its coordinator just when the node is down.
+  consumer.on(consumer.events.CRASH, ({ payload }) => void (payload.restart || setTimeout(run, 100)));
+  await run();
   await kafka.waitForGroup('billing', { members: 1, timeoutMs: PATIENCE_MS });
   return { seen, [Symbol.asyncDispose]: () => consumer.disconnect() };
 }
