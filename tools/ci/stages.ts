@@ -281,9 +281,10 @@ export const STAGES: readonly Stage[] = [
       'tools/release',
       'tools/maven-bundle.ts',
       'compat/test-mode',
+      'compat/clients/go/cmd/kitclient',
     ],
-    seconds: 250,
-    needs: ['debian', 'python', 'go', 'java'],
+    seconds: 450,
+    needs: CLIENTS,
     commands: ['bash compat/test-mode.sh'],
   },
   {
