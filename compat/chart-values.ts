@@ -23,8 +23,7 @@ const variable = (values: object, wanted: string): string | undefined =>
 
 test('a setting overrides the default in every spelling, and two spellings must agree', () => {
   const inSync = (values: object) => variable(values, 'MIN_INSYNC_REPLICAS');
-  const defaultFor = (replicas: number) => render({ replicas }, 'ConfigMap', '-size').data['min.insync.replicas'];
-  assert.deepEqual([defaultFor(3), defaultFor(1)], ['2', '1']);
+  assert.equal(inSync({}), '2');
   for (const settings of [{ min_insync_replicas: 3 }, { min: { insync: { replicas: 3 } } }])
     assert.equal(inSync({ settings }), '3');
   assert.throws(
@@ -67,8 +66,11 @@ test('the pods do not depend on the number of replicas', () => {
 
 test('the job for users runs on the machines of the nodes', () => {
   const placement = { nodeSelector: { pool: 'kafka' }, tolerations: [{ key: 'kafka' }] };
-  const { nodeSelector, tolerations } = render({ ...placement, security: { secret: 'own', users: 'apps' } }, 'Job').spec
-    .template.spec;
+  const { nodeSelector, tolerations } = render(
+    { ...placement, security: { secret: 'own', users: 'apps' } },
+    'Job',
+    '-users',
+  ).spec.template.spec;
   assert.deepEqual({ nodeSelector, tolerations }, placement);
 });
 

@@ -66,7 +66,9 @@ withImage(import.meta.filename, (work) => {
   };
   /** The hook of the chart would wait for a kubelet, so it is run from here. */
   const setUsers = (release: string): void => {
-    const job = resourcesOf(api.run('helm', ['get', 'hooks', release])).find(({ kind }) => kind === 'Job');
+    const job = resourcesOf(api.run('helm', ['get', 'hooks', release])).find(({ metadata }) =>
+      metadata.name.endsWith('-users'),
+    );
     api.apply(job, '--dry-run=server');
     new Pod(api, work, `${release}-users`, NODES.length, job.spec.template).run();
   };

@@ -1,5 +1,5 @@
 // Runs the Helm chart on a real Kubernetes of one machine, under an idempotent producer and a consumer: installs the previous release,
-// upgrades it, deletes pods and a volume, grows, shrinks and grows again. Prints the waits, but judges only records and health.
+// upgrades it, deletes pods and a volume, grows, shrinks, grows again and rolls back. Prints the waits, but judges only records and health.
 // Needs root, cgroups v1 and `compat/setup.sh debian python kubernetes kubelet`.
 //
 //   node compat/kubernetes.ts [--keep FOLDER] [--only STEP,…]      FOLDER keeps the images and logs; its images are used again

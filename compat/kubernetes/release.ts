@@ -42,6 +42,11 @@ export class Release {
     await this.#api.runAside('helm', words, JSON.stringify({ ...VALUES, ...values }));
   }
 
+  /** Runs a command of the manual, such as `upgrade events CHART --reuse-values …`. */
+  async helm(...words: readonly string[]): Promise<void> {
+    await this.#api.runAside('helm', words);
+  }
+
   async pods(): Promise<PodState[]> {
     const { items } = JSON.parse(await this.kubectl(`get pods -l ${PODS} -o json`));
     return items.map(({ metadata, status }: Resource): PodState => {

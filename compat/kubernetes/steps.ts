@@ -20,16 +20,18 @@ async function timeToReady(release: Release, pod: string): Promise<string> {
   return `ready ${seconds(readyMs! - startedMs!)} after its start`;
 }
 
-/** Changes the size with one upgrade, which must leave the first three pods alone. */
-async function resize(release: Release, values: { readonly replicas: number; readonly removedNodes?: number[] }) {
+const upgradeWith = (flags: string): string[] => ['upgrade', 'events', CHART, '--reuse-values', ...flags.split(' ')];
+
+/** Changes the size with one command of Helm, which must leave the first three pods alone. */
+async function resize(release: Release, replicas: number, command: readonly string[]): Promise<undefined> {
   const before = identities(await release.pods());
-  await release.apply(CHART, values);
-  await release.healthy(values.replicas);
+  await release.helm(...command);
+  await release.healthy(replicas);
   assert.deepEqual(identities(await release.pods()), before, 'other pods were restarted');
 }
 
 async function grow(release: Release): Promise<undefined> {
-  await resize(release, { replicas: 4 });
+  await resize(release, 4, upgradeWith('--set replicas=4 --set-json removedNodes=[]'));
   await release.admin('cluster reassign numbers:0=3,0,1 numbers:1=3,1,2');
   await release.healthy(4);
 }
@@ -68,16 +70,17 @@ export const STEPS: Readonly<Record<string, Step>> = {
   grow,
 
   async shrink(release) {
-    await assert.rejects(release.apply(CHART, { replicas: 3 }), /would stop node 3/);
-    await assert.rejects(release.apply(CHART, { replicas: 3, removedNodes: [2, 3] }), /lists node 2/);
-    await resize(release, { replicas: 3, removedNodes: [3] });
-    return undefined;
+    await assert.rejects(release.helm(...upgradeWith('--set replicas=3')), /would stop node 3/);
+    await assert.rejects(release.helm(...upgradeWith('--set replicas=3 --set removedNodes={2,3}')), /lists node 2/);
+    return resize(release, 3, upgradeWith('--set replicas=3 --set removedNodes={3}'));
   },
 
   async 'grow-again'(release) {
-    await assert.rejects(release.apply(CHART, { replicas: 4, removedNodes: [3] }), /lists node 3/);
+    await assert.rejects(release.helm(...upgradeWith('--set replicas=4')), /lists node 3/);
     await grow(release);
     assert.match(await release.kubectl('logs events-3'), /joins it again as a new node/);
     return undefined;
   },
+
+  'roll-back': (release) => resize(release, 3, ['rollback', 'events']),
 };

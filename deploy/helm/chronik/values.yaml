@@ -11,7 +11,7 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Any setting of docs/configuration.md. The default of min.insync.replicas is 2, or 1 for a single node.
+# Any setting of docs/configuration.md. The default of min.insync.replicas is 2.
 settings: {}
 
 # More variables for the nodes, as in a pod: for settings from secrets, such as the keys of an object store.

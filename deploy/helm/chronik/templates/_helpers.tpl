@@ -81,7 +81,7 @@ valueFrom:
   configMapKeyRef: { name: {{ include "chronik.name" .root }}-size, key: {{ .key }} }
 {{- end -}}
 
-{{/* A pod that runs .script with the command `admin`. .volume, if given, is mounted under its name. */}}
+{{/* A pod that runs .script with the command `admin`. .volume, if given, is mounted under its name; .variable is added. */}}
 {{- define "chronik.adminPod" -}}
 {{- $values := .root.Values -}}
 metadata:
@@ -110,6 +110,9 @@ spec:
       command: [sh, -ec]
       args: [{{ quote .script }}]
       env: {{- include "chronik.adminVariables" .root | nindent 8 }}
+        {{- with .variable }}
+        - {{ toJson . }}
+        {{- end }}
       securityContext: {{- include "chronik.containerSecurity" .root | nindent 8 }}
       volumeMounts:
         - { name: scripts, mountPath: /etc/chronik/bin }

@@ -34,7 +34,6 @@
 {{- define "chronik.sizeSettings" -}}
 {{- dict
   "cluster.peers" (include "chronik.peers" .)
-  "min.insync.replicas" (min 2 .Values.replicas | toString)
   "bootstrap" (eq (int .Values.replicas) 1 | toString)
   | toJson -}}
 {{- end -}}
@@ -62,7 +61,8 @@
 {{- $name = trimSuffix ".file" $name -}}
 {{- if or (hasKey $settings $name) (hasKey $settings (print $name ".file")) }}{{ fail (printf "settings.%s cannot be set: the chart does that" $name) }}{{ end -}}
 {{- end -}}
-{{- $all := merge $own $settings $security -}}
+{{- /* A partition with one replica needs only that one. */ -}}
+{{- $all := merge $own $settings $security (dict "min.insync.replicas" 2) -}}
 {{- range $name, $value := $all }}
 - name: CHRONIK_{{ $name | upper | replace "." "_" }}
   value: {{ quote $value }}

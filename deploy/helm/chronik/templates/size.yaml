@@ -4,7 +4,7 @@
 {{- $leaving := list }}
 {{- range $id := .Values.removedNodes }}
 {{- if lt (int $id) $replicas }}
-{{- fail (printf "removedNodes lists node %d, which replicas=%d keeps. Take it off the list (--set removedNodes=null empties it), or lower replicas." (int $id) $replicas) }}
+{{- fail (printf "removedNodes lists node %d, which replicas=%d keeps. Take it off the list (--set-json 'removedNodes=[]' empties it), or lower replicas." (int $id) $replicas) }}
 {{- end }}
 {{- /* Without access to the cluster, any of them may still run. */}}
 {{- if or (lt (int $id) $running) (eq $running 0) }}
@@ -28,6 +28,7 @@ metadata:
   name: {{ $name }}-size
   labels: {{- include "chronik.labels" . | nindent 4 }}
 data: {{- include "chronik.sizeSettings" . | fromJson | toYaml | nindent 2 }}
+  replicas: {{ quote $replicas }}
   external.addresses: {{ join "," .Values.external.addresses | quote }}
 ---
 # Only these nodes may join again after a removal. As a hook, it changes before the removal begins.
@@ -41,6 +42,21 @@ metadata:
     helm.sh/hook-weight: "-1"
 data:
   replicas: {{ quote $replicas }}
+---
+# A rollback to this revision may stop nodes that were added later. If it stops none, the job needs no running cluster.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-rollback
+  labels: {{- include "chronik.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 10
+  {{- $script := printf "id=%d; while [ $id -lt ${REPLICAS:-0} ]; do node /etc/chronik/bin/remove-nodes.mjs $id; id=$((id + 1)); done" $replicas }}
+  {{- $size := dict "configMapKeyRef" (dict "name" (print $name "-size") "key" "replicas" "optional" true) }}
+  template: {{- include "chronik.adminPod" (dict "root" . "name" "removal" "script" $script "variable" (dict "name" "REPLICAS" "valueFrom" $size)) | nindent 4 }}
 {{- if $leaving }}
 ---
 # Moves the partitions off the nodes that this upgrade stops, and ends their membership.
