@@ -11,9 +11,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,28 +21,10 @@ import java.util.StringJoiner;
 public final class Chronik implements AutoCloseable {
   /** A decoded record. Keys and values are strings, or JSON as maps, lists, Long, BigDecimal and Boolean. */
   public record TopicRecord(
-      int partition, long offset, long timestamp, Object key, Object value, Map<String, String> headers, List<Header> headerList) {
-    /** For headers that are text and have distinct names. */
-    public TopicRecord(int partition, long offset, long timestamp, Object key, Object value, Map<String, String> headers) {
-      this(partition, offset, timestamp, key, value, headers, listOf(headers));
-    }
-
-    /** As in a map, the order of headers with different names does not count. */
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof TopicRecord record && compared().equals(record.compared());
-    }
-
-    @Override
-    public int hashCode() {
-      return compared().hashCode();
-    }
-
-    private List<Object> compared() {
-      return Arrays.asList(partition, offset, timestamp, key, value, headers, headerList.stream().sorted(Comparator.comparing(Header::name)).toList());
-    }
-
-    private static List<Header> listOf(Map<String, String> headers) {
+      int partition, long offset, long timestamp, Object key, Object value, Map<String, String> headers) {
+    /** All headers, also binary and repeated ones. */
+    public List<Header> headerList() {
+      if (headers instanceof HeaderMap map) return map.exact;
       if (headers == null) return List.of();
       return headers.entrySet().stream().map(each -> new Header(each.getKey(), each.getValue(), null)).toList();
     }
@@ -269,10 +249,11 @@ public final class Chronik implements AutoCloseable {
     long timestamp = (Long) json.get("timestamp");
     Map<String, String> headers = cast(json.get("headers"));
     List<Map<String, String>> exact = cast(json.get("headerList"));
-    List<Header> headerList = exact == null
-        ? TopicRecord.listOf(headers)
-        : exact.stream().map(each -> new Header(each.get("name"), each.get("value"), each.get("valueBase64"))).toList();
-    return new TopicRecord(intOf(json.get("partition")), offset, timestamp, json.get("key"), json.get("value"), headers, headerList);
+    if (exact != null) {
+      headers = new HeaderMap(
+          headers, exact.stream().map(each -> new Header(each.get("name"), each.get("value"), each.get("valueBase64"))).toList());
+    }
+    return new TopicRecord(intOf(json.get("partition")), offset, timestamp, json.get("key"), json.get("value"), headers);
   }
 
   private static int intOf(Object number) {
