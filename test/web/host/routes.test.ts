@@ -14,7 +14,7 @@ const server = await WebServer.create(services, modules);
  */
 const HARMLESS = [
   /^\/(:topic\/)?_(search|msearch|count|field_caps|refresh)$/,
-  /^\/(:topic\/)?_(bulk|mget|pit|update_by_query|delete_by_query)$/,
+  /^\/(:topic\/)?_(alias|settings|stats|bulk|mget|pit|update_by_query|delete_by_query)$/,
   /^\/_search\/scroll(\/\*)?$/,
   /^\/mcp$/,
   /^\/_sql(\/explain)?$/,
