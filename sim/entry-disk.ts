@@ -8,6 +8,8 @@ import type { StoragePlan } from './plan.ts';
 import type { SeededRandom } from './random.ts';
 import type { AppendListener, DiskCondition, ReplicaDisk, ReplicaStorage } from './replica-disk.ts';
 
+const COMPACT_RETRY_US = 50_000;
+
 /** Interval at which a hung disk is checked. */
 const HANG_POLL_US = 10_000;
 
@@ -180,7 +182,11 @@ class EntryStorage implements ReplicaStorage {
 
   compact(snapshot: Snapshot, keepEntries: number): void {
     this.machine.after(this.syncTimeUs(), () => {
-      if (this.disk.condition.isFull) return;
+      if (this.disk.condition.isFull) {
+        // The replica takes no second snapshot of the same state, and a peer may wait for this one.
+        this.machine.after(COMPACT_RETRY_US, () => this.compact(snapshot, keepEntries));
+        return;
+      }
       this.disk.durable.compact(snapshot, keepEntries);
       this.handedOut.compact(snapshot, keepEntries);
     });
