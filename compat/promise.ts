@@ -28,6 +28,7 @@ if (values.inside !== true) process.exit(runInNamespaces());
 
 const checkout = resolve(values.record ?? repositoryRoot);
 const found = new Set<string>();
+const sampled = new Set<string>();
 const counts = { passed: 0, failed: 0 };
 execFileSync('ip', ['link', 'set', 'lo', 'up']);
 for (const archive of ARCHIVES.filter(({ name }) => values.only?.split(',').includes(name) ?? true))
@@ -81,7 +82,7 @@ async function checkArchive(archive: Archive): Promise<void> {
     const topic = contents.some((line) => line.startsWith('partition ["plain"')) ? 'plain' : 'clicks';
     await session.chronik(`produce ${topic}`, 'written later\n');
     expect((await session.chronik(`consume ${topic}`)).includes('written later\n'), 'the new record is missing');
-    for (const at of archive.folders.keys()) for await (const line of metricLabels(at)) found.add(line);
+    for (const at of archive.folders.keys()) for await (const line of metricLabels(at, sampled)) found.add(line);
     return settledContents(session);
   });
   await withNodes(checkout, archive, async () =>
@@ -116,7 +117,10 @@ async function checkInterface(): Promise<void> {
     return;
   }
   const corrected = new Set(linesOf(CORRECTIONS));
-  const broken = promised.filter((line) => !found.has(line) && !corrected.has(line));
+  // Only a sample shows labels. That the metric exists has a line of its own.
+  const unseen = promised.filter((line) => /^metric \w+ label /.test(line) && !sampled.has(line.split(' ')[1]!));
+  for (const line of unseen) console.log(`not checked, for lack of a sample: ${line}`);
+  const broken = promised.filter((line) => !found.has(line) && !corrected.has(line) && !unseen.includes(line));
   expect(
     broken.length === 0,
     `these lines no longer hold. If that corrects a wrong result, add them to ${CORRECTIONS}:\n${broken.join('\n')}`,

@@ -20,9 +20,10 @@ export async function* servedInterface(session: Session): AsyncIterable<string> 
   for (const { name, inputSchema } of result.tools) yield* schemaLines(`mcp ${name}`, inputSchema, inputSchema);
 }
 
-/** Some metrics have samples only on a leader, and only after a write. */
-export async function* metricLabels(node: number): AsyncIterable<string> {
+/** Adds the metrics that have samples to `sampled`. Some have them only on a leader, or after a rare event. */
+export async function* metricLabels(node: number, sampled: Set<string>): AsyncIterable<string> {
   const metrics = await (await fetch(`${metricsUrl(node)}/metrics`)).text();
+  for (const [name] of metrics.matchAll(/^chronik_\w+/gm)) sampled.add(name);
   for (const [, name, labels] of metrics.matchAll(/^(chronik_\w+)\{(.*)\} /gm))
     for (const [, label] of labels!.matchAll(/(\w+)="/g)) yield `metric ${name} label ${label}`;
 }
