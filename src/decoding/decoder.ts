@@ -1,5 +1,7 @@
 import type { SchemaSource } from '../schemas/index.ts';
 import { ByTopic } from './by-topic.ts';
+import { ConnectValues } from './connect/connect-values.ts';
+import type { KeepsField } from './connect/reading.ts';
 import { readJson, type SchemaCodec } from './schema-codec.ts';
 import { SchemaCodecs } from './schema-codecs.ts';
 import { type Headers, markBefore, markInHeader, type SchemaMark, schemaHeader } from './schema-mark.ts';
@@ -16,22 +18,25 @@ export interface RecordLike {
   readonly headers: Headers;
 }
 
+interface DecoderOptions {
+  /** Fail while the registry is unavailable. Queries set it, since they would otherwise silently miss values. */
+  readonly needsRegistry?: boolean;
+  readonly topic?: string;
+  /** For the format `connect`. If it keeps `payload`, JSON is not unwrapped at all. */
+  readonly keeps?: KeepsField;
+}
+
 /** Turns the bytes of keys and values into JavaScript values. */
 export class Decoder {
   readonly #codecs: SchemaCodecs;
+  readonly #connect: ConnectValues;
   readonly #needsRegistry: boolean;
   readonly #byTopic: ByTopic<Decoder>;
   /** Called for each key or value that names a schema, with the `schemaFingerprint` of the schema that decoded it. */
   onSchema: ((key: number | string, fingerprint: string) => void) | undefined;
 
-  /**
-   * `needsRegistry`: fail while the registry is unavailable. Queries set it, since they would otherwise silently miss
-   * the values that cannot be decoded.
-   */
-  constructor(
-    schemas: SchemaSource,
-    { needsRegistry = false, topic }: { needsRegistry?: boolean; topic?: string } = {},
-  ) {
+  constructor(schemas: SchemaSource, { needsRegistry = false, topic, keeps }: DecoderOptions = {}) {
+    this.#connect = new ConnectValues(keeps);
     this.#needsRegistry = needsRegistry;
     this.#codecs = new SchemaCodecs(schemas, topic);
     this.#byTopic = new ByTopic((each) => {
@@ -56,7 +61,7 @@ export class Decoder {
   key(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
     const { key } = record;
     const decoded = this.decode(key, format, schemaHeader(record.headers, 'key'));
-    if (format !== undefined || (key?.length !== 4 && key?.length !== 8)) return decoded;
+    if ((format !== undefined && format !== 'connect') || (key?.length !== 4 && key?.length !== 8)) return decoded;
     const orInteger = (found: Decoded): Decoded =>
       found.format === 'binary' ? (recognizeInteger(asBuffer(key)) ?? found) : found;
     if (!(decoded instanceof Promise)) return orInteger(decoded);
@@ -94,6 +99,7 @@ export class Decoder {
       case 'avro':
       case 'protobuf':
       case 'json-schema':
+      case 'connect':
         break;
       case 'text':
         return { format, schemaId: null, value: buffer.toString('utf8') };
@@ -112,21 +118,31 @@ export class Decoder {
     const mark = (header && markInHeader(asBuffer(header), buffer)) || markBefore(buffer);
     if (mark === undefined) {
       if (buffer.length === 0) return EMPTY;
+      if (format === 'connect') return this.#connectJson(buffer);
       return format === undefined ? (recognize(buffer) ?? binary(buffer)) : binary(buffer, 'it names no schema');
     }
     const codec = this.#codecs.find(mark.schema);
     const decode = (found: Awaited<typeof codec>): Decoded => {
       if (this.#needsRegistry && 'isUnavailable' in found) throw new Error(found.reason);
       this.onSchema?.(mark.schema, found.fingerprint);
-      return 'reason' in found
-        ? { ...(recognize(buffer) ?? binary(buffer, found.reason)) }
-        : decodeBySchema(found, mark, buffer, namesMembers);
+      if ('reason' in found) return { ...(recognize(buffer) ?? binary(buffer, found.reason)) };
+      const decoded = decodeBySchema(found, mark, buffer, namesMembers);
+      return format === 'connect' && decoded.format === 'avro'
+        ? this.#connect.ofAvro(decoded, found.avroType!)
+        : decoded;
     };
     if (!(codec instanceof Promise || 'isUnavailable' in codec)) return decode(codec);
     const decoding = Promise.resolve(codec).then(decode);
     // Avoid an unhandled rejection: callers await the key before the value, and both can fail.
     decoding.catch(() => {});
     return decoding;
+  }
+
+  #connectJson(bytes: Buffer): Decoded {
+    const known = this.#connect.ofKnownJson(bytes);
+    if (known !== undefined) return known;
+    const decoded = recognize(bytes) ?? binary(bytes);
+    return decoded.format === 'json' ? this.#connect.ofJson(decoded) : decoded;
   }
 }
 

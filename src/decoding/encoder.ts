@@ -44,6 +44,8 @@ export class Encoder {
   async encode(value: unknown, options: EncodeOptions = {}): Promise<Buffer | null> {
     const { format = options.schemaId === undefined ? undefined : 'schema' } = options;
     if (value === null || value === undefined) return null;
+    if (format === 'connect')
+      throw new EncodeError('the format connect can only be read: read the record without it, and send that');
     // `binary` is allowed, because bytes that do not match their schema are exported with its id.
     if (options.schemaId !== undefined && !usesSchema(format) && format !== 'binary')
       throw new EncodeError(`a schema does not go with the format ${format}`);

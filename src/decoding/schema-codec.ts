@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { StoredSchema } from '../schemas/index.ts';
+import type { AvroType, StoredSchema } from '../schemas/index.ts';
 import { avroType, protobufTypes } from '../schemas/index.ts';
 import { fromBytes } from './avro/logical.ts';
 import { readAvro } from './avro/read.ts';
@@ -21,6 +21,7 @@ interface Encoded {
 export interface SchemaCodec {
   readonly id: number;
   readonly format: 'avro' | 'json-schema' | 'protobuf';
+  readonly avroType?: AvroType;
   /** `indexes` come from a header. `namesMembers`: see `readAvro`. Throws DecodeError and SyntaxError. */
   decode(payload: Buffer, indexes?: Buffer, namesMembers?: boolean): Content;
   /**
@@ -63,6 +64,7 @@ async function avroCodec(schema: StoredSchema): Promise<SchemaCodec> {
   return {
     id: schema.id,
     format: 'avro',
+    avroType: type,
     decode: (payload, _, namesMembers) => {
       // Confluent's serializers write bytes without their length.
       if (type.kind === 'bytes') return { value: fromBytes(payload, type.logical) };

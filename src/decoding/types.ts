@@ -1,3 +1,5 @@
+import type { AvroType } from '../schemas/index.ts';
+
 const NUMBER_FORMATS = ['int16', 'int32', 'int64', 'float32', 'float64'] as const;
 
 /** The formats of Kafka's numeric serializers. */
@@ -15,9 +17,13 @@ export const FORMATS = [
   'null',
   'empty',
   ...NUMBER_FORMATS,
+  'connect',
 ] as const;
 
-/** The encoding of a key or value. The three schema formats are those of Confluent's serializers. */
+/**
+ * The encoding of a key or value. The three schema formats are those of Confluent's serializers. `connect` is Avro or
+ * JSON with the types of Kafka Connect and Debezium; it is recognized only on request, and cannot be written.
+ */
 export type Format = (typeof FORMATS)[number];
 
 export type Side = 'key' | 'value';
@@ -32,6 +38,8 @@ export interface Decoded {
   readonly value: unknown;
   /** Name of the Avro record or Protobuf message. */
   readonly type?: string;
+  /** For the format `connect`: the type of `value`. Values of the same schema usually share the object. */
+  readonly declared?: AvroType;
   /** The JSON text as it was written, for formats that contain it. */
   readonly source?: string;
   /** Why decoding in the detected or requested format failed; the format is then `binary`. */

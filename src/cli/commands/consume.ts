@@ -73,7 +73,7 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
     .option('-d, --decode', 'show Avro, Protobuf, JSON Schema, CBOR, MessagePack and keys that are integers as JSON')
     .option(
       '--value-format <format>',
-      'decode values as json, text, cbor, msgpack, int16, int32, int64, float32 or float64, or leave them binary; implies --decode',
+      'decode values as json, text, cbor, msgpack, connect, int16, int32, int64, float32 or float64, or leave them binary; implies --decode',
     )
     .option('--key-format <format>', 'the same for keys')
     .addOption(registryOption())

@@ -35,12 +35,12 @@ export function fromBytes(bytes: Buffer, logical: Logical | undefined): unknown 
   if (logical.kind === 'uuid') return uuidText(bytes);
   if (logical.kind === 'duration')
     return { months: bytes.readUInt32LE(0), days: bytes.readUInt32LE(4), millis: bytes.readUInt32LE(8) };
-  if (logical.kind === 'decimal') return decimal(bytes, logical.scale) ?? bytes;
+  if (logical.kind === 'decimal') return decimalOfBytes(bytes, logical.scale) ?? bytes;
   const reader = new ByteReader(bytes);
-  return decimal(reader.take(reader.safeZigzag()), reader.safeZigzag()) ?? bytes;
+  return decimalOfBytes(reader.take(reader.safeZigzag()), reader.safeZigzag()) ?? bytes;
 }
 
-function decimal(bytes: Buffer, scale: number): unknown {
+export function decimalOfBytes(bytes: Buffer, scale: number): unknown {
   const digits = signedInteger(bytes);
   return digits === undefined || Math.abs(scale) > SCALE_MAX ? undefined : scaled(digits, scale);
 }

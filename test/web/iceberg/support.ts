@@ -47,7 +47,9 @@ export async function tableMaker(
     const path = join(folder, `read-${count++}`);
     writeFileSync(path, file);
     const result = await connection.runAndReadAll(`select to_json(t)::varchar from read_parquet('${path}') t`);
-    return result.getRows().map(([text]) => parseJson(String(text).replaceAll(/\b(NaN|-?Infinity)\b/g, '"$1"')) as Row);
+    return result
+      .getRows()
+      .map(([text]) => parseJson(String(text).replaceAll(/(?<=[:,[])(NaN|-?Infinity)\b/g, '"$1"')) as Row);
   };
   return (settings) => new TestTable(engine, read, settings);
 }

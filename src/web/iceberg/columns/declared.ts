@@ -41,13 +41,17 @@ const JSON_SCALARS: Readonly<Record<string, Primitive>> = { boolean: 'boolean', 
 /** The shape of a schema's values, as they are decoded. `name` selects a Protobuf message. */
 export async function declaredShape({ type, schema, references }: StoredSchema, name = ''): Promise<Shape> {
   const walk = new Walk();
-  if (type === 'AVRO') return walk.avro(await avroType(schema, references));
+  if (type === 'AVRO') return avroShape(await avroType(schema, references));
   if (type === 'PROTOBUF') {
     const message = (await protobufTypes(schema, references)).find(name);
     return message && walk.message(message);
   }
   const root = JSON.parse(schema) as unknown;
   return walk.json(root, root, new Map(references.map((each) => [each.name, JSON.parse(each.schema)])));
+}
+
+export function avroShape(type: AvroType): Shape {
+  return new Walk().avro(type);
 }
 
 class Walk {

@@ -30,6 +30,9 @@ export const WHOLE_VALUE = '_decoded_value';
 /** The sources of the columns `_schema_id` and `_record_type`, which come with the first record that has a schema. */
 export const [SCHEMA_ID, RECORD_TYPE] = ['.schema_id', '.record_type'];
 
+/** The source of the column `_decoded_key`, which comes with the first key that has a schema or is a JSON object. */
+export const DECODED_KEY = '.decoded_key';
+
 export function valueFields({ fields }: Columns): readonly Field[] {
   return fields.slice(RECORD_COLUMNS.fields.length);
 }

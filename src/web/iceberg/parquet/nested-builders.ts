@@ -61,6 +61,11 @@ export class FieldBuilders {
     for (const builder of this.builders) if (builder.length < length) builder.put(null);
   }
 
+  /** Fills a field before the call of `put` with `object`, unless that has the field too. */
+  putOne(name: string, value: unknown, object: Fields | undefined): void {
+    if (object === undefined || !(name in object)) this.#bySource.get(name)?.put(value);
+  }
+
   lacks(object: Fields): boolean {
     for (const name in object) if (this.#lacks(name, object[name] ?? null)) return true;
     return false;

@@ -1,7 +1,7 @@
 import type { DuckDBDataChunk } from '@duckdb/node-api';
 import type { KafkaRecord } from '../../../protocol/index.ts';
 import { inRange } from '../columns/conversions.ts';
-import { RECORD_COLUMNS, valueFields } from '../columns/record-columns.ts';
+import { DECODED_KEY, RECORD_COLUMNS, valueFields } from '../columns/record-columns.ts';
 import { type PartitionSpec, type PartitionValues, partitionKey, transformed } from '../format/partition-spec.ts';
 import type { Columns } from '../format/table-metadata.ts';
 import { builderOf, FieldBuilders } from './nested-builders.ts';
@@ -77,10 +77,17 @@ export class RowBuffer {
   }
 
   /** Returns the `_error` of the row. */
-  put(partition: number, record: KafkaRecord, { fields, origin, error }: RowValue): string | undefined {
+  put(
+    partition: number,
+    record: KafkaRecord,
+    { fields, origin, error }: RowValue,
+    decodedKey?: unknown,
+  ): string | undefined {
     const [context, own] = [this.#context, this.#own];
-    context.misfit = error;
     context.bytesMax = context.bytes + ROW_EXCESS_BYTES + 2 * (record.value?.length ?? 0);
+    if (decodedKey !== undefined) this.#values.putOne(DECODED_KEY, decodedKey, fields);
+    // A key that does not fit makes no misfit, since `_key` has its bytes.
+    context.misfit = error;
     this.#values.put(fields, this.rows + 1, origin);
     context.bytesMax = Number.POSITIVE_INFINITY;
     const micros = record.timestamp < 0 ? null : inRange(BigInt(record.timestamp) * 1_000n);

@@ -1,16 +1,17 @@
 import type { PartitionTerm } from '../../../config/index.ts';
-import { type Decoded, Decoder, isObject } from '../../../decoding/index.ts';
+import { type Decoded, type Format, isObject } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import { type SchemaSource, schemaMethods } from '../../../schemas/index.ts';
-import { declaredShape } from '../columns/declared.ts';
-import { evolved } from '../columns/evolution.ts';
-import { RECORD_TYPE, SCHEMA_ID, valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
+import type { SchemaSource } from '../../../schemas/index.ts';
+import { hasEarlierColumn, withEarlierColumnsMarked } from '../columns/earlier-columns.ts';
+import { evolved, sourceName } from '../columns/evolution.ts';
+import { DECODED_KEY, RECORD_TYPE, SCHEMA_ID, valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
 import { common, type Shape, type StructShape, shapeOf, withFractions } from '../columns/shape.ts';
 import { specFor } from '../format/partition-spec.ts';
 import { type Columns, columnsOf, withColumns, withSpec } from '../format/table-metadata.ts';
 import type { ParquetEngine } from '../parquet/engine.ts';
 import { RowBuffer, type RowValue } from '../parquet/row-buffer.ts';
 import type { Commit } from './commit.ts';
+import { SideReader } from './side-reader.ts';
 
 /** A commit ends when its rows take this much memory, or need this many files. */
 export interface AppendLimits {
@@ -27,6 +28,9 @@ interface Parts {
   readonly limits: AppendLimits;
 }
 
+type Fields = NonNullable<RowValue['fields']>;
+
+const KEY_FORMATS: ReadonlySet<Format> = new Set(['avro', 'protobuf', 'json-schema', 'connect', 'json']);
 const NO_VALUE: RowValue = {};
 const UNTYPED: RowValue = { error: 'the columns of the value need more memory than the writer has' };
 
@@ -39,11 +43,8 @@ export class Append {
   readonly #commit: Commit;
   readonly #terms: readonly PartitionTerm[];
   readonly #parts: Parts;
-  readonly #decoder: Decoder;
-  /** The schemas whose columns exist, by id and message, and whether their values are one column as a whole. */
-  readonly #isWhole = new Map<string, boolean>();
-  /** The id or GUID by which the newest value has named its schema. */
-  #schemaKey: number | string = 0;
+  readonly #keys: SideReader;
+  readonly #values: SideReader;
   #rows!: RowBuffer;
   #hasFields = false;
   #stagedBytes = 0;
@@ -53,10 +54,11 @@ export class Append {
     this.#commit = commit;
     this.#terms = terms;
     this.#parts = parts;
-    this.#decoder = new Decoder(parts.schemas, { needsRegistry: true, topic: parts.topic });
-    this.#decoder.onSchema = (key) => {
-      this.#schemaKey = key;
-    };
+    commit.metadata = withEarlierColumnsMarked(commit.metadata);
+    this.#keys = new SideReader('key', parts.schemas, parts.topic);
+    this.#values = new SideReader('value', parts.schemas, parts.topic, (path) =>
+      hasEarlierColumn(commit.metadata, path),
+    );
   }
 
   static async begin(commit: Commit, terms: readonly PartitionTerm[], parts: Parts): Promise<Append> {
@@ -81,16 +83,25 @@ export class Append {
         this.#put(partition, record, record.value === null ? NO_VALUE : UNTYPED);
         return 1;
       }
-      const decoding = this.#decoder.value(record);
+      const decoding = this.#values.read(record);
       const decoded = decoding instanceof Promise ? await decoding : decoding;
       const value = this.#valueOf(decoded) ?? (await this.#declare(decoded));
-      const isClosed = decoded.format === 'avro' || decoded.format === 'protobuf';
-      if (!isClosed && !hasInferred && value.fields !== undefined && this.#rows.lacks(value.fields)) {
+      let isLacking =
+        !hasInferred && !isClosed(decoded) && value.fields !== undefined && this.#rows.lacks(value.fields);
+      let key: Fields | undefined;
+      if (mayHaveStructure(record)) {
+        const reading = this.#keys.read(record);
+        const decodedKey = reading instanceof Promise ? await reading : reading;
+        const found = this.#keyOf(decodedKey);
+        key = found instanceof Promise ? await found : found;
+        isLacking ||= !hasInferred && !isClosed(decodedKey) && key !== undefined && this.#rows.lacks(key);
+      }
+      if (isLacking) {
         // An append of a single record must not need the columns of the next ones.
         await this.#infer(this.#parts.limits.bytesMax === 1 ? [record] : records.slice(at));
         hasInferred = true;
       }
-      this.#put(partition, record, value);
+      this.#put(partition, record, value, key);
       if (this.isFull) return at + 1;
     }
     return records.length;
@@ -107,8 +118,8 @@ export class Append {
     this.#stagedBytes = 0;
   }
 
-  #put(partition: number, record: KafkaRecord, value: RowValue): void {
-    const error = this.#rows.put(partition, record, value);
+  #put(partition: number, record: KafkaRecord, value: RowValue, key?: Fields): void {
+    const error = this.#rows.put(partition, record, value, key?.[DECODED_KEY]);
     if (error !== undefined) {
       this.misfits++;
       this.firstMisfit ??= `offset ${record.offset} of partition ${partition}`;
@@ -117,29 +128,25 @@ export class Append {
   }
 
   /** Undefined if the value has a schema whose columns may be missing. */
-  #valueOf({ format, value, schemaId, type, reason }: Decoded): RowValue | undefined {
+  #valueOf(decoded: Decoded): RowValue | undefined {
+    const { format, value, schemaId, type, reason } = decoded;
     if (format === 'null') return NO_VALUE;
     if (format === 'binary' || format === 'text' || format === 'empty') {
       if (reason !== undefined) return { error: `the value cannot be decoded: ${reason}` };
       return this.#hasFields ? { error: `the value is ${format}, and has no fields` } : NO_VALUE;
     }
-    const isWhole = schemaId === null ? false : this.#isWhole.get(`${this.#schemaKey} ${type}`);
+    const isWhole = this.#values.isWhole(decoded);
     if (isWhole === undefined) return undefined;
-    const origin = schemaId === null ? undefined : { [SCHEMA_ID]: schemaId, [RECORD_TYPE]: type };
+    const origin = schemaId === null && type === undefined ? undefined : { [SCHEMA_ID]: schemaId, [RECORD_TYPE]: type };
     return { fields: !isWhole && isObject(value) ? value : { [WHOLE_VALUE]: value }, origin };
   }
 
   /** Adds the columns of the newest value's schema. */
   async #declare(decoded: Decoded): Promise<RowValue> {
-    const { schemas, topic } = this.#parts;
-    const key = this.#schemaKey;
-    const schema = await schemaMethods(schemas).schema({ key, topic });
-    if (schema === undefined) throw new Error(`schema ${key} has just been deleted`);
-    const shape = await declaredShape(schema, decoded.type);
+    const shape = await this.#values.declare(decoded);
     const isStruct = typeof shape === 'object' && shape.kind === 'struct';
-    this.#isWhole.set(`${key} ${decoded.type}`, shape !== undefined && !isStruct);
     const fields = new Map<string, Shape>([
-      [SCHEMA_ID, 'long'],
+      [SCHEMA_ID, decoded.schemaId === null ? undefined : 'long'],
       [RECORD_TYPE, decoded.type === undefined ? undefined : 'string'],
       ...(isStruct ? shape.fields : [[WHOLE_VALUE, shape] as const]),
     ]);
@@ -147,11 +154,25 @@ export class Append {
     return this.#valueOf(decoded)!;
   }
 
+  /** The key as a field, with the columns of its schema. A key that cannot be decoded is no misfit, since `_key` has it. */
+  #keyOf(decoded: Decoded): Fields | undefined | Promise<Fields> {
+    const { format, value } = decoded;
+    if (!KEY_FORMATS.has(format)) return undefined;
+    const key = { [DECODED_KEY]: value };
+    if (this.#keys.isWhole(decoded) !== undefined) return key;
+    return this.#keys.declare(decoded).then(async (shape) => {
+      await this.#evolve({ kind: 'struct', fields: new Map([[DECODED_KEY, shape]]), isDeclared: true });
+      return key;
+    });
+  }
+
   /** Adds columns for the fields of these records. Values are decoded again later, since they can be large. */
   async #infer(records: readonly KafkaRecord[]): Promise<void> {
     let shape: Shape;
     for (const record of records) {
-      const decoded = await this.#decoder.value(record);
+      const key = mayHaveStructure(record) ? await this.#keyOf(await this.#keys.read(record)) : undefined;
+      if (key !== undefined && this.#rows.lacks(key)) shape = common(shape, shapeOf(this.#rows.lacking(key)));
+      const decoded = await this.#values.read(record);
       const { fields } = this.#valueOf(decoded) ?? (await this.#declare(decoded));
       if (fields === undefined || !this.#rows.lacks(fields)) continue;
       const sample = decoded.format === 'json' ? (await this.#sampleOf(record.value!))! : fields;
@@ -163,7 +184,7 @@ export class Append {
   /** The fields of a plain JSON value, as far as their types are concerned. */
   async #sampleOf(value: Uint8Array): Promise<RowValue['fields']> {
     const text = withFractions(new TextDecoder().decode(value));
-    return this.#valueOf(await this.#decoder.decode(Buffer.from(text), 'json'))!.fields;
+    return this.#valueOf(await this.#values.decoder.decode(Buffer.from(text), 'json'))!.fields;
   }
 
   async #evolve(shape: StructShape): Promise<void> {
@@ -179,7 +200,7 @@ export class Append {
     const { spec } = specFor(this.#terms, { type: 'struct', ...columns }, commit.metadata['partition-specs']);
     commit.metadata = withSpec(withColumns(commit.metadata, columns), spec);
     this.#rows = new RowBuffer(columns, spec);
-    this.#hasFields = valueFields(columns).length > 0;
+    this.#hasFields = valueFields(columns).some((field) => sourceName(field) !== DECODED_KEY);
     await this.#parts.engine.begin(columns.fields);
   }
 
@@ -187,4 +208,14 @@ export class Append {
     this.#stagedBytes += this.#rows.sizeBytes;
     this.#parts.engine.stage(this.#rows);
   }
+}
+
+/** Whether a key begins like a schema id or a JSON object, or may name its schema in a header. Saves decoding the others. */
+function mayHaveStructure({ key, headers }: KafkaRecord): boolean {
+  return key !== null && (key[0]! <= 1 || key[0] === 0x7b || headers.some((each) => each.key === '__key_schema_id'));
+}
+
+/** Whether the schema's columns hold every value. Connect's dates may be infinite, and its decimals of any length. */
+function isClosed({ format }: Decoded): boolean {
+  return format === 'avro' || format === 'protobuf';
 }

@@ -75,9 +75,9 @@ export async function attempt(
   }
 }
 
-function feedFailure(failure: Error, { failedTopic }: Feeds, views: Views): EngineFailure {
+function feedFailure(failure: Error, { failedSource }: Feeds, views: Views): EngineFailure {
   if (!(failure instanceof NoTextError || failure instanceof NoDecimalError)) throw failure;
-  const [id, { table }] = [...views.byId].find(([, { topic }]) => topic === failedTopic)!;
+  const [id, { table }] = [...views.byId].find(([, source]) => source === failedSource)!;
   if (failure instanceof NoDecimalError) return mismatchFailure(id, failure.partition, failure.offset);
   if (failure.column === 'key') table.keyType = 'BLOB';
   else {

@@ -24,6 +24,7 @@ const TABLES_MAX = 1_000;
 interface Topic {
   readonly name: string;
   readonly id: string;
+  readonly format?: 'connect';
 }
 
 /** Finds topics by the names of their tables, and knows the columns of those that were used. */
@@ -72,7 +73,8 @@ export class Catalog {
 
   /**
    * Resolves a table name to a topic: the exact match, otherwise the only topic that differs just in case, or in
-   * non-alphanumeric characters written as `_`. `orders_hot` and `orders_cold` are aliases of `orders`.
+   * non-alphanumeric characters written as `_`. `orders_hot` and `orders_cold` are aliases of `orders`, and
+   * `orders_connect` has it with the types of Kafka Connect.
    */
   async find(name: string): Promise<Topic | undefined> {
     await this.topicNames();
@@ -86,17 +88,20 @@ export class Catalog {
         hint: 'write the name as it is, in double quotes',
       });
     }
-    const tier = /^(.+)_(hot|cold)$/.exec(name);
-    return capitals[0] ?? (tier === null ? undefined : this.find(tier[1]!));
+    const [, base, suffix] = /^(.+)_(hot|cold|connect)$/.exec(name) ?? [];
+    if (capitals.length > 0 || base === undefined) return capitals[0];
+    const topic = await this.find(base);
+    return topic !== undefined && suffix === 'connect' ? { ...topic, format: suffix } : topic;
   }
 
   /** Returns a topic's table after sampling its records. `isFresh`: samples even if the last sample is recent. */
-  async table({ name, id }: Topic, isFresh: boolean, signal: AbortSignal): Promise<TopicTable> {
-    let table = this.#tables.get(name);
+  async table({ name, id, format }: Topic, isFresh: boolean, signal: AbortSignal): Promise<TopicTable> {
+    const key = `${name} ${format}`;
+    let table = this.#tables.get(key);
     if (table === undefined || table.topicId !== id) {
-      table = new TopicTable(name, id, this.#decoder, this.#schemas);
+      table = new TopicTable(name, id, this.#decoder, this.#schemas, format);
       if (this.#tables.size >= TABLES_MAX) this.#tables.delete(this.#tables.keys().next().value!);
-      this.#tables.set(name, table);
+      this.#tables.set(key, table);
     }
     if (!isFresh && performance.now() - table.sampledMs < SAMPLE_MS) return table;
     const all = (await resolveRange(this.#kafka, name, {})).filter(({ from, to }) => from < to);

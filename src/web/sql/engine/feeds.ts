@@ -18,6 +18,7 @@ export interface FeedSource {
   ranges: readonly ScanRange[];
   readonly keyType: TextType;
   readonly valueType: TextType;
+  readonly format: PageNeeds['format'];
   readonly exact: NonNullable<PageNeeds['exact']>;
 }
 
@@ -32,7 +33,7 @@ export class Feeds {
   readonly #warnings = new Map<string, string>();
   /** The first failure; kept here because the engine propagates only its text. */
   failure: Error | undefined;
-  failedTopic: string | undefined;
+  failedSource: FeedSource | undefined;
 
   constructor(decoder: Decoder, duck: DuckThread, signal: AbortSignal) {
     this.#decoder = decoder;
@@ -82,7 +83,7 @@ export class Feeds {
     } catch (error) {
       if (this.failure === undefined && !this.#signal.aborted) {
         this.failure = error as Error;
-        this.failedTopic = from.topic;
+        this.failedSource = from;
       }
       send({ failure: (error as Error).message });
     } finally {
@@ -92,7 +93,7 @@ export class Feeds {
   }
 
   async *#pages(from: FeedSource, columns: readonly ScanColumn[]): AsyncGenerator<Page, void> {
-    const { topic, source, ranges, keyType, valueType, exact } = from;
+    const { topic, source, ranges, keyType, valueType, format, exact } = from;
     const onUndecoded: PageNeeds['onUndecoded'] = (part, place, reason) => {
       const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
       if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
@@ -101,6 +102,7 @@ export class Feeds {
       columns: new Set(columns),
       keyType,
       valueType,
+      format,
       exact,
       onUndecoded,
       decoder: this.#decoder.forTopic(topic),

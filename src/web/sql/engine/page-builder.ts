@@ -38,6 +38,7 @@ export interface PageNeeds {
   readonly valueType: TextType;
   /** For the columns `json` and `keyJson`. */
   readonly decoder: Decoder;
+  readonly format?: 'connect' | undefined;
   /** The types of keys and values that have decimals. */
   readonly exact?: Readonly<Record<'key' | 'value', FieldType | undefined>>;
   readonly onUndecoded?: (part: 'key' | 'value', place: string, reason: string) => void;
@@ -175,7 +176,7 @@ export class PageBuilder {
     const json = new TextArena(draft.rowsMax);
     for (let row = 0; row < draft.rowCount; row++) {
       const own = lengths[row]! < 0 ? null : bytes.subarray(starts[row]!, starts[row]! + lengths[row]!);
-      const decoding = decoder[part]({ key: own, value: own, headers: draft.schemaHeaders[row]! });
+      const decoding = decoder[part]({ key: own, value: own, headers: draft.schemaHeaders[row]! }, this.#needs.format);
       const decoded = decoding instanceof Promise ? await decoding : decoding;
       const reason = whyUndecoded(decoded);
       if (reason !== undefined)

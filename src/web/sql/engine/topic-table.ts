@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import type { Decoded, Decoder } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import type { SchemaSource } from '../../../schemas/index.ts';
+import type { AvroType, SchemaSource } from '../../../schemas/index.ts';
 import type { TextType } from '../duck/types.ts';
-import { declaredType } from '../types/declared.ts';
+import { avroFieldType, declaredType } from '../types/declared.ts';
 import {
   commonType,
   DOUBLE,
@@ -41,10 +41,12 @@ export const RECORD_COLUMNS = [
 export class TopicTable {
   readonly topic: string;
   readonly topicId: string;
+  /** In which keys and values are decoded. */
+  readonly format: 'connect' | undefined;
   keyType: TextType = 'VARCHAR';
   valueType: TextType = 'VARCHAR';
   /** Values must be decoded for the engine, because some are not JSON or contain decimals. */
-  isDecoded = false;
+  isDecoded: boolean;
   /** Some fields have no column. */
   hasMoreFields = false;
   /** Some keys can only be read when they are decoded. */
@@ -61,8 +63,11 @@ export class TopicTable {
   readonly #decoder: Decoder;
   readonly #schemas: SchemaSource;
   readonly #declared = new Set<string>();
+  readonly #connectTypes = { key: new WeakSet<AvroType>(), value: new WeakSet<AvroType>() };
 
-  constructor(topic: string, topicId: string, decoder: Decoder, schemas: SchemaSource) {
+  constructor(topic: string, topicId: string, decoder: Decoder, schemas: SchemaSource, format?: 'connect') {
+    this.format = format;
+    this.isDecoded = format !== undefined;
     this.topic = topic;
     this.topicId = topicId;
     this.#decoder = decoder.forTopic(topic);
@@ -120,7 +125,7 @@ export class TopicTable {
 
   async #learnKey(record: KafkaRecord): Promise<void> {
     if (!isUtf8(record.key!)) this.#set('keyType', 'BLOB');
-    const decoded = await this.#decoder.key(record);
+    const decoded = await this.#decoder.key(record, this.format);
     if (!hasValue(decoded)) return;
     if (isEncoded(decoded)) this.#set('hasEncodedKeys', true);
     const declared = await this.#newDeclaration('key', decoded);
@@ -129,7 +134,7 @@ export class TopicTable {
 
   async #learnValue(record: KafkaRecord, wanted: ReadonlySet<string> | undefined): Promise<void> {
     if (!isUtf8(record.value!)) this.#set('valueType', 'BLOB');
-    const decoded = await this.#decoder.value(record);
+    const decoded = await this.#decoder.value(record, this.format);
     if (decoded.format !== 'json') this.#set('isDecoded', true);
     if (!hasValue(decoded)) return;
     const { value } = decoded;
@@ -146,7 +151,12 @@ export class TopicTable {
   }
 
   /** The type that the schema of a key or value declares, the first time that schema is seen. */
-  async #newDeclaration(root: string, { schemaId, type }: Decoded): Promise<FieldType> {
+  async #newDeclaration(root: Check['root'], { schemaId, type, declared }: Decoded): Promise<FieldType> {
+    if (declared !== undefined) {
+      if (this.#connectTypes[root].has(declared)) return NULL;
+      this.#connectTypes[root].add(declared);
+      return avroFieldType(declared);
+    }
     const name = `${root} ${schemaId} ${type}`;
     if (schemaId === null || this.#declared.has(name)) return NULL;
     const schema = await this.#schemas.byId(schemaId, this.topic);

@@ -115,6 +115,7 @@ export class Views {
         ranges,
         keyType,
         valueType,
+        format: table.format,
         exact,
         table,
         columns,

@@ -25,9 +25,13 @@ const WELL_KNOWN = /^(google\.(protobuf|type)|confluent\.type)\./;
  * Strings are typed by their values, since they may be times. `name` selects a Protobuf message.
  */
 export async function declaredType({ type, schema, references }: StoredSchema, name = ''): Promise<FieldType> {
-  if (type === 'AVRO') return new Walk().avro(await avroType(schema, references), 0);
+  if (type === 'AVRO') return avroFieldType(await avroType(schema, references));
   const message = type === 'PROTOBUF' ? (await protobufTypes(schema, references)).find(name) : undefined;
   return message === undefined ? NULL : new Walk().message(message, 0);
+}
+
+export function avroFieldType(type: AvroType): FieldType {
+  return new Walk().avro(type, 0);
 }
 
 class Walk {
@@ -91,12 +95,11 @@ class Walk {
 function avroScalar(
   type: Exclude<AvroType, { readonly kind: 'record' | 'array' | 'map' | 'union' | 'enum' }>,
 ): FieldType {
-  const { kind, logical, properties } = type;
+  const { kind, logical } = type;
   if (logical?.kind === 'date') return DATE;
   if (logical?.kind === 'timestamp') return { kind: 'timestamp', hasNanos: false, isFar: false };
   if (logical?.kind === 'decimal') {
-    const precision = Number(JSON.stringify(properties.find(([name]) => name === 'precision')?.[1]));
-    const declared = decimalType(precision >= logical.scale ? precision - logical.scale : 1, logical.scale);
+    const declared = decimalType(logical.precision! - logical.scale, logical.scale);
     // Infer an oversized decimal's digits from the values, which rarely use the full precision.
     return declared.kind === 'decimal' ? declared : decimalType(0, 0);
   }

@@ -27,7 +27,7 @@ interface Found {
 export const COLUMNS_MAX = 12;
 const HEX_BYTES = 12;
 /** Formats whose values the server sends as JSON text. */
-const STRUCTURED = new Set(['json', 'avro', 'protobuf', 'json-schema', 'cbor', 'msgpack']);
+const STRUCTURED = new Set(['json', 'avro', 'protobuf', 'json-schema', 'cbor', 'msgpack', 'connect']);
 /** A value counts only if its delimiter follows, since the text may be truncated anywhere. */
 const TOKEN =
   /\s*(?:("(?:[^"\\]|\\.)*")\s*:|("(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*|true|false|null)(?=\s*[,\]}])|([{}[\],]))/gy;

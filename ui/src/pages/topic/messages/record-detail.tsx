@@ -28,6 +28,7 @@ const FORMATS = [
   ['text', 'text'],
   ['cbor', 'CBOR'],
   ['msgpack', 'MessagePack'],
+  ['connect', 'Kafka Connect, Debezium'],
   ...NUMBER_FORMATS,
   ['binary', 'bytes'],
 ] as const;
@@ -149,6 +150,7 @@ function actionsOf(record: RecordRow, onSendAgain: RecordDetailProps['onSendAgai
   const { topic, partition, offset, timestamp } = record;
   const copying = (title: string, text: () => string) => ({ title, onClick: () => void copy(text()) });
   const listFromHere = () => changeView({ start: new Date(timestamp).toISOString(), search: '', q: '', filter: '' });
+  const isConverted = record.keyFormat === 'connect' || record.valueFormat === 'connect';
   return [
     copying('Copy value', () => record.value ?? ''),
     copying('Copy link', () => new URL(href(['topics', topic], { partition, offset }), location.href).href),
@@ -159,7 +161,7 @@ function actionsOf(record: RecordRow, onSendAgain: RecordDetailProps['onSendAgai
         ]
       : []),
     ...(timestamp < 0 ? [] : [{ title: 'List from this time', onClick: listFromHere }]),
-    ...(onSendAgain === undefined ? [] : [{ title: 'Edit and send…', onClick: () => onSendAgain(record) }]),
+    ...(onSendAgain === undefined || isConverted ? [] : [{ title: 'Edit and send…', onClick: () => onSendAgain(record) }]),
   ];
 }
 

@@ -44,7 +44,7 @@ export function ValueView({ record, side, form, onColumn }: ValueViewProps) {
           text={members ?? text}
           isJson={isStructured(format)}
           isFormatted={form === 'formatted'}
-          canFilter={side === 'value' && members === undefined}
+          canFilter={side === 'value' && members === undefined && format !== 'connect'}
           onColumn={onColumn}
         />
       )}
