@@ -9,7 +9,7 @@ export interface ClientConnection {
   readonly test: number;
   /** The number of the test that has broken it, with a fault or by stopping its node. Its client may come back. */
   cutInTest: number | undefined;
-  /** It has carried a fetch, or a request of a member. */
+  /** Whether the connection has carried a fetch or a group member's request. */
   isOfConsumer: boolean;
 }
 

@@ -33,11 +33,11 @@ export interface Participant {
   isClassic: boolean;
   /** kafkajs leaves the group and starts again when one of its connections breaks. */
   restarts: 'never' | 'after a break' | 'now';
-  /** It has kept running during a reset. */
+  /** Whether the member kept running during a reset. */
   isSurvivor: boolean;
   /** The ends of its partitions when a helper has told the test that it is ready. They hold until it leaves. */
   ends: Ends;
-  /** It has not joined since that reset, so the offsets that it knows belong to deleted topics. */
+  /** Whether the member has not rejoined since that reset, so its offsets belong to deleted topics. */
   hasOldOffsets: boolean;
 }
 
