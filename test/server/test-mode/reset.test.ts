@@ -68,9 +68,12 @@ async function committed(client: WireClient): Promise<number> {
   return topics[0]!.partitions[0]!.committedOffset;
 }
 
-async function latest(client: WireClient): Promise<number> {
-  const request = { replicaId: -1, topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp: -1 }] }] };
-  return (await client.request<ListOffsetsResponse>(ApiKey.ListOffsets, 1, request)).topics[0]!.partitions[0]!.offset;
+/** The end of partition 0, from a request that also names `others`. */
+async function latest(client: WireClient, ...others: number[]): Promise<number> {
+  const partitions = [0, ...others].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }));
+  const request = { replicaId: -1, topics: [{ name: 'orders', partitions }] };
+  const { topics } = await client.request<ListOffsetsResponse>(ApiKey.ListOffsets, 1, request);
+  return topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === 0)!.offset;
 }
 
 async function fetchError(client: WireClient, fetchOffset: number, currentLeaderEpoch = -1): Promise<number> {
@@ -125,6 +128,18 @@ test('a consumer without a group neither commits its old position nor continues 
   assert.equal(await fetchError(client, 2), ErrorCode.OFFSET_OUT_OF_RANGE);
   assert.deepEqual([await latest(client), await latest(client)], [0, 3]);
   assert.deepEqual([await fetchError(client, 0), await fetchError(client, 2)], [0, 0]);
+});
+
+test('a consumer that discards a partly failed response gets the same start again', async () => {
+  const client = await open();
+  await write(2);
+  await fetchError(client, 2);
+  await kafka.reset();
+  await write(3);
+  assert.equal(await fetchError(client, 2), ErrorCode.OFFSET_OUT_OF_RANGE);
+  const UNKNOWN_PARTITION = 7;
+  assert.equal(await latest(client, UNKNOWN_PARTITION), 0);
+  assert.deepEqual([await latest(client), await latest(client)], [0, 3]);
 });
 
 test('a member that asks late gets the end at the time of the wait, or of the reset', async () => {

@@ -172,19 +172,21 @@ export class Positions {
     if (response === undefined) return undefined;
     const queries = new Map(partitionItems(request['topics'], metadata()));
     const isCommitted = request['isolationLevel'] === READ_COMMITTED;
-    const topics = (response['topics'] as readonly Message[]).map((topic) => {
+    const answers = response['topics'] as readonly Message[];
+    const hasFailed = answers.some((topic) => (topic['partitions'] as Message[]).some((item) => item['errorCode']));
+    const topics = answers.map((topic) => {
       const partitions = (topic['partitions'] as readonly Message[]).map((item) => {
         const partition = partitionName(topicOf(topic, metadata()), partitionOf(item));
         const query = queries.get(partition);
         this.#readers.forget(context.clientId, partition, connection);
         if (item['errorCode'] || query === undefined) return item;
         const [timestamp, offset] = [Number(query['timestamp']), Number(item['offset'])];
-        return { ...item, offset: this.#starts.answer(connection, partition, timestamp, isCommitted, offset) };
+        const question = { timestamp, isCommitted, mayRepeat: hasFailed };
+        return { ...item, offset: this.#starts.answer(connection, partition, question, offset) };
       });
       return { ...topic, partitions };
     });
-    if (topics.some(({ partitions }) => partitions.some((item: Message) => item['errorCode'])))
-      this.#starts.onFailure(context.clientId, this.#members.hasKafkaJs(context.clientId));
+    if (hasFailed) this.#starts.onFailure(context.clientId, this.#members.hasKafkaJs(context.clientId));
     return { ...response, topics };
   }
 

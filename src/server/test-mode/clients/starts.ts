@@ -21,6 +21,14 @@ interface Search {
   readonly end: () => PartitionEnd | undefined;
 }
 
+/** What a ListOffsets request asks about one partition. */
+interface Question {
+  readonly timestamp: number;
+  readonly isCommitted: boolean;
+  /** Whether another partition of the request has failed. aiokafka then discards the whole response. */
+  readonly mayRepeat: boolean;
+}
+
 /**
  * A consumer that starts at the end asks for it whenever it gets to that, which may be only at its next poll. If a
  * helper has told the test that the consumer is ready, it gets the end of that moment, and so misses no record.
@@ -47,8 +55,7 @@ export class Starts {
   answer(
     connection: ClientConnection,
     partition: PartitionName,
-    timestamp: number,
-    isCommitted: boolean,
+    { timestamp, isCommitted, mayRepeat }: Question,
     offset: number,
   ): number {
     const key = keyOf(connection.clientId, partition);
@@ -57,7 +64,7 @@ export class Starts {
     const endOf = ({ end }: Search): number => end()?.[isCommitted ? 'lastStableOffset' : 'highWatermark'] ?? offset;
     // It is unknown which of them asks. The lowest end serves all, so the search with it is the last to be removed.
     const lowest = endOf(searches.sort((a, b) => endOf(a) - endOf(b))[0]!);
-    if (!connection.signal.aborted) {
+    if (!connection.signal.aborted && !mayRepeat) {
       const search = { ...searches.pop()!, sinceMs: performance.now() };
       this.#answered = [...this.#answered.filter((each) => !isOver(each.search)), { connection, key, search }];
     }
