@@ -3,7 +3,7 @@ import type { Epochs } from '../epochs.ts';
 import type { Handler } from '../injected-error.ts';
 import { WEB_CLIENT } from '../request-subjects.ts';
 import { type ClientConnection, Connections } from './connections.ts';
-import { isJoin, isOfMember, Members } from './members.ts';
+import { confirmationFor, isJoin, isOfMember, Members } from './members.ts';
 import { type ClientCall, Positions } from './positions.ts';
 import type { Ends } from './starts.ts';
 import { TopicIds } from './topic-ids.ts';
@@ -82,8 +82,11 @@ export class ClientGate {
     const { name } = handler.api;
     const follower = name === 'Produce' ? this.writes : this.positions;
     const response = WEB_CLIENT.test(context.clientId) ? handler.handle(context, request) : follower.handle(call);
-    const follow = (result: unknown): unknown =>
-      isOfMember(name, request) ? this.members.onResponse(connection, name, request, result) : result;
+    const follow = (result: unknown): unknown => {
+      if (!isOfMember(name, request)) return result;
+      const confirmation = name === 'OffsetCommit' && this.#hold !== undefined ? confirmationFor(result) : undefined;
+      return confirmation ?? this.members.onResponse(connection, name, request, result);
+    };
     if (!(response instanceof Promise)) return follow(response);
     if (!WAITING_APIS.includes(name)) this.#inProgress.add(call);
     return response.then(follow).finally(() => this.#inProgress.delete(call));

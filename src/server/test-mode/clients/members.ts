@@ -53,6 +53,20 @@ function isLeave(api: string, request: Message): boolean {
   return api === 'LeaveGroup' || (request['memberEpoch'] as number) < 0;
 }
 
+/**
+ * A confirmation instead of a commit's refusal for an unknown member; undefined for other responses. A member that a
+ * reset has removed must learn that from a heartbeat: after a refused commit, franz-go goes on reading while it rejoins.
+ */
+export function confirmationFor(response: unknown): MemberResponse | undefined {
+  const { topics = [] } = (response ?? {}) as MemberResponse;
+  if (!REMOVED.includes(topics[0]?.partitions[0]?.errorCode)) return undefined;
+  const confirmed = topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((each) => ({ ...each, errorCode: ErrorCode.NONE })),
+  }));
+  return { ...(response as MemberResponse), topics: confirmed };
+}
+
 /** What clients believe about their membership in groups, which the coordinator does not know. */
 export class Members {
   readonly #connections: Connections;
