@@ -115,6 +115,10 @@ async function run(name: string): Promise<void> {
       moveCoordinator: whenPositioned(() => call('move-coordinator', { group: pick(groups) })),
     }),
   };
+  // After an error of one node, kafkajs joins again (`recoverFromFetch`) while it handles the records of another, and
+  // then reads those a second time. So its consumers meet errors only after they have committed.
+  const { restart, lostFetch, refusedFetch, moveLeader, moveCoordinator, ...withoutErrors } = anyTime;
+  const beforeWrites = name === 'kafkajs' && flags.nodes !== '1' ? withoutErrors : anyTime;
   const atTheEnd: Steps = {
     ...anyTime,
     noLag: () => wait(pick(groups), 'no-lag'),
@@ -137,8 +141,7 @@ async function run(name: string): Promise<void> {
   for (let test = 0; test < Number(flags.tests); test++) {
     try {
       // Before the first reset, a consumer that loses its partitions starts at the end again, as on Kafka.
-      // With several nodes, kafkajs joins again after an error of one while it handles the records of another.
-      if (test > 0 && (name !== 'kafkajs' || flags.nodes === '1')) await step(anyTime);
+      if (test > 0) await step(beforeWrites);
       const values = Array.from({ length: 1 + randomBelow(random, 5) }, (_, index) => `t${test}.${index}`);
       const how = pick(['helper', 'send', 'commit']);
       history.push(how);
