@@ -4,6 +4,7 @@ import { createRequire, flushCompileCache } from 'node:module';
 import { constants, setPriority } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, describe } from 'node:test';
+import { cancelFileTimers } from './support/file-clock.ts';
 
 /** Runs each file that no other process has claimed in `folder`, so that all processes end at about the same time. */
 export async function runUnclaimed(files: readonly string[], folder: string): Promise<void> {
@@ -22,6 +23,7 @@ export async function runUnclaimed(files: readonly string[], folder: string): Pr
         flushCompileCache();
       });
     });
+    cancelFileTimers();
   }
 }
 

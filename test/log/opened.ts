@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
+import { silentLogger, systemRandom } from '../../src/base/index.ts';
 import {
   DEFAULT_LOG_SETTINGS,
   type Disk,
@@ -14,6 +14,7 @@ import {
   openLogManager,
   type PartitionLog,
 } from '../../src/log/index.ts';
+import { fileClock } from '../support/file-clock.ts';
 import { batch, dataEntry } from './batches.ts';
 
 export const ID: LogId = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
@@ -37,7 +38,7 @@ export async function withFolder(use: (folder: string) => Promise<void>): Promis
 export function openOn(disk: Disk, options: Partial<LogManagerOptions> = {}): Promise<LogManager> {
   return openLogManager({
     disk,
-    clock: systemClock,
+    clock: fileClock,
     random: systemRandom,
     logger: silentLogger,
     onFatal: (error) => {
