@@ -78,10 +78,12 @@ export interface AppendOptions {
    */
   readonly baseOffset?: Offset | undefined;
   /**
-   * Only for the copier of a link, with `baseOffset`: the log end that it expects. The batch is refused if the log ends
-   * elsewhere, so that a lost batch cannot become a gap, and after the fence of a promotion.
+   * Required with `baseOffset`: the log end that the copier expects. The batch is refused if the log ends elsewhere, so
+   * that a refused or lost batch cannot become a gap.
    */
   readonly copiedTo?: Offset | undefined;
+  /** The batch comes from the copier of a link, and is refused after the fence of a promotion. */
+  readonly isMirrored?: boolean | undefined;
 }
 
 /**

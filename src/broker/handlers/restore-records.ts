@@ -68,20 +68,21 @@ async function restore(
   if (batches.length === 0 && partition.status.highWatermark < endOffset) {
     return refusal(ErrorCode.REQUEST_TIMED_OUT, `${partition.topic}-${partition.partition} is not replicated yet`);
   }
-  const results = await Promise.all(batches.map((batch) => append(partition, batch, timeoutMs)));
+  const ends = [endOffset, ...batches.map((batch) => batchHeader.lastOffset(batch, 0) + 1)];
+  const results = await Promise.all(batches.map((batch, at) => append(partition, batch, ends[at]!, timeoutMs)));
   const failed = results.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
   if (failed !== undefined) return refusal(failed.errorCode, failed.errorMessage);
-  const last = batches.at(-1);
-  return startAt(partition, logStartOffset, last === undefined ? endOffset : batchHeader.lastOffset(last, 0) + 1);
+  return startAt(partition, logStartOffset, ends.at(-1)!);
 }
 
-function append(partition: Partition, batch: Buffer, timeoutMs: number): Promise<AppendResult> {
+function append(partition: Partition, batch: Buffer, copiedTo: number, timeoutMs: number): Promise<AppendResult> {
   return partition.append(batch, {
     acks: -1,
     origin: 'coordinator',
     timeoutMs: Math.max(0, timeoutMs),
     apiVersion: -1,
     baseOffset: batchHeader.baseOffset(batch, 0),
+    copiedTo,
   });
 }
 

@@ -48,10 +48,11 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
     const bytes = Buffer.from(request.batches, 'base64');
     const steps = new Steps(clock);
     const appends: Promise<AppendResult>[] = [];
+    let copiedTo = partition.status.logEndOffset;
     for (let at = 0; at < bytes.length; at += batchHeader.sizeBytes(bytes, at)) {
-      const baseOffset = batchHeader.baseOffset(bytes, at);
-      if (baseOffset < partition.status.logEndOffset) continue;
-      appends.push(append(partition, bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at)), baseOffset));
+      if (batchHeader.baseOffset(bytes, at) < copiedTo) continue;
+      appends.push(append(partition, bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at)), copiedTo));
+      copiedTo = batchHeader.lastOffset(bytes, at) + 1;
       if (steps.isOver) await steps.next();
     }
     checkAppended(partition, await Promise.all(appends));
@@ -78,9 +79,9 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
   });
 }
 
-function append(partition: Partition, batch: Buffer, baseOffset: Offset): Promise<AppendResult> {
-  const options = { acks: -1, origin: 'coordinator', timeoutMs: CALL_TIMEOUT_MS, apiVersion: -1, baseOffset } as const;
-  return partition.append(batch, options);
+function append(partition: Partition, batch: Buffer, copiedTo: Offset): Promise<AppendResult> {
+  const options = { acks: -1, origin: 'coordinator', timeoutMs: CALL_TIMEOUT_MS, apiVersion: -1 } as const;
+  return partition.append(batch, { ...options, baseOffset: batchHeader.baseOffset(batch, 0), copiedTo });
 }
 
 function checkAppended({ topic, partition }: Partition, results: readonly AppendResult[]): void {
@@ -151,6 +152,8 @@ async function askLeader<Result>(
 const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.REQUEST_TIMED_OUT,
+  // An earlier attempt was still appending.
+  ErrorCode.OFFSET_OUT_OF_RANGE,
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
 ]);

@@ -51,7 +51,7 @@ export class CopyLog {
   append(batch: Buffer, copiedTo: number): boolean {
     if (!this.isLeading) return false;
     const nextOffset = batchHeader.lastOffset(batch, 0) + 1;
-    this.#append(batch, { ...APPEND, baseOffset: batchHeader.baseOffset(batch, 0), copiedTo });
+    this.#append(batch, { ...APPEND, baseOffset: batchHeader.baseOffset(batch, 0), copiedTo, isMirrored: true });
     return this.endOffset === nextOffset;
   }
 

@@ -42,6 +42,10 @@ const OFFSET_TAKEN: WaitEnd = {
   errorCode: ErrorCode.INVALID_REQUEST,
   errorMessage: 'the log already has records at the offset that was asked for',
 };
+const OTHER_END: WaitEnd = {
+  errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
+  errorMessage: 'the log does not end where the copier expects',
+};
 const READ_ONLY: WaitEnd = {
   errorCode: ErrorCode.POLICY_VIOLATION,
   errorMessage: 'the topic only shows records of another cluster (remote.source), so nothing can be written to it',
@@ -99,12 +103,14 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const group = this.#group;
     const { log } = group;
     group.writeAppended();
-    if (this.#partition.settings.isLinked || options.copiedTo !== undefined) {
+    if (this.#partition.settings.isLinked || options.isMirrored === true) {
       const linked = linkVerdict(records, options, log, this.isPromoting);
       // A leader that was deposed may not know that the topic has been promoted.
       if (linked === 'needless') return this.#ifStillLeader(this.#appended(-1, -1, -1));
       if (linked !== undefined) return Promise.resolve(this.#refused(linked));
     }
+    if (options.baseOffset !== undefined && options.copiedTo !== log.logEndOffset)
+      return Promise.resolve(this.#refused(OTHER_END));
 
     const { settings } = this.#partition;
     const nowMs = this.#clock.wallMs();

@@ -13,10 +13,6 @@ const PROMOTING: WaitEnd = {
   errorMessage: 'the topic is the copy of a link and is being promoted; try again',
 };
 const FENCED: WaitEnd = { errorCode: ErrorCode.POLICY_VIOLATION, errorMessage: 'the copy was promoted' };
-const OTHER_END: WaitEnd = {
-  errorCode: ErrorCode.OFFSET_OUT_OF_RANGE,
-  errorMessage: 'the log does not end where the copier expects',
-};
 
 /**
  * Checks a batch for a link's mirror partition; undefined: append it. 'needless': a marker of this cluster's
@@ -25,15 +21,12 @@ const OTHER_END: WaitEnd = {
  */
 export function linkVerdict(
   records: Buffer,
-  { origin, copiedTo, baseOffset }: AppendOptions,
+  { origin, isMirrored, baseOffset }: AppendOptions,
   log: PartitionLog,
   isPromoting: boolean,
 ): WaitEnd | 'needless' | undefined {
   const isFenced = log.linkNote?.fence !== undefined;
-  if (copiedTo !== undefined) {
-    if (isFenced) return FENCED;
-    return copiedTo === log.logEndOffset ? undefined : OTHER_END;
-  }
+  if (isMirrored === true) return isFenced ? FENCED : undefined;
   if (origin === 'coordinator' && baseOffset === undefined && batchHeader.isControl(records, 0))
     return isFenced ? undefined : 'needless';
   return isFenced || isPromoting ? PROMOTING : READ_ONLY;
