@@ -1,3 +1,4 @@
+import { UNKNOWN_OFFSETS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader } from '../protocol/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
@@ -52,6 +53,15 @@ export async function checkSameLog(
   const isSkipped =
     last !== undefined && standsForLost(present, 0) && batchHeader.partitionLeaderEpoch(present, 0) >= 0;
   if (isSkipped && !standsForLost(last, 0) && isCompacted(configs)) throw lost();
+  // Compaction removes that placeholder, but not the gap that it stood for.
+  if (isCompacted(configs) && (nextRecordAt(present, offset) ?? endOffset) - offset > UNKNOWN_OFFSETS / 2) throw lost();
+}
+
+/** Where the log goes on at or after `offset`, by the batch that a read there has returned. */
+function nextRecordAt(present: Buffer, offset: number): number | undefined {
+  if (present.length === 0) return undefined;
+  if (standsForLost(present, 0)) return batchHeader.lastOffset(present, 0) + 1;
+  return Math.max(offset, batchHeader.baseOffset(present, 0));
 }
 
 /** Whether a batch may be a placeholder for lost records. In a compacted topic, it may also stand for removed ones. */
