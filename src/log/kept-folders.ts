@@ -14,15 +14,17 @@ export interface KeptFoldersOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly space: DiskSpace;
+  /** Whether a log without any entry has taken the place of this folder. */
+  readonly hasEmptySuccessor: (folder: string) => boolean;
 }
 
 /**
  * Folders that the program has given up by its own judgement. They stay for a day, as `orders-0.<time>.kept`, so that an
- * operator can save their records if the judgement was wrong.
+ * operator can save their records if the judgement was wrong. The day does not run while the new replica is empty.
  */
 export class KeptFolders {
   readonly #options: KeptFoldersOptions;
-  /** When each was given up, oldest first. */
+  /** When the day of each began, in the order in which they were given up. */
   readonly #since = new Map<string, TimestampMs>();
   #removing: Promise<void> | undefined;
 
@@ -62,11 +64,13 @@ export class KeptFolders {
   }
 
   async #removeDue(): Promise<void> {
-    const { disk, clock, logger, space } = this.#options;
+    const { disk, clock, logger, space, hasEmptySuccessor } = this.#options;
     const wantedBytes = space.takeRefusedBytes();
-    for (const [name, sinceMs] of this.#since) {
-      const isEarly = clock.wallMs() - sinceMs < KEPT_MS;
-      if (isEarly && !space.lacksRoomFor(wantedBytes)) return;
+    for (const name of this.#since.keys()) {
+      // The other replicas may have been given up too.
+      if (hasEmptySuccessor(name.replace(KEPT_NAME, ''))) this.#since.set(name, clock.wallMs());
+      const isEarly = clock.wallMs() - this.#since.get(name)! < KEPT_MS;
+      if (isEarly && !space.lacksRoomFor(wantedBytes)) continue;
       this.#since.delete(name);
       try {
         await disk.removeFolder(name);

@@ -67,6 +67,20 @@ test('a log that is given up is kept for a day, also across starts, and its name
   assert.deepEqual(fixture.folders, ['orders-0']);
 });
 
+test('a log that is given up is kept until a day after its successor got its first entry', async () => {
+  const fixture = await new Fixture().open();
+  await fixture.fill();
+  await fixture.manager.giveUp(ID, 'it is outdated');
+  await Writer.open(fixture.manager);
+  await fixture.pass(48 * HOUR_MS);
+  assert.deepEqual(fixture.folders, ['orders-0.kept']);
+  await fixture.fill();
+  await fixture.pass(23 * HOUR_MS);
+  assert.deepEqual(fixture.folders, ['orders-0', 'orders-0.kept']);
+  await fixture.pass(HOUR_MS + 1);
+  assert.deepEqual(fixture.folders, ['orders-0']);
+});
+
 test('the kept folder has the records that were in no segment yet', async () => {
   await withFolder(async (folder) => {
     const manager = await openIn(folder, SMALL);
