@@ -22,6 +22,8 @@ const FETCHES_AT_ONCE = 4;
 /** For this long, a snapshot that did not fit is not fetched again. */
 const NO_ROOM_PAUSE_MS = 3_000;
 const GROWTH_ASKED_EVERY_MS = 250;
+/** The leader gives up on a silent follower, and the sync of one large segment can take longer than it waits. */
+const KEEP_ALIVE_MS = 3_000;
 const PIECE_BYTES = 1 << 20;
 const PIECE_TIMEOUT_MS = 5_000;
 const PIECE_ATTEMPTS = 3;
@@ -109,6 +111,7 @@ export class SnapshotFetches {
     try {
       if (fetch.isCancelled) return;
       logger.info({ topic, partition, index, leader: fetch.leader }, 'fetching a snapshot of a partition');
+      this.#keepAlive(group, fetch);
       const manifest: Buffer[] = [];
       await this.#pieces(fetch, -1, 0, manifestBytes, async (_position, bytes) => {
         manifest.push(bytes);
@@ -245,20 +248,30 @@ export class SnapshotFetches {
    * Returns how many of `bytes` the limit for moves does not count, because producers have added as many. The leader
    * keeps its segments during the copy, so a copy that is slower than the producers would fill its disk.
    */
-  async #takeGrowth({ leader, id, growth }: Fetch, bytes: number): Promise<number> {
-    const { transport, clock } = this.#options;
-    if (growth.bytes - growth.usedBytes < bytes && clock.monotonicMs() - growth.askedMs >= GROWTH_ASKED_EVERY_MS) {
-      growth.askedMs = clock.monotonicMs();
-      const payload = Buffer.from(JSON.stringify({ id }));
-      // Release 0.4 and earlier do not answer.
-      const answer = await transport
-        .call(leader, GROWTH_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS })
-        .catch(() => 0);
-      growth.bytes = Math.max(growth.bytes, Number(answer.toString()) || 0);
-    }
+  async #takeGrowth(fetch: Fetch, bytes: number): Promise<number> {
+    const { growth } = fetch;
+    const isDue = this.#options.clock.monotonicMs() - growth.askedMs >= GROWTH_ASKED_EVERY_MS;
+    if (isDue && growth.bytes - growth.usedBytes < bytes) await this.#askGrowth(fetch);
     const taken = Math.min(bytes, growth.bytes - growth.usedBytes);
     growth.usedBytes += taken;
     return taken;
+  }
+
+  async #askGrowth({ leader, id, growth }: Fetch): Promise<void> {
+    const { transport, clock } = this.#options;
+    growth.askedMs = clock.monotonicMs();
+    const payload = Buffer.from(JSON.stringify({ id }));
+    // Release 0.4 and earlier do not answer.
+    const answer = await transport.call(leader, GROWTH_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS }).catch(() => 0);
+    growth.bytes = Math.max(growth.bytes, Number(answer.toString()) || 0);
+  }
+
+  #keepAlive(group: SnapshotGroup, fetch: Fetch): void {
+    this.#options.after(KEEP_ALIVE_MS, () => {
+      if (this.#fetches.get(group) !== fetch) return;
+      void this.#askGrowth(fetch);
+      this.#keepAlive(group, fetch);
+    });
   }
 
   async #tell(fetch: Fetch, succeeded: boolean): Promise<void> {

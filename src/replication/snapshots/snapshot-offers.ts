@@ -26,7 +26,7 @@ const PAUSE_MS = { first: 500, max: 16_000 };
 const PIECE_BYTES_MAX = 1 << 20;
 
 export const READ_METHOD = 'replication.snapshot-read';
-/** Takes `{ id }`, and returns the bytes by which the log has grown since the snapshot. */
+/** Takes `{ id }`, keeps the offer for the caller, and returns the bytes by which the log has grown since the snapshot. */
 export const GROWTH_METHOD = 'replication.snapshot-growth';
 export const DONE_METHOD = 'replication.snapshot-done';
 
@@ -86,8 +86,10 @@ export class SnapshotOffers {
     this.#nextId = Math.floor(options.clock.wallMs()) * 1_000;
     const { transport } = options;
     transport.serve(READ_METHOD, async (from, payload) => await this.#read(from, parse<ReadRequest>(payload)));
-    transport.serve(GROWTH_METHOD, (_from, payload) => {
-      const { group, logBytes } = this.#find(parse<{ readonly id: number }>(payload).id);
+    transport.serve(GROWTH_METHOD, (from, payload) => {
+      const { group, logBytes, readers } = this.#find(parse<{ readonly id: number }>(payload).id);
+      const reader = readers.get(from);
+      if (reader !== undefined) readers.set(from, { ...reader, askedMs: options.clock.monotonicMs() });
       return Buffer.from(JSON.stringify(Math.max(0, group.log.sizeBytes - logBytes)));
     });
     transport.serve(DONE_METHOD, (from, payload) => {
