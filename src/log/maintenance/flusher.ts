@@ -263,14 +263,16 @@ export class Flusher {
 
   async #makeCheckpoint(isUrgent: boolean): Promise<void> {
     const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
-    const target = isUrgent ? walGeneration() : walGeneration() - 2 * slotsPerCheckpoint;
+    const old = walGeneration() - 2 * slotsPerCheckpoint;
+    const target = isUrgent ? walGeneration() : old;
     for (const number of this.#flushable) if (!logs.has(number)) this.#flushable.delete(number);
     for (const log of logs.values()) {
       if ((log.entryLog.oldestGeneration() ?? target) < target) await this.#flush(log);
     }
-    if (!isUrgent) {
+    // Also when it is urgent: one entry that waits for a majority would hold every later file.
+    if (this.#diskFull === undefined) {
       for (const { entryLog } of logs.values()) {
-        if ((entryLog.oldestGeneration() ?? target) < target) entryLog.carryForward();
+        if ((entryLog.oldestGeneration() ?? old) < old) entryLog.carryForward();
       }
     }
     await this.writeCheckpoint('open');
