@@ -2,7 +2,7 @@ import { EntryKind } from '../../raft/index.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
-import { isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
+import { draftNumber, isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { isCopied, movesToStore } from '../segment/tiered-settings.ts';
 import type { LogSettings, Offset, TimestampMs } from '../types.ts';
@@ -61,7 +61,8 @@ export class Retention {
     // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
     const isCheckpointDue = segments.dead().some((segment) => writer.isReferenced(segment));
-    if (isCheckpointDue && flusher.diskFull === undefined) await queue.run(() => flusher.writeCheckpoint('open'));
+    if (isCheckpointDue && flusher.diskFull === undefined)
+      await queue.run(() => unlessFull(flusher.writeCheckpoint('open')));
     await log.owner.dropDead();
     if (!space.isShort) return;
     // If this has freed enough, the next logs keep their local copies.
@@ -287,7 +288,9 @@ async function removeStrays({ disk, files, writer }: RetentionOptions, log: Unif
   const { unfinished } = segments;
   const isStray = (name: string): boolean =>
     /^\d{20}\./.test(name) && !known.has(name) && !isUnfinished(name, unfinished);
-  for (const name of names.filter(isStray)) {
+  const strays = names.filter(isStray);
+  for (const name of strays) segments.skipDraft(draftNumber(name));
+  for (const name of strays) {
     const path = `${segments.folder}/${name}`;
     writer.forget(path);
     await disk.remove(path);

@@ -274,6 +274,11 @@ export class SegmentSet {
     return this.#lastDraft;
   }
 
+  /** Later drafts get higher numbers, so that none takes the name of a file that is about to be removed. */
+  skipDraft(number: number): void {
+    this.#lastDraft = Math.max(this.#lastDraft, number);
+  }
+
   /** The files with this number are in the log, or not needed. */
   endDraft(number: number): void {
     this.#drafts = this.#drafts.filter((each) => each !== number);

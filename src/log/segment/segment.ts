@@ -29,7 +29,12 @@ export interface Unfinished {
 }
 
 export function isUnfinished(name: string, { drafts, receivedAfter }: Unfinished): boolean {
-  return drafts.some((draft) => name.endsWith(`.${draft}${CLEANED}`)) || receivedNumber(name) > receivedAfter;
+  return drafts.includes(draftNumber(name)) || receivedNumber(name) > receivedAfter;
+}
+
+/** The number of the draft that a file belongs to; 0 for other files. */
+export function draftNumber(name: string): number {
+  return name.endsWith(CLEANED) ? Number(name.split('.').at(-2)) || 0 : 0;
 }
 
 /** The number of the snapshot that a file was received with; 0 for other files. */
