@@ -211,7 +211,7 @@ export class NodeState {
     if (peer.featureLevel.max < featureLevel.min || peer.featureLevel.min > featureLevel.max) {
       return `release ${peer.release} and release ${this.#options.release} have no feature level in common: upgrade one release at a time`;
     }
-    // It would stop at the level in its metadata, but may misread and store entries of partitions before.
+    // An older peer would stop at the level in its metadata, but may misread and store entries before that.
     const level = this.clusterLevel();
     if (peer.featureLevel.max < level) return unsupportedLevel(peer.nodeId, peer.featureLevel, level).slice(0, -1);
     return undefined;

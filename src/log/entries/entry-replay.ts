@@ -56,7 +56,7 @@ export class EntryReplay {
     if (isCarried && (index <= log.flushedIndex || log.holds(index, term))) return;
     const keptIndex = Math.max(index - 1, log.flushedIndex);
     if (keptIndex < log.lastIndex) log.truncateFrom(keptIndex + 1);
-    // It has also replaced the later entries that were skipped so far.
+    // This frame also replaces the later entries that were skipped so far.
     if (index <= log.flushedIndex) this.forget();
     // An entry of a lower term than the last one was replaced later; otherwise the last one could not exist.
     if (index <= log.flushedIndex || term < log.lastTerm) return;
