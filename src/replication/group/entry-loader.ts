@@ -2,7 +2,7 @@ import type { EntriesRead, PartitionLog } from '../../log/index.ts';
 import type { EntryLoad, RaftNode } from '../../raft/index.ts';
 import type { GroupContext } from './group-types.ts';
 
-/** Limit for `#moveCredit`, which would otherwise grow while a new replica is away. */
+/** Limit for `#moveCredit` while no new replica waits for entries: it would otherwise grow while one is away. */
 const MOVE_CREDIT_BYTES_MAX = 16 << 20;
 
 export interface EntryLoaderOptions {
@@ -22,13 +22,16 @@ export class EntryLoader {
    * partition that grows faster than the limit could never move.
    */
   #moveCredit = 0;
+  /** Loads for new replicas that wait for the rate limit, or are in progress. */
+  #moveLoads = 0;
 
   constructor(options: EntryLoaderOptions) {
     this.#options = options;
   }
 
   noteProposed(bytes: number, learners: number): void {
-    this.#moveCredit = learners === 0 ? 0 : Math.min(MOVE_CREDIT_BYTES_MAX, this.#moveCredit + learners * bytes);
+    if (learners === 0) this.#moveCredit = 0;
+    else if (this.#moveLoads > 0 || this.#moveCredit < MOVE_CREDIT_BYTES_MAX) this.#moveCredit += learners * bytes;
   }
 
   load(node: RaftNode, load: EntryLoad): void {
@@ -40,12 +43,14 @@ export class EntryLoader {
       return;
     }
     const copy = { ...log.id, leader: context.nodeId, follower: load.peer };
-    void moves.send(copy, async () => {
+    this.#moveLoads++;
+    const sent = moves.send(copy, async () => {
       const sizeBytes = await send(Math.min(load.bytesMax, moves.pieceBytesMax(copy) + this.#moveCredit));
       const credited = Math.min(sizeBytes, this.#moveCredit);
       this.#moveCredit -= credited;
       return sizeBytes - credited;
     });
+    void sent.finally(() => this.#moveLoads--);
   }
 
   /** Reads entries for the Raft node that asked for them. Returns their size. */
