@@ -89,6 +89,10 @@ export class ReplicaOpener {
       await logs.giveUp(id, 'the partition has a later replica on this node');
       log = await logs.open(id, settings, replicaId);
     }
+    if (founders.length === 0 && (await isTornToOneVoter(log, context.nodeId, target))) {
+      await this.replaceLog(id, settings, replicaId);
+      log = await logs.open(id, settings, replicaId);
+    }
     // If the partition was open until now, writes may not be finished, but a new Raft node takes the whole log for
     // durable.
     if (log.failure === undefined && !isDurable(log)) await log.resume();
@@ -149,6 +153,16 @@ function isSucceeded(log: PartitionLog, replicaId: ReplicaId, firstHead: RemoteH
   if (log.failure === undefined && log.replicaId < replicaId) return true;
   // A restart below feature level 8 changes no id.
   return log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead);
+}
+
+/** Whether a crash has left only the entry that adds this node, which would take itself for the only voter of a larger group. */
+async function isTornToOneVoter(log: PartitionLog, nodeId: NodeId, target: MembershipTarget): Promise<boolean> {
+  if (log.failure !== undefined || log.firstIndex !== 1 || log.lastIndex !== 1 || target.voters.length < 2)
+    return false;
+  const read = await log.entries(1, 2, 1);
+  const isOwn = read.entries[0]!.data.equals(initialLog([nodeId], [], 1, target.replicaIds).entries[0]!.data);
+  read.release();
+  return isOwn;
 }
 
 /** Writes the first members to a new log, or the rest of them. With other voters, that is durable before they can count on this node. */
