@@ -9,17 +9,25 @@ import type { Handler } from '../../../src/server/test-mode/injected-error.ts';
 
 const committed = (errorCode: number) => ({ topics: [{ name: 'orders', partitions: [{ errorCode }] }] });
 const REFUSED = committed(ErrorCode.UNKNOWN_MEMBER_ID);
+const ACCEPTED = { errorCode: ErrorCode.NONE };
 
-/** A member of a classic group. `send` passes its request to a broker that gives the response. */
-async function member() {
-  const gate = new ClientGate(new Epochs());
-  const context = { clientId: 'shop', clientSoftwareName: '', signal: new AbortController().signal } as RequestContext;
+/** A connection of the one member. `send` passes its request to a broker that gives the response. */
+function connectTo(gate: ClientGate, fields: object = {}) {
+  const closing = new AbortController();
+  const context = { clientId: 'shop', clientSoftwareName: '', signal: closing.signal } as RequestContext;
   const send = async (name: string, response: object) => {
     const handler = { api: { name }, handle: () => response } as unknown as Handler;
-    return gate.wrap(handler, 1, () => ({}) as MetadataView).handle(context, { groupId: 'billing', memberId: 'a' });
+    const request = { groupId: 'billing', memberId: 'a', ...fields };
+    return gate.wrap(handler, 1, () => ({}) as MetadataView).handle(context, request);
   };
-  await send('Heartbeat', { errorCode: ErrorCode.NONE });
-  return { gate, send, isAwaited: () => gate.members.believers().length > 0 };
+  return { send, close: () => closing.abort() };
+}
+
+async function member() {
+  const gate = new ClientGate(new Epochs());
+  const connection = connectTo(gate);
+  await connection.send('Heartbeat', ACCEPTED);
+  return { gate, ...connection, isAwaited: () => gate.members.believers().length > 0 };
 }
 
 test('during a reset, only a heartbeat tells a member of its removal', async () => {
@@ -39,4 +47,29 @@ test('other refusals of a commit reach the member', async () => {
   gate.hold('joins');
   const moved = committed(ErrorCode.NOT_COORDINATOR);
   assert.deepEqual(await send('OffsetCommit', moved), moved);
+});
+
+test('a member that closes its connection is awaited only if the test has broken an earlier one', async () => {
+  const ended = await member();
+  ended.close();
+  assert.equal(ended.isAwaited(), false);
+
+  const { gate, close, isAwaited } = await member();
+  gate.cut(() => true);
+  close();
+  const next = connectTo(gate);
+  await next.send('Heartbeat', ACCEPTED);
+  next.close();
+  assert.equal(isAwaited(), true);
+});
+
+test('a member never hears that the reset has deleted its group, over whichever connection it asks', async () => {
+  const { gate } = await member();
+  gate.hold('all');
+  const notFound = { errorCode: ErrorCode.GROUP_ID_NOT_FOUND };
+  const responses = [1, 2].map(() => connectTo(gate, { memberEpoch: 2 }).send('ConsumerGroupHeartbeat', notFound));
+  gate.nextTest(new Map(), new Map());
+  gate.release();
+  const removed = { errorCode: ErrorCode.UNKNOWN_MEMBER_ID, errorMessage: null };
+  assert.deepEqual(await Promise.all(responses), [removed, removed]);
 });

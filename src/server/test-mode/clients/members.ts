@@ -29,6 +29,8 @@ export interface Participant {
   memberId: string | undefined;
   /** Outside of classic groups, a client keeps its id when it joins again, also over another connection. */
   lastMemberId?: string | undefined;
+  /** The test that has broken an earlier connection of the member. librdkafka may then close the next one itself. */
+  readonly formerCutInTest: number | undefined;
   /** Members of other groups give up their partitions only after a heartbeat. */
   isClassic: boolean;
   /** kafkajs leaves the group and starts again when one of its connections breaks. */
@@ -80,7 +82,9 @@ export class Members {
   }
 
   ofGroup(group: string): readonly Participant[] {
-    return (this.#byGroup.get(group) ?? []).filter(({ connection }) => this.#connections.isPresent(connection));
+    const isPresent = ({ connection, memberId, formerCutInTest }: Participant): boolean =>
+      this.#connections.isPresent(connection) || (memberId !== undefined && formerCutInTest === this.#connections.test);
+    return (this.#byGroup.get(group) ?? []).filter(isPresent);
   }
 
   on(connection: ClientConnection, group: string): Participant | undefined {
@@ -133,23 +137,26 @@ export class Members {
   /** Returns the response for the client. */
   onResponse(connection: ClientConnection, api: string, request: Message, response: unknown): unknown {
     const { groupId, memberId, memberEpoch } = request as { groupId: string; memberId?: string; memberEpoch?: number };
-    const own = this.on(connection, groupId);
-    if (own === undefined || response === undefined) return response;
+    if (response === undefined) return response;
     const answer = response as MemberResponse;
     const errorCode = answer.errorCode ?? answer.topics?.[0]?.partitions[0]?.errorCode;
+    // The reset has deleted the group of a member that was silent. For librdkafka, that error is fatal.
+    const isDeleted =
+      this.#deleted.has(groupId) && (memberEpoch ?? 0) > 0 && errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
+    const shown = isDeleted ? { ...answer, errorCode: ErrorCode.UNKNOWN_MEMBER_ID, errorMessage: null } : response;
+    // Meanwhile, a request of the member may have arrived over another connection.
+    const own = this.on(connection, groupId);
+    if (own === undefined) return shown;
     if (MOVED.includes(errorCode)) connection.cutInTest = this.#connections.test;
     if (isJoin(api, request)) own.hasOldOffsets = false;
     if (api === 'JoinGroup' && !errorCode && !connection.signal.aborted && own.restarts === 'now')
       own.restarts = 'after a break';
     if (api !== 'OffsetCommit') own.isClassic = memberEpoch === undefined;
-    // The reset has deleted the group of a member that was silent. For librdkafka, that error is fatal.
-    const isDeleted =
-      this.#deleted.has(groupId) && (memberEpoch ?? 0) > 0 && errorCode === ErrorCode.GROUP_ID_NOT_FOUND;
     if (isDeleted || (REMOVED.includes(errorCode) && (own.isClassic || api !== 'OffsetCommit'))) {
       for (const each of this.ofGroup(groupId)) if (each.memberId === memberId) each.memberId = undefined;
     } else if (!errorCode && memberId && !isLeave(api, request))
       Object.assign(own, { memberId, lastMemberId: memberId });
-    return isDeleted ? { ...answer, errorCode: ErrorCode.UNKNOWN_MEMBER_ID, errorMessage: null } : response;
+    return shown;
   }
 
   nextTest(ends: Ends): void {
@@ -189,6 +196,7 @@ export class Members {
       ends: new Map(),
       hasOldOffsets: false,
       ...before,
+      formerCutInTest: before?.connection.cutInTest ?? before?.formerCutInTest,
       group,
       connection,
     };
