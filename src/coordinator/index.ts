@@ -1,5 +1,5 @@
 export { Coordinators } from './coordinators.ts';
-export type { LinkedOffset, LinkedResult } from './group/core/index.ts';
+export type { LinkedOffset, LinkedResult, UnusedOffset } from './group/core/index.ts';
 export type { GroupCoordinator } from './group/group-coordinator.ts';
 export type { FirstJoin, FirstRead, JoinGate } from './group/join-gate.ts';
 export { isDeletedGroup, type LagLimits, measureLags, type TopicLag } from './group/lag-measurement.ts';

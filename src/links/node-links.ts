@@ -65,6 +65,7 @@ export class NodeLinks {
 
   async answer(call: LinkCall): Promise<Probe | NodeStatus | LinkedResult> {
     const { groups, metadata, nodeId } = this.#services;
+    if (call.kind === 'offsets' && call.stale !== undefined) return groups.dropLinkedOffsets(call.group, call.stale);
     if (call.kind === 'offsets') return groups.commitLinkedOffsets(call.group, call.offsets);
     if (call.kind === 'probe') return this.#probe(call.source);
     const held = await this.#gates.problems(call.link);

@@ -1,13 +1,19 @@
-import type { LinkedOffset } from '../coordinator/index.ts';
+import type { LinkedOffset, UnusedOffset } from '../coordinator/index.ts';
 import { NOT_SYNCED } from './source/scope.ts';
 import type { LinkedTopic, LinkProblem, LinkServices, PartitionReport, SourceAddress, TopicStatus } from './types.ts';
 
 const STATUS_TIMEOUT_MS = 3_000;
 
+/** What to change in a group. A call with `stale` has no `offsets`, so release 0.4.0 does nothing. */
+export interface OffsetsCall {
+  readonly offsets: readonly LinkedOffset[];
+  readonly stale?: readonly UnusedOffset[];
+}
+
 /** A call between nodes. `probe` returns {@link Probe}, `status` {@link NodeStatus}, and `offsets` LinkedResult. */
 export type LinkCall =
   | { readonly kind: 'probe'; readonly source: SourceAddress }
-  | { readonly kind: 'offsets'; readonly group: string; readonly offsets: readonly LinkedOffset[] }
+  | ({ readonly kind: 'offsets'; readonly group: string } & OffsetsCall)
   | { readonly kind: 'status'; readonly link: string; readonly includePartitions: boolean };
 
 export type Probe = { readonly clusterId: string } | { readonly failure: string };

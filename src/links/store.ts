@@ -6,6 +6,7 @@ import type { Link, LinkedTopic, LinkServices, Promotion, TopicState } from './t
 
 const LINK_KEY = 'link';
 const TOPIC_PREFIX = 'topic:';
+const FIRST_COUNT_PREFIX = 'partitions:';
 const ATTEMPTS_MAX = 10;
 
 /** The stored state of a topic, if it differs from its link's. */
@@ -92,6 +93,7 @@ export class LinkStore {
         sourceTopicId: source.topicId,
         isFailover,
         promotion: undefined,
+        firstAdded: this.#firstCount(link.name, image),
       });
     }
     return topics.sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -160,6 +162,22 @@ export class LinkStore {
       await controller.catchUp();
       if (metadata.topic(name)?.configs.get(LINK_SOURCE) !== source) throw error;
     }
+  }
+
+  /** Adds partitions to a mirror topic, after storing how many it began with. */
+  async addPartitions({ name: linkName }: Pick<Link, 'name'>, image: TopicImage, count: number): Promise<void> {
+    if (this.#firstCount(linkName, image) === undefined) {
+      const value = `${image.id}:${image.partitions.length}`;
+      const key = FIRST_COUNT_PREFIX + image.name;
+      if (!(await this.setValue(linkName, key, value, this.value(linkName, key) ?? null)))
+        throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'the link was changed while partitions were added');
+    }
+    await this.#services.controller.createPartitions(image.name, count, null, { validateOnly: false });
+  }
+
+  #firstCount(linkName: string, { name, id }: TopicImage): number | undefined {
+    const [topicId, count] = this.value(linkName, FIRST_COUNT_PREFIX + name)?.split(':') ?? [];
+    return topicId === id ? Number(count) : undefined;
   }
 
   /** Makes a mirror topic an ordinary topic. All its partitions must be fenced. */

@@ -93,6 +93,8 @@ export interface LinkedTopic {
   readonly isFailover: boolean;
   /** Set once all partitions are fenced, a moment before the state is `promoted`. */
   readonly promotion: Promotion | undefined;
+  /** The first partition that the source added after the mirror was created, if any. */
+  readonly firstAdded?: number | undefined;
 }
 
 /**

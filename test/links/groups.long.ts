@@ -13,8 +13,8 @@ import {
   writeShareOffsets,
 } from '../../src/client/index.ts';
 import { GroupCoordinator } from '../../src/coordinator/group/group-coordinator.ts';
-import type { LinkedOffset } from '../../src/coordinator/index.ts';
 import { CopyLog } from '../../src/links/copier/copy-log.ts';
+import type { OffsetsCall } from '../../src/links/status.ts';
 import { Sides } from '../../src/links/sync/sides.ts';
 import { consumerGroupHeartbeatApi } from '../../src/protocol/generated/consumer-group-heartbeat.ts';
 import { writeConsumerProtocolSubscription } from '../../src/protocol/generated/consumer-protocol-subscription.ts';
@@ -486,10 +486,11 @@ test('a higher copied offset of an active group goes back only when the source w
   await joined(PROTOCOLS.consumer, source, 'billing');
   const { commit } = Sides.prototype;
   const seen: (number | undefined)[] = [];
-  t.mock.method(Sides.prototype, 'commit', async function (this: Sides, group: string, offsets: LinkedOffset[]) {
+  t.mock.method(Sides.prototype, 'commit', async function (this: Sides, group: string, change: OffsetsCall) {
+    if (change.stale !== undefined) return commit.call(this, group, change);
     // The gate overtakes the first round.
-    if (seen.length === 0) await commit.call(this, group, [{ ...offsets[0]!, offset: 8 }]);
-    const result = await commit.call(this, group, offsets);
+    if (seen.length === 0) await commit.call(this, group, { offsets: [{ ...change.offsets[0]!, offset: 8 }] });
+    const result = await commit.call(this, group, change);
     if (result.errorCode === NONE) seen.push(await here.offset(group));
     return result;
   });

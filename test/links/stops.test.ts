@@ -13,6 +13,7 @@ import {
   KafkaClient,
   sendRecords,
 } from '../../src/client/index.ts';
+import { createPartitionsApi } from '../../src/protocol/generated/create-partitions.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { freePort } from '../support/free-port.ts';
 import { eventually } from '../support/patience.ts';
@@ -194,4 +195,24 @@ test('a transaction whose marker was in an accepted gap does not stay open', asy
   await alterLink(target.client, LINK, 'resume');
   await untilPartition(target, 'orders', ({ startOffset, endOffset }) => startOffset === 4 && endOffset > last!);
   assert.deepEqual(await read(target, 'orders'), await read(source, 'orders'));
+});
+
+test('a partition that the source adds stops if it loses records before its first fetch', async () => {
+  await using source = await startSide();
+  await using target = await startSide(FAST);
+  await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: -1, settings: [] }]);
+  await write(source, 'orders', ['a', 'b']);
+  await deleteBefore(source, 'orders', 1);
+  await link(source, target);
+  await untilCopied(target, 'orders', 2);
+  await pause(target, 'orders');
+  const topics = [{ name: 'orders', count: 2, assignments: null }];
+  await source.client.ask(createPartitionsApi, { topics, timeoutMs: 30_000, validateOnly: false }, 2);
+  await write(source, 'orders', ['c', 'd', 'e'], 1);
+  await deleteRecordsBefore(source.client, [{ topic: 'orders', partition: 1, before: 0, after: 2, records: 2 }]);
+  await alterLink(target.client, LINK, 'resume');
+  const stopped = await untilPartition(target, 'orders', ({ state }) => state === 'stopped', 1);
+  assert.match(stopped.message!, /deleted offsets 0 to 1 before they were copied/);
+  await deleteTopics(target.client, ['orders']);
+  await untilCopied(target, 'orders', 3, 1);
 });

@@ -291,3 +291,24 @@ test('a client of the source refuses a cluster that takes the address between tw
     source.close();
   }
 });
+
+test('offsets that the source deletes go here too, unless the group has its own or the topic is promoted', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  const groups = ['deleted', 'own', 'late'];
+  await source.topic('orders', 5);
+  for (const group of groups) await source.commit(group, 'orders', 3);
+  await pair.create();
+  for (const group of groups) await here.reaches(group, 3);
+  await here.commit('own', 'orders', 2);
+  await source.done('group delete own');
+  await source.done('group delete deleted');
+  await here.done('link promote move --quiet-seconds 0');
+  await source.done('group delete late');
+  await source.commit('marker', 'orders', 1);
+  await here.reaches('marker', 1);
+  // A second round shows that the first one has ended.
+  await source.commit('marker', 'orders', 0);
+  await here.reaches('marker', 0);
+  assert.deepEqual(await Promise.all(groups.map((group) => here.offset(group))), [undefined, 2, 3]);
+});

@@ -11,7 +11,14 @@ import {
   type TransactionEnd,
 } from '../runtime/index.ts';
 import type { ShareStateClient } from '../share-state/client.ts';
-import { commitLinkedOffsets, type LinkedOffset, type LinkedResult, rebalanceOrCompleteJoin } from './core/index.ts';
+import {
+  commitLinkedOffsets,
+  dropLinkedOffsets,
+  type LinkedOffset,
+  type LinkedResult,
+  rebalanceOrCompleteJoin,
+  type UnusedOffset,
+} from './core/index.ts';
 import type { GroupRuntime } from './group-definition.ts';
 import { groupDefinition } from './group-definition.ts';
 import { InternalTopicCreator } from './internal-topic-creator.ts';
@@ -159,6 +166,12 @@ export class GroupCoordinator {
   commitLinkedOffsets(groupId: string, offsets: readonly LinkedOffset[]): Promise<LinkedResult> {
     const fail = (errorCode: number): LinkedResult => ({ errorCode, kept: [] });
     return ask(this.runtime, groupId, fail, (core, reply) => commitLinkedOffsets(core, groupId, offsets, reply));
+  }
+
+  /** Deletes copied offsets that the source of a link no longer has. */
+  dropLinkedOffsets(groupId: string, stale: readonly UnusedOffset[]): Promise<LinkedResult> {
+    const fail = (errorCode: number): LinkedResult => ({ errorCode, kept: [] });
+    return ask(this.runtime, groupId, fail, (core, reply) => dropLinkedOffsets(core, groupId, stale, reply));
   }
 
   /** When a group committed each of its offsets; empty if another node coordinates it. */

@@ -71,7 +71,7 @@ export class Copier {
     this.#context.link = link;
     const copies = new Map<RaftPartition, PartitionMirror>();
     let [all, own] = [0, 0];
-    for (const { name, state, image, sourceTopicId } of topics) {
+    for (const { name, state, image, sourceTopicId, firstAdded } of topics) {
       if (state === 'promoted' || image === undefined) continue;
       if (state !== 'paused') all += image.partitions.length;
       for (const { partition: index } of image.partitions) {
@@ -83,6 +83,7 @@ export class Copier {
         if (copy !== known) this.#routing.hurry();
         if (isChanged) copy.retryAtMs = 0;
         if (state !== 'paused') own++;
+        copy.isAdded = firstAdded !== undefined && index >= firstAdded;
         copy.follow(state);
         copies.set(partition, copy);
       }

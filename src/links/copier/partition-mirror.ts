@@ -62,6 +62,8 @@ export class PartitionMirror {
   otherIdSinceMs: number | undefined;
   /** Since when the source has records that it does not return. */
   stalledSinceMs: number | undefined;
+  /** Whether the source added the partition after the mirror was created. Only the others may begin above offset 0. */
+  isAdded = false;
   readonly #context: CopyContext;
   readonly #lag: Lag;
   #state: TopicState = 'copying';
@@ -179,7 +181,7 @@ export class PartitionMirror {
     else if (startOffset <= position) {
       if (endOffset < position) this.#lostFrom = endOffset;
       else this.wait(undefined);
-    } else if (note === undefined || this.#accepts(deleted(position, startOffset))) {
+    } else if ((note === undefined && !this.isAdded) || this.#accepts(deleted(position, startOffset))) {
       if (!log.write({ ...(note ?? this.#firstNote(0)), startOffset })) this.wait(undefined);
     } else this.stop(deleted(position, startOffset));
   }

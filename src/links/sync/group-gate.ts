@@ -17,6 +17,7 @@ import {
   writeOffsets,
 } from './offset-copy.ts';
 import type { PresentTopic, Sides } from './sides.ts';
+import { dropStaleOffsets } from './stale-offsets.ts';
 
 /** Maximum delay of a join's response; the client's retry finds the decision. */
 const ANSWER_MS = 2_000;
@@ -231,6 +232,7 @@ export class GroupGate {
       return 'it still has members at the source';
     }
     const committed = await offsetsOf(sides.source, join, true);
+    if (!join.isShare) await dropStaleOffsets(sides, join.group, committed);
     const reason = await this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting);
     // With all offsets here, no client repeats a read that was held.
     if (reason === undefined)

@@ -16,6 +16,7 @@ import {
   writeOffsets,
 } from './offset-copy.ts';
 import type { PresentTopics, Sides } from './sides.ts';
+import { dropStaleOffsets } from './stale-offsets.ts';
 
 const GROUPS_AT_ONCE = 8;
 const OFFSETS_SHOWN = 10;
@@ -108,12 +109,27 @@ export class GroupSync {
         return fail(group.group, error);
       }
     });
+    if ([...topics.values()].some(({ promotion }) => promotion === undefined)) await this.#dropStale(read, fail);
     const groups = read.filter(({ isClassic }) => !isClassic).map(({ group }) => group);
     if (finalTopics === undefined && failures.length === 0) {
       const present = new Set(read.map(({ group }) => group));
       this.#synced = new Map([...this.#synced].filter(([group]) => present.has(group)));
     }
     return { findings: [...failures, ...findings], groups, failure: obstacles[0] ?? failures[0] };
+  }
+
+  /** Begins with the groups here, because the source does not list a group that it has deleted. */
+  async #dropStale(read: readonly SourceGroup[], fail: (subject: string, error: unknown) => []): Promise<void> {
+    const sides = this.#sides;
+    const { groups } = await selectedGroups(sides.here, sides.scope.groups);
+    const atSource = new Map(read.map(({ group, offsets }) => [group, offsets]));
+    const idle = groups.filter(({ isShare, isActive }) => !isShare && isActive === false);
+    await this.#each(idle, ({ group }) =>
+      dropStaleOffsets(sides, group, atSource.get(group) ?? []).then(
+        () => [],
+        (error: unknown) => fail(group, error),
+      ),
+    );
   }
 
   async #each<Item, Result>(items: readonly Item[], work: (item: Item) => Promise<Result[]>): Promise<Result[]> {

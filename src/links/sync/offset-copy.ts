@@ -177,7 +177,7 @@ export async function writeOffsets<Change extends OffsetChange>(
     return { topic, topicId, partition, offset, metadata, goesBack, isShort };
   });
   const result = await sides.here.retry(async () => {
-    const answer = await sides.commit(name.group, linked);
+    const answer = await sides.commit(name.group, { offsets: linked });
     const { errorCode } = answer;
     if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) throw new Error('a share group has its name here');
     if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.NON_EMPTY_GROUP) throw new KafkaError(errorCode);

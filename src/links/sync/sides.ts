@@ -1,13 +1,13 @@
 import type { NameTest } from '../../base/index.ts';
 import { type KafkaClient, KafkaError, nodeClient } from '../../client/index.ts';
-import type { LinkedOffset, LinkedResult } from '../../coordinator/index.ts';
+import type { LinkedResult } from '../../coordinator/index.ts';
 import type { TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { RpcError } from '../../transport/index.ts';
 import { type Scope, scopeOf, topicTest } from '../source/scope.ts';
 import { SourceClient } from '../source/source-client.ts';
 import { isOtherTopic } from '../source/source-topics.ts';
-import type { LinkCall } from '../status.ts';
+import type { LinkCall, OffsetsCall } from '../status.ts';
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkedTopic, LinkServices } from '../types.ts';
 
@@ -88,8 +88,8 @@ export class Sides {
     return new Map(same);
   }
 
-  /** Commits at the coordinator of the group, on whichever node. */
-  async commit(group: string, offsets: readonly LinkedOffset[]): Promise<LinkedResult> {
+  /** Changes offsets at the coordinator of the group, on whichever node. */
+  async commit(group: string, change: OffsetsCall): Promise<LinkedResult> {
     const { groups, calls } = this.services;
     const unavailable = { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, kept: [] };
     const nodeId = await groups.findNode(group);
@@ -98,7 +98,7 @@ export class Sides {
       return await calls.call<LinkCall, LinkedResult>(
         nodeId,
         'links',
-        { kind: 'offsets', group, offsets },
+        { kind: 'offsets', group, ...change },
         CALL_TIMEOUT_MS,
       );
     } catch (error) {

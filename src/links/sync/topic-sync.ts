@@ -58,9 +58,7 @@ export class TopicSync {
         else if (found !== undefined) await this.#applySettings(topic, copy, found);
         const hasMore = copy !== undefined && copy.image.partitions.length < topic.partitions.length;
         if (hasMore && isCopying(this.#sides.topics().get(topic.name)))
-          await services.controller.createPartitions(topic.name, topic.partitions.length, null, {
-            validateOnly: false,
-          });
+          await this.#sides.store.addPartitions(link, copy.image, topic.partitions.length);
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
         miss(

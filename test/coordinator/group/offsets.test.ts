@@ -5,6 +5,7 @@ import {
   type CommitCommand,
   type CommitResult,
   commitLinkedOffsets,
+  dropLinkedOffsets,
   commitOffsets,
   deleteGroup,
   deleteOffsets,
@@ -252,6 +253,22 @@ describe('Expiry and deletion of offsets', () => {
     harness.advance(1);
     finish(expireOffsets(harness.core));
     assert.equal(committed(harness), -1);
+  });
+
+  it('a link deletes only the offset that it has copied and seen, in a group that does not use it', () => {
+    const harness = new CoreHarness();
+    const copied = { topic: 't', topicId: ZERO_UUID, partition: 0, offset: 5 };
+    const copy = () =>
+      harness.ask((reply) => commitLinkedOffsets(harness.core, GROUP, [{ ...copied, metadata: '', goesBack: false }], reply));
+    const drop = (offset: number): number => {
+      harness.ask((reply) => dropLinkedOffsets(harness.core, GROUP, [{ ...copied, offset }], reply));
+      return committed(harness);
+    };
+    copy();
+    assert.deepEqual([drop(4), drop(5)], [5, -1]);
+    copy();
+    new ConsumerClient(harness, 'a').heartbeat();
+    assert.equal(drop(5), 5);
   });
 
   it('offsets of a consumer group expire when it has been empty for the retention time', () => {

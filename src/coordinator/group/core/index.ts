@@ -40,7 +40,13 @@ export { allWith, type CommitCommand, type CommitResult, commitOffsets } from '.
 export { commitInTransaction } from './offsets/commit-in-transaction.ts';
 export { deleteOffsets, deleteOffsetsOfTopics, expireOffsets, type OffsetDeleteResult } from './offsets/delete.ts';
 export { type FetchCommand, type FetchOffsetsResult, fetchOffsets } from './offsets/fetch.ts';
-export { commitLinkedOffsets, type LinkedOffset, type LinkedResult } from './offsets/linked.ts';
+export {
+  commitLinkedOffsets,
+  dropLinkedOffsets,
+  type LinkedOffset,
+  type LinkedResult,
+  type UnusedOffset,
+} from './offsets/linked.ts';
 export { type DescribedShareGroup, describeShareGroup, failedShareDescription } from './share/describe.ts';
 export {
   heartbeatShareGroup,

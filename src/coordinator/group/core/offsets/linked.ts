@@ -25,14 +25,19 @@ export interface LinkedOffset {
   readonly isShort?: boolean;
 }
 
+/** A copied offset of a group that has no members, and has committed nothing here in that topic. */
+export type UnusedOffset = Pick<LinkedOffset, 'topic' | 'topicId' | 'partition' | 'offset'>;
+
 export interface LinkedResult {
   /** GROUP_ID_NOT_FOUND if it is a share group. Release 0.3.0 answers NON_EMPTY_GROUP if the group has members. */
   readonly errorCode: number;
-  /** The positions of the offsets for which the group keeps a lower one of its own. */
+  /** Indexes of offsets skipped because the group has committed a lower one here. */
   readonly kept: readonly number[];
   /** For each offset, the one that was committed here; -1 if there is none. Release 0.3.0 does not tell. */
   readonly own?: readonly number[];
   readonly hasMembers?: boolean;
+  /** Set by `dropLinkedOffsets`. Release 0.4.0 does not tell. */
+  readonly unused?: readonly UnusedOffset[];
 }
 
 /**
@@ -73,4 +78,29 @@ export function commitLinkedOffsets(
   }
   if (records.length === 0) reply({ errorCode: ErrorCode.NONE, kept, own, hasMembers });
   else core.persist(records, (errorCode) => reply({ errorCode, kept, own, hasMembers }));
+}
+
+/** Deletes those of `stale` that are still unused, and replies with all unused offsets from before the deletion. */
+export function dropLinkedOffsets(
+  core: GroupCore,
+  groupId: string,
+  stale: readonly UnusedOffset[],
+  reply: (result: LinkedResult) => void,
+): void {
+  const stored = core.groups.get(groupId)?.isDeletable === false ? [] : [...core.offsets.ofGroup(groupId)];
+  const used = stored.filter(
+    ({ topic, partition, value }) =>
+      value.leaderEpoch !== LINKED_EPOCH || core.pendingOffsets.has(groupId, topic, partition),
+  );
+  const usedTopics = new Set(used.map(({ topic }) => topic));
+  const unused = stored
+    .filter(({ topic }) => !usedTopics.has(topic))
+    .map(({ topic, partition, value: { topicId, offset } }) => ({ topic, topicId, partition, offset }));
+  const keyOf = ({ topicId, partition, offset }: UnusedOffset): string => `${topicId} ${partition} ${offset}`;
+  const keys = new Set(stale.map(keyOf));
+  const records = unused
+    .filter((each) => keys.has(keyOf(each)))
+    .map(({ topic, partition }): GroupRecord => ({ kind: 'offset-commit', groupId, topic, partition, value: null }));
+  if (records.length === 0) reply({ errorCode: ErrorCode.NONE, kept: [], unused });
+  else core.persist(records, (errorCode) => reply({ errorCode, kept: [], unused }));
 }
