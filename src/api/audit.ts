@@ -10,17 +10,12 @@ export const AUDIT_KINDS = [
   'link',
   'node',
   'move',
+  'connector',
 ] as const;
 export type AuditKind = (typeof AUDIT_KINDS)[number];
 
 /** Tag in the request header with which the console names the user and address that it acts for. */
 export const FORWARDED_FOR_TAG = 10_000;
-
-/**
- * The producer id shared by all schema registries of a cluster ("REGIST" as a number). Brokers allocate ids from 0 and
- * never reach this value.
- */
-export const REGISTRY_PRODUCER_ID = 0x52_45_47_49_53_54;
 
 /** Who made a change. */
 export interface AuditActor {

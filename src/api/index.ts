@@ -10,7 +10,6 @@ export {
   type AuditValue,
   auditValuesText,
   FORWARDED_FOR_TAG,
-  REGISTRY_PRODUCER_ID,
 } from './audit.ts';
 export {
   type ClusterFacts,

@@ -1,9 +1,8 @@
-import type { AnyApiHandler, AuditActor, RequestContext } from '../api/index.ts';
+import type { AnyApiHandler } from '../api/index.ts';
 import { ApiKey } from '../protocol/index.ts';
-import { principalName } from '../security/index.ts';
 import type { AuditLog } from './audit-log.ts';
 import { linkObservers } from './links.ts';
-import type { Observer, ObserverServices } from './observer.ts';
+import { actorOf, type Observer, type ObserverServices } from './observer.ts';
 import { offsetObservers } from './offsets.ts';
 import { schemaWriteObservers } from './schema-writes.ts';
 
@@ -30,9 +29,9 @@ const CHANGING: ReadonlySet<number> = new Set([
 /** Wraps the handlers that change something, so that the audit knows the client. All others stay as they are. */
 export function auditedHandlers(
   handlers: readonly AnyApiHandler[],
-  audit: AuditLog,
   services: ObserverServices,
 ): readonly AnyApiHandler[] {
+  const { audit } = services;
   const observers = new Map([
     ...offsetObservers(services),
     ...linkObservers(services),
@@ -60,15 +59,5 @@ function observed(handler: AnyApiHandler, observer: Observer<never, never>, audi
         if (changes.length > 0) await audit.stored();
         return response;
       }) ?? handler.handle(context, request),
-  };
-}
-
-function actorOf({ principal, clientHost, clientId, forwardedFor }: RequestContext): AuditActor {
-  return {
-    principal: principalName(principal),
-    host: clientHost,
-    via: 'kafka',
-    clientId,
-    forwardedFor: forwardedFor ?? null,
   };
 }

@@ -1,10 +1,13 @@
-import type { AuditChange, NodeRequests, RequestContext } from '../api/index.ts';
+import type { AuditActor, AuditChange, NodeRequests, RequestContext } from '../api/index.ts';
 import type { Clock } from '../base/index.ts';
 import type { LiveConfig } from '../config/index.ts';
 import type { MetadataView } from '../metadata/index.ts';
 import type { PartitionDirectory } from '../replication/index.ts';
+import { principalName } from '../security/index.ts';
+import type { AuditLog } from './audit-log.ts';
 
 export interface ObserverServices {
+  readonly audit: AuditLog;
   readonly nodeId: number;
   readonly config: LiveConfig;
   readonly metadata: MetadataView;
@@ -27,3 +30,13 @@ export type Observer<Request, Response> = (
 
 /** By API key. */
 export type Observers = readonly (readonly [number, Observer<never, never>])[];
+
+export function actorOf({ principal, clientHost, clientId, forwardedFor }: RequestContext): AuditActor {
+  return {
+    principal: principalName(principal),
+    host: clientHost,
+    via: 'kafka',
+    clientId,
+    forwardedFor: forwardedFor ?? null,
+  };
+}

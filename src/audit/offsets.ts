@@ -1,4 +1,4 @@
-import type { AuditChange, AuditValue } from '../api/index.ts';
+import type { AuditChange, AuditValue, RequestContext } from '../api/index.ts';
 import type {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponseInput,
@@ -16,8 +16,8 @@ import { offsetFetchApi } from '../protocol/generated/offset-fetch.ts';
 import type { SkipDamageRequest, SkipDamageResponseInput } from '../protocol/generated/skip-damage.ts';
 import { ApiKey, ErrorCode } from '../protocol/index.ts';
 import { keyOf } from './moves.ts';
-import type { Describe, Observer, ObserverServices, Observers } from './observer.ts';
-import { RecentCommits } from './recent-commits.ts';
+import { actorOf, type Describe, type Observer, type ObserverServices, type Observers } from './observer.ts';
+import { type Commit, RecentCommits } from './recent-commits.ts';
 
 const TIMEOUT_MS = 5_000;
 /** A version with a list of groups, and with names of topics. */
@@ -100,11 +100,13 @@ const skipDamage: Observer<SkipDamageRequest, SkipDamageResponseInput> = async (
   };
 };
 
-/** Records commits from outside the group, unless they are the progress of a consumer. */
+/** Records commits from outside the group. Those that may be the progress of a consumer are summed up. */
 function commitObserver(services: ObserverServices): Observer<OffsetCommitRequest, OffsetCommitResponseInput> {
-  const recent = new RecentCommits(services.clock);
+  const connections = new WeakMap<object, RecentCommits>();
   const nameOf = (name = '', topicId = ''): string => name || (services.metadata.topicById(topicId)?.name ?? '');
-  return ({ groupId, memberId, generationIdOrMemberEpoch, topics }, { connection, forwardedFor }) => {
+  const commitOf = (offsets: readonly Offset[]): Commit => new Map(offsets.map((each) => [keyOf(each), each.offset]));
+  return ({ groupId, memberId, generationIdOrMemberEpoch, topics }, context) => {
+    const { connection, forwardedFor } = context;
     // With a negative generation, an empty group accepts any member id.
     const isMember = memberId !== '' && generationIdOrMemberEpoch >= 0;
     if (isMember || connection === undefined) return undefined;
@@ -113,26 +115,29 @@ function commitObserver(services: ObserverServices): Observer<OffsetCommitReques
         return { topic: nameOf(name, topicId), partition: partitionIndex, offset: committedOffset };
       }),
     );
-    const recentKey = (each: Offset): string => `${keyOf(each)} ${groupId}`;
-    const note = (offsets: readonly Offset[]): void => {
-      for (const each of offsets) recent.note(connection, recentKey(each), each.offset);
-    };
-    const isProgress = (each: Offset): boolean => recent.isProgress(connection, recentKey(each), each.offset);
-    if (forwardedFor === undefined && wanted.every(isProgress)) {
-      note(wanted);
-      return undefined;
-    }
-    return committedOffsets(services, groupId).then((before): Describe<OffsetCommitResponseInput> => {
+    const recent = connections.get(connection) ?? recentCommits(services, context);
+    connections.set(connection, recent);
+    const hasEntry = forwardedFor !== undefined || !recent.continuesSeries(groupId, commitOf(wanted));
+    const reading = hasEntry ? committedOffsets(services, groupId) : Promise.resolve([]);
+    return reading.then((before): Describe<OffsetCommitResponseInput> => {
       return (response) => {
         const done = new Set(
           response.topics.flatMap(({ name, topicId, partitions }) => succeeded(nameOf(name, topicId), partitions)),
         );
         const applied = wanted.filter((each) => done.has(keyOf(each)));
-        note(applied);
-        return changeOf(groupId, 'reset-offsets', moved(before, applied));
+        recent.note(groupId, commitOf(applied), hasEntry);
+        return hasEntry ? changeOf(groupId, 'reset-offsets', moved(before, applied)) : [];
       };
     });
   };
+}
+
+function recentCommits({ clock, audit }: ObserverServices, context: RequestContext): RecentCommits {
+  // Commits on behalf of a visitor of the console get entries of their own.
+  const actor = { ...actorOf(context), forwardedFor: null };
+  return new RecentCommits(clock, (name, values) =>
+    audit.record({ kind: 'group', name, action: 'advance-offsets', values }, actor),
+  );
 }
 
 function deletedRecords(

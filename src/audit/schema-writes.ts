@@ -1,4 +1,4 @@
-import { type AuditChange, REGISTRY_PRODUCER_ID } from '../api/index.ts';
+import type { AuditChange } from '../api/index.ts';
 import { ApiKey, batchHeader, ErrorCode, type ProduceRequest, type ProduceResponseInput } from '../protocol/index.ts';
 import type { Observer, ObserverServices, Observers } from './observer.ts';
 
@@ -8,7 +8,7 @@ const MAYBE_STORED: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
 ]);
 
-/** Records batches that clients write to the registry's topic. The registry describes its own changes itself. */
+/** Records all batches that clients write to the registry's topic, since any client can pose as the registry. */
 export function schemaWriteObservers({ config, metadata }: ObserverServices): Observers {
   const name = config.string('kafkastore.topic');
   const isSchemas = (topic: { readonly name?: string | undefined; readonly topicId?: string | undefined }): boolean =>
@@ -20,8 +20,7 @@ export function schemaWriteObservers({ config, metadata }: ObserverServices): Ob
     const batches = topicData
       .filter(isSchemas)
       .flatMap(({ partitionData }) => partitionData.filter(({ index }) => index === 0))
-      .flatMap(({ records }) => (records !== null && records.length >= batchHeader.HEADER_BYTES ? [records] : []))
-      .filter((batch) => batchHeader.producerId(batch, 0) !== REGISTRY_PRODUCER_ID);
+      .flatMap(({ records }) => (records !== null && records.length >= batchHeader.HEADER_BYTES ? [records] : []));
     if (batches.length === 0) return undefined;
     const count = batches.reduce((sum, batch) => sum + batchHeader.recordsCount(batch, 0), 0);
     const change: AuditChange = {

@@ -212,7 +212,7 @@ class KafkaBroker implements Broker {
     const { nodeRequests: requests } = options;
     requests?.serve(handlers);
     if (services.audit !== undefined && requests !== undefined)
-      handlers = auditedHandlers(handlers, services.audit, { ...services, requests });
+      handlers = auditedHandlers(handlers, { ...services, audit: services.audit, requests });
     const names = options.listeners?.map(({ name }) => name) ?? [];
     const limits: ConnectionLimits = { ...readLimits(config, logger, names), ...options.limits };
     const server = new NetworkServer({

@@ -99,12 +99,13 @@ suite('the audit of a server with users', () => {
     ]);
   });
 
-  test('has resets of offsets, but not the progress of a consumer', async () => {
+  test('has resets of offsets, and sums up those that may be the progress of a consumer', async () => {
     for (const offset of [5, 6, 7, 2])
       await commitOffsets(kafka, 'billing', 'orders', [{ partition: 0, after: offset }]);
     await run(bootstrap, 'group', 'delete', 'billing');
     assert.deepEqual(lines(await readAudit(kafka, { kind: 'group' })), [
       'reset-offsets billing; orders-0: none -> 5',
+      'advance-offsets billing; orders-0: 5 -> 7',
       'reset-offsets billing; orders-0: 7 -> 2',
       'delete billing; orders-0: 2 -> none',
     ]);
@@ -120,7 +121,9 @@ suite('the audit of a server with users', () => {
     assert.equal(await statusOf('admin', '/config/orders-value', { compatibility: 'FULL' }, 'PUT'), 200);
     const schemas = await readAudit(kafka, { kind: 'schema' });
     assert.deepEqual(lines(schemas), [
+      'produce _schemas; records: none -> 1, offset: none -> 0',
       'register orders-value; version 1: none -> id 1',
+      'produce _schemas; records: none -> 1, offset: none -> 1',
       'alter orders-value; compatibilityLevel: none -> FULL',
     ]);
     assert.deepEqual([schemas.entries[0]!.principal, schemas.entries[0]!.via], ['User:admin', 'registry']);
@@ -130,10 +133,9 @@ suite('the audit of a server with users', () => {
     const key = Buffer.from('{"keytype":"CONFIG","subject":null,"magic":0}');
     const record = { key, value: Buffer.from('{"compatibilityLevel":"NONE"}'), timestamp: Date.now() };
     for (const topic of ['_schemas', 'orders']) await sendRecords(kafka, { topic, partition: 0 }, [record]);
-    assert.match(
-      lines(await readAudit(kafka, { filter: 'produce records' })).join('\n'),
-      /^produce _schemas; records: none -> 1, offset: none -> \d+$/,
-    );
+    assert.deepEqual(lines(await readAudit(kafka, { filter: 'produce records' })).slice(2), [
+      'produce _schemas; records: none -> 1, offset: none -> 2',
+    ]);
   });
 
   test('has deleted records, with the old start', async () => {

@@ -248,3 +248,17 @@ test('the audit log has the user and the names of changed settings, and the whol
   assert.match(entries()[0]!, /User:admin.*PUT \/_api\/connect\/main\/connectors\/out: 200.*keeping the secrets .*pin/);
   assert.doesNotMatch(log.join('\n'), /s3cr3t/);
 });
+
+test('the audit has each change of a connector without its values, but no dry run and no refusal', async () => {
+  const read = async () => (await ask('GET', '/_api/audit?kind=connector')).body.entries;
+  const before = (await read()).length;
+  await edit({ 'tasks.max': '2' }, {}, '?dryRun=true');
+  assert.equal((await edit({ region: 'us' })).status, 409);
+  await edit({ 'tasks.max': '2' });
+  const entries = await read();
+  const [{ principal, name, action, values }] = entries;
+  assert.deepEqual(
+    [entries.length - before, principal, name, action, values],
+    [1, 'User:admin', 'main/out', 'alter', [{ name: 'tasks.max', before: null, after: '(hidden)' }]],
+  );
+});

@@ -22,6 +22,7 @@ export async function planPause(cluster: ConnectCluster, name: string): Promise<
   return {
     preview: { effects: connector.state === 'PAUSED' ? [] : [effect] },
     summary: 'pause',
+    action: 'pause',
     apply: () => cluster.change('PUT', `${connectorPath(name)}/pause`),
   };
 }
@@ -31,6 +32,7 @@ export async function planResume(cluster: ConnectCluster, name: string): Promise
   return {
     preview: { effects: connector.state === 'RUNNING' ? [] : [`Resumes ${name} from its last offsets`] },
     summary: 'resume',
+    action: 'resume',
     apply: () => cluster.change('PUT', `${connectorPath(name)}/resume`),
   };
 }
@@ -55,6 +57,7 @@ export async function planRestart(cluster: ConnectCluster, name: string, { onlyF
   return {
     preview: { effects, warnings: chosen.length === 0 ? [] : ['Records since the last commit may be copied again.'] },
     summary: `restart${task === undefined ? '' : ` task ${task}`}${onlyFailed ? ' if failed' : ''}`,
+    action: task === undefined ? 'restart' : `restart-task-${task}`,
     async apply() {
       if (effects.length > 0) for (const path of paths) await cluster.change('POST', `${connectorPath(name)}/${path}`);
     },
@@ -78,6 +81,7 @@ export async function planDelete(cluster: ConnectCluster, name: string): Promise
       confirm: name,
     },
     summary: 'delete',
+    action: 'delete',
     apply: () => cluster.change('DELETE', connectorPath(name)),
   };
 }

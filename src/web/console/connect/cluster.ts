@@ -16,6 +16,9 @@ const DEFINITIONS_MAX = 500;
 /** An error with a worker's message, which may quote settings. */
 export class WorkerError extends HttpError {}
 
+/** A worker may have received a change, but has not responded. */
+export class UnansweredChange extends HttpError {}
+
 /** The workers of one Connect cluster. Any of them takes every request, and forwards it to its leader if needed. */
 export class ConnectCluster {
   readonly name: string;
@@ -101,7 +104,7 @@ export class ConnectCluster {
           failures.push(`the Connect worker ${worker.address} ${error.message}`);
           if (!isChange || !error.wasSent) continue;
           failures.push('the change may still take effect, so check the connector before you repeat it');
-          break;
+          throw new UnansweredChange(status, failures.join('; '));
         }
       }
     } finally {

@@ -1,8 +1,10 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { AuditActor, AuditChange } from '../../../api/index.ts';
 import { HttpError } from '../../../base/index.ts';
+import { actorOf } from '../../api/index.ts';
 import { type DryRunQuery, dryRunQuery, type Preview } from '../preview.ts';
 import { planDelete, planPause, planRestart, planResume, type Restart } from './actions.ts';
-import { type ConnectCluster, clustersOf } from './cluster.ts';
+import { type ConnectCluster, clustersOf, UnansweredChange } from './cluster.ts';
 import { describeConnector, listConnectors } from './connectors.ts';
 import { describePlugin, listPlugins } from './plugins.ts';
 import { requireRights } from './rights.ts';
@@ -85,12 +87,14 @@ export function connectRoutes(app: FastifyInstance): void {
       schema: { tags, ...schema, querystring: { type: 'object', properties: { ...dryRunQuery, ...query } } },
       preValidation: async ({ body }) => refuseInexact(body),
       async handler(request): Promise<Preview> {
+        // A closed socket no longer has an address.
+        const actor = { ...actorOf(request), via: 'http', clientId: null, forwardedFor: null } as const;
         const cluster = clusterOf(request);
         const name = request.params.name ?? (request.body as Save).name;
-        const { preview, summary, apply } = await plan(cluster, name, request);
-        request.changeSummary = summary;
-        if (!request.query.dryRun) await apply();
-        return preview;
+        const planned = await plan(cluster, name, request);
+        request.changeSummary = planned.summary;
+        if (!request.query.dryRun) await applyAudited(request, actor, `${cluster.name}/${name}`, planned);
+        return planned.preview;
       },
     });
   change(
@@ -114,6 +118,24 @@ export function connectRoutes(app: FastifyInstance): void {
     (cluster, name, { query }) => planRestart(cluster, name, query),
   );
   change('DELETE', CONNECTOR, { summary: 'Delete a connector' }, planDelete);
+}
+
+/** Applies a plan, and adds it to the audit unless it was refused. */
+async function applyAudited({ services }: FastifyRequest, actor: AuditActor, name: string, plan: Plan): Promise<void> {
+  const record = async (isUncertain: boolean): Promise<void> => {
+    const { action, values = [] } = plan;
+    const changes: AuditChange[] = [{ kind: 'connector', name, action, values, isUncertain }];
+    await services.host.ownNode.ask('recordChanges', { actor, changes }).catch((error: unknown) => {
+      services.logger.warn({ err: error, ...actor, changes }, 'cannot add a change of a connector to the audit');
+    });
+  };
+  try {
+    await plan.apply();
+  } catch (error) {
+    if (error instanceof UnansweredChange) await record(true);
+    throw error;
+  }
+  await record(false);
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { AuditValue } from '../../../api/index.ts';
 import { HttpError } from '../../../base/index.ts';
 import { counted, listed, type Preview } from '../preview.ts';
 import { type ConnectCluster, segment, WorkerError } from './cluster.ts';
@@ -35,6 +36,9 @@ export interface Plan<Answer extends Preview = Preview> {
   readonly preview: Answer;
   /** For the audit log. Names settings, never their values. */
   readonly summary: string;
+  /** For the entry of the audit. */
+  readonly action: string;
+  readonly values?: readonly AuditValue[];
   apply(): Promise<void>;
 }
 
@@ -50,6 +54,8 @@ export async function planCreate(cluster: ConnectCluster, save: Save): Promise<P
   return {
     preview: { effects: [`Creates the connector ${name} and starts it`], ...checked },
     summary: `create with the settings ${Object.keys(config).sort().join(', ')}`,
+    action: 'create',
+    values: auditValues(Object.keys(config).sort(), {}, config),
     async apply() {
       refuseInvalid(checked);
       await scrubbed(cluster.change('POST', '/connectors', { name, config }), config, secrets);
@@ -99,6 +105,8 @@ export async function planEdit(cluster: ConnectCluster, save: Save): Promise<Pla
   return {
     preview: { effects, ...(checked ?? unchecked) },
     summary: `change ${changed.join(', ') || 'nothing'}${risky.length === 0 ? '' : `, keeping the secrets ${kept.join(', ')}`}`,
+    action: 'alter',
+    values: auditValues(changed, stored, config),
     async apply() {
       if (risky.some((each) => save.keepSecretsWith?.includes(each) !== true))
         throw new HttpError(
@@ -110,6 +118,12 @@ export async function planEdit(cluster: ConnectCluster, save: Save): Promise<Pla
         await scrubbed(cluster.change('PUT', `${connectorPath(name)}/config`, config), config, secrets);
     },
   };
+}
+
+/** Hides all values: a plugin may not declare its secrets, and an entry of the audit cannot be deleted. */
+function auditValues(names: readonly string[], before: ConnectorConfig, after: ConnectorConfig): AuditValue[] {
+  const shown = (config: ConnectorConfig, name: string) => (Object.hasOwn(config, name) ? '(hidden)' : null);
+  return names.map((name) => ({ name, before: shown(before, name), after: shown(after, name) }));
 }
 
 function complete({ name, config }: Save): ConnectorConfig {

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { REGISTRY_PRODUCER_ID } from '../../../api/index.ts';
 import {
   batchRecords,
   type Fetched,
@@ -15,6 +14,12 @@ import { produceApi } from '../../../protocol/generated/produce.ts';
 import { batchHeader, buildBatch, ErrorCode, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { errors, RegistryError } from '../errors.ts';
 import { type Change, encodeChange, type KeyAndValue, type Origin } from './records.ts';
+
+/**
+ * The producer id shared by all schema registries of a cluster ("REGIST" as a number). Brokers allocate ids from 0 and
+ * never reach this value.
+ */
+const REGISTRY_PRODUCER_ID = 0x52_45_47_49_53_54;
 
 const ACKS_ALL = -1;
 const FETCH_BYTES = 4 * 1024 * 1024;
