@@ -11,14 +11,15 @@ import {
   auditValuesText,
 } from '../api/index.ts';
 import type { Clock, Logger } from '../base/index.ts';
-import { type Controller, type MetadataEvent, type MetadataView, nextEvent } from '../metadata/index.ts';
+import {
+  type Controller,
+  type MetadataEvent,
+  type MetadataView,
+  nextEvent,
+  PrivateResource,
+  PrivateStore,
+} from '../metadata/index.ts';
 import { TOKEN_PREFIX } from './settings.ts';
-
-/**
- * Entries are stored like the settings of resources of this type, one resource for each kind. It is above 127, so no
- * Kafka request can name it.
- */
-export const AUDIT_RESOURCE = 1020;
 
 /** Characters kept of each kind, and again of delegation tokens; about 1,500 entries. All nodes have them in memory. */
 const KIND_LENGTH_MAX = 512 * 1024;
@@ -36,7 +37,7 @@ const RETRY_MS = 1_000;
 
 interface Services {
   readonly nodeId: number;
-  readonly metadata: Pick<MetadataView, 'dynamicConfigs'>;
+  readonly metadata: Pick<MetadataView, 'dynamicConfigs' | 'configuredResources'>;
   readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,6 +59,7 @@ interface Scope {
 
 /** Who changed what: logs each entry, and stores it in the cluster's metadata. See docs/audit.md. */
 export class AuditLog {
+  readonly #store: PrivateStore<string>;
   readonly #services: Services;
   readonly #scopes = new AsyncLocalStorage<Scope>();
   readonly #pending: Pending[] = [];
@@ -68,6 +70,7 @@ export class AuditLog {
 
   constructor(services: Services) {
     this.#services = services;
+    this.#store = PrivateStore.ofText(PrivateResource.Audit, services);
   }
 
   close(): void {
@@ -133,10 +136,9 @@ export class AuditLog {
   }
 
   async read({ kind, filter, sinceMs, offset, limit }: AuditQuery): Promise<AuditPage> {
-    const { metadata, controller } = this.#services;
-    const isCurrent = await this.#succeeds(controller.catchUp(), CATCH_UP_MS_MAX);
+    const isCurrent = await this.#succeeds(this.#services.controller.catchUp(), CATCH_UP_MS_MAX);
     const texts = new Map([
-      ...AUDIT_KINDS.flatMap((each) => [...metadata.dynamicConfigs(AUDIT_RESOURCE, each)]),
+      ...AUDIT_KINDS.flatMap((each) => [...this.#store.texts(each)]),
       ...this.#pending.map(({ id, text }): [string, string] => [id, text]),
     ]);
     const words = filter.toLowerCase().split(/\s+/).filter(Boolean);
@@ -201,8 +203,7 @@ export class AuditLog {
 
   /** Adds entries, and removes the oldest ones beyond the limit in the same step. */
   async #write(kind: AuditKind, entries: readonly Pending[]): Promise<void> {
-    const { metadata, controller } = this.#services;
-    const known = metadata.dynamicConfigs(AUDIT_RESOURCE, kind);
+    const known = this.#store.texts(kind);
     const changes = new Map<string, string | null>(entries.map(({ id, text }) => [id, text]));
     // The map has the order of the writes, which a wrong clock cannot change.
     const older = [...known].filter(([id]) => !changes.has(id));
@@ -215,7 +216,7 @@ export class AuditLog {
         length -= text.length;
       }
     }
-    await controller.alterConfigs(AUDIT_RESOURCE, kind, changes, { validateOnly: false });
+    await this.#store.put(kind, changes);
   }
 
   /** Whether `work` succeeds in time. */
@@ -235,7 +236,7 @@ export class AuditLog {
 export function offlineAuditEvent(change: AuditChange, nodeId: number, timeMs: number): MetadataEvent {
   const entry: AuditEntry = { id: entryId(timeMs, nodeId, 0), timeMs, nodeId, ...nodeActor(nodeId), ...change };
   const changes = { [entry.id]: JSON.stringify(entry) };
-  return { kind: 'configs-changed', resourceType: AUDIT_RESOURCE, resourceName: change.kind, changes };
+  return { kind: 'configs-changed', resourceType: PrivateResource.Audit, resourceName: change.kind, changes };
 }
 
 /**

@@ -1,4 +1,4 @@
-export { AUDIT_RESOURCE, AuditLog, offlineAuditEvent } from './audit-log.ts';
+export { AuditLog, offlineAuditEvent } from './audit-log.ts';
 export { auditCommands, type CommandAudit } from './commands.ts';
 export { auditedController } from './controller.ts';
 export { auditedHandlers } from './handlers.ts';

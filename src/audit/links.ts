@@ -1,5 +1,5 @@
 import type { AuditValue } from '../api/index.ts';
-import { LINK_RESOURCE } from '../metadata/index.ts';
+import { PrivateResource } from '../metadata/index.ts';
 import { ApiKey, ErrorCode } from '../protocol/index.ts';
 import type { Observer, ObserverServices, Observers } from './observer.ts';
 import { withoutSecret } from './settings.ts';
@@ -21,7 +21,7 @@ interface LinkResponse {
 
 export function linkObservers({ metadata }: ObserverServices): Observers {
   const settingsOf = (name: string): ReadonlyMap<string, string> => {
-    const text = metadata.dynamicConfigs(LINK_RESOURCE, name).get('link');
+    const text = metadata.dynamicConfigs(PrivateResource.Link, name).get('link');
     if (text === undefined) return new Map();
     const link = JSON.parse(text) as Readonly<Record<string, unknown>>;
     const fields = FIELDS.map((field): [string, string] => [field, String(link[field])]);

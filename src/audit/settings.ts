@@ -1,7 +1,7 @@
 import { AclOperation, AclResource, type AuditChange, type AuditValue } from '../api/index.ts';
 import { isSecretSetting, ResourceType } from '../config/index.ts';
-import { LINK_RESOURCE } from '../metadata/index.ts';
-import { readAcls, readEntity, SecurityResource } from '../security/index.ts';
+import { PrivateResource } from '../metadata/index.ts';
+import { readAcls, readEntity } from '../security/index.ts';
 
 /** Begins the name in entries of the kind `user` that are about a delegation token. */
 export const TOKEN_PREFIX = 'token:';
@@ -28,20 +28,20 @@ export function settingsChange(type: number, name: string, values: readonly Audi
       return { kind: 'broker', name: name || '(all)', action: 'alter', values: values.map(withoutSecret) };
     case ResourceType.ClientMetrics:
       return { kind: 'broker', name: `client-metrics:${name}`, action: 'alter', values };
-    case SecurityResource.Acl:
+    case PrivateResource.Acl:
       return aclChange(name, isRemoval ? 'delete' : 'create', values);
-    case SecurityResource.User:
+    case PrivateResource.User:
       // The empty name holds a secret of the cluster.
       return name === '' ? undefined : { kind: 'user', name, action, values: values.map(hidden) };
-    case SecurityResource.DelegationToken:
+    case PrivateResource.DelegationToken:
       return { kind: 'user', name: `${TOKEN_PREFIX}${name}`, action, values: values.map(hidden) };
-    case SecurityResource.ClientQuota: {
+    case PrivateResource.ClientQuota: {
       const parts = Object.entries(readEntity(name)).map(([part, each]) => `${part}=${each ?? '(default)'}`);
       return { kind: 'quota', name: parts.join(','), action, values };
     }
-    case SecurityResource.ConsoleSession:
+    case PrivateResource.ConsoleSession:
     // A link also stores its progress there; links.ts records the changes by its owner.
-    case LINK_RESOURCE:
+    case PrivateResource.Link:
       return undefined;
     default: {
       const shown = values.map(type > KAFKA_RESOURCE_MAX ? hidden : withoutSecret);

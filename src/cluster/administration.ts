@@ -7,7 +7,8 @@ import {
   isMajority,
   type Metadata,
   nextEvent,
-  PLACED_RESOURCE,
+  PrivateResource,
+  PrivateStore,
   type TopicPartition,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
@@ -213,11 +214,10 @@ export class Administration implements ClusterAdmin {
 
   /** Returns the partitions that were placed by hand to the balancer. */
   async #releasePlacements(): Promise<void> {
-    const { metadata, controller } = this.#options;
-    for (const topicId of metadata.configuredResources(PLACED_RESOURCE)) {
-      const partitions = [...metadata.dynamicConfigs(PLACED_RESOURCE, topicId).keys()];
-      const changes = new Map<string, null>(partitions.map((partition) => [partition, null]));
-      await controller.alterConfigs(PLACED_RESOURCE, topicId, changes, { validateOnly: false });
+    const placed = PrivateStore.ofText(PrivateResource.PlacedByHand, this.#options);
+    for (const topicId of placed.names()) {
+      const removals = Array.from(placed.texts(topicId).keys(), (partition) => [partition, null] as const);
+      await placed.put(topicId, removals);
     }
   }
 

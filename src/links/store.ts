@@ -1,6 +1,6 @@
 import type { Uuid } from '../base/index.ts';
 import { ResourceType } from '../config/index.ts';
-import { ApiError, LINK_RESOURCE, LINK_SOURCE, type TopicImage } from '../metadata/index.ts';
+import { ApiError, LINK_SOURCE, PrivateResource, PrivateStore, type TopicImage } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { Link, LinkedTopic, LinkServices, Promotion, TopicState } from './types.ts';
 
@@ -36,6 +36,7 @@ type Values = ReadonlyMap<string, string>;
 
 /** Reads and changes links in the metadata. Changes reject with ApiError. */
 export class LinkStore {
+  readonly #store: PrivateStore<string>;
   readonly #services: Pick<LinkServices, 'metadata' | 'controller'>;
   /** Caches of parsed values. The metadata replaces its objects on each change, so they can serve as keys. */
   readonly #links = new WeakMap<Values, Link>();
@@ -43,11 +44,12 @@ export class LinkStore {
 
   constructor(services: Pick<LinkServices, 'metadata' | 'controller'>) {
     this.#services = services;
+    this.#store = PrivateStore.ofText(PrivateResource.Link, services);
   }
 
   links(): Link[] {
-    return this.#services.metadata
-      .configuredResources(LINK_RESOURCE)
+    return this.#store
+      .names()
       .toSorted()
       .flatMap((name) => this.link(name) ?? []);
   }
@@ -104,7 +106,7 @@ export class LinkStore {
     const text = JSON.stringify(link);
     // The request is retried if its response is lost, and then finds its own link.
     return (
-      (await this.#write(link.name, new Map([[LINK_KEY, text]]), new Map([[LINK_KEY, null]]))) ||
+      (await this.#store.swap(link.name, [[LINK_KEY, null]], [[LINK_KEY, text]])) ||
       this.value(link.name, LINK_KEY) === text
     );
   }
@@ -118,7 +120,7 @@ export class LinkStore {
       const changes = new Map(topics.map((topic) => [TOPIC_PREFIX + topic.name, recordText(topic)]));
       if (link !== undefined) changes.set(LINK_KEY, JSON.stringify(link));
       const basis = new Map([LINK_KEY, ...changes.keys()].map((key) => [key, values.get(key) ?? null]));
-      if (await this.#write(name, changes, basis)) return;
+      if (await this.#store.swap(name, basis, changes)) return;
     }
     throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `The link ${name} is being changed by somebody else; try again.`);
   }
@@ -128,7 +130,7 @@ export class LinkStore {
     for (let values = this.values(name); values.size > 0; values = this.values(name)) {
       const changes = new Map(Array.from(values.keys(), (key) => [key, null]));
       const text = values.get(LINK_KEY) ?? null;
-      await this.#write(name, changes, new Map([[LINK_KEY, text]]));
+      await this.#store.swap(name, [[LINK_KEY, text]], changes);
       if (this.link(name) !== undefined && this.link(name)!.createdMs !== (JSON.parse(text ?? '{}') as Link).createdMs)
         return;
     }
@@ -203,12 +205,12 @@ export class LinkStore {
     if (text === undefined) return false;
     const basis = new Map<string, string | null>([[LINK_KEY, text]]);
     if (before !== undefined) basis.set(key, before);
-    return this.#write(name, new Map([[key, value]]), basis);
+    return this.#store.swap(name, basis, [[key, value]]);
   }
 
   /** Returns an immutable snapshot of all values stored for a link. */
   values(name: string): Values {
-    return this.#services.metadata.dynamicConfigs(LINK_RESOURCE, name);
+    return this.#store.texts(name);
   }
 
   #recordsOf(name: string): ReadonlyMap<string, TopicRecord> {
@@ -221,14 +223,6 @@ export class LinkStore {
       );
     }
     return this.#records.get(values)!;
-  }
-
-  #write(
-    name: string,
-    changes: ReadonlyMap<string, string | null>,
-    basis: ReadonlyMap<string, string | null>,
-  ): Promise<boolean> {
-    return this.#services.controller.alterConfigs(LINK_RESOURCE, name, changes, { validateOnly: false, basis });
   }
 }
 

@@ -1,14 +1,12 @@
+// A recovery or a restart leaves a partition with one replica. Its replication factor from before is stored until a
+// user reassigns the partition.
+
 import type { Uuid } from '../base/index.ts';
 import type { Assignment } from './assignment.ts';
 import { countNodes } from './event-loops.ts';
 import type { MetadataEvent } from './events.ts';
 import type { Member } from './members.ts';
-
-/**
- * A recovery or a restart leaves a partition with one replica. Its replication factor from before is stored like a
- * setting of a resource of this type, which is named by the topic's id, until a user reassigns the partition.
- */
-export const FORMER_FACTOR_RESOURCE = 1022;
+import { PrivateResource } from './private-resources.ts';
 
 interface State {
   readonly members: ReadonlyMap<number, Member>;
@@ -41,9 +39,9 @@ export function factorToRegain(state: State, topicId: Uuid, partition: number): 
 }
 
 function formerFactor(state: State, topicId: Uuid, partition: number): number {
-  return Number(state.dynamicConfigs(FORMER_FACTOR_RESOURCE, topicId).get(String(partition)) ?? 1);
+  return Number(state.dynamicConfigs(PrivateResource.FormerFactor, topicId).get(String(partition)) ?? 1);
 }
 
 function changed(topicId: Uuid, changes: Readonly<Record<string, string | null>>): MetadataEvent {
-  return { kind: 'configs-changed', resourceType: FORMER_FACTOR_RESOURCE, resourceName: topicId, changes };
+  return { kind: 'configs-changed', resourceType: PrivateResource.FormerFactor, resourceName: topicId, changes };
 }

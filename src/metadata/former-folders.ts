@@ -1,15 +1,13 @@
+// When a node comes back with another data folder, the groups that cannot go on without it wait for the former one. Its
+// id is stored for each of the node's partitions, since the metadata does not show which groups have a majority. No
+// other folder gets a log of the partition while the replica counts as lost.
+
 import type { Uuid } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import { holds } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
+import { PrivateResource } from './private-resources.ts';
 import type { MetadataState } from './state.ts';
-
-/**
- * When a node comes back with another data folder, the groups that cannot go on without it wait for the former one. Its
- * id is stored like a setting of a resource of this type, which is named by the node's id and has a setting for each
- * of its partitions, since the metadata does not show which groups have a majority. No other folder gets a log of the partition while the replica counts as lost.
- */
-export const FORMER_FOLDER_RESOURCE = 1019;
 
 interface Waiting {
   readonly id: Uuid;
@@ -63,11 +61,11 @@ function waitingReplicas(state: MetadataState, nodeId: NodeId): readonly Waiting
 }
 
 function recorded(state: MetadataState, nodeId: NodeId): ReadonlyMap<string, string> {
-  return state.dynamicConfigs(FORMER_FOLDER_RESOURCE, String(nodeId));
+  return state.dynamicConfigs(PrivateResource.FormerFolder, String(nodeId));
 }
 
 function changed(nodeId: NodeId, changes: Readonly<Record<string, string | null>>): MetadataEvent {
-  return { kind: 'configs-changed', resourceType: FORMER_FOLDER_RESOURCE, resourceName: String(nodeId), changes };
+  return { kind: 'configs-changed', resourceType: PrivateResource.FormerFolder, resourceName: String(nodeId), changes };
 }
 
 function keyOf(id: Uuid, partition: number): string {

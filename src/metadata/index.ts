@@ -36,9 +36,8 @@ export {
   TRANSACTIONS_LEVEL,
   unsupportedLevel,
 } from './feature-level.ts';
-export { FORMER_FACTOR_RESOURCE, factorToRegain, rememberFactors } from './former-factors.ts';
-export { changeFolder, FORMER_FOLDER_RESOURCE, forgetFolder, isFolderAwaited } from './former-folders.ts';
-export { ICEBERG_RESOURCE } from './iceberg-resource.ts';
+export { factorToRegain, rememberFactors } from './former-factors.ts';
+export { changeFolder, forgetFolder, isFolderAwaited } from './former-folders.ts';
 export {
   consumerOffsetsTopic,
   coordinatorTopics,
@@ -46,12 +45,14 @@ export {
   shareGroupStateTopic,
   transactionStateTopic,
 } from './internal-topics.ts';
-export { LINK_RESOURCE, LINK_SOURCE, withoutLink } from './link-names.ts';
+export { LINK_SOURCE, withoutLink } from './link-names.ts';
 export type { Member } from './members.ts';
 export { Metadata, type MetadataOptions } from './metadata.ts';
 export { nextEvent } from './next-event.ts';
-export { isPlacedByHand, PLACED_RESOURCE } from './placed-by-hand.ts';
+export { isPlacedByHand } from './placed-by-hand.ts';
 export type { PlacementNode } from './placement.ts';
+export { PrivateResource } from './private-resources.ts';
+export { PrivateStore, type PrivateStoreServices } from './private-store.ts';
 export { RESTORING } from './restoring.ts';
 export { MetadataState } from './state.ts';
 export {

@@ -1,6 +1,3 @@
-/** Links are stored like the settings of resources of this type. It is above 127, so no Kafka request can name it. */
-export const LINK_RESOURCE = 1005;
-
 /** The topic setting that marks a link's mirror topic: `<link>:<id of the source topic>`. */
 export const LINK_SOURCE = 'link.source';
 

@@ -1,11 +1,6 @@
 import type { Uuid } from '../base/index.ts';
 import type { MetadataEvent } from './events.ts';
-
-/**
- * The partitions whose replicas a user has chosen are stored like the settings of resources of this type, which all
- * releases keep. A resource is named by its topic's id, and has a setting for each such partition.
- */
-export const PLACED_RESOURCE = 1021;
+import { PrivateResource } from './private-resources.ts';
 
 interface Settings {
   dynamicConfigs(resourceType: number, resourceName: string): ReadonlyMap<string, string>;
@@ -13,7 +8,7 @@ interface Settings {
 
 /** Whether a user has chosen the replicas of the partition, so that the balancer only repairs it. */
 export function isPlacedByHand(state: Settings, topicId: Uuid, partition: number): boolean {
-  return state.dynamicConfigs(PLACED_RESOURCE, topicId).has(String(partition));
+  return state.dynamicConfigs(PrivateResource.PlacedByHand, topicId).has(String(partition));
 }
 
 /** The events that mark `count` partitions from `first` on as placed by hand. With one member there is no choice. */
@@ -27,5 +22,5 @@ export function placedByHand(
   const unmarked = partitions.filter((partition) => !isPlacedByHand(state, topicId, partition));
   if (unmarked.length === 0 || state.members.size < 2) return [];
   const changes = Object.fromEntries(unmarked.map((partition) => [String(partition), 'true']));
-  return [{ kind: 'configs-changed', resourceType: PLACED_RESOURCE, resourceName: topicId, changes }];
+  return [{ kind: 'configs-changed', resourceType: PrivateResource.PlacedByHand, resourceName: topicId, changes }];
 }

@@ -14,9 +14,8 @@ import {
 } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
 import { OVERTAKEN_MOVES_LEVEL, SAFETY_LEVEL } from './feature-level.ts';
-import { FORMER_FACTOR_RESOURCE } from './former-factors.ts';
 import { type Member, Members, type MetadataMembers } from './members.ts';
-import { PLACED_RESOURCE } from './placed-by-hand.ts';
+import { PrivateResource } from './private-resources.ts';
 import { METADATA_TOPIC_ID } from './topic-names.ts';
 import { type NextEpoch, Topics } from './topics.ts';
 import type { BrokerImage, MetadataChange, TopicImage } from './types.ts';
@@ -232,8 +231,8 @@ export class MetadataState {
       case 'topic-created':
         return [this.#topics.create(event)];
       case 'topic-deleted':
-        this.#configs.delete(configKey(PLACED_RESOURCE, event.id));
-        this.#configs.delete(configKey(FORMER_FACTOR_RESOURCE, event.id));
+        this.#configs.delete(configKey(PrivateResource.PlacedByHand, event.id));
+        this.#configs.delete(configKey(PrivateResource.FormerFactor, event.id));
         return [this.#topics.delete(event.id)];
       case 'topic-objects-left':
         this.#topicsWithObjects.set(event.id, event.name);

@@ -1,8 +1,8 @@
 import type { MetadataEvent } from './events.ts';
+import { PrivateResource } from './private-resources.ts';
 import type { MetadataState } from './state.ts';
 
-/** Stored like the settings of a resource; Kafka has no resources of type 0, so clients cannot name this one. */
-export const STORE_TOKEN = { resourceType: 0, resourceName: 'store-token' } as const;
+export const STORE_TOKEN = { resourceType: PrivateResource.StoreToken, resourceName: 'store-token' } as const;
 const NAME = 'token';
 /** More generations than lost nodes or a copy can have made. */
 export const GENERATIONS_SKIPPED = 1_000_000_000;

@@ -64,7 +64,6 @@ export {
 export { type ScramToken, ScramTokenExchange } from './sasl/scram-tokens.ts';
 export { readCredential, writeCredential } from './sasl/stored-credential.ts';
 export { isSecureFolder, noteBootstrap, secureNode, secureSettings } from './setup/secure-folder.ts';
-export { SecurityResource } from './stored-resources.ts';
 export { certificateOwner } from './tls/certificate-owner.ts';
 export { type CertificateCheck, clientCertificateCheck, ownCertificateRefusal } from './tls/client-certificates.ts';
 export { certificateEndMs, EXPIRY_WARNING_MS } from './tls/expiry.ts';

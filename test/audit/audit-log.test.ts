@@ -4,7 +4,7 @@ import type { AuditChange, AuditKind } from '../../src/api/index.ts';
 import { AuditLog } from '../../src/audit/index.ts';
 import { settingsChange, withoutSecret } from '../../src/audit/settings.ts';
 import { type Clock, silentLogger } from '../../src/base/index.ts';
-import { SecurityResource } from '../../src/security/index.ts';
+import { PrivateResource } from '../../src/metadata/index.ts';
 
 const ALL = { kind: '', filter: '', sinceMs: 0, offset: 0, limit: 100_000 };
 
@@ -28,7 +28,7 @@ function setUp() {
     nodeId: 1,
     clock,
     logger: silentLogger,
-    metadata: { dynamicConfigs: (_, name) => resources.get(name) ?? new Map() },
+    metadata: { configuredResources: () => [], dynamicConfigs: (_, name) => resources.get(name) ?? new Map() },
     controller: {
       catchUp: check,
       async alterConfigs(_, name, changes) {
@@ -66,8 +66,8 @@ test('many changes of one kind displace only the oldest of that kind', async () 
 test('changes of delegation tokens displace only each other, and stay entries of the kind user', async () => {
   const { audit, resources } = setUp();
   const values = [{ name: 'secret', before: 'old', after: 'new' }];
-  audit.record(settingsChange(SecurityResource.User, 'carol', values)!);
-  for (let at = 0; at < 5_000; at++) audit.record(settingsChange(SecurityResource.DelegationToken, `${at}`, values)!);
+  audit.record(settingsChange(PrivateResource.User, 'carol', values)!);
+  for (let at = 0; at < 5_000; at++) audit.record(settingsChange(PrivateResource.DelegationToken, `${at}`, values)!);
   await audit.stored();
   assert.deepEqual([...resources.keys()], ['user']);
   const names = (await audit.read({ ...ALL, kind: 'user' })).entries.map(({ name }) => name);

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AUDIT_RESOURCE } from '../../src/audit/index.ts';
 import { SurvivorRecovery } from '../../src/cluster/index.ts';
 import { created, ended, withPartitions } from '../../src/coordinator/transaction/core/transitions.ts';
 import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
-import { SAFETY_LEVEL, TRANSACTION_STATE } from '../../src/metadata/index.ts';
+import { PrivateResource, SAFETY_LEVEL, TRANSACTION_STATE } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
 import { recoveryReport } from '../../src/server/recover/recovery-report.ts';
@@ -64,7 +63,9 @@ test('two survivors of five continue with the replicas of both, and restart the 
       assert.equal(state.record.revokedFolders?.length, 3);
     }
     const { metadata } = survivors[0]!;
-    const entries = [...metadata.dynamicConfigs(AUDIT_RESOURCE, 'node').values()].map((text) => JSON.parse(text));
+    const entries = [...metadata.dynamicConfigs(PrivateResource.Audit, 'node').values()].map((text) =>
+      JSON.parse(text),
+    );
     assert.deepEqual(
       entries.map(({ action, values }) => [action, values]),
       [['recover', [{ name: 'nodes', before: '1,2,3,4,5', after: '1,2' }]]],

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { restoreSettings } from '../../src/disaster-recovery/restore/restore-settings.ts';
-import { SecurityResource } from '../../src/security/index.ts';
+import { PrivateResource } from '../../src/metadata/index.ts';
 
 test('a restore brings back users, but no sessions of the console', async () => {
-  const events = [SecurityResource.User, SecurityResource.ConsoleSession].map((resourceType) => ({
+  const events = [PrivateResource.User, PrivateResource.ConsoleSession].map((resourceType) => ({
     kind: 'configs-changed',
     resourceType,
     resourceName: 'a',
@@ -17,5 +17,5 @@ test('a restore brings back users, but no sessions of the console', async () => 
     { alterConfigs: (type: number) => written.push(type) } as never,
     false,
   );
-  assert.deepEqual(written, [SecurityResource.User]);
+  assert.deepEqual(written, [PrivateResource.User]);
 });

@@ -1,5 +1,5 @@
 import { AclOperation, type AnyApiHandler, type ApiHandler } from '../../api/index.ts';
-import { LINK_RESOURCE } from '../../metadata/index.ts';
+import { PrivateResource } from '../../metadata/index.ts';
 import { type AlterLinkRequest, alterLinkApi } from '../../protocol/generated/alter-link.ts';
 import { type CreateLinkRequest, createLinkApi } from '../../protocol/generated/create-link.ts';
 import { type DeleteLinkRequest, deleteLinkApi } from '../../protocol/generated/delete-link.ts';
@@ -20,7 +20,7 @@ export function linkHandlers({ links, metadata }: BrokerServices): AnyApiHandler
     handler(createLinkApi as Api, Alter, {}, async (request: CreateLinkRequest) => (await links()).create(request)),
     handler(describeLinksApi as Api, Describe, { links: [] }, async (request: DescribeLinksRequest) => {
       // The console asks regularly, which must not load the code of links.
-      if (request.names === null && metadata.configuredResources(LINK_RESOURCE).length === 0) return {};
+      if (request.names === null && metadata.configuredResources(PrivateResource.Link).length === 0) return {};
       return (await links()).describe(request);
     }),
     handler(alterLinkApi as Api, Alter, { topics: [] }, async (request: AlterLinkRequest) =>

@@ -13,9 +13,9 @@ import {
   CONSUMER_OFFSETS,
   consumerOffsetsTopic,
   invalidTopicName,
-  LINK_RESOURCE,
   type MetadataView,
   type NewTopic,
+  PrivateResource,
   type TopicImage,
 } from '../../metadata/index.ts';
 import { metadataApi } from '../../protocol/generated/metadata.ts';
@@ -157,7 +157,8 @@ async function presentOnceLed(services: HandlerServices, topic: TopicImage): Pro
 /** A client that comes early must not take the name of a topic that a link will copy. */
 async function createUnlessLinked(services: HandlerServices, name: string): Promise<MetadataResponseTopicInput> {
   const { metadata, links } = services;
-  const isLinked = metadata.configuredResources(LINK_RESOURCE).length > 0 && (await links?.())?.mayCopy(name) === true;
+  const isLinked =
+    metadata.configuredResources(PrivateResource.Link).length > 0 && (await links?.())?.mayCopy(name) === true;
   return isLinked ? lookAgain(services, name) : createAndDescribe(services, name);
 }
 

@@ -1,5 +1,5 @@
 import type { RequestContext } from '../../api/index.ts';
-import type { Controller, MetadataView } from '../../metadata/index.ts';
+import { type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import { ApiKey, ErrorCode, type FetchResponseInput, type RecordsInput } from '../../protocol/index.ts';
 import {
   addressKey,
@@ -9,7 +9,6 @@ import {
   QuotaKey,
   RateLimit,
   readEntity,
-  SecurityResource,
 } from '../../security/index.ts';
 import type { Quotas } from '../requests/quotas.ts';
 import { LoopQuotas, type LoopServices, type QuotaUse, REPORT_INTERVAL_MS } from './loop-quotas.ts';
@@ -51,6 +50,7 @@ type Quota = Omit<QuotaUse, 'amount'>;
 
 /** The quotas of clients, which are part of the metadata, and what they have used on this node. */
 export class ClientQuotas implements Quotas {
+  readonly #store: PrivateStore<string>;
   readonly #services: Services;
   /** Quotas by the name of their entity. */
   readonly #quotas = new Map<string, ReadonlyMap<string, number>>();
@@ -63,12 +63,13 @@ export class ClientQuotas implements Quotas {
 
   constructor(services: Services) {
     this.#services = services;
+    this.#store = PrivateStore.ofText(PrivateResource.ClientQuota, services);
     const { metadata } = services;
     this.#loops = new LoopQuotas(services, (use) => this.#limit(use).use(use.amount, services.clock.monotonicMs()));
     this.#readAll();
     this.#stopListening = metadata.onChange((change) => {
       if (change.kind === 'replaced') this.#readAll();
-      else if (change.kind === 'configs-changed' && change.resourceType === SecurityResource.ClientQuota)
+      else if (change.kind === 'configs-changed' && change.resourceType === PrivateResource.ClientQuota)
         this.#read(change.resourceName);
     });
   }
@@ -87,7 +88,7 @@ export class ClientQuotas implements Quotas {
   async change(entity: QuotaEntity, values: ReadonlyMap<string, number | null>, validateOnly: boolean): Promise<void> {
     const changes = new Map([...values].map(([key, value]) => [key, value === null ? null : String(value)]));
     const name = entityName(entity);
-    await this.#services.controller.alterConfigs(SecurityResource.ClientQuota, name, changes, { validateOnly });
+    await this.#store.put(name, changes, { validateOnly });
   }
 
   /** Counts a connection of the address. Above 0: it must be refused, after this time in milliseconds. */
@@ -187,11 +188,11 @@ export class ClientQuotas implements Quotas {
   #readAll(): void {
     this.#quotas.clear();
     this.#addressRates.clear();
-    for (const name of this.#services.metadata.configuredResources(SecurityResource.ClientQuota)) this.#read(name);
+    for (const name of this.#store.names()) this.#read(name);
   }
 
   #read(name: string): void {
-    const values = this.#services.metadata.dynamicConfigs(SecurityResource.ClientQuota, name);
+    const values = this.#store.texts(name);
     if (values.size === 0) this.#quotas.delete(name);
     else this.#quotas.set(name, new Map([...values].map(([key, value]) => [key, Number(value)])));
     const address = addressKey(readEntity(name).ip ?? '');

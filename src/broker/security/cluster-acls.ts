@@ -1,6 +1,6 @@
 import { AclOperation, AclResource } from '../../api/index.ts';
 import type { Clock, Logger, LogLevels } from '../../base/index.ts';
-import type { Controller, MetadataView } from '../../metadata/index.ts';
+import { type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import {
   AclAuthorizer,
   type AclFilter,
@@ -13,7 +13,6 @@ import {
   patternName,
   principalName,
   readAcls,
-  SecurityResource,
 } from '../../security/index.ts';
 import type { Authorizer } from '../requests/authorizer.ts';
 import { LogThrottle } from '../requests/log-throttle.ts';
@@ -34,6 +33,7 @@ interface AclServices {
 export class ClusterAcls {
   readonly authorizer: Authorizer;
   readonly #decisions: AclAuthorizer;
+  readonly #store: PrivateStore<string>;
   readonly #services: AclServices;
   readonly #set = new AclSet();
   /** The ACLs of each pattern, by its name. */
@@ -42,6 +42,7 @@ export class ClusterAcls {
 
   constructor(services: AclServices, policy: AclPolicy) {
     this.#services = services;
+    this.#store = PrivateStore.ofText(PrivateResource.Acl, services);
     const { metadata, clock, logLevels } = services;
     const decisions = new AclAuthorizer(this.#set, () => policy);
     const audit = new LogThrottle(logLevels.logger('chronik.audit'), clock, AUDIT_LINES_MAX, AUDIT_INTERVAL_MS);
@@ -59,7 +60,7 @@ export class ClusterAcls {
     this.#warnOfHosts();
     this.#stopListening = metadata.onChange((change) => {
       if (change.kind === 'replaced') this.#readAll();
-      else if (change.kind === 'configs-changed' && change.resourceType === SecurityResource.Acl) {
+      else if (change.kind === 'configs-changed' && change.resourceType === PrivateResource.Acl) {
         this.#readPattern(change.resourceName);
         decisions.changed();
       }
@@ -94,7 +95,7 @@ export class ClusterAcls {
     await Promise.all(
       [...patterns].map(([name, entries]) => {
         const changes = new Map(entries.map((acl) => [entryName(acl), value]));
-        return this.#services.controller.alterConfigs(SecurityResource.Acl, name, changes, { validateOnly: false });
+        return this.#store.put(name, changes);
       }),
     );
   }
@@ -110,17 +111,14 @@ export class ClusterAcls {
   }
 
   #readAll(): void {
-    const names = new Set([
-      ...this.#patterns.keys(),
-      ...this.#services.metadata.configuredResources(SecurityResource.Acl),
-    ]);
+    const names = new Set([...this.#patterns.keys(), ...this.#store.names()]);
     for (const name of names) this.#readPattern(name);
     this.#decisions.changed();
   }
 
   #readPattern(name: string): void {
     for (const acl of this.#patterns.get(name) ?? []) this.#set.delete(acl);
-    const acls = readAcls(name, this.#services.metadata.dynamicConfigs(SecurityResource.Acl, name).keys());
+    const acls = readAcls(name, this.#store.texts(name).keys());
     for (const acl of acls) this.#set.add(acl);
     if (acls.length === 0) this.#patterns.delete(name);
     else this.#patterns.set(name, acls);

@@ -1,11 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import type { Controller, MetadataView } from '../../metadata/index.ts';
+import { type Controller, PrivateResource, PrivateStore, type PrivateStoreServices } from '../../metadata/index.ts';
 import {
   isScramPassword,
   readCredential,
   type ScramCredential,
   type ScramName,
-  SecurityResource,
   writeCredential,
 } from '../../security/index.ts';
 
@@ -15,42 +14,40 @@ const SECRET = 'secret';
 
 /** The users of the cluster with their passwords, salted, which are part of its metadata. */
 export class ClusterUsers {
-  readonly #metadata: MetadataView;
+  readonly #store: PrivateStore<string>;
   readonly #controller: Controller;
   readonly #ownSecret = randomBytes(32);
   readonly #configured = new Map<string, ReadonlyMap<string, string>>();
 
-  constructor({ metadata, controller }: { readonly metadata: MetadataView; readonly controller: Controller }) {
-    this.#metadata = metadata;
-    this.#controller = controller;
+  constructor(services: PrivateStoreServices & { readonly controller: Controller }) {
+    this.#controller = services.controller;
+    this.#store = PrivateStore.ofText(PrivateResource.User, services);
   }
 
   /** A secret that is identical on all nodes once there is a user; see ScramOptions. */
   get secret(): Buffer {
-    const common = this.#metadata.dynamicConfigs(SecurityResource.User, COMMON).get(SECRET);
+    const common = this.#store.get(COMMON, SECRET);
     return common === undefined ? this.#ownSecret : Buffer.from(common, 'base64');
   }
 
   names(): string[] {
-    return this.#metadata.configuredResources(SecurityResource.User).filter((name) => name !== COMMON);
+    return this.#store.names().filter((name) => name !== COMMON);
   }
 
   credential(user: string, mechanism: ScramName): ScramCredential | undefined {
     if (user === COMMON) return undefined;
-    const text = this.#metadata.dynamicConfigs(SecurityResource.User, user).get(mechanism);
+    const text = this.#store.get(user, mechanism);
     return text === undefined ? undefined : readCredential(text);
   }
 
   /** Sets a password, or deletes it with null. Rejects with ApiError. */
   async change(user: string, mechanism: ScramName, credential: ScramCredential | null): Promise<void> {
-    if (this.#metadata.dynamicConfigs(SecurityResource.User, COMMON).size === 0) {
-      const secret = new Map([[SECRET, this.#ownSecret.toString('base64')]]);
+    if (this.#store.texts(COMMON).size === 0) {
       // Another node may do the same now: the first one counts.
-      const basis = new Map([[SECRET, null]]);
-      await this.#controller.alterConfigs(SecurityResource.User, COMMON, secret, { validateOnly: false, basis });
+      await this.#store.swap(COMMON, [[SECRET, null]], [[SECRET, this.#ownSecret.toString('base64')]]);
     }
     const changes = new Map([[mechanism, credential === null ? null : writeCredential(credential)]]);
-    await this.#controller.alterConfigs(SecurityResource.User, user, changes, { validateOnly: false });
+    await this.#store.put(user, changes);
   }
 
   /** Notes the users of a listener's JAAS entry. For PLAIN, their passwords there come before those of the cluster. */
@@ -60,13 +57,13 @@ export class ClusterUsers {
 
   /** Whether the cluster, or a JAAS entry of this node, has a password for `user`. */
   hasPassword(user: string): boolean {
-    const isStored = user !== COMMON && this.#metadata.dynamicConfigs(SecurityResource.User, user).size > 0;
+    const isStored = user !== COMMON && this.#store.texts(user).size > 0;
     return isStored || [...this.#configured.values()].some((passwords) => passwords.has(user));
   }
 
   /** A secret text that changes with each password that `user` has on a listener. Undefined if there is none. */
   passwordsOf(user: string, listener: string): string | undefined {
-    const stored = user === COMMON ? [] : [...this.#metadata.dynamicConfigs(SecurityResource.User, user).values()];
+    const stored = user === COMMON ? [] : [...this.#store.texts(user).values()];
     const configured = this.#configured.get(listener)?.get(user);
     return stored.length === 0 && configured === undefined ? undefined : JSON.stringify([configured, stored.sort()]);
   }

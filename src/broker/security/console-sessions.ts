@@ -1,9 +1,17 @@
 import { createHmac, pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import type { Clock } from '../../base/index.ts';
-import { ApiError, type Controller, type MetadataView, nextEvent, SESSIONS_LEVEL } from '../../metadata/index.ts';
+import {
+  ApiError,
+  type Controller,
+  type MetadataView,
+  nextEvent,
+  PrivateResource,
+  PrivateStore,
+  SESSIONS_LEVEL,
+} from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { SaslError, type SaslMechanism, SecurityResource } from '../../security/index.ts';
+import { SaslError, type SaslMechanism } from '../../security/index.ts';
 
 /** All nodes keep them in memory. */
 const SESSIONS_MAX = 5_000;
@@ -63,9 +71,8 @@ interface StoredSession {
  * secret, and the metadata has a salt: the ticket for the brokers takes both. See docs/internals/console-sessions.md.
  */
 export class ConsoleSessions {
+  readonly #store: PrivateStore<StoredSession>;
   readonly #services: Services;
-  /** Parsed sessions, keyed by the settings of a resource, which are replaced at each change. */
-  readonly #parsed = new WeakMap<object, StoredSession>();
   /** Ids of sessions that have ended on this node, until they are removed from the metadata. */
   readonly #ending = new Set<string>();
   #lastCatchUp: Promise<unknown> = Promise.resolve();
@@ -74,6 +81,7 @@ export class ConsoleSessions {
 
   constructor(services: Services) {
     this.#services = services;
+    this.#store = PrivateStore.ofJson(PrivateResource.ConsoleSession, services);
   }
 
   close(): void {
@@ -129,7 +137,7 @@ export class ConsoleSessions {
   /** Ends the sessions whose basis has changed, also if nobody uses them before it is changed back. */
   async endOutdated(basisOf: BasisOf): Promise<void> {
     await this.#catchUp();
-    for (const id of this.#services.metadata.configuredResources(SecurityResource.ConsoleSession)) {
+    for (const id of this.#store.names()) {
       const session = this.#valid(id);
       if (session?.fingerprint === undefined || this.#isClosed) continue;
       const basis = basisOf(session.owner);
@@ -141,7 +149,7 @@ export class ConsoleSessions {
   /** Ends all sessions of a user, and resolves with their number. Rejects with ApiError. */
   async endAll(user: string): Promise<number> {
     if (!(await this.#catchUp())) throw noController();
-    const all = this.#services.metadata.configuredResources(SecurityResource.ConsoleSession);
+    const all = this.#store.names();
     const ids = all.filter((id) => this.#valid(id)?.owner.name === user);
     if (!(await this.#succeeds(Promise.all(ids.map((id) => this.#write(id, null))), WRITE_MS_MAX)))
       throw noController();
@@ -164,7 +172,7 @@ export class ConsoleSessions {
 
   /** Returns the ids of the sessions to remove for a new one of `user`. Throws ApiError if there is no room. */
   #makeRoom(user: string): readonly string[] {
-    const all = this.#services.metadata.configuredResources(SecurityResource.ConsoleSession);
+    const all = this.#store.names();
     const { valid = [], ended = [] } = Object.groupBy(all, (id) => (this.#valid(id) ? 'valid' : 'ended'));
     const surplus = valid
       .filter((id) => this.#stored(id)!.owner.name === user)
@@ -176,11 +184,7 @@ export class ConsoleSessions {
   }
 
   #stored(id: string): StoredSession | undefined {
-    const settings = this.#services.metadata.dynamicConfigs(SecurityResource.ConsoleSession, id);
-    const text = settings.get(KEY);
-    if (text === undefined) return undefined;
-    if (!this.#parsed.has(settings)) this.#parsed.set(settings, JSON.parse(text));
-    return this.#parsed.get(settings);
+    return this.#store.get(id, KEY);
   }
 
   #valid(id: string): StoredSession | undefined {
@@ -203,11 +207,8 @@ export class ConsoleSessions {
     this.#ending.delete(id);
   }
 
-  #write(id: string, session: StoredSession | null): Promise<boolean> {
-    const changes = new Map([[KEY, session === null ? null : JSON.stringify(session)]]);
-    return this.#services.controller.alterConfigs(SecurityResource.ConsoleSession, id, changes, {
-      validateOnly: false,
-    });
+  #write(id: string, session: StoredSession | null): Promise<unknown> {
+    return this.#store.put(id, [[KEY, session]]);
   }
 
   /**

@@ -1,7 +1,7 @@
 import type { Principal } from '../../api/index.ts';
 import { type Clock, newUuid, type Random, type Timer } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { ApiError, type Controller, type MetadataView } from '../../metadata/index.ts';
+import { ApiError, type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import {
   type DelegationToken,
@@ -11,7 +11,6 @@ import {
   SCRAM_ITERATIONS_MIN,
   type ScramName,
   type ScramToken,
-  SecurityResource,
   scramCredentialLater,
   tokenSecret,
   writeToken,
@@ -40,6 +39,7 @@ interface Entry {
 
 /** The delegation tokens of the cluster, which are part of its metadata. */
 export class DelegationTokens {
+  readonly #store: PrivateStore<string>;
   readonly #services: Services;
   readonly #settings: DelegationTokenSettings | undefined;
   readonly #entries = new Map<string, Entry>();
@@ -50,13 +50,14 @@ export class DelegationTokens {
 
   constructor(services: Services) {
     this.#services = services;
+    this.#store = PrivateStore.ofText(PrivateResource.DelegationToken, services);
     this.#settings = delegationTokenSettings(services.config);
     if (!this.isEnabled) return;
     const { metadata } = services;
     this.#readAll();
     this.#stopListening = metadata.onChange((change) => {
       if (change.kind === 'replaced') this.#readAll();
-      else if (change.kind === 'configs-changed' && change.resourceType === SecurityResource.DelegationToken)
+      else if (change.kind === 'configs-changed' && change.resourceType === PrivateResource.DelegationToken)
         this.#read(change.resourceName);
     });
     this.#scheduleCleaning();
@@ -148,23 +149,17 @@ export class DelegationTokens {
   }
 
   async #write(id: string, text: string | null, known: string | null): Promise<void> {
-    const options = { validateOnly: false, basis: new Map([[KEY, known]]) };
-    const isWritten = await this.#services.controller.alterConfigs(
-      SecurityResource.DelegationToken,
-      id,
-      new Map([[KEY, text]]),
-      options,
-    );
+    const isWritten = await this.#store.swap(id, [[KEY, known]], [[KEY, text]]);
     if (!isWritten) throw new ApiError(ErrorCode.DELEGATION_TOKEN_NOT_FOUND, 'Somebody has just changed the token.');
   }
 
   #readAll(): void {
-    const names = this.#services.metadata.configuredResources(SecurityResource.DelegationToken);
+    const names = this.#store.names();
     for (const id of new Set([...this.#entries.keys(), ...names])) this.#read(id);
   }
 
   #read(id: string): void {
-    const text = this.#services.metadata.dynamicConfigs(SecurityResource.DelegationToken, id).get(KEY);
+    const text = this.#store.get(id, KEY);
     const known = this.#entries.get(id);
     if (text === undefined) {
       this.#entries.delete(id);

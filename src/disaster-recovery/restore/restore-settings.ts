@@ -1,16 +1,11 @@
-import { AUDIT_RESOURCE } from '../../audit/index.ts';
 import { ResourceType } from '../../config/index.ts';
 import {
   type Controller,
-  FORMER_FACTOR_RESOURCE,
-  FORMER_FOLDER_RESOURCE,
-  LINK_RESOURCE,
   type Metadata,
   type MetadataState,
-  PLACED_RESOURCE,
+  PrivateResource,
   STORE_TOKEN,
 } from '../../metadata/index.ts';
-import { SecurityResource } from '../../security/index.ts';
 
 export interface SettingCounts {
   readonly users: number;
@@ -34,15 +29,15 @@ export async function restoreSettings(
     if (event.kind !== 'configs-changed') continue;
     const { resourceType, resourceName } = event;
     // A link could not resume restored mirrors: their logs end with markers that the source does not have.
-    if (resourceType === LINK_RESOURCE) continue;
+    if (resourceType === PrivateResource.Link) continue;
     // Restored partitions are placed anew.
-    if ([PLACED_RESOURCE, FORMER_FACTOR_RESOURCE, FORMER_FOLDER_RESOURCE].includes(resourceType)) continue;
+    if (PLACEMENTS.has(resourceType)) continue;
     if (resourceType === STORE_TOKEN.resourceType && resourceName === STORE_TOKEN.resourceName) continue;
     // The user may have signed out after the snapshot.
-    if (resourceType === SecurityResource.ConsoleSession) continue;
+    if (resourceType === PrivateResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';
     // The entry with an empty user name holds a cluster secret, not a user.
-    if (resourceType !== AUDIT_RESOURCE && (kind !== 'users' || resourceName !== '')) counts[kind]++;
+    if (resourceType !== PrivateResource.Audit && (kind !== 'users' || resourceName !== '')) counts[kind]++;
     if (isDryRun) continue;
     const present = metadata.dynamicConfigs(resourceType, resourceName);
     const changes = new Map(Object.entries(event.changes).filter(([name]) => !present.has(name)));
@@ -51,9 +46,15 @@ export async function restoreSettings(
   return counts;
 }
 
+const PLACEMENTS: ReadonlySet<number> = new Set([
+  PrivateResource.PlacedByHand,
+  PrivateResource.FormerFactor,
+  PrivateResource.FormerFolder,
+]);
+
 const KINDS: ReadonlyMap<number, keyof SettingCounts> = new Map([
-  [SecurityResource.User, 'users'],
-  [SecurityResource.Acl, 'acls'],
-  [SecurityResource.ClientQuota, 'quotas'],
+  [PrivateResource.User, 'users'],
+  [PrivateResource.Acl, 'acls'],
+  [PrivateResource.ClientQuota, 'quotas'],
   [ResourceType.Broker, 'settings'],
 ]);

@@ -2,7 +2,14 @@ import type { TroubledTable } from '../../api/index.ts';
 import { assert, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
 import type { OwnedStore } from '../../disaster-recovery/index.ts';
-import { type Controller, ICEBERG_RESOURCE, type Metadata, RESTORING, type TopicImage } from '../../metadata/index.ts';
+import {
+  type Controller,
+  type Metadata,
+  PrivateResource,
+  PrivateStore,
+  RESTORING,
+  type TopicImage,
+} from '../../metadata/index.ts';
 import {
   type IcebergQuestions,
   type IcebergTable,
@@ -33,6 +40,7 @@ interface Sources {
 
 /** The node's part of Iceberg tables: their pointers, and which ones it writes. Its web process does the writing. */
 export class IcebergTables {
+  readonly #pointers: PrivateStore<TablePointer>;
   readonly #sources: Sources;
   /** Names of the topics with iceberg.enable. */
   readonly #enabled = new Set<string>();
@@ -41,6 +49,7 @@ export class IcebergTables {
 
   constructor(sources: Sources) {
     this.#sources = sources;
+    this.#pointers = PrivateStore.ofJson(PrivateResource.IcebergTable, sources);
   }
 
   /**
@@ -71,7 +80,7 @@ export class IcebergTables {
   }
 
   all(): readonly IcebergTable[] {
-    const ids = new Set([...this.#enabledIds(), ...this.#sources.metadata.configuredResources(ICEBERG_RESOURCE)]);
+    const ids = new Set([...this.#enabledIds(), ...this.#pointers.names()]);
     return [...ids].map((id) => this.#table(id));
   }
 
@@ -82,9 +91,7 @@ export class IcebergTables {
   }
 
   swap({ id, from, to }: IcebergQuestions['icebergSwap']['parameter']): Promise<boolean> {
-    const entry = (pointer: TablePointer | null) => new Map([[POINTER, pointer && JSON.stringify(pointer)]]);
-    const options = { validateOnly: false, basis: entry(from) };
-    return this.#sources.controller.alterConfigs(ICEBERG_RESOURCE, id, entry(to), options);
+    return this.#pointers.swap(id, [[POINTER, from]], [[POINTER, to]]);
   }
 
   async remove(keys: readonly string[]): Promise<boolean> {
@@ -157,9 +164,7 @@ export class IcebergTables {
     const topicId = topicIdOf(id);
     const isForeign = id !== `${metadata.clusterId}/${topicId}`;
     const topic = isForeign ? undefined : metadata.topicById(topicId);
-    const pointer = JSON.parse(
-      metadata.dynamicConfigs(ICEBERG_RESOURCE, id).get(POINTER) ?? 'null',
-    ) as TablePointer | null;
+    const pointer = this.#pointers.get(id, POINTER) ?? null;
     const settings = this.#settingsOf(topic);
     const leaderId = topic?.partitions.find((each) => each.leaderId !== -1)?.leaderId;
     const writerId = settings === null || leaderId === undefined ? null : metadata.state.ownerOf(leaderId);

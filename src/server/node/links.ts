@@ -1,6 +1,6 @@
 import type { MetricFamily } from '../../base/index.ts';
 import type { LinkAdmin, LinkServices, LinkTotals, NodeLinks } from '../../links/index.ts';
-import { LINK_RESOURCE } from '../../metadata/index.ts';
+import { PrivateResource } from '../../metadata/index.ts';
 
 const METRICS: readonly (readonly [name: string, MetricFamily['type'], keyof LinkTotals, help: string])[] = [
   [
@@ -69,14 +69,17 @@ export class ServerLinks {
   async start(): Promise<void> {
     const { metadata, logger } = this.#services;
     const loadIfUsed = (): void => {
-      if (metadata.configuredResources(LINK_RESOURCE).length === 0) return;
+      if (metadata.configuredResources(PrivateResource.Link).length === 0) return;
       this.#load().catch((err: unknown) => logger.error({ err }, 'cannot load the code of links; restart this node'));
     };
     this.#stopListening = metadata.onChange((change) => {
-      if (change.kind === 'replaced' || (change.kind === 'configs-changed' && change.resourceType === LINK_RESOURCE))
+      if (
+        change.kind === 'replaced' ||
+        (change.kind === 'configs-changed' && change.resourceType === PrivateResource.Link)
+      )
         loadIfUsed();
     });
-    if (metadata.configuredResources(LINK_RESOURCE).length > 0) await this.#load();
+    if (metadata.configuredResources(PrivateResource.Link).length > 0) await this.#load();
   }
 
   async admin(): Promise<LinkAdmin> {

@@ -1,6 +1,6 @@
 import { type ClusterParts, makeBalancedPlan } from '../../../sim/cluster/index.ts';
 import type { Invariant } from '../../../sim/violation.ts';
-import { MetadataState, PLACED_RESOURCE } from '../../../src/metadata/index.ts';
+import { MetadataState, PrivateResource } from '../../../src/metadata/index.ts';
 import { startServer } from '../../../src/server/server.ts';
 import { type ClusterMutant, patch } from './cluster-mutant.ts';
 
@@ -44,7 +44,9 @@ export const balanceMutants: readonly (ClusterMutant & { readonly breaks: Invari
     sabotage: () =>
       patch(MetadataState.prototype, 'dynamicConfigs', ({ value: dynamicConfigs }) => ({
         value(this: MetadataState, resourceType: number, resourceName: string) {
-          return resourceType === PLACED_RESOURCE ? new Map() : dynamicConfigs.call(this, resourceType, resourceName);
+          return resourceType === PrivateResource.PlacedByHand
+            ? new Map()
+            : dynamicConfigs.call(this, resourceType, resourceName);
         },
       })),
   },
