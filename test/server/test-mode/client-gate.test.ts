@@ -20,7 +20,7 @@ function connectTo(gate: ClientGate, fields: object = {}) {
     const request = { groupId: 'billing', memberId: 'a', ...fields };
     return gate.wrap(handler, 1, () => ({}) as MetadataView).handle(context, request);
   };
-  return { send, close: () => closing.abort() };
+  return { send, signal: closing.signal, close: () => closing.abort() };
 }
 
 async function member() {
@@ -61,6 +61,20 @@ test('a member that closes its connection is awaited only if the test has broken
   await next.send('Heartbeat', ACCEPTED);
   next.close();
   assert.equal(isAwaited(), true);
+});
+
+test('a member that closes its connection after the test has broken another one still counts as running', async () => {
+  const { gate, close } = await member();
+  const fetching = connectTo(gate);
+  await fetching.send('Fetch', {});
+  gate.cut(({ signal }) => signal === fetching.signal);
+  gate.nextTest(new Map(), new Map());
+  close();
+  await connectTo(gate, { memberId: '' }).send('JoinGroup', ACCEPTED);
+  assert.deepEqual(
+    gate.members.ofGroup('billing').map(({ isSurvivor }) => isSurvivor),
+    [true],
+  );
 });
 
 test('a member never hears that the reset has deleted its group, over whichever connection it asks', async () => {

@@ -29,8 +29,8 @@ export interface Participant {
   memberId: string | undefined;
   /** Outside of classic groups, a client keeps its id when it joins again, also over another connection. */
   lastMemberId?: string | undefined;
-  /** The test that has broken an earlier connection of the member. librdkafka may then close the next one itself. */
-  readonly formerCutInTest: number | undefined;
+  /** The test that has broken another connection of the client. librdkafka may then close this one, and come back. */
+  otherCutInTest: number | undefined;
   /** Members of other groups give up their partitions only after a heartbeat. */
   isClassic: boolean;
   /** kafkajs leaves the group and starts again when one of its connections breaks. */
@@ -82,9 +82,7 @@ export class Members {
   }
 
   ofGroup(group: string): readonly Participant[] {
-    const isPresent = ({ connection, memberId, formerCutInTest }: Participant): boolean =>
-      this.#connections.isPresent(connection) || (memberId !== undefined && formerCutInTest === this.#connections.test);
-    return (this.#byGroup.get(group) ?? []).filter(isPresent);
+    return (this.#byGroup.get(group) ?? []).filter((each) => this.#isPresent(each));
   }
 
   on(connection: ClientConnection, group: string): Participant | undefined {
@@ -112,7 +110,9 @@ export class Members {
   /** The test breaks a connection of a consumer with this id. */
   expectRestarts(clientId: string): void {
     for (const each of this.#all()) {
-      if (each.restarts === 'never' || each.connection.clientId !== clientId) continue;
+      if (each.connection.clientId !== clientId) continue;
+      each.otherCutInTest = this.#connections.test;
+      if (each.restarts === 'never') continue;
       each.restarts = 'now';
       each.connection.cutInTest = this.#connections.test;
     }
@@ -130,7 +130,7 @@ export class Members {
     for (const each of same) {
       each.memberId = undefined;
       if (isVoluntary && each.restarts !== 'now')
-        Object.assign(each, { isSurvivor: false, ends: new Map(), lastMemberId: undefined });
+        Object.assign(each, { isSurvivor: false, ends: new Map(), lastMemberId: undefined, otherCutInTest: undefined });
     }
   }
 
@@ -165,14 +165,17 @@ export class Members {
       // A client may close a connection whose request the reset has held back for too long.
       const mayReturn = ({ isClassic, lastMemberId }: Participant): boolean => !isClassic && lastMemberId !== undefined;
       const all = this.#byGroup.get(group)!;
-      const present = all.filter((each) => this.#connections.isPresent(each.connection) || mayReturn(each));
-      for (const each of present)
-        if (!this.#connections.isPresent(each.connection) && each.hasOldOffsets) each.lastMemberId = undefined;
+      const present = all.filter((each) => this.#isPresent(each) || mayReturn(each));
+      for (const each of present) if (!this.#isPresent(each) && each.hasOldOffsets) each.lastMemberId = undefined;
       for (const each of present)
         Object.assign(each, { memberId: undefined, isSurvivor: true, ends, hasOldOffsets: true });
       if (present.length === 0) this.#byGroup.delete(group);
       else this.#byGroup.set(group, [...present]);
     }
+  }
+
+  #isPresent({ connection, otherCutInTest }: Participant): boolean {
+    return [connection, { ...connection, cutInTest: otherCutInTest }].some((each) => this.#connections.isPresent(each));
   }
 
   #all(): Participant[] {
@@ -185,7 +188,8 @@ export class Members {
     const before =
       this.#byGroup.get(group)?.find((each) => each.lastMemberId !== undefined && each.lastMemberId === memberId) ??
       present.find(
-        ({ connection: { clientId, cutInTest } }) => clientId === connection.clientId && cutInTest !== undefined,
+        ({ connection: { clientId, cutInTest, signal } }) =>
+          clientId === connection.clientId && (cutInTest !== undefined || signal.aborted),
       );
     if (before?.restarts === 'now') connection.cutInTest = this.#connections.test;
     const added: Participant = {
@@ -196,7 +200,7 @@ export class Members {
       ends: new Map(),
       hasOldOffsets: false,
       ...before,
-      formerCutInTest: before?.connection.cutInTest ?? before?.formerCutInTest,
+      otherCutInTest: before?.connection.cutInTest ?? before?.otherCutInTest,
       group,
       connection,
     };
