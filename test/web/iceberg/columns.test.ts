@@ -377,3 +377,14 @@ test('the fast conversion of times agrees with the general one', () => {
         assert.equal(microsOf(text), parseMoment(text, 1_000_000), text);
       }
 });
+
+test('lists and maps have the logical types of Parquet, at any depth', async () => {
+  const table = newTable();
+  await table.append('{"tags":[["a"]],"item":{"counts":{"1":2}}}');
+  const query = "select name, logical_type from parquet_schema(FILES) where converted_type in ('LIST', 'MAP')";
+  assert.deepEqual((await table.query(query)).flatMap(Object.values), [
+    ...['_headers', 'tags', 'element'].flatMap((name) => [name, 'ListType()']),
+    'counts',
+    'MapType()',
+  ]);
+});

@@ -27,6 +27,8 @@ export const MINUTE_MS = 60_000;
 // biome-ignore lint/suspicious/noExplicitAny: tests look into it
 export type Row = Record<string, any>;
 
+type Read = (files: readonly Buffer[], query?: string) => Promise<Row[]>;
+
 /** Opens DuckDB for the tests of one file, and returns a function that makes a topic with a table. */
 export async function tableMaker(
   engineBytes = ENGINE_BYTES,
@@ -43,10 +45,13 @@ export async function tableMaker(
     rmSync(folder, { recursive: true });
   });
   let count = 0;
-  const read = async (file: Buffer): Promise<Row[]> => {
-    const path = join(folder, `read-${count++}`);
-    writeFileSync(path, file);
-    const result = await connection.runAndReadAll(`select to_json(t)::varchar from read_parquet('${path}') t`);
+  const read: Read = async (files, query = 'from chronik.orders') => {
+    const paths = files.map(() => join(folder, `read-${count++}`));
+    for (const [index, path] of paths.entries()) writeFileSync(path, files[index]!);
+    const sql = query
+      .replace(/chronik\."?orders"?/, 'read_parquet(FILES, union_by_name = true)')
+      .replace('FILES', `['${paths.join("','")}']`);
+    const result = await connection.runAndReadAll(`select to_json(t)::varchar from (${sql}) t`);
     return result
       .getRows()
       .map(([text]) => parseJson(String(text).replaceAll(/(?<=[:,[])(NaN|-?Infinity)\b/g, '"$1"')) as Row);
@@ -65,10 +70,10 @@ export class TestTable implements TopicSource {
   nowMs = START_MS;
   readonly #schemas: StoredSchema[] = [];
   readonly #engine: ParquetEngine;
-  readonly #read: (file: Buffer) => Promise<Row[]>;
+  readonly #read: Read;
   #writer: TableWriter | undefined;
 
-  constructor(engine: ParquetEngine, read: (file: Buffer) => Promise<Row[]>, settings: Partial<IcebergSettings> = {}) {
+  constructor(engine: ParquetEngine, read: Read, settings: Partial<IcebergSettings> = {}) {
     this.#engine = engine;
     this.#read = read;
     this.settings = {
@@ -87,6 +92,7 @@ export class TestTable implements TopicSource {
       topicId: 't',
       hasTopic: true,
       isForeign: false,
+      isCompacted: false,
       pointer,
       settings,
       writerId: 1,
@@ -195,8 +201,14 @@ export class TestTable implements TopicSource {
   /** The rows of the current snapshot, by partition and offset. */
   async rows(): Promise<Row[]> {
     const rows: Row[] = [];
-    for (const { file_path } of await this.files()) rows.push(...(await this.#read(await this.folder.get(file_path))));
+    for (const { file_path } of await this.files())
+      rows.push(...(await this.#read([await this.folder.get(file_path)])));
     return rows.sort((a, b) => a['_kafka_partition'] - b['_kafka_partition'] || a['_offset'] - b['_offset']);
+  }
+
+  /** Runs SQL on the table `chronik.orders`, or on the list `FILES`. */
+  async query(sql: string): Promise<Row[]> {
+    return this.#read(await Promise.all((await this.files()).map(({ file_path }) => this.folder.get(file_path))), sql);
   }
 
   /** The rows without nulls, and without the columns that every record, or every one with a schema, fills. */

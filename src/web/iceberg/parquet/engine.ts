@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type DuckDBAppender, type DuckDBConnection, DuckDBDataChunk, DuckDBInstance } from '@duckdb/node-api';
 import type { FileStatistics } from '../format/manifests.ts';
 import type { Field } from '../format/schema.ts';
+import { addLogicalTypes } from './footer.ts';
 import type { RowBuffer } from './row-buffer.ts';
 import { definitions, fieldIds, identifier, literal, typeText } from './sql-text.ts';
 import { statisticsOf } from './statistics.ts';
@@ -130,6 +131,7 @@ export class ParquetEngine {
     await this.#connection.run(
       `copy (${query}) to ${literal(path)} (${OPTIONS}, field_ids {${fieldIds(this.#fields)}})`,
     );
+    await addLogicalTypes(path);
     return { path, statistics: await statisticsOf(this.#connection, query, this.#fields) };
   }
 }
