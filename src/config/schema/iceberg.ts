@@ -29,7 +29,7 @@ export const icebergSettings: readonly Setting[] = [
   ),
   long(
     'iceberg.snapshot.retention.ms',
-    3_600_000,
+    259_200_000,
     'How long a snapshot of the Iceberg table stays readable after the next one. At most 1000 are kept.',
     { min: 1_000 },
   ),

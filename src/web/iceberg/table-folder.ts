@@ -20,6 +20,12 @@ export function isInStore(store: ObjectStore, location: string): boolean {
   return location.startsWith(`${store.description}/iceberg/`);
 }
 
+/** The version for which a file was written; undefined unless `newFile` has named it. */
+export function versionOf(url: string): number | undefined {
+  const digits = OWN_FILE.exec(url)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
 function explainMissing(error: unknown): never {
   if (!(error instanceof ObjectStoreError) || error.reason !== 'missing') throw error;
   const remedy = 'Readers need that file: bring it back, or drop the table to build it anew from the topic.';
@@ -80,8 +86,8 @@ export class TableFolder {
   async sweep(remove: Remove, isGarbage: (url: string, version: number) => boolean): Promise<boolean> {
     const keys: string[] = [];
     for await (const { key } of this.#store.list(`${this.#key(this.#location)}/`)) {
-      const version = OWN_FILE.exec(key)?.[1];
-      if (version !== undefined && isGarbage(`${this.#store.description}/${key}`, Number(version))) keys.push(key);
+      const version = versionOf(key);
+      if (version !== undefined && isGarbage(`${this.#store.description}/${key}`, version)) keys.push(key);
       if (keys.length === DELETIONS_AT_ONCE && !(await remove(keys.splice(0)))) return false;
     }
     return keys.length === 0 || remove(keys);

@@ -1,7 +1,10 @@
 import { avroRecords } from '../format/avro-file.ts';
 import { type Manifest, type ManifestEntry, Status } from '../format/manifests.ts';
-import type { Remove, TableFolder } from '../table-folder.ts';
+import { type Remove, type TableFolder, versionOf } from '../table-folder.ts';
 import type { TableVersion } from './commit.ts';
+
+/** Besides the oldest snapshot, only this many of the newest are read. It covers the time between two cleanups. */
+const NEWEST_SNAPSHOTS = 24;
 
 /**
  * Deletes the files of expired snapshots and of failed commits. This needs no clock, and is safe beside other writers
@@ -14,7 +17,13 @@ export async function removeUnusedFiles(
   folder: TableFolder,
 ): Promise<boolean> {
   const used = new Set([pointer.metadata!, ...metadata['metadata-log'].map((each) => each['metadata-file'])]);
-  for (const { 'manifest-list': list } of metadata.snapshots) {
+  const lists = metadata.snapshots.map((snapshot) => snapshot['manifest-list']);
+  // No file returns to the table, so the snapshots between these use only files of the oldest, and of their own versions.
+  const unread = lists.splice(1, Math.max(0, lists.length - 1 - NEWEST_SNAPSHOTS));
+  const [first, last] = [unread[0], unread.at(-1)].map((url) => (url === undefined ? -1 : versionOf(url)!));
+  const mayBeUsed = (url: string, version: number): boolean =>
+    used.has(url) || (version >= first! && version <= last! && !url.endsWith('.metadata.json'));
+  for (const list of lists) {
     used.add(list);
     for (const { manifest_path: manifest } of await avroRecords<Manifest>(await folder.get(list))) {
       if (used.has(manifest)) continue;
@@ -23,5 +32,5 @@ export async function removeUnusedFiles(
         if (status !== Status.Deleted) used.add(data_file.file_path);
     }
   }
-  return folder.sweep(remove, (url, version) => version <= pointer.version && !used.has(url));
+  return folder.sweep(remove, (url, version) => version <= pointer.version && !mayBeUsed(url, version));
 }
