@@ -111,6 +111,8 @@ export interface Broker {
   readGroupProgressFrom(source: NonNullable<BrokerServices['groupProgress']>): void;
   /** Likewise for DescribeHealth. */
   readHealthFrom(source: NonNullable<BrokerServices['health']>): void;
+  /** Lets a topic's Iceberg table get its waiting records before DeleteTopics deletes them. */
+  deleteTopicsThrough(around: NonNullable<BrokerServices['aroundDeletion']>): void;
   /**
    * Stops accepting connections and requests, responds to those received, and closes all connections after `timeoutMs`
    * at the latest.
@@ -146,12 +148,14 @@ class KafkaBroker implements Broker {
   #endConfigWatch: (() => void) | undefined;
   #groupProgress: BrokerServices['groupProgress'];
   #health: BrokerServices['health'];
+  #aroundDeletion: BrokerServices['aroundDeletion'];
 
   constructor(services: BrokerServices, options: BrokerOptions) {
     this.#services = {
       ...services,
       groupProgress: (groupId) => this.#groupProgress?.(groupId),
       health: (includeLoads) => this.#health?.(includeLoads),
+      aroundDeletion: (...given) => this.#aroundDeletion?.(...given),
     };
     this.#options = options;
     this.telemetry = new ClientTelemetry(services);
@@ -163,6 +167,10 @@ class KafkaBroker implements Broker {
 
   readHealthFrom(source: NonNullable<BrokerServices['health']>): void {
     this.#health = source;
+  }
+
+  deleteTopicsThrough(around: NonNullable<BrokerServices['aroundDeletion']>): void {
+    this.#aroundDeletion = around;
   }
 
   async listen(announce?: (addresses: readonly AddressInfo[]) => Promise<void>): Promise<AddressInfo> {

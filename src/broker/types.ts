@@ -55,6 +55,8 @@ export interface BrokerServices {
     | undefined;
   /** Set by `Broker.readHealthFrom`. Returns undefined while the node starts. */
   readonly health?: (includeLoads: boolean) => Promise<HealthFacts> | undefined;
+  /** Set by `Broker.deleteTopicsThrough`. Calls `remove` after about `waitMs` at most. Undefined while the node starts. */
+  readonly aroundDeletion?: (topicId: string, waitMs: number, remove: () => Promise<void>) => Promise<void> | undefined;
   /** Loads the code of links at its first call. */
   readonly links?: (() => Promise<LinkRequests>) | undefined;
   /** For topics that validate schemas. */

@@ -89,3 +89,20 @@ test('misfits and missed records are a problem for a day', async () => {
   assert.match(tableProblems(await troubledAfter(23), () => true)[0]!.text, /had misfits or missed records/);
   assert.deepEqual(await troubledAfter(25), []);
 });
+
+test('a flush is over when the writer has looked at the topic since, or has failed', () => {
+  const tables = tablesOf({ a: {} });
+  const flush = (isFirst = false) => tables.flush({ topicId: 'a', isFirst });
+  const report = (completeMs: number, lagRecords: number, error: string | null = null) =>
+    tables.report({ id: 'c/a', lagRecords, completeMs, error, warning: null });
+  flush(true);
+  assert.equal(tables.own()[0]!.flushMs, NOW_MS);
+  report(NOW_MS - 1, 0);
+  assert.deepEqual(flush(), { isOver: false, lagRecords: 0 });
+  report(NOW_MS + 1, 0);
+  assert.deepEqual([flush(), tables.own()[0]!.flushMs], [{ isOver: true, lagRecords: 0 }, undefined]);
+  assert.equal(flush(true)!.isOver, false);
+  report(NOW_MS - 1, 3, 'the store is away');
+  assert.deepEqual(flush(), { isOver: true, lagRecords: 3 });
+  assert.equal(tables.flush({ topicId: 'none', isFirst: true }), null);
+});

@@ -59,6 +59,7 @@ const REQUESTS: Readonly<Record<string, { readonly path?: string; readonly body?
   'DELETE /_api/access/acls': { path: `/_api/access/acls?${new URLSearchParams(acl)}` },
   'PUT /_api/access/quotas': { body: { entity: { user: 'a' }, values: { producer_byte_rate: 1 } } },
   'DELETE /_api/operations/:id': { path: '/_api/operations/1' },
+  'GET /iceberg/v1/namespaces/:namespace/views/:view': { path: '/iceberg/v1/namespaces/chronik/views/secret__current' },
   'GET /_api/settings': { path: '/_api/settings?type=topic&name=secret' },
   'PATCH /_api/settings': { path: '/_api/settings?type=topic&name=secret', body: { 'retention.ms': '1' } },
   'GET /schemas/ids/:id': { path: '/schemas/ids/1' },

@@ -116,8 +116,11 @@ function mayAccess(context: RequestContext, operation: AclOperation, topic: stri
 }
 
 async function deleteOne(services: HandlerServices, request: DeleteTopicsRequest, topic: Asked): Promise<Result> {
+  const { timeoutMs } = request;
+  const waitMs = timeoutMs > 0 ? timeoutMs / 2 : Number.POSITIVE_INFINITY;
+  const now = (): Promise<void> => services.controller.deleteTopic(topic.topicId);
   const problem = await refusalOf(() =>
-    withinTimeout(services, request.timeoutMs, services.controller.deleteTopic(topic.topicId)),
+    withinTimeout(services, timeoutMs, services.aroundDeletion?.(topic.topicId, waitMs, now) ?? now()),
   );
   return { ...topic, ...(problem ?? { errorCode: ErrorCode.NONE, errorMessage: null }) };
 }

@@ -17,6 +17,7 @@ import {
   type TableReport,
   tableLagMs,
 } from '../../web/api/index.ts';
+import { type FlushRequest, type FlushState, flushAndDelete } from './iceberg-flush.ts';
 
 /** The only key of a table's resource; its value is the pointer as JSON. */
 const POINTER = 'pointer';
@@ -45,6 +46,8 @@ export class IcebergTables {
   /** Names of the topics with iceberg.enable. */
   readonly #enabled = new Set<string>();
   readonly #reports = new Map<string, TableReport>();
+  /** By table: when a flush was requested, or null once it is over. */
+  readonly #flushes = new Map<string, number | null>();
   #timer: Timer | undefined;
 
   constructor(sources: Sources) {
@@ -102,6 +105,30 @@ export class IcebergTables {
     return true;
   }
 
+  /** Calls `remove`, which deletes the topic, once its table has the waiting records. `ask` reaches `flush` of all nodes. */
+  aroundDeletion(
+    topicId: string,
+    waitMs: number,
+    remove: () => Promise<void>,
+    ask: (request: FlushRequest) => Promise<FlushState | undefined>,
+  ): Promise<void> {
+    const topic = this.#sources.metadata.topicById(topicId);
+    if (this.#settingsOf(topic) === null) return remove();
+    return flushAndDelete(topic!.name, waitMs, remove, {
+      ...this.#sources,
+      ask: (isFirst) => ask({ topicId, isFirst }),
+    });
+  }
+
+  /** Null unless this node writes the topic's table. */
+  flush({ topicId, isFirst }: FlushRequest): FlushState | null {
+    const { metadata, clock, nodeId } = this.#sources;
+    const id = `${metadata.clusterId}/${topicId}`;
+    if (metadata.topicById(topicId) === undefined || this.#table(id).writerId !== nodeId) return null;
+    if (isFirst || !this.#flushes.has(id)) this.#flushes.set(id, clock.wallMs());
+    return { isOver: this.#flushes.get(id) === null, lagRecords: this.#reports.get(id)?.lagRecords ?? null };
+  }
+
   get reports(): ReadonlyMap<string, TableReport> {
     return this.#reports;
   }
@@ -111,6 +138,9 @@ export class IcebergTables {
     const { metadata, logger } = this.#sources;
     const before = this.#reports.get(report.id);
     this.#reports.set(report.id, report);
+    const flushMs = this.#flushes.get(report.id) ?? null;
+    if (flushMs !== null && report !== before && (report.error !== null || report.completeMs > flushMs))
+      this.#flushes.set(report.id, null);
     const topic = metadata.topicById(topicIdOf(report.id))?.name;
     if (topic === undefined) return;
     if (report.error !== null && report.error !== before?.error)
@@ -139,7 +169,8 @@ export class IcebergTables {
   #check(wake: (() => void) | undefined): void {
     const { config, clock, nodeId } = this.#sources;
     const own = new Set(this.own().map(({ id }) => id));
-    for (const id of this.#reports.keys()) if (!own.has(id)) this.#reports.delete(id);
+    for (const known of [this.#reports, this.#flushes])
+      for (const id of known.keys()) if (!own.has(id)) known.delete(id);
     let error: string | null = null;
     if (!config.boolean('remote.log.storage.system.enable'))
       error = `node ${nodeId} has no object store: set remote.log.storage.system.enable and object.store.url`;
@@ -160,7 +191,7 @@ export class IcebergTables {
   }
 
   #table(id: string): IcebergTable {
-    const { metadata } = this.#sources;
+    const { metadata, config } = this.#sources;
     const topicId = topicIdOf(id);
     const isForeign = id !== `${metadata.clusterId}/${topicId}`;
     const topic = isForeign ? undefined : metadata.topicById(topicId);
@@ -169,7 +200,10 @@ export class IcebergTables {
     const leaderId = topic?.partitions.find((each) => each.leaderId !== -1)?.leaderId;
     const writerId = settings === null || leaderId === undefined ? null : metadata.state.ownerOf(leaderId);
     const name = topic?.name ?? pointer!.topic;
-    return { id, topic: name, topicId, hasTopic: topic !== undefined, isForeign, pointer, settings, writerId };
+    const isCompacted = topic !== undefined && config.topicSettings(topic.configs).cleanupCompact;
+    const flushMs = this.#flushes.get(id) ?? null;
+    const table = { id, topic: name, topicId, hasTopic: topic !== undefined, isForeign, isCompacted };
+    return { ...table, pointer, settings, writerId, ...(flushMs !== null && { flushMs }) };
   }
 
   #settingsOf(topic: TopicImage | undefined): IcebergTable['settings'] {

@@ -6,6 +6,7 @@ import { type Metadata, ownerOf } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { LagSample } from '../../web/api/index.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
+import type { FlushRequest } from '../node/iceberg-flush.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
 import type { Tiering } from '../node/tiering.ts';
 import type { SearchableTopics } from './searchable-topics.ts';
@@ -21,7 +22,7 @@ export interface QuestionSources {
   readonly lagSamples: (group: string) => readonly LagSample[];
   readonly searchable: Pick<SearchableTopics, 'list'>;
   readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
-  readonly iceberg: Pick<IcebergTables, 'reports'>;
+  readonly iceberg: Pick<IcebergTables, 'reports' | 'flush'>;
   readonly logs: Pick<LogManager, 'logs'>;
   /** Null if the logs are in memory. */
   readonly dataDir: string | null;
@@ -45,6 +46,7 @@ function nodeAnswers(sources: QuestionSources) {
     copyStates: async (topic: string) => (await tiering?.copyStates(topic)) ?? [],
     searchable: (_: null) => searchable.list(),
     icebergReports: (_: null) => [...iceberg.reports.values()],
+    icebergFlush: (request: FlushRequest) => iceberg.flush(request),
     localReplicas: (topicId: string) =>
       [...logs.logs.values()].flatMap(({ id, failure, flushedOffset }) =>
         id.topicId === topicId && failure === undefined && dataDir !== null

@@ -39,11 +39,14 @@ export interface IcebergTable {
   readonly hasTopic: boolean;
   /** The table was made by another cluster, from which this one was restored. */
   readonly isForeign: boolean;
+  readonly isCompacted: boolean;
   readonly pointer: TablePointer | null;
   /** Null unless the table gets new records. */
   readonly settings: IcebergSettings | null;
   /** The node that writes the table; null without settings, or while no partition has a leader. */
   readonly writerId: number | null;
+  /** The topic is about to be deleted: the records from before this time must not wait. */
+  readonly flushMs?: number;
 }
 
 /** The writer's view of a table. */

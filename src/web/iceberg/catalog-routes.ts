@@ -2,7 +2,9 @@
 import type { FastifyInstance, FastifySchema } from 'fastify';
 import { HttpError } from '../../base/index.ts';
 import { type IcebergTable, statusOf } from '../api/index.ts';
-import { findTable, NAMESPACE, readableTables } from './named-tables.ts';
+import { currentView, VIEW_SUFFIX } from './current-view.ts';
+import type { TableMetadata } from './format/table-metadata.ts';
+import { findTable, hasTable, NAMESPACE, readableTables } from './named-tables.ts';
 import { TableFolder } from './table-folder.ts';
 import type { TableStore } from './table-store.ts';
 
@@ -13,6 +15,9 @@ const ENDPOINTS = [
   'GET /v1/{prefix}/namespaces/{namespace}/tables',
   'GET /v1/{prefix}/namespaces/{namespace}/tables/{table}',
   'HEAD /v1/{prefix}/namespaces/{namespace}/tables/{table}',
+  'GET /v1/{prefix}/namespaces/{namespace}/views',
+  'GET /v1/{prefix}/namespaces/{namespace}/views/{view}',
+  'HEAD /v1/{prefix}/namespaces/{namespace}/views/{view}',
 ];
 
 const LEVEL_SEPARATOR = '\x1f';
@@ -32,7 +37,7 @@ const NO_TOKEN_ADVICE = 'log in as a Kafka user, with auth={"type": "basic", "ba
 class NotFoundError extends HttpError {
   readonly type: string;
 
-  constructor(what: 'Namespace' | 'Table', message: string) {
+  constructor(what: 'Namespace' | 'Table' | 'View', message: string) {
     super(404, message);
     this.type = `NoSuch${what}Exception`;
   }
@@ -89,26 +94,49 @@ export function catalogRoutes(app: FastifyInstance, tableStore: TableStore): voi
     '/iceberg/v1/namespaces/:namespace/tables/:table',
     schemaOf('The current metadata of a table'),
     async ({ params, method, services }, reply) => {
-      // ClickHouse and PyIceberg take the dots of a topic's name for levels of the namespace.
-      const [namespace, ...levels] = params.namespace.replaceAll(LEVEL_SEPARATOR, '.').split('.');
-      const name = [...levels, params.table].join('.');
-      const table = namespace === NAMESPACE ? await findTable(services, name, 'Read') : undefined;
+      const name = nameIn(params.namespace, params.table);
+      const table = name === undefined ? undefined : await findTable(services, name, 'Read');
       if (table === undefined || !exists(table)) {
         const remedy = `topics with iceberg.enable=true have one in the namespace ${NAMESPACE}`;
         throw new NotFoundError('Table', `there is no table ${params.namespace}.${params.table}: ${remedy}`);
       }
       if (method === 'HEAD') return reply.code(204).send();
-      const { location, metadata } = table.pointer!;
-      try {
-        const store = await tableStore.open();
-        if (store === undefined) throw new Error('this node has no object store');
-        const content = await new TableFolder(store, location).get(metadata!);
-        return reply
-          .type('application/json')
-          .send(`{"metadata-location":${JSON.stringify(metadata)},"metadata":${content}}`);
-      } catch (error) {
-        throw new HttpError(503, `cannot read ${metadata}: ${(error as Error).message}`);
+      const content = await metadataOf(table, tableStore);
+      return reply
+        .type('application/json')
+        .send(`{"metadata-location":${JSON.stringify(table.pointer!.metadata)},"metadata":${content}}`);
+    },
+  );
+
+  app.get<{ Params: { namespace: string } }>(
+    '/iceberg/v1/namespaces/:namespace/views',
+    schemaOf('The views of the compacted topics that the user may read'),
+    async ({ params, services }) => {
+      checkNamespace(params.namespace);
+      const tables = await readableTables(services);
+      const taken = new Set(tables.map(({ name }) => name));
+      const names = tables.filter(hasView).map(({ name }) => name + VIEW_SUFFIX);
+      return {
+        identifiers: names.filter((name) => !taken.has(name)).map((name) => ({ namespace: [NAMESPACE], name })),
+      };
+    },
+  );
+
+  app.get<{ Params: { namespace: string; view: string } }>(
+    '/iceberg/v1/namespaces/:namespace/views/:view',
+    schemaOf('The view with the current row of each key'),
+    async ({ params, method, services }, reply) => {
+      const name = nameIn(params.namespace, params.view);
+      // Spark asks for a view before it asks for a table of the same name.
+      const isView = name?.endsWith(VIEW_SUFFIX) === true && !(await hasTable(services, name));
+      const table = isView ? await findTable(services, name.slice(0, -VIEW_SUFFIX.length), 'Read') : undefined;
+      if (table === undefined || !hasView(table)) {
+        const remedy = `a table has the view TABLE${VIEW_SUFFIX} if its topic has cleanup.policy=compact`;
+        throw new NotFoundError('View', `there is no view ${params.namespace}.${params.view}: ${remedy}`);
       }
+      if (method === 'HEAD') return reply.code(204).send();
+      const metadata = JSON.parse(await metadataOf(table, tableStore)) as TableMetadata;
+      return { 'metadata-location': table.pointer!.metadata, metadata: currentView(table.name, metadata) };
     },
   );
 
@@ -118,9 +146,30 @@ export function catalogRoutes(app: FastifyInstance, tableStore: TableStore): voi
     config: { access: 'program' },
     schema: { hide: true },
     handler: () => {
-      throw new HttpError(406, 'this catalog is read-only, and has nothing but the tables of topics');
+      throw new HttpError(406, 'this catalog is read-only, and has nothing but the tables and views of topics');
     },
   });
+}
+
+/** ClickHouse and PyIceberg take the dots of a topic's name for levels of the namespace. Undefined for another namespace. */
+function nameIn(namespace: string, name: string): string | undefined {
+  const [first, ...levels] = namespace.replaceAll(LEVEL_SEPARATOR, '.').split('.');
+  return first === NAMESPACE ? [...levels, name].join('.') : undefined;
+}
+
+async function metadataOf({ pointer }: IcebergTable, tableStore: TableStore): Promise<string> {
+  const { location, metadata } = pointer!;
+  try {
+    const store = await tableStore.open();
+    if (store === undefined) throw new Error('this node has no object store');
+    return (await new TableFolder(store, location).get(metadata!)).toString();
+  } catch (error) {
+    throw new HttpError(503, `cannot read ${metadata}: ${(error as Error).message}`);
+  }
+}
+
+function hasView(table: IcebergTable): boolean {
+  return table.isCompacted && exists(table);
 }
 
 function errorBody(code: number, message: string, type = ERROR_TYPES[code] ?? 'ServiceFailureException') {

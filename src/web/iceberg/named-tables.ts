@@ -50,6 +50,10 @@ export async function findTable(
   return table;
 }
 
+export async function hasTable(services: WebServices, name: string): Promise<boolean> {
+  return (await allTables(services)).some((each) => each.name === name);
+}
+
 async function allTables({ host }: WebServices): Promise<NamedTable[]> {
   return withNames(await host.ownNode.ask('icebergTables', 'all'));
 }

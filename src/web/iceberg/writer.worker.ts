@@ -45,7 +45,7 @@ async function run({ facts, folder }: WriterStart): Promise<never> {
   for (;;) {
     const tables = await ask('icebergTables', 'own');
     writers = new Map(tables.map((table) => [table.id, writers.get(table.id) ?? writerOf(table)]));
-    const due = tables.filter(({ id }) => writers.get(id)!.isDue);
+    const due = tables.filter((table) => writers.get(table.id)!.isDue || writers.get(table.id)!.isAskedBy(table));
     // From a random start, so that a table that ends this process does not starve those after it.
     due.push(...due.splice(0, Math.floor(Math.random() * due.length)));
     for (const table of due) await ask('icebergReport', await writers.get(table.id)!.turn(table));

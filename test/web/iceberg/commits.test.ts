@@ -2,8 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../../src/object-store/index.ts';
 import { dropTable } from '../../../src/web/iceberg/drop-table.ts';
+import { avroRecords } from '../../../src/web/iceberg/format/avro-file.ts';
+import { type Manifest, type ManifestEntry, Status } from '../../../src/web/iceberg/format/manifests.ts';
 import { withNames } from '../../../src/web/iceberg/named-tables.ts';
+import { TableFolder } from '../../../src/web/iceberg/table-folder.ts';
 import { filesToMerge, type SmallFile } from '../../../src/web/iceberg/writing/merge-plan.ts';
+import { removeUnusedFiles } from '../../../src/web/iceberg/writing/unused-files.ts';
 import { intercepted, MINUTE_MS, START_MS, tableMaker } from './support.ts';
 
 const newTable = await tableMaker();
@@ -222,4 +226,43 @@ test('the newest table of a topic name has that name', async () => {
   const names = (all: typeof tables) => withNames(all).map(({ id, name }) => `${name} ${id}`);
   assert.deepEqual(names(tables), ['orders 22222222-b', 'orders__11111111 11111111-a']);
   assert.equal(withNames([...tables, { ...table.table, pointer: null }])[0]!.id, 'c/t');
+});
+
+test('a flush writes the waiting records before the interval has passed', async () => {
+  const table = newTable();
+  const writer = table.newWriter();
+  table.send('{"a":1}');
+  await table.write(writer);
+  table.send('{"a":2}');
+  assert.equal((await writer.turn(table.table)).lagRecords, 1);
+  const asked = () => ({ ...table.table, flushMs: table.nowMs });
+  assert.equal(writer.isAskedBy(asked()), true);
+  assert.equal((await writer.turn(asked())).lagRecords, 0);
+  assert.equal(writer.isAskedBy(asked()), false);
+  await table.assertComplete();
+});
+
+test('a cleanup does not read every snapshot, and keeps exactly the files of all', async () => {
+  const table = newTable({ snapshotRetentionMs: 30 * MINUTE_MS });
+  for (let count = 0; count < 36; count++) await table.append('{"a":1}');
+  const version = await table.version();
+  const read: string[] = [];
+  const store = intercepted(table.store, (call) => call());
+  store.get = (key) => {
+    read.push(key);
+    return table.store.get(key);
+  };
+  await removeUnusedFiles(table.remove, version, new TableFolder(store, version.pointer.location));
+  const used = new Set<string>();
+  const recordsIn = async <T>(url: string) => avroRecords<T>(await table.folder.get(url));
+  for (const { 'manifest-list': list } of version.metadata.snapshots)
+    for (const { manifest_path: manifest } of await recordsIn<Manifest>(list)) {
+      used.add(list).add(manifest);
+      for (const { status, data_file: file } of await recordsIn<ManifestEntry>(manifest))
+        if (status !== Status.Deleted) used.add(file.file_path);
+    }
+  const stored = (await table.keys()).filter((key) => !key.endsWith('.json'));
+  assert.deepEqual(new Set(stored.map((key) => `${store.description}/${key}`)), used);
+  assert.ok(version.metadata.snapshots.length > 35);
+  assert.equal(read.filter((key) => key.endsWith('.list.avro')).length, 25);
 });

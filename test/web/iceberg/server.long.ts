@@ -17,6 +17,7 @@ import { jsonOf, runInProcess } from '../../support/run-command.ts';
 const LOGIN_MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 const ENABLED = { 'iceberg.enable': true, 'iceberg.commit.interval.ms': 1_000 };
 const TABLES = '/iceberg/v1/namespaces/chronik/tables';
+const VIEWS = '/iceberg/v1/namespaces/chronik/views';
 
 const folder = mkdtempSync(join(tmpdir(), 'chronik-test-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -27,7 +28,11 @@ const storeIn = (name: string) => ({
 
 async function send(chronik: Chronik, topic: string, count: number): Promise<void> {
   const kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
-  const records = Array.from({ length: count }, () => ({ timestamp: Date.now(), value: Buffer.from('{"a":1}') }));
+  const records = Array.from({ length: count }, () => ({
+    timestamp: Date.now(),
+    key: Buffer.from('a'),
+    value: Buffer.from('{"a":1}'),
+  }));
   await sendRecords(kafka, { topic, partition: 0 }, records).finally(() => kafka.close());
 }
 
@@ -105,6 +110,9 @@ describe('the tables of a server', () => {
     assert.deepEqual((await ask(TABLES)).body, { identifiers: [{ namespace: ['chronik'], name: 'orders' }] });
     assert.equal((await ask(`${TABLES}/orders`)).body.metadata.snapshots[0].summary['total-records'], '3');
     assert.equal((await ask(`${TABLES}/orders`, 'HEAD')).status, 204);
+    assert.deepEqual((await ask(VIEWS)).body, { identifiers: [] });
+    for (const name of ['orders', 'orders__current'])
+      assert.equal((await ask(`${VIEWS}/${name}`)).body.error.type, 'NoSuchViewException');
     assert.equal((await ask(`${TABLES}/none`)).body.error.type, 'NoSuchTableException');
     assert.equal((await ask('/iceberg/v1/namespaces/other/tables')).body.error.type, 'NoSuchNamespaceException');
     for (const method of ['POST', 'DELETE']) assert.equal((await ask(`${TABLES}/orders`, method)).body.error.code, 406);
@@ -144,6 +152,8 @@ describe('the tables of a server', () => {
 
   test('outlive their topics, do not mix with new ones, and can be dropped', async () => {
     assert.match((await iceberg('drop', 'orders')).stderr, /set iceberg.enable=false/);
+    await must('config', 'set', 'topic:orders', 'iceberg.commit.interval.ms=3600000');
+    await send(chronik, 'orders', 2);
     await must('topic', 'delete', 'orders');
     assert.deepEqual(
       (await tables()).map(({ name, state }) => [name, state]),
@@ -157,7 +167,11 @@ describe('the tables of a server', () => {
     await send(chronik, 'orders', 1);
     await withRows(1);
     const earlier = (await tables())[1]!;
-    assert.match(`${earlier.name} ${earlier.rows}`, /^orders__[\da-f]{8} 5$/);
+    assert.match(
+      `${earlier.name} ${earlier.rows}`,
+      /^orders__[\da-f]{8} 7$/,
+      'the deletion has written the waiting records',
+    );
     assert.equal((await fetch(`${chronik.consoleUrl}${TABLES}/${earlier.name}`)).status, 200);
     assert.equal((await iceberg('drop', earlier.name)).code, 0);
     assert.deepEqual([(await tables()).length, existsSync(new URL(earlier.location!))], [1, false]);
@@ -208,7 +222,7 @@ test('the table of a compacted topic has the records that compaction has left, a
 
 test('with logins, tables are written by the node and need Read on their topic', async () => {
   await using chronik = await Chronik.start({
-    topics: ['orders', 'secret'].map((name) => ({ name, configs: ENABLED })),
+    topics: ['orders', 'secret'].map((name) => ({ name, configs: { ...ENABLED, 'cleanup.policy': 'compact' } })),
     consolePort: 0,
     settings: {
       ...storeIn('secured'),
@@ -239,6 +253,10 @@ test('with logins, tables are written by the node and need Read on their topic',
     ['orders', 'secret', 'none'].map(async (name) => (await ask(`${TABLES}/${name}`)).status),
   );
   assert.deepEqual(statuses, [200, 403, 403]);
+  const views = [{ namespace: ['chronik'], name: 'orders__current' }];
+  assert.deepEqual(await (await ask(VIEWS)).json(), { identifiers: views });
+  for (const [name, status] of Object.entries({ orders: 200, secret: 403, none: 403 }))
+    assert.equal((await ask(`${VIEWS}/${name}__current`)).status, status);
   assert.equal((await ask('/_api/iceberg/orders', 'DELETE')).status, 403);
   const refusal = async (authorization: string): Promise<string> => {
     const response = await fetch(`${chronik.consoleUrl}/iceberg/v1/config`, { headers: { authorization } });

@@ -78,6 +78,11 @@ export class TableWriter {
     return this.#parts.clock.monotonicMs() >= this.#turnMs;
   }
 
+  /** Whether the table has a request to flush that no turn has seen. */
+  isAskedBy({ flushMs }: IcebergTable): boolean {
+    return flushMs !== undefined && flushMs !== this.#table.flushMs;
+  }
+
   /** Does a bounded amount of work: at most one append, one merge and one cleanup. Never rejects. */
   async turn(table: IcebergTable): Promise<TableReport> {
     const { clock, engine } = this.#parts;
@@ -135,7 +140,8 @@ export class TableWriter {
     const waitedMs = Math.abs(nowMs - (pointer.appendedMs ?? Number.NEGATIVE_INFINITY));
     // Once deletion has passed the table, the remaining records are next.
     const isOvertaken = bounds.some((each, at) => !(each instanceof Error) && each.start > (offsets[at] ?? 0));
-    const isDue = this.#isBehind || isOvertaken || lag >= EARLY_RECORDS || waitedMs >= this.#settings.commitIntervalMs;
+    const isUrgent = this.#isBehind || isOvertaken || this.#table.flushMs !== undefined;
+    const isDue = isUrgent || lag >= EARLY_RECORDS || waitedMs >= this.#settings.commitIntervalMs;
     if (lag > 0 && isDue) await this.#appendWithinMemory(bounds, nowMs);
     this.#isBehind = measure() > 0 && isDue;
     this.#checkSpec();

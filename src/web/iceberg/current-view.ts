@@ -1,0 +1,89 @@
+// The view with the current row of each key of a compacted topic. It follows from the table's metadata, and is not stored.
+import { createHash } from 'node:crypto';
+import { PARTITION_PREFIX } from './format/partition-spec.ts';
+import type { Field } from './format/schema.ts';
+import { schemaOf, type TableMetadata } from './format/table-metadata.ts';
+import { NAMESPACE } from './named-tables.ts';
+
+/** Follows the name of the table. */
+export const VIEW_SUFFIX = '__current';
+/** Shown after the columns of a database's row. */
+const BESIDE_ROW = ['_kafka_partition', '_offset', '_timestamp', '_key', '_error'];
+
+interface Column {
+  readonly field: Field;
+  readonly sql: string;
+}
+
+/** In the format of Iceberg's view specification. */
+export function currentView(table: string, metadata: TableMetadata) {
+  const { fields, 'schema-id': schemaId } = schemaOf(metadata);
+  const { columns, conditions } = contentOf(columnsIn(fields, ''));
+  // No column has this prefix.
+  const [place, age] = ['place', 'age'].map((name) => PARTITION_PREFIX + name);
+  // Offsets decide within a partition. Timestamps decide between them, since a key moves when partitions are added.
+  const sql = `select ${columns.map((column) => column.sql).join(', ')}
+from (
+  select *, row_number() over (partition by _key order by _timestamp desc nulls last, _kafka_partition desc) as ${age}
+  from (
+    select *, row_number() over (partition by _key, _kafka_partition order by _offset desc) as ${place}
+    from ${NAMESPACE}.${quoted(table)} where _key is not null
+  ) as all_rows where ${place} = 1
+) as last_rows where ${[`${age} = 1`, 'not _is_tombstone', ...conditions].join(' and ')}`;
+  const version = { 'version-id': schemaId + 1, 'timestamp-ms': metadata['last-updated-ms'] };
+  const hash = createHash('sha256').update(metadata['table-uuid']).digest('hex');
+  return {
+    'view-uuid': hash.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5'),
+    'format-version': 1,
+    location: metadata.location,
+    schemas: [{ type: 'struct', 'schema-id': schemaId, fields: columns.map(({ field }) => field) }],
+    'current-version-id': version['version-id'],
+    versions: [
+      {
+        ...version,
+        'schema-id': schemaId,
+        summary: {},
+        representations: [{ type: 'sql', sql, dialect: 'spark' }],
+        'default-namespace': [NAMESPACE],
+      },
+    ],
+    'version-log': [version],
+    properties: {},
+  };
+}
+
+/** Of Debezium's events, the view has the rows of the database. A delete need not be followed by a tombstone. */
+function contentOf(all: readonly Column[]): { readonly columns: readonly Column[]; readonly conditions: string[] } {
+  const isNot = ({ sql }: Column, text: string): string => `coalesce(${sql}, '') <> '${text}'`;
+  for (const event of [all, inside(all, 'payload')]) {
+    // ExtractNewRecordState marks deletes with this.
+    const deleted = textColumn(event, '__deleted');
+    if (deleted !== undefined) return { columns: all, conditions: [isNot(deleted, 'true')] };
+    const operation = textColumn(event, 'op');
+    if (operation === undefined || textColumn(inside(event, 'source'), 'connector') === undefined) continue;
+    const row = inside(event, 'after');
+    const names = new Set(row.map(({ field }) => field.name.toLowerCase()));
+    const beside = all.filter(({ field }) => BESIDE_ROW.includes(field.name) && !names.has(field.name));
+    return { columns: row.length === 0 ? all : [...row, ...beside], conditions: [isNot(operation, 'd')] };
+  }
+  return { columns: all, conditions: [] };
+}
+
+function columnsIn(fields: readonly Field[], prefix: string): Column[] {
+  return fields.map((field) => ({ field, sql: prefix + quoted(field.name) }));
+}
+
+/** Empty unless there is a struct of this name. */
+function inside(columns: readonly Column[], name: string): Column[] {
+  return columns.flatMap(({ field: { name: own, type }, sql }) =>
+    own === name && typeof type !== 'string' && type.type === 'struct' ? columnsIn(type.fields, `${sql}.`) : [],
+  );
+}
+
+function textColumn(columns: readonly Column[], name: string): Column | undefined {
+  return columns.find(({ field }) => field.name === name && field.type === 'string');
+}
+
+function quoted(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``;
+}
