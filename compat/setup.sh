@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg actionlint)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg engines actionlint)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -134,6 +134,27 @@ iceberg() {
   javac -nowarn -proc:none -d "$target/classes" -cp "$target/libs/*" "$source/ReadTables.java"
 }
 
+# Spark, Polars, ClickHouse and Daft, and Debezium with PostgreSQL.
+engines() {
+  need python3 'install Python 3.11 or newer with its venv module'
+  need mvn 'install Maven'
+  local source=$here/engines target=$cache/engines stamp
+  if ! compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null; then
+    as_root apt-get -o DPkg::Lock::Timeout=300 update
+    as_root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends postgresql
+  fi
+  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$(python3 --version | tr " " -)
+  if ! fresh engines "$stamp"; then
+    rm -rf "$target"
+    python3 -m venv "$target/venv"
+    "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$source/requirements.txt"
+    mvn -q -B -f "$source/pom.xml" dependency:copy-dependencies -DoutputDirectory="$target/libs"
+    mvn -q -B dependency:copy -Dartifact=org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0 -DoutputDirectory="$target/spark"
+    done_with engines "$stamp"
+  fi
+  javac -nowarn -proc:none -d "$target/classes" -cp "$target/libs/*" "$source/AvroConverter.java"
+}
+
 # The linter of the workflows in .github/.
 actionlint() {
   need micromamba 'install it from conda-forge'
@@ -235,14 +256,14 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | actionlint) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | engines | actionlint) "$1" ;;
     windows | arm64 | musl) platform "$1" ;;
     go) go_clients ;;
     s3) s3_server ;;
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
     embedded-kafka) embedded_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg engines actionlint newest-kafka embedded-kafka)" >&2; return 2 ;;
   esac
 }
 

@@ -388,6 +388,7 @@ export const STAGES: readonly Stage[] = [
     needs: ['python'],
     commands: ['bash .ci/stages/outside-promise.sh'],
   },
+  { name: 'engines', when: 'all', seconds: 150, needs: ['engines'], commands: ['node compat/engines.ts'] },
   {
     name: 'older-upgrades',
     when: 'all',
