@@ -107,7 +107,7 @@ module.exports = {
       name: 'no-cycles',
       comment: 'Type imports count as well: whoever reads one file of a cycle has to read all of them.',
       severity: 'error',
-      from: { path: '^src/' },
+      from: { path: '^(src|sim|tools)/' },
       to: { circular: true },
     },
     { name: 'no-unresolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },

@@ -15,9 +15,9 @@ import { buildBatch } from '../src/protocol/index.ts';
 import { freePort } from '../test/support/free-port.ts';
 import { startServerProcess } from '../test/support/process.ts';
 import { startS3 } from '../test/support/system/s3-server.ts';
+import { cpuSeconds } from '../test/support/system/usage.ts';
 import { FetchStream } from './fetch-stream.ts';
 import { median } from './metrics.ts';
-import { cpuSeconds } from './usage.ts';
 
 const usage = `node bench/cold-reads.ts [options]
 

@@ -4,10 +4,10 @@ import { parseArgs } from 'node:util';
 import { Broker } from '../test/support/system/broker.ts';
 import { pause } from '../test/support/system/expect.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { cpuSeconds, descendants } from '../test/support/system/usage.ts';
 import { CpuLimits } from './cpu-limits.ts';
 import { median } from './metrics.ts';
 import { rdload } from './rdload.ts';
-import { cpuSeconds, descendants } from './usage.ts';
 
 const usage = `node bench/loops.ts [options] compares --cores 2 with --cores 1
 

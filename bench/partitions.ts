@@ -4,8 +4,8 @@ import { Broker } from '../test/support/system/broker.ts';
 import { Cluster } from '../test/support/system/cluster.ts';
 import { pause } from '../test/support/system/expect.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { cpuSeconds, residentMegabytes } from '../test/support/system/usage.ts';
 import { Topics } from './partitions/topics.ts';
-import { cpuSeconds, residentMegabytes } from './usage.ts';
 
 const usage = `node bench/partitions.ts [options] measures nodes with many partitions
 

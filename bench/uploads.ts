@@ -17,10 +17,10 @@ import { Cluster } from '../test/support/system/cluster.ts';
 import { pause, until } from '../test/support/system/expect.ts';
 import { startS3 } from '../test/support/system/s3-server.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { cpuSeconds, residentMegabytes } from '../test/support/system/usage.ts';
 import { median } from './metrics.ts';
 import { costOfPlainSender } from './plain-sender.ts';
 import { rdload } from './rdload.ts';
-import { cpuSeconds, residentMegabytes } from './usage.ts';
 
 const { values } = parseArgs({
   options: {

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { pause } from '../../test/support/system/expect.ts';
+import { compilerSeconds, cpuSeconds, residentMegabytes } from '../../test/support/system/usage.ts';
 import type { Figures } from '../metrics.ts';
-import { compilerSeconds, cpuSeconds, residentMegabytes } from '../usage.ts';
 import type { Subject } from './setups.ts';
 
 const run = promisify(execFile);

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { ClusterNode } from '../../test/support/system/cluster.ts';
 import { until } from '../../test/support/system/expect.ts';
+import { cpuSeconds } from '../../test/support/system/usage.ts';
 import type { Figures } from '../metrics.ts';
-import { cpuSeconds } from '../usage.ts';
 
 /** The variables with which a server loads the probe. */
 export function probeVariables(folder: string): Record<string, string> {

@@ -2,8 +2,8 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Broker } from '../../test/support/system/broker.ts';
 import { until } from '../../test/support/system/expect.ts';
+import { cpuSeconds, residentMegabytes } from '../../test/support/system/usage.ts';
 import { WireClient } from '../../test/support/wire-client.ts';
-import { cpuSeconds, residentMegabytes } from '../usage.ts';
 import type { LoopPauses } from './loop-probe.ts';
 
 /** The cost of some work for the server. */

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { cpuSeconds } from '../../bench/usage.ts';
 import type { Cluster } from '../../test/support/system/cluster.ts';
 import { contains, expect, pause, until } from '../../test/support/system/expect.ts';
 import { expectWithin } from '../../test/support/system/machine.ts';
 import { cacheRoot } from '../../test/support/system/paths.ts';
 import { kafkaTool, type Run, runProgram } from '../../test/support/system/tools.ts';
+import { cpuSeconds } from '../../test/support/system/usage.ts';
 import { allInSync, ms, type Scenario } from './scenario.ts';
 
 const partitions = 1000;

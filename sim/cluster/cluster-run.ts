@@ -28,6 +28,7 @@ import { ProgressCheck } from './progress-check.ts';
 import { passQuietDays } from './quiet-days.ts';
 import { verifyShares } from './share-clients.ts';
 import { machinesOf, nodeIdsOf, SimCluster } from './sim-cluster.ts';
+import type { Stage } from './stage.ts';
 import { StoreCheck } from './store-check.ts';
 import { findDisorder, verifyObjects } from './verify-store.ts';
 
@@ -65,18 +66,6 @@ export interface ClusterResult {
   readonly sharedCount: number;
   /** Reads of objects, whole or in part. */
   readonly storeReadCount: number;
-}
-
-/** What a companion or a further check may use of a run. */
-export interface Stage {
-  readonly world: SimWorld;
-  readonly trace: Trace;
-  readonly fail: (error: unknown) => void;
-  readonly hasFailed: () => boolean;
-  /** Advances time until `isTrue`; fails the run if that takes longer than `limitMs`. */
-  readonly until: (isTrue: () => boolean, limitMs: number, what: string | (() => string)) => Promise<void>;
-  /** Advances time until `findFault` returns nothing; fails the run with the last fault if that takes too long. */
-  readonly settle: (invariant: Invariant, findFault: () => string | undefined) => Promise<void>;
 }
 
 /** Runs on further machines beside the cluster and its clients. */

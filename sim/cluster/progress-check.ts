@@ -10,10 +10,10 @@ import type { Actor } from './actor.ts';
 import type { BrokerNode } from './broker-node.ts';
 import { patientProducer } from './cluster-clients.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
-import type { Stage } from './cluster-run.ts';
 import { ClusterStream } from './cluster-swarm.ts';
 import { type GroupFacts, nameOf } from './replica-watch.ts';
 import type { SimCluster } from './sim-cluster.ts';
+import type { Stage } from './stage.ts';
 import { segmentStarts } from './verify-store.ts';
 
 const INVARIANT = 'progress with a healthy majority';

@@ -2,8 +2,8 @@ import type { Machine } from '../machine.ts';
 import { SeededRandom } from '../random.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
-import type { Stage } from './cluster-run.ts';
 import { ClusterStream } from './cluster-swarm.ts';
+import type { Stage } from './stage.ts';
 
 const DAY_MS = 86_400_000;
 const STEPS = 8;

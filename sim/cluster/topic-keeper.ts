@@ -4,7 +4,6 @@ import { ErrorCode } from '../../src/protocol/index.ts';
 import type { KafkaClient } from '../client/kafka-client.ts';
 import { ROUNDS } from '../client/topic-names.ts';
 import { check } from '../violation.ts';
-import type { Administrator } from './administrator.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { type WantedTopic, wantedTopics } from './wanted-topics.ts';
 
@@ -13,9 +12,14 @@ const DELETE_VERSION = 6;
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 50;
 
+/** The part of the administrator that sends requests. */
+interface Requester {
+  ask(request: (nodeId: number) => Promise<boolean>): Promise<void>;
+}
+
 /** Creates the topics of a run, deletes and recreates one of them, and knows which must exist at the end. */
 export class TopicKeeper {
-  private readonly administrator: Administrator;
+  private readonly administrator: Requester;
   private mayBeFewer: boolean;
   private readonly wanted: readonly WantedTopic[];
   /** Ids of topics whose deletion was requested. */
@@ -33,7 +37,7 @@ export class TopicKeeper {
   /** Whether all topics exist and have the confirmed ids. */
   isFinished = false;
 
-  constructor(administrator: Administrator, plan: ClusterPlan) {
+  constructor(administrator: Requester, plan: ClusterPlan) {
     this.administrator = administrator;
     this.mayBeFewer = plan.faults.some((fault) => fault.kind === 'remove' && !fault.returns);
     this.replicationFactor = plan.nodes.replicationFactor;

@@ -1,9 +1,11 @@
 import { assert } from '../../src/base/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import type { Machine } from '../machine.ts';
-import type { TimeUs } from '../scheduler.ts';
-import type { ListedObject } from './bucket.ts';
-import type { SimulatedStore } from './simulated-store.ts';
+import type { SeededRandom } from '../random.ts';
+import type { Scheduler, TimeUs } from '../scheduler.ts';
+import type { Trace } from '../trace.ts';
+import type { Bucket, ListedObject } from './bucket.ts';
+import type { StoreOutage, StoreQuality } from './store-quality.ts';
 
 /** A client gives up a request after this time. */
 const TIMEOUT_US = 1_000_000;
@@ -20,15 +22,27 @@ interface Fate {
   readonly refusal?: Reason;
 }
 
+/** What all clients of a simulated store share. */
+interface StoreState {
+  readonly bucket: Bucket;
+  readonly quality: StoreQuality;
+  readonly outage: StoreOutage | undefined;
+  readonly cutOff: ReadonlySet<number>;
+  readonly scheduler: Scheduler;
+  readonly random: SeededRandom;
+  readonly trace: Trace;
+  readCount: number;
+}
+
 /** The simulated store as one process sees it, until that process ends. */
 export class StoreClient implements ObjectStore {
   readonly description = 'sim://bucket';
-  readonly #store: SimulatedStore;
+  readonly #store: StoreState;
   readonly #machine: Machine;
   readonly #life: number;
   readonly #onUpload: (() => void) | undefined;
 
-  constructor(store: SimulatedStore, machine: Machine, onUpload?: () => void) {
+  constructor(store: StoreState, machine: Machine, onUpload?: () => void) {
     this.#onUpload = onUpload;
     this.#store = store;
     this.#machine = machine;

@@ -1,6 +1,5 @@
 import { type Message, MessageType, NO_NODE } from '../../src/raft/index.ts';
 import { describeEntry } from './commands.ts';
-import type { Scenario } from './scenario.ts';
 import type { Parcel, ScenarioNode } from './scenario-node.ts';
 
 // Formats states like the interaction vectors (with etcd's names), so that they can be compared.
@@ -35,7 +34,10 @@ export function messageTypeName(message: Message): string {
 }
 
 /** Describes every node and every message in transit. */
-export function describeScenario(scenario: Scenario): Record<string, unknown> {
+export function describeScenario(scenario: {
+  readonly parcels: readonly Parcel[];
+  readonly nodes: readonly ScenarioNode[];
+}): Record<string, unknown> {
   return { messages: scenario.parcels.map(describeParcel), nodes: scenario.nodes.map(describeNode) };
 }
 
