@@ -10,12 +10,11 @@ import {
   type AuditValue,
   auditValuesText,
 } from '../api/index.ts';
-import type { Clock, Logger } from '../base/index.ts';
+import { type Clock, type Logger, sleep, succeedsWithin } from '../base/index.ts';
 import {
   type Controller,
   type MetadataEvent,
   type MetadataView,
-  nextEvent,
   PrivateResource,
   PrivateStore,
 } from '../metadata/index.ts';
@@ -132,11 +131,11 @@ export class AuditLog {
   /** Resolves when the entries so far are stored, or after a second: a change does not fail because of its entry. */
   async stored(): Promise<void> {
     const last = this.#pending.at(-1);
-    if (last !== undefined) await this.#succeeds(last.stored.promise, STORE_MS_MAX);
+    if (last !== undefined) await succeedsWithin(this.#services.clock, STORE_MS_MAX, last.stored.promise);
   }
 
   async read({ kind, filter, sinceMs, offset, limit }: AuditQuery): Promise<AuditPage> {
-    const isCurrent = await this.#succeeds(this.#services.controller.catchUp(), CATCH_UP_MS_MAX);
+    const isCurrent = await succeedsWithin(this.#services.clock, CATCH_UP_MS_MAX, this.#services.controller.catchUp());
     const texts = new Map([
       ...AUDIT_KINDS.flatMap((each) => [...this.#store.texts(each)]),
       ...this.#pending.map(({ id, text }): [string, string] => [id, text]),
@@ -179,7 +178,7 @@ export class AuditLog {
         if (this.#isClosed) break;
         if (!hasFailed) logger.warn({ err: error }, 'cannot store entries of the audit now; they wait in memory');
         hasFailed = true;
-        await nextEvent(clock, RETRY_MS);
+        await sleep(clock, RETRY_MS);
         continue;
       }
       for (const { text, stored } of this.#pending.splice(0, batch.length)) {
@@ -217,18 +216,6 @@ export class AuditLog {
       }
     }
     await this.#store.put(kind, changes);
-  }
-
-  /** Whether `work` succeeds in time. */
-  #succeeds(work: Promise<unknown>, timeoutMs: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      const timer = this.#services.clock.setTimer(timeoutMs, () => resolve(false));
-      const settle = (isDone: boolean) => (): void => {
-        timer.cancel();
-        resolve(isDone);
-      };
-      work.then(settle(true), settle(false));
-    });
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { type Clock, sleep } from '../base/index.ts';
 import type { RawBatches, RawPartition } from '../client/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
@@ -102,7 +102,7 @@ export class SourceReader {
           `${topic}-${partition} returns no records at offset ${offset}, although it ends later; try again when its leader has them`,
         );
       }
-      await new Promise<void>((resolve) => this.#clock.setTimer(RETRY_MS, resolve));
+      await sleep(this.#clock, RETRY_MS);
       this.#signal.throwIfAborted();
     }
   }

@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, systemClock, type Timer } from '../base/index.ts';
+import { backoffMs, type Clock, sleep, systemClock, type Timer } from '../base/index.ts';
 import { findCoordinatorApi } from '../protocol/generated/find-coordinator.ts';
 import { type MetadataResponse, metadataApi } from '../protocol/generated/metadata.ts';
 import { type Api, ErrorCode, errorInfo } from '../protocol/index.ts';
@@ -152,7 +152,7 @@ export class KafkaClient {
         const allowedMs = error instanceof NobodyAnswersError ? Math.min(NOBODY_MS, timeoutMs) : timeoutMs;
         if (this.#closing.signal.aborted) throw error;
         if (!isPassing || this.clock.monotonicMs() - startMs + delayMs > allowedMs) throw error;
-        await new Promise<void>((resolve) => this.clock.setTimer(delayMs, resolve));
+        await sleep(this.clock, delayMs);
       }
     }
   }

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { type Clock, withTimeout } from '../base/index.ts';
 import type { Metadata } from '../metadata/index.ts';
 import { ApiError, nextEvent } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
@@ -111,10 +111,9 @@ export class ControllerChannel {
 
   /** Adds a time limit, which calls within this process do not have. */
   #withTimeout<Result>(answered: Promise<Result>, timeoutMs: number): Promise<Result> {
-    return new Promise((resolve, reject) => {
-      const late = this.#failure('did not respond in time');
-      const timer = this.#options.clock.setTimer(timeoutMs, () => reject(late));
-      answered.then(resolve, reject).finally(() => timer.cancel());
+    const late = this.#failure('did not respond in time');
+    return withTimeout(this.#options.clock, timeoutMs, answered, () => {
+      throw late;
     });
   }
 

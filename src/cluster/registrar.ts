@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from '../base/index.ts';
+import { type Clock, type Logger, sleep, type Timer } from '../base/index.ts';
 import type { Metadata } from '../metadata/index.ts';
 import { ApiError } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
@@ -56,7 +56,7 @@ export class Registrar {
       } catch (error) {
         if (!(error instanceof ApiError) || isFinalRefusal(error) || this.#closed) throw error;
         this.#options.logger.info({}, `waiting to be registered with the cluster: ${error.message}`);
-        await new Promise<void>((resolve) => this.#options.clock.setTimer(RETRY_MS, resolve));
+        await sleep(this.#options.clock, RETRY_MS);
       }
     }
   }

@@ -1,5 +1,5 @@
 import { type HealthFacts, HIDDEN_TOPIC } from '../api/index.ts';
-import { counted, Limiter } from '../base/index.ts';
+import { counted, Limiter, withTimeout } from '../base/index.ts';
 import { allGroups, type DescribedLink, describeLinks, type KafkaClient, KafkaError } from '../client/index.ts';
 import { describeHealthApi } from '../protocol/generated/describe-health.ts';
 import { describeLogDirsApi } from '../protocol/generated/describe-log-dirs.ts';
@@ -133,9 +133,8 @@ async function examineGroups(client: KafkaClient): Promise<{ problems: Problem[]
 }
 
 function inTime<Result>({ clock }: KafkaClient, check: Promise<Result>): Promise<Result> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(CHECK_MS_MAX, () => reject(new Error(`no response in ${CHECK_MS_MAX / 1_000} s`)));
-    void check.then(resolve, reject).finally(() => timer.cancel());
+  return withTimeout(clock, CHECK_MS_MAX, check, () => {
+    throw new Error(`no response in ${CHECK_MS_MAX / 1_000} s`);
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../base/index.ts';
+import { type Clock, type Logger, sleep } from '../base/index.ts';
 import { DamagedRecordsError, LogError, type LogRead, type Offset } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { Partition } from '../replication/index.ts';
@@ -257,7 +257,7 @@ export class MetadataLog {
     } catch (error) {
       if (error instanceof LogError && this.#applied < partition.status.logStartOffset) return undefined;
       if (!(error instanceof DamagedRecordsError) || attempt === REPAIR_WAIT.attempts) throw error;
-      await new Promise<void>((resolve) => clock.setTimer(REPAIR_WAIT.pauseMs, resolve));
+      await sleep(clock, REPAIR_WAIT.pauseMs);
       return await this.#read(attempt + 1);
     }
   }

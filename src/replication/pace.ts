@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { type Clock, Pacer } from '../base/index.ts';
 
 export interface PaceOptions {
   readonly clock: Clock;
@@ -10,8 +10,7 @@ export interface PaceOptions {
 /** A rate limit that transfers share. */
 export class Pace {
   readonly #options: PaceOptions;
-  /** When the limit allows everything that was taken so far. */
-  #paidUntilMs = 0;
+  readonly #pacer = new Pacer();
 
   constructor(options: PaceOptions) {
     this.#options = options;
@@ -21,8 +20,8 @@ export class Pace {
   async take(sizeBytes: number): Promise<void> {
     const { clock, bytesPerSecondMax, after } = this.#options;
     const nowMs = clock.monotonicMs();
-    const waitMs = this.#paidUntilMs - nowMs;
-    this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + (sizeBytes * 1_000) / bytesPerSecondMax();
+    const waitMs = this.#pacer.delayMs(nowMs);
+    this.#pacer.count(sizeBytes, bytesPerSecondMax(), nowMs);
     if (waitMs >= 1) await new Promise<void>((resolve) => after(waitMs, resolve));
   }
 }

@@ -1,4 +1,4 @@
-import { NO_ITEMS, type TransferableBuffer } from '../base/index.ts';
+import { NO_ITEMS, type TransferableBuffer, withTimeout } from '../base/index.ts';
 import type {
   AbortedTransaction,
   ActiveProducer,
@@ -408,10 +408,8 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
    */
   async #commitStart(offset: Offset): Promise<boolean> {
     if (!this.log.commitsStart || this.log.isDiskFull) return false;
-    const late = Promise.withResolvers<boolean>();
-    const timer = this.#context.clock.setTimer(START_COMMIT_MS_MAX, () => late.resolve(false));
-    const isCommitted = await Promise.race([this.proposeStart(offset), late.promise]);
-    timer.cancel();
+    const { clock } = this.#context;
+    const isCommitted = await withTimeout(clock, START_COMMIT_MS_MAX, this.proposeStart(offset), () => false);
     if (!isCommitted) this.#throwIfDeposed();
     return isCommitted;
   }

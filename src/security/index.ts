@@ -28,7 +28,6 @@ export {
   quotaProblem,
   readEntity,
 } from './quotas/quota-entity.ts';
-export { RateLimit } from './quotas/rate-limit.ts';
 export { AccessTokens } from './sasl/access-tokens.ts';
 export { IssuerKeys, type KeySource } from './sasl/issuer-keys.ts';
 export { askIssuer } from './sasl/issuer-request.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { entitiesOf, entityName, entityOf, quotaProblem, RateLimit, readEntity } from '../../src/security/index.ts';
+import { TokenBucket } from '../../src/base/index.ts';
+import { entitiesOf, entityName, entityOf, quotaProblem, readEntity } from '../../src/security/index.ts';
 import { fc } from '../support/fast-check.ts';
 
 test('a client keeps its rate, whatever the size of its requests', () => {
@@ -9,7 +10,7 @@ test('a client keeps its rate, whatever the size of its requests', () => {
       fc.integer({ min: 100_000, max: 10_000_000 }),
       fc.array(fc.integer({ min: 1, max: 200_000 }), { minLength: 50, maxLength: 400 }),
       (rate, sizes) => {
-        const limit = new RateLimit(rate, 0);
+        const limit = new TokenBucket(rate, 0);
         let [nowMs, total] = [0, 0];
         for (const size of sizes) {
           total += size;

@@ -32,7 +32,7 @@ export function deleteRecordsHandler(
         name,
         partitions: await Promise.all(
           partitions.map((partition) =>
-            withTimeout(
+            answerInTime(
               services,
               partition.partitionIndex,
               request.timeoutMs,
@@ -86,7 +86,7 @@ async function deleteIn(
  * Responds with an error after `timeoutMs`, while the deletion continues. 0 stands for request.timeout.ms, because a
  * deletion that waits for no other node is not late.
  */
-async function withTimeout(
+async function answerInTime(
   services: BrokerServices,
   partitionIndex: number,
   timeoutMs: number,

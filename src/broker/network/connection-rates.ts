@@ -1,12 +1,11 @@
-import type { Clock } from '../../base/index.ts';
-import { RateLimit } from '../../security/index.ts';
+import { type Clock, TokenBucket } from '../../base/index.ts';
 import type { ConnectionLimits } from './limits.ts';
 
 /** Counts how fast connections arrive (KIP-612): at the node and at each listener. */
 export class ConnectionRates {
   readonly #limits: ConnectionLimits;
   readonly #clock: Clock;
-  readonly #listeners = new Map<string, RateLimit>();
+  readonly #listeners = new Map<string, TokenBucket>();
 
   constructor(limits: ConnectionLimits, clock: Clock) {
     this.#limits = limits;
@@ -25,7 +24,7 @@ export class ConnectionRates {
     const nowMs = this.#clock.monotonicMs();
     let counter = this.#listeners.get(name);
     if (counter === undefined) {
-      counter = new RateLimit(rate, nowMs);
+      counter = new TokenBucket(rate, nowMs);
       this.#listeners.set(name, counter);
     }
     counter.rate = rate;

@@ -1,3 +1,4 @@
+import { withTimeout } from '../../base/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { BrokerServices } from '../types.ts';
@@ -37,15 +38,10 @@ export function withinTimeout<Result>(
   work: Promise<Result>,
 ): Promise<Result> {
   const delayMs = timeoutMs > 0 ? timeoutMs : services.config.number('request.timeout.ms');
-  return new Promise<Result>((resolve, reject) => {
-    const timer = services.clock.setTimer(delayMs, () => {
-      reject(
-        new ApiError(
-          ErrorCode.REQUEST_TIMED_OUT,
-          `Not completed within ${delayMs} ms. The operation continues and may still succeed.`,
-        ),
-      );
-    });
-    work.then(resolve, reject).finally(() => timer.cancel());
+  return withTimeout(services.clock, delayMs, work, () => {
+    throw new ApiError(
+      ErrorCode.REQUEST_TIMED_OUT,
+      `Not completed within ${delayMs} ms. The operation continues and may still succeed.`,
+    );
   });
 }

@@ -1,15 +1,8 @@
 import type { RequestContext } from '../../api/index.ts';
+import { TokenBucket } from '../../base/index.ts';
 import { type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import { ApiKey, ErrorCode, type FetchResponseInput, type RecordsInput } from '../../protocol/index.ts';
-import {
-  addressKey,
-  entitiesOf,
-  entityName,
-  type QuotaEntity,
-  QuotaKey,
-  RateLimit,
-  readEntity,
-} from '../../security/index.ts';
+import { addressKey, entitiesOf, entityName, type QuotaEntity, QuotaKey, readEntity } from '../../security/index.ts';
 import type { Quotas } from '../requests/quotas.ts';
 import { LoopQuotas, type LoopServices, type QuotaUse, REPORT_INTERVAL_MS } from './loop-quotas.ts';
 
@@ -54,7 +47,7 @@ export class ClientQuotas implements Quotas {
   readonly #services: Services;
   /** Quotas by the name of their entity. */
   readonly #quotas = new Map<string, ReadonlyMap<string, number>>();
-  readonly #counters = new Map<string, RateLimit>();
+  readonly #counters = new Map<string, TokenBucket>();
   /** Connections per second, by the key of the address. */
   readonly #addressRates = new Map<string, number>();
   readonly #loops: LoopQuotas;
@@ -174,11 +167,11 @@ export class ClientQuotas implements Quotas {
     return undefined;
   }
 
-  #limit({ counter, rate, key }: Quota): RateLimit {
+  #limit({ counter, rate, key }: Quota): TokenBucket {
     let limit = this.#counters.get(counter);
     if (limit === undefined) {
       if (this.#counters.size >= COUNTERS_MAX) this.#counters.clear();
-      limit = new RateLimit(rate, this.#services.clock.monotonicMs(), LIMIT_OPTIONS.get(key));
+      limit = new TokenBucket(rate, this.#services.clock.monotonicMs(), LIMIT_OPTIONS.get(key));
       this.#counters.set(counter, limit);
     }
     limit.rate = rate;

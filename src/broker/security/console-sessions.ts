@@ -1,11 +1,10 @@
 import { createHmac, pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import type { Clock } from '../../base/index.ts';
+import { type Clock, sleep, succeedsWithin } from '../../base/index.ts';
 import {
   ApiError,
   type Controller,
   type MetadataView,
-  nextEvent,
   PrivateResource,
   PrivateStore,
   SESSIONS_LEVEL,
@@ -105,7 +104,7 @@ export class ConsoleSessions {
       fingerprint,
     };
     const writes = [this.#write(derive(secret, 'id'), session), ...outdated.map((id) => this.#write(id, null))];
-    if (!(await this.#succeeds(Promise.all(writes), WRITE_MS_MAX))) throw noController();
+    if (!(await succeedsWithin(this.#services.clock, WRITE_MS_MAX, Promise.all(writes)))) throw noController();
     return secret;
   }
 
@@ -131,7 +130,7 @@ export class ConsoleSessions {
     if (this.#stored(id) === undefined) return true;
     if (this.#ending.has(id)) return false;
     this.#ending.add(id);
-    return this.#succeeds(this.#remove(id), WRITE_MS_MAX);
+    return succeedsWithin(this.#services.clock, WRITE_MS_MAX, this.#remove(id));
   }
 
   /** Ends the sessions whose basis has changed, also if nobody uses them before it is changed back. */
@@ -151,8 +150,8 @@ export class ConsoleSessions {
     if (!(await this.#catchUp())) throw noController();
     const all = this.#store.names();
     const ids = all.filter((id) => this.#valid(id)?.owner.name === user);
-    if (!(await this.#succeeds(Promise.all(ids.map((id) => this.#write(id, null))), WRITE_MS_MAX)))
-      throw noController();
+    const removals = Promise.all(ids.map((id) => this.#write(id, null)));
+    if (!(await succeedsWithin(this.#services.clock, WRITE_MS_MAX, removals))) throw noController();
     return ids.length;
   }
 
@@ -202,7 +201,7 @@ export class ConsoleSessions {
   async #remove(id: string): Promise<void> {
     while (this.#stored(id) !== undefined) {
       if (this.#isClosed) throw new Error('the node stops');
-      await this.#write(id, null).catch(() => nextEvent(this.#services.clock, RETRY_MS));
+      await this.#write(id, null).catch(() => sleep(this.#services.clock, RETRY_MS));
     }
     this.#ending.delete(id);
   }
@@ -222,19 +221,7 @@ export class ConsoleSessions {
       this.#lastCatchUp = call.catch(() => {});
       return call;
     });
-    return this.#succeeds(this.#nextCatchUp, CATCH_UP_MS_MAX);
-  }
-
-  /** Whether `work` succeeds in time. It goes on after that. */
-  #succeeds(work: Promise<unknown>, timeoutMs: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      const timer = this.#services.clock.setTimer(timeoutMs, () => resolve(false));
-      const settle = (isDone: boolean) => (): void => {
-        timer.cancel();
-        resolve(isDone);
-      };
-      work.then(settle(true), settle(false));
-    });
+    return succeedsWithin(this.#services.clock, CATCH_UP_MS_MAX, this.#nextCatchUp);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Login, LoginAnswer, Principal } from '../../api/index.ts';
-import type { Clock } from '../../base/index.ts';
+import { type Clock, sleep } from '../../base/index.ts';
 import { ApiKey, ErrorCode } from '../../protocol/index.ts';
 import { SaslError, type SaslExchange, type SaslIdentity, type SaslMechanism } from '../../security/index.ts';
 import { InvalidRequest } from '../requests/invalid-request.ts';
@@ -141,7 +141,7 @@ export class SaslLogin implements Login {
     this.#hasFailed = true;
     onLogin(this.#mechanism!, this.#host, error.message);
     // Slows down those who try passwords.
-    await new Promise<void>((resolve) => clock.setTimer(failureDelayMs(), resolve));
+    await sleep(clock, failureDelayMs());
     const what = this.isDone ? 're-authentication' : 'authentication';
     const usual = `Authentication failed during ${what} due to invalid credentials with SASL mechanism ${this.#mechanism}`;
     return refused(ErrorCode.SASL_AUTHENTICATION_FAILED, error.clientMessage ?? usual);

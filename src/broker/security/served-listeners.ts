@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from '../../base/index.ts';
+import { type Clock, type Logger, sleep, type Timer } from '../../base/index.ts';
 import type { ListenerOptions, LiveConfig } from '../../config/index.ts';
 import {
   clientCertificateCheck,
@@ -74,7 +74,7 @@ export class ServedListeners {
     return async (user, password, host) => {
       const isRight = await isPasswordOf(user, password);
       onLogin('PLAIN', host, isRight ? undefined : `there is no user ${user}, or the password is wrong`);
-      if (!isRight) await new Promise<void>((resolve) => clock.setTimer(failureDelayMs(), resolve));
+      if (!isRight) await sleep(clock, failureDelayMs());
       return isRight;
     };
   }

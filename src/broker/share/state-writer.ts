@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, sleep } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { StateChange } from './state/deliveries.ts';
 import type { StoreOutcome } from './types.ts';
@@ -20,7 +20,7 @@ export function isPassing({ errorCode }: StoreOutcome): boolean {
 }
 
 export function retryDelay(clock: Clock): Promise<void> {
-  return new Promise((resolve) => clock.setTimer(RETRY_DELAY_MS, resolve));
+  return sleep(clock, RETRY_DELAY_MS);
 }
 
 interface WriterOptions {

@@ -1,4 +1,4 @@
-import { backoffMs, type Clock } from '../../base/index.ts';
+import { backoffMs, type Clock, sleep } from '../../base/index.ts';
 import type { FetchResponsePartitionData } from '../../protocol/generated/fetch.ts';
 import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -161,7 +161,7 @@ export class Fetcher {
       this.#options.onRetry?.(error as Error, nowMs - stall.failingSinceMs);
       delayMs = Math.min(delayMs, backoffMs(++stall.failures, RETRY_DELAY_MS, RETRY_DELAY_MAX_MS));
     }
-    if (results.length === 0) await new Promise<void>((resolve) => this.#clock.setTimer(delayMs, resolve));
+    if (results.length === 0) await sleep(this.#clock, delayMs);
   }
 
   #timeoutFor(error: unknown): number {

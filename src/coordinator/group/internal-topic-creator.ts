@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { type Clock, type Logger, withTimeout } from '../../base/index.ts';
 import { ApiError, type Controller, type NewTopic } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 
@@ -27,13 +27,7 @@ export class InternalTopicCreator {
    */
   async create(topics: readonly NewTopic[]): Promise<readonly string[] | 'late'> {
     const reasons = Promise.all(topics.map((topic) => this.#create(topic)));
-    let cancel = (): void => {};
-    const late = new Promise<'late'>((resolve) => {
-      const timer = this.#options.clock.setTimer(CREATION_WAIT_MS, () => resolve('late'));
-      cancel = () => timer.cancel();
-    });
-    const outcome = await Promise.race([reasons, late]);
-    cancel();
+    const outcome = await withTimeout(this.#options.clock, CREATION_WAIT_MS, reasons, () => 'late' as const);
     return outcome === 'late' ? outcome : outcome.filter((reason) => reason !== undefined);
   }
 

@@ -1,5 +1,5 @@
 import { NodeRequestError, type NodeRequests } from '../../api/index.ts';
-import type { Logger, Uuid } from '../../base/index.ts';
+import { type Logger, sleep, type Uuid, withTimeout } from '../../base/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -59,13 +59,7 @@ export class ShareStates {
   whenInitialized(groupId: string): Promise<void> | undefined {
     const running = this.#running.get(groupId);
     if (running === undefined) return undefined;
-    return new Promise((resolve) => {
-      const timer = this.#options.runtime.clock.setTimer(INITIALIZATION_WAIT_MS, resolve);
-      void running.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    return withTimeout(this.#options.runtime.clock, INITIALIZATION_WAIT_MS, running, () => {});
   }
 
   async #initialize(groupId: string, { stateEpoch, partitions }: Initialization): Promise<void> {
@@ -79,7 +73,7 @@ export class ShareStates {
       const { runtime, logger } = this.#options;
       logger.warn({ group: groupId, ...failure }, 'a share group waits for partitions: their states cannot be created');
       // The next heartbeat of any member tries again.
-      await new Promise<void>((resolve) => runtime.clock.setTimer(RETRY_PAUSE_MS, resolve));
+      await sleep(runtime.clock, RETRY_PAUSE_MS);
     }
     await this.#end(groupId, outcomes);
   }

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
+import { type Clock, type Logger, withTimeout } from '../../base/index.ts';
 import { ApiError, type Controller, type MetadataView, type NewTopic, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 
@@ -36,14 +36,7 @@ export class CoordinatorTopic {
     this.#creating ??= this.#create().finally(() => {
       this.#creating = undefined;
     });
-    return this.#within(this.#creating);
-  }
-
-  #within(creating: Promise<void>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const timer = this.#options.clock.setTimer(CREATION_WAIT_MS, resolve);
-      creating.then(resolve, reject).finally(() => timer.cancel());
-    });
+    return withTimeout(this.#options.clock, CREATION_WAIT_MS, this.#creating, () => {});
   }
 
   async #create(): Promise<void> {

@@ -1,4 +1,4 @@
-import { type Clock, Limiter, type Logger, runInSteps } from '../../base/index.ts';
+import { type Clock, Limiter, type Logger, runInSteps, withTimeout } from '../../base/index.ts';
 import type { BrokerImage, Controller, MetadataChange, MetadataView } from '../../metadata/index.ts';
 import { coordinatorPartition, ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
@@ -190,13 +190,7 @@ export class CoordinatorRuntime<Core, Rec> {
   }
 
   #waitForLoad(coordinator: PartitionCoordinator<Core, Rec>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.clock.setTimer(LOAD_WAIT_MS, resolve);
-      coordinator.loaded.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    return withTimeout(this.clock, LOAD_WAIT_MS, coordinator.loaded, () => {});
   }
 
   #onMetadataChange(change: MetadataChange): void {

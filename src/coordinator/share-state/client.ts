@@ -1,6 +1,5 @@
 import { NodeRequestError, type NodeRequests } from '../../api/index.ts';
-import type { Clock } from '../../base/index.ts';
-import { backoffMs } from '../../base/index.ts';
+import { backoffMs, type Clock, sleep } from '../../base/index.ts';
 import type { BrokerImage } from '../../metadata/index.ts';
 import { deleteShareGroupStateApi } from '../../protocol/generated/delete-share-group-state.ts';
 import {
@@ -102,7 +101,7 @@ export class ShareStateClient {
       const patienceMs = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? newTopicMs : PATIENCE_MS;
       const isOver = clock.monotonicMs() + delayMs > startMs + patienceMs;
       if (isOver || !PASSING.has(errorCode)) return result;
-      await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve));
+      await sleep(clock, delayMs);
     }
   }
 

@@ -1,5 +1,4 @@
-import type { Clock, Logger } from '../../base/index.ts';
-import { IntervalTask } from '../../base/index.ts';
+import { type Clock, IntervalTask, type Logger, withTimeout } from '../../base/index.ts';
 import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
@@ -80,10 +79,7 @@ export class ClusterCopies {
    * node still leads its partitions. Resolves after {@link LAST_WRITE_MS} at the latest.
    */
   async finish(): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const timer = this.#options.clock.setTimer(LAST_WRITE_MS, late.resolve);
-    await Promise.race([this.close(), late.promise]);
-    timer.cancel();
+    await withTimeout(this.#options.clock, LAST_WRITE_MS, this.close(), () => {});
   }
 
   /** Like `finish`, but resolves only when no request to the store is left. */

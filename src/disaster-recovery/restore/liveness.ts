@@ -1,4 +1,4 @@
-import type { Clock, Uuid } from '../../base/index.ts';
+import { type Clock, sleep, type Uuid } from '../../base/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { type Alive, decodeAlive } from '../format/alive.ts';
 import { CLUSTERS } from '../format/keys.ts';
@@ -35,7 +35,7 @@ export async function* watchLiveness(options: LivenessOptions): AsyncGenerator<n
     const leftMs = first.modifiedMs + silentMs - storeMs();
     if (leftMs <= 0 || signal.aborted) return false;
     if (isFirst) yield Math.ceil(leftMs / 1_000);
-    await new Promise<void>((resolve) => clock.setTimer(Math.min(leftMs, POLL_INTERVAL_MS), resolve));
+    await sleep(clock, Math.min(leftMs, POLL_INTERVAL_MS));
     const newest = await newestAlive(options);
     if (newest !== undefined && newest.key !== first.key) return true;
   }

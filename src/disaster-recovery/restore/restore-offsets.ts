@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, sleep } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import type { GroupCoordinator, GroupOffsets } from '../../coordinator/index.ts';
 import { ApiError } from '../../metadata/index.ts';
@@ -42,6 +42,6 @@ export async function restoreGroup(options: RestoreOffsetsOptions, offsets: Grou
     if (clock.monotonicMs() > deadlineMs) {
       throw new ApiError(ErrorCode.COORDINATOR_NOT_AVAILABLE, `The group ${offsets.group} has no coordinator.`);
     }
-    await new Promise<void>((resolve) => clock.setTimer(RETRY_MS, resolve));
+    await sleep(clock, RETRY_MS);
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock, Uuid } from '../../base/index.ts';
+import { type Clock, sleep, type Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import { ResourceType } from '../../config/index.ts';
 import { ApiError, type Controller, type Metadata, type TopicImage } from '../../metadata/index.ts';
@@ -39,7 +39,7 @@ export function serveLogEnds(calls: NodeCalls, partitions: Pick<PartitionDirecto
     const deadlineMs = clock.monotonicMs() + TIMEOUT_MS;
     while (areClosed && replicas().some(({ settings }) => settings.remoteSource === '')) {
       if (clock.monotonicMs() > deadlineMs) return [];
-      await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+      await sleep(clock, POLL_MS);
     }
     const led = replicas().filter(({ status }) => status.isLeader);
     const isConfirmed = await Promise.all(led.map((each) => each.confirmLeadership()));

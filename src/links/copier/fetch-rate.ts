@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, TokenBucket } from '../../base/index.ts';
 
 /** Maximum burst: how much unused time may be made up for. */
 const BURST_MS = 250;
@@ -8,19 +8,18 @@ export class FetchRate {
   /** The rate limit; 0: none. */
   bytesPerSecond = 0;
   readonly #clock: Clock;
-  /** Bytes that were fetched ahead of the rate; negative after a pause. */
-  #aheadBytes = 0;
-  #countedMs: number;
+  readonly #bucket: TokenBucket;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#countedMs = clock.monotonicMs();
+    // A debt is never forgiven, except while there is no limit.
+    const options = { burstSeconds: BURST_MS / 1000, debtSeconds: Number.MAX_SAFE_INTEGER };
+    this.#bucket = new TokenBucket(0, clock.monotonicMs(), options);
   }
 
   /** The time until the next fetch may begin. */
   get delayMs(): number {
-    this.count(0);
-    return this.#aheadBytes <= 0 ? 0 : (this.#aheadBytes / this.bytesPerSecond) * 1000;
+    return this.count(0);
   }
 
   /** The size of a response that keeps the rate even. */
@@ -28,11 +27,9 @@ export class FetchRate {
     return this.bytesPerSecond === 0 ? Number.POSITIVE_INFINITY : Math.ceil((this.bytesPerSecond * BURST_MS) / 1000);
   }
 
-  count(bytes: number): void {
-    const nowMs = this.#clock.monotonicMs();
-    const bytesPerMs = this.bytesPerSecond / 1000;
-    const ahead = Math.max(-bytesPerMs * BURST_MS, this.#aheadBytes - (nowMs - this.#countedMs) * bytesPerMs);
-    this.#aheadBytes = bytesPerMs === 0 ? 0 : ahead + bytes;
-    this.#countedMs = nowMs;
+  /** Returns the new `delayMs`. */
+  count(bytes: number): number {
+    this.#bucket.rate = this.bytesPerSecond;
+    return this.#bucket.use(bytes, this.#clock.monotonicMs());
   }
 }

@@ -1,4 +1,4 @@
-import { Steps } from '../../base/index.ts';
+import { Steps, sleep, withTimeout } from '../../base/index.ts';
 import {
   type BrokerAddress,
   EARLIEST,
@@ -247,14 +247,9 @@ export class Lane {
   }
 
   /** Sleeps, but ends early when `until` resolves. */
-  #sleep(delayMs: number, until?: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#context.services.clock.setTimer(delayMs, resolve);
-      void until?.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+  async #sleep(delayMs: number, until?: Promise<unknown>): Promise<void> {
+    const { clock } = this.#context.services;
+    await (until === undefined ? sleep(clock, delayMs) : withTimeout(clock, delayMs, until, () => {}));
   }
 }
 

@@ -1,4 +1,4 @@
-import { Limiter } from '../../base/index.ts';
+import { Limiter, sleep } from '../../base/index.ts';
 import {
   byTopicAndPartition,
   type KafkaClient,
@@ -60,7 +60,7 @@ export async function compareGroups(options: GroupComparisonOptions): Promise<Gr
         return { group: name.group, topic, partition, source, here, result: resultOf(source, here) };
       });
       if (rows.every(({ here }) => here !== null) || clock.monotonicMs() >= deadlineMs) return rows;
-      await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+      await sleep(clock, POLL_MS);
     }
   };
   const hidden: string[] = [];

@@ -1,4 +1,4 @@
-import { type Clock, counted, Limiter } from '../../base/index.ts';
+import { type Clock, counted, Limiter, sleep } from '../../base/index.ts';
 import {
   EARLIEST,
   existingTopics,
@@ -215,7 +215,7 @@ async function endOfCopy({ clients, topic, partition, to, signal }: Comparison, 
     signal?.throwIfAborted();
     const { offset } = (await findOffsets(clients.copy, topic, [partition], LATEST, false)).get(partition)!;
     if (offset >= to || clock.monotonicMs() >= deadlineMs) return offset;
-    await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+    await sleep(clock, POLL_MS);
   }
 }
 

@@ -1,3 +1,4 @@
+import { withTimeout } from '../../base/index.ts';
 import { LATEST, offsetsAt, partitionKey } from '../../client/index.ts';
 import type { Link, LinkServices, TopicStatus } from '../types.ts';
 import { openSource } from './open-source.ts';
@@ -32,8 +33,7 @@ export async function withPresentEnds(
       const same = unknown.filter(({ topic, sourceTopicId }) => !isOtherTopic(sourceTopicId, ids.get(topic)!));
       return offsetsAt(source, same, LATEST);
     };
-    const timeout = new Promise<undefined>((resolve) => services.clock.setTimer(TIMEOUT_MS, () => resolve(undefined)));
-    return Promise.race([read(), timeout]).finally(() => source.close());
+    return withTimeout(services.clock, TIMEOUT_MS, read(), () => undefined).finally(() => source.close());
   };
   const ends = await ask().catch(() => undefined);
   return topics.map((topic) => ({

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, withTimeout } from '../../base/index.ts';
 import { type CommittedOffset, LATEST, offsetsAt, partitionKey, type TopicPartition } from '../../client/index.ts';
 import type { FirstJoin, FirstRead } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -136,14 +136,9 @@ export class GroupGate {
       this.#waiting.set(key, waiting);
     }
     const decision = this.#sharedDecision(request, waiting);
-    return new Promise((resolve) => {
-      const sentence = (reason: string): string => `The link ${this.#sides.link.name} holds the group: ${reason}.`;
-      const timer = this.#clock.setTimer(ANSWER_MS, () => resolve(sentence('the source has not answered yet')));
-      void decision.then((reason) => {
-        timer.cancel();
-        resolve(reason === undefined ? undefined : sentence(reason));
-      });
-    });
+    return withTimeout(this.#clock, ANSWER_MS, decision, () => 'the source has not answered yet').then((reason) =>
+      reason === undefined ? undefined : `The link ${this.#sides.link.name} holds the group: ${reason}.`,
+    );
   }
 
   async #sharedDecision(request: Request, waiting: Waiting): Promise<string | undefined> {

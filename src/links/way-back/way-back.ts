@@ -1,4 +1,4 @@
-import { Limiter } from '../../base/index.ts';
+import { Limiter, sleep } from '../../base/index.ts';
 import {
   type CommittedOffset,
   commitOffsets,
@@ -227,7 +227,7 @@ async function waitForTransaction(
   const { clock } = clients.copy;
   if (clock.monotonicMs() >= deadlineMs)
     throw new Error(`a transaction is open ${where}: wait for its timeout, or end it (see "chronik transaction")`);
-  await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+  await sleep(clock, POLL_MS);
   signal?.throwIfAborted();
 }
 

@@ -2,7 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import type { JWTVerifyGetKey } from 'jose';
-import type { Clock, Logger } from '../../base/index.ts';
+import { type Clock, type Logger, sleep, withTimeout } from '../../base/index.ts';
 import { askIssuer } from './issuer-request.ts';
 
 /** Minimum time between two requests, so that tokens with made-up key ids cannot flood the issuer. */
@@ -108,7 +108,7 @@ export class IssuerKeys {
 
   async #fetch(): Promise<string> {
     const pauseMs = this.#askedMs + REQUEST_PAUSE_MS - this.#clock.monotonicMs();
-    if (pauseMs > 0) await new Promise<void>((resolve) => this.#clock.setTimer(pauseMs, resolve));
+    if (pauseMs > 0) await sleep(this.#clock, pauseMs);
     this.#askedMs = this.#clock.monotonicMs();
     const { keys, tls } = this.#source;
     const { status, text } = await askIssuer(keys, { tls: tls?.(), signal: this.#closing.signal });
@@ -132,13 +132,7 @@ export class IssuerKeys {
   }
 
   #atMost(timeoutMs: number, work: Promise<void>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#clock.setTimer(timeoutMs, resolve);
-      void work.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    return withTimeout(this.#clock, timeoutMs, work, () => {});
   }
 }
 

@@ -1,6 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { packageFolder } from '../../base/index.ts';
+import { forkProgram, onChildEnd, sendToChild } from '../../base/index.ts';
 import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import { ExitCode } from '../process/exit-code.ts';
@@ -27,18 +26,12 @@ export class LoopProcess {
   /** Forks the child process, which begins to load its code. */
   constructor(loop: number) {
     this.loop = loop;
-    const { fork } = process.getBuiltinModule('node:child_process');
-    const child = fork(fileURLToPath(new URL('bin/launch.mjs', packageFolder)), ['main', 'loop'], {
-      serialization: 'advanced',
-    });
+    const child = forkProgram(['main', 'loop'], { serialization: 'advanced' });
     this.#child = child;
     this.#started.promise.catch(() => {});
     this.#loaded.promise.catch(() => {});
     child.on('message', (message: FromLoop) => this.#receive(message));
-    child.once('error', (error) => this.#noteEnd(error.message));
-    child.once('exit', (code, signal) =>
-      this.#noteEnd(signal === null ? `exit code ${code}` : `signal ${signal}`, code),
-    );
+    onChildEnd(child, (reason, code) => this.#noteEnd(reason, code));
   }
 
   /** Resolves when the loop serves clients. `optionsWith` receives its reserved port. Throws StartError. */
@@ -81,11 +74,10 @@ export class LoopProcess {
   }
 
   #send(message: ToLoop): void {
-    // A send error means that the process has exited, which the `exit` event reports.
-    if (this.#child.connected) this.#child.send(message, () => {});
+    sendToChild(this.#child, message);
   }
 
-  #noteEnd(reason: string, code?: number | null): void {
+  #noteEnd(reason: string, code: number | null): void {
     // The exit code tells supervisors whether a restart helps.
     const cause = code === ExitCode.StartAgain ? { code: 'EAGAIN' } : undefined;
     const message = `Event loop ${this.loop} of this node has ended: ${reason}. Its log lines say why.`;

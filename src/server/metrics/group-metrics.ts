@@ -1,4 +1,4 @@
-import { familyHead, familyText, labelsText, runInSteps, sampleText } from '../../base/index.ts';
+import { familyHead, familyText, labelsText, runInSteps, sampleText, withTimeout } from '../../base/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import { lagOf } from '../../protocol/index.ts';
@@ -37,10 +37,8 @@ export async function endOffsetsFor(
     }
   }
   if (names.size === 0 || names.has(LAG.name)) await runInSteps(clock, findMissing());
-  const { promise: late, resolve } = Promise.withResolvers<undefined>();
-  const timer = clock.setTimer(LEADERS_MS_MAX, () => resolve(undefined));
-  const remote = await Promise.race([groups.shareStates.endOffsets([...elsewhere.values()]), late]);
-  timer.cancel();
+  const asked = groups.shareStates.endOffsets([...elsewhere.values()]);
+  const remote = await withTimeout(clock, LEADERS_MS_MAX, asked, () => undefined);
   return (topic, partition) =>
     partitions.get(topic, partition)?.status.highWatermark ?? remote?.get(`${topic}/${partition}`) ?? null;
 }

@@ -1,12 +1,11 @@
 // Tests are often written in JavaScript, where no compiler finds a mistake in the options.
+import { isObject } from '../../base/index.ts';
 import { ConfigError } from '../../config/index.ts';
 import type { ChronikOptions, ChronikTopic } from '../options.ts';
 
 type TestOption = 'nodes' | 'seed' | 'firstNodeId' | 'kafkaLimits';
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const TEXT: Rule = ['a string', (value) => typeof value === 'string'];
 /** Numbers from environment variables are strings. */
 const NUMBER: Rule = ['a whole number', (value) => /^-?\d+$/.test(String(value))];

@@ -1,8 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
-import { fileURLToPath } from 'node:url';
-import { Channel, type Logger, packageFolder } from '../../base/index.ts';
+import { Channel, forkProgram, type Logger, onChildEnd } from '../../base/index.ts';
 import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb, WebUser } from '../../web/api/index.ts';
 import { failureOf, LastOutput } from './failure.ts';
 import { refuse } from './refusal.ts';
@@ -51,16 +50,13 @@ export class WebProcess {
   readonly #channel = new Channel((message) => this.#send(message), {
     ask: (question) => this.#answer(question),
   } satisfies ServerMethods);
-  #end: Promise<void> | undefined;
   #handedOver = 0;
   #isReady = false;
   #isEnding = false;
 
   constructor(options: WebProcessOptions) {
     this.#options = options;
-    // Loaded here, because most servers never need it.
-    const { fork } = process.getBuiltinModule('node:child_process');
-    const child = fork(fileURLToPath(new URL('bin/launch.mjs', packageFolder)), ['web'], {
+    const child = forkProgram(['web'], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
     });
@@ -74,12 +70,10 @@ export class WebProcess {
       clearTimeout(late);
       clearInterval(slow);
     };
-    const end = (reason: string): void => {
+    onChildEnd(child, (reason) => {
       stopTimers();
-      this.#end ??= this.#noteEnd(reason);
-    };
-    child.on('error', (error) => end(error.message));
-    child.once('exit', (code, signal) => end(signal === null ? `exit code ${code}` : `signal ${signal}`));
+      void this.#noteEnd(reason);
+    });
     // Without free file handles there is no process, no stream and no channel; `error` follows.
     if (child.pid === undefined || child.stderr === null) return;
     this.#output.read(child.stderr);

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, Pacer } from '../../base/index.ts';
 
 /** Unused time that may be made up for, so that short pauses do not lower the rate. */
 const CREDIT_MS = 1_000;
@@ -10,8 +10,7 @@ export class CopyPace {
   readonly #defer: (callback: () => void) => void;
   /** Ends with the turn that was given away last. */
   #turn = Promise.resolve();
-  /** When everything that was let through so far is paid for. */
-  #paidMs = 0;
+  readonly #pacer = new Pacer(CREDIT_MS);
 
   /** `bytesPerSecondMax` is called each time, because it may change. `defer` runs a callback in a later turn. */
   constructor(clock: Clock, bytesPerSecondMax: () => number, defer: (callback: () => void) => void) {
@@ -23,8 +22,8 @@ export class CopyPace {
   /** Resolves when `bytes` may be read. Rejects with the signal's reason. */
   async take(bytes: number, signal: AbortSignal): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
-    const waitMs = this.#paidMs - nowMs;
-    this.#paidMs = Math.max(this.#paidMs, nowMs - CREDIT_MS) + (bytes * 1_000) / this.#bytesPerSecondMax();
+    const waitMs = this.#pacer.delayMs(nowMs);
+    this.#pacer.count(bytes, this.#bytesPerSecondMax(), nowMs);
     if (waitMs > 0) await this.#wait(waitMs, signal);
     this.#turn = this.#turn.then(() => new Promise((resolve) => this.#defer(resolve)));
     await this.#turn;

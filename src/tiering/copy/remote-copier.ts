@@ -1,5 +1,5 @@
 import type { CopyError } from '../../api/index.ts';
-import { runInSteps, type Timer } from '../../base/index.ts';
+import { runInSteps, type Timer, withTimeout } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { CopyMetrics } from './copy-metrics.ts';
@@ -141,10 +141,7 @@ export class RemoteCopier {
     this.#retryTimer?.cancel();
     for (const { abort } of this.#running.values()) abort.abort();
     const ended = Promise.all([...this.#running.values()].map((each) => each.ended));
-    const late = Promise.withResolvers<void>();
-    const timer = this.#options.clock.setTimer(CLOSE_MS_MAX, late.resolve);
-    await Promise.race([ended, late.promise]);
-    timer.cancel();
+    await withTimeout(this.#options.clock, CLOSE_MS_MAX, ended, () => {});
   }
 
   #uploaderOf(partition: CopiedPartition): SegmentUploader {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Clock, Limiter, type Logger, type Timer } from '../../base/index.ts';
+import { type Clock, Limiter, type Logger, sleep, type Timer } from '../../base/index.ts';
 import type { Disk } from '../../log/index.ts';
 import { EvictionOrder } from './eviction-order.ts';
 import type { RemoteReadMetrics } from './metrics.ts';
@@ -157,9 +157,7 @@ export class CacheFiles {
 
   #pause(writtenBytes: number): Promise<void> {
     if (this.#isClosed) return Promise.resolve();
-    return new Promise((resolve) => {
-      this.#options.clock.setTimer((writtenBytes * 1000) / WRITTEN_BYTES_PER_SECOND, resolve);
-    });
+    return sleep(this.#options.clock, (writtenBytes * 1000) / WRITTEN_BYTES_PER_SECOND);
   }
 
   #note(name: string, lengthBytes: number): void {

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, sleep } from '../../base/index.ts';
 import type { Offset, RemoteHead } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { RemoteFormatError, type RemoteManifest } from '../format/index.ts';
@@ -90,6 +90,6 @@ export class Catalog {
   }
 
   #pause(): Promise<void> {
-    return new Promise((resolve) => void this.#clock.setTimer(LOOK_MS, resolve));
+    return sleep(this.#clock, LOOK_MS);
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, sleep } from '../../base/index.ts';
 import type {
   AbortedTransaction,
   LogError,
@@ -180,7 +180,7 @@ export class RemoteLog implements RemoteSegments {
     const { waitingMax, waitMsMax } = settings();
     if (queue.size + chunks.waiting >= waitingMax) {
       // Too many loads are waiting already: the client retries.
-      await new Promise<void>((resolve) => void clock.setTimer(waitMsMax, resolve));
+      await sleep(clock, waitMsMax);
       return;
     }
     try {

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../base/index.ts';
+import { type Clock, Pacer, type Timer } from '../../base/index.ts';
 import type { RemoteReadSettings } from './settings.ts';
 
 /** Why something is loaded; may change while it waits for its turn. */
@@ -22,8 +22,7 @@ export class RequestQueue {
   readonly #settings: () => RemoteReadSettings;
   readonly #waiting = new Set<Waiting>();
   #running = 0;
-  /** Monotonic time from which the rate allows the next request. */
-  #nextMs = 0;
+  readonly #pacer = new Pacer();
   #timer: Timer | undefined;
 
   constructor(clock: Clock, settings: () => RemoteReadSettings) {
@@ -60,8 +59,9 @@ export class RequestQueue {
     const { requestsMax, bytesPerSecondMax } = this.#settings();
     while (this.#running < requestsMax && this.#waiting.size > 0) {
       const nowMs = this.#clock.monotonicMs();
-      if (this.#nextMs > nowMs) {
-        this.#timer ??= this.#clock.setTimer(Math.ceil(this.#nextMs - nowMs), () => {
+      const delayMs = this.#pacer.delayMs(nowMs);
+      if (delayMs > 0) {
+        this.#timer ??= this.#clock.setTimer(Math.ceil(delayMs), () => {
           this.#timer = undefined;
           this.#next();
         });
@@ -70,7 +70,7 @@ export class RequestQueue {
       const next = this.#first();
       this.#waiting.delete(next);
       this.#running++;
-      this.#nextMs = nowMs + (next.sizeBytes * 1000) / bytesPerSecondMax;
+      this.#pacer.count(next.sizeBytes, bytesPerSecondMax, nowMs);
       next.begin();
     }
   }

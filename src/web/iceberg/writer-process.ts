@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Channel, type ChannelMessage, workerFile } from '../../base/index.ts';
+import { Channel, type ChannelMessage, sendToChild, workerFile } from '../../base/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebHost } from '../api/index.ts';
 import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
@@ -39,8 +39,7 @@ export class WriterProcess {
     });
     this.#child = child;
     killFirst(child.pid);
-    // A send error means that the process has exited, which `close` reports.
-    const send = (message: ToWriter): void => void child.send?.(message, () => {});
+    const send = (message: ToWriter): void => sendToChild(child, message);
     const methods: WriterHost = {
       ...schemaMethods(schemas),
       ask: ({ name, parameter }) => ownNode.ask(name, parameter as never),

@@ -1,3 +1,4 @@
+import { isObject } from '../../base/index.ts';
 import { type Metadata, PHASES, type Rule, type RuleSet, toMetadata, toRuleSet } from './contract.ts';
 import { errors, InvalidSchemaError } from './errors.ts';
 
@@ -10,8 +11,6 @@ const ENVIRONMENTS = ['ALL', 'CLIENT', 'GATEWAY', 'SERVER', 'NONE'];
 /** A check for a field, and its description for error messages. */
 type Form = readonly [fits: (value: unknown) => boolean, name: string];
 
-const isObject = (value: unknown): value is object =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const TEXT: Form = [(value) => typeof value !== 'object', 'a text'];
 const LIST: Form = [(value) => Array.isArray(value) && value.every(TEXT[0]), 'a list of texts'];
 const TEXTS: Form = [(value) => isObject(value) && Object.values(value).every(TEXT[0]), 'an object with texts'];

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Channel, type ChannelMessage, workerFile } from '../../base/index.ts';
+import { Channel, type ChannelMessage, onChildEnd, sendToChild, workerFile } from '../../base/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebServices } from '../api/index.ts';
 import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
@@ -41,8 +41,7 @@ export class EngineProcess {
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));
-    child.once('error', () => this.#end());
-    child.once('exit', () => this.#end());
+    onChildEnd(child, () => this.#end());
   }
 
   static async start(services: WebServices, limits: EngineLimits): Promise<EngineProcess> {
@@ -156,7 +155,7 @@ export class EngineProcess {
   }
 
   #send(message: ToEngine): void {
-    if (this.#child.connected) this.#child.send(message, () => {});
+    sendToChild(this.#child, message);
   }
 
   #end(): void {

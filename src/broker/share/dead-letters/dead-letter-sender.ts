@@ -1,6 +1,5 @@
 import { NodeRequestError, type NodeRequests } from '../../../api/index.ts';
-import type { Clock, Logger } from '../../../base/index.ts';
-import { backoffMs } from '../../../base/index.ts';
+import { backoffMs, type Clock, type Logger, sleep } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
 import type { ShareGroupSettings } from '../../../coordinator/index.ts';
 import type { Controller, MetadataView, TopicImage } from '../../../metadata/index.ts';
@@ -68,7 +67,7 @@ export class DeadLetterSender implements DeadLetterQueue {
         return;
       }
       const delayMs = backoffMs(failures, RETRY_DELAY_MS);
-      await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve));
+      await sleep(clock, delayMs);
     }
   }
 

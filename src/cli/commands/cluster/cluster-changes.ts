@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AdminClient } from '../../../admin/index.ts';
 import { formatAddress } from '../../../base/index.ts';
 import type { Progress, RebalancePlan } from '../../../cluster/index.ts';
@@ -134,7 +135,7 @@ async function waitForMoves(client: AdminClient, moves: readonly PartitionMove[]
       const message = moving.length === 0 ? 'replicas are in their places' : work;
       progress.step({ message, done: wanted.size - moving.length, total: wanted.size });
       if (moving.length === 0) return;
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
   });
 }

@@ -5,6 +5,7 @@ import {
   CLUSTER_RESOURCE,
   type RequestContext,
 } from '../../../api/index.ts';
+import { withTimeout } from '../../../base/index.ts';
 import { ApiError } from '../../../metadata/index.ts';
 import { initProducerIdApi } from '../../../protocol/generated/init-producer-id.ts';
 import { ErrorCode, type InitProducerIdRequest, type InitProducerIdResponseInput } from '../../../protocol/index.ts';
@@ -84,13 +85,12 @@ function newProducer({ producerIds }: TransactionCoordinator): InitProducerIdRes
 function reserveId({ producerIds, runtime }: TransactionCoordinator): Promise<boolean> | boolean {
   const reserving = producerIds.reserve();
   if (reserving === undefined) return true;
-  return new Promise((resolve, reject) => {
-    const timer = runtime.clock.setTimer(BLOCK_WAIT_MS, () => resolve(false));
-    reserving
-      .then(
-        () => resolve(true),
-        (error: unknown) => (error instanceof ApiError ? resolve(false) : reject(error)),
-      )
-      .finally(() => timer.cancel());
-  });
+  const reserved = reserving.then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof ApiError) return false;
+      throw error;
+    },
+  );
+  return withTimeout(runtime.clock, BLOCK_WAIT_MS, reserved, () => false);
 }

@@ -1,5 +1,5 @@
 import type { NodeRequests } from '../../../api/index.ts';
-import type { Clock } from '../../../base/index.ts';
+import { type Clock, sleep } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
 import { type MetadataView, TRANSACTION_STATE } from '../../../metadata/index.ts';
 import { coordinatorPartition, ErrorCode } from '../../../protocol/index.ts';
@@ -44,7 +44,7 @@ export class ClusterParticipant implements TransactionParticipant {
       const isRepeated = isCoordinatorBusy(errorCode) || errorCode === ErrorCode.OPERATION_NOT_ATTEMPTED;
       if (!isRepeated || clock.monotonicMs() >= endMs) return clientErrorOf(errorCode, command);
       const pauseMs = config.number('add.partitions.to.txn.retry.backoff.ms');
-      await new Promise<void>((resolve) => clock.setTimer(pauseMs, resolve));
+      await sleep(clock, pauseMs);
     }
   }
 

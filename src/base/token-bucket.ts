@@ -1,4 +1,4 @@
-interface RateLimitOptions {
+interface TokenBucketOptions {
   /** Burst capacity, in seconds of the rate. */
   readonly burstSeconds: number;
   /** Maximum throttle time; debt beyond it is forgiven. */
@@ -6,12 +6,12 @@ interface RateLimitOptions {
 }
 
 /** Defaults for request time and connection quotas. */
-const USUAL: RateLimitOptions = { burstSeconds: 1, debtSeconds: 10 };
+const USUAL: TokenBucketOptions = { burstSeconds: 1, debtSeconds: 10 };
 
-/** A token bucket: limits usage to a rate per second by pausing a client after it exceeds its credit. */
-export class RateLimit {
+/** Limits usage to a rate per second by pausing a client after it exceeds its credit. */
+export class TokenBucket {
   rate: number;
-  readonly #options: RateLimitOptions;
+  readonly #options: TokenBucketOptions;
   /** Available credit; negative if the client is in debt. */
   #credit: number;
   #countedMs: number;

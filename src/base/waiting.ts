@@ -1,0 +1,38 @@
+import type { Clock } from './clock.ts';
+
+export function sleep(clock: Clock, delayMs: number): Promise<void> {
+  return new Promise((resolve) => void clock.setTimer(delayMs, resolve));
+}
+
+/**
+ * Settles like `work`, or after `timeoutMs` with what `onTimeout` returns or throws. The work then goes on, and its
+ * result or failure is ignored.
+ */
+export function withTimeout<Result, Late>(
+  clock: Clock,
+  timeoutMs: number,
+  work: Promise<Result>,
+  onTimeout: () => Late,
+): Promise<Result | Late> {
+  return new Promise((resolve, reject) => {
+    const timer = clock.setTimer(timeoutMs, () => {
+      try {
+        resolve(onTimeout());
+      } catch (error) {
+        reject(error);
+      }
+    });
+    const cancel = (): void => timer.cancel();
+    work.then(cancel, cancel);
+    work.then(resolve, reject);
+  });
+}
+
+/** Whether `work` succeeds within `timeoutMs`. It goes on after that. */
+export function succeedsWithin(clock: Clock, timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
+  const succeeded = work.then(
+    () => true,
+    () => false,
+  );
+  return withTimeout(clock, timeoutMs, succeeded, () => false);
+}
