@@ -5,11 +5,11 @@ import {
   type CommitCommand,
   type CommitResult,
   commitLinkedOffsets,
-  dropLinkedOffsets,
   commitOffsets,
   deleteGroup,
   deleteOffsets,
   deleteOffsetsOfTopics,
+  dropLinkedOffsets,
   expireOffsets,
   fetchOffsets,
   listGroup,
@@ -259,7 +259,9 @@ describe('Expiry and deletion of offsets', () => {
     const harness = new CoreHarness();
     const copied = { topic: 't', topicId: ZERO_UUID, partition: 0, offset: 5 };
     const copy = () =>
-      harness.ask((reply) => commitLinkedOffsets(harness.core, GROUP, [{ ...copied, metadata: '', goesBack: false }], reply));
+      harness.ask((reply) =>
+        commitLinkedOffsets(harness.core, GROUP, [{ ...copied, metadata: '', goesBack: false }], reply),
+      );
     const drop = (offset: number): number => {
       harness.ask((reply) => dropLinkedOffsets(harness.core, GROUP, [{ ...copied, offset }], reply));
       return committed(harness);
