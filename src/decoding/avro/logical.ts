@@ -1,6 +1,14 @@
 // Converts the numbers and bytes of Avro's logical types to and from JSON.
 import type { Logical } from '../../schemas/index.ts';
-import { decimalParts, SCALE_MAX, scaled, signedBytes, signedInteger, unscaled } from '../values/big-numbers.ts';
+import {
+  decimalParts,
+  POWERS_OF_TEN,
+  SCALE_MAX,
+  scaled,
+  signedBytes,
+  signedInteger,
+  unscaled,
+} from '../values/big-numbers.ts';
 import { ByteReader } from '../values/byte-reader.ts';
 import { ByteWriter, integerOf, isObject, numberText } from '../values/byte-writer.ts';
 import {
@@ -41,6 +49,9 @@ export function fromBytes(bytes: Buffer, logical: Logical | undefined): unknown 
 }
 
 export function decimalOfBytes(bytes: Buffer, scale: number): unknown {
+  // Six bytes have at most 15 digits, which a double keeps.
+  if (bytes.length > 0 && bytes.length <= 6 && scale >= 0 && scale < POWERS_OF_TEN.length)
+    return bytes.readIntBE(0, bytes.length) / POWERS_OF_TEN[scale]!;
   const digits = signedInteger(bytes);
   return digits === undefined || Math.abs(scale) > SCALE_MAX ? undefined : scaled(digits, scale);
 }

@@ -3,7 +3,7 @@ import type { AvroType, Logical } from '../../schemas/index.ts';
 import { decimalOfBytes } from '../avro/logical.ts';
 import { SCALE_MAX } from '../values/big-numbers.ts';
 import { bytesOf, isObject } from '../values/byte-writer.ts';
-import { dateText, momentText } from '../values/moments.ts';
+import { clockText, dateText, momentText } from '../values/moments.ts';
 
 /** Returns a value that it cannot convert unchanged. */
 export type Convert = (value: unknown) => unknown;
@@ -31,7 +31,7 @@ const time = (units: number): Meaning =>
   meaning(
     'time',
     units,
-    ofInteger((value) => clockText(BigInt(value), units)),
+    ofInteger((value) => durationText(value, units)),
   );
 /** Debezium takes a time without a zone for UTC, and the text says so. */
 const timestamp = (kind: 'timestamp' | 'local-timestamp', units: number): Meaning =>
@@ -87,9 +87,8 @@ function decimal(digits: unknown, scale: unknown): unknown {
 }
 
 /** Databases also have the time 24:00:00, and some have longer and negative ones. */
-function clockText(value: bigint, units: number): string {
-  if (value < 0n) return `-${clockText(-value, units)}`;
-  const seconds = value / BigInt(units);
-  const parts = [seconds / 3_600n, (seconds / 60n) % 60n, seconds % 60n].map((each) => String(each).padStart(2, '0'));
-  return `${parts.join(':')}.${String(value % BigInt(units)).padStart(String(units).length - 1, '0')}`;
+function durationText(value: number | bigint, units: number): unknown {
+  if (typeof value === 'bigint') return value;
+  const rest = Math.abs(value) % units;
+  return `${value < 0 ? '-' : ''}${clockText((Math.abs(value) - rest) / units, rest, units)}`;
 }

@@ -6,6 +6,9 @@ const BYTES_MAX = 400;
 /** Maximum scale of decimals that carry their own scale. */
 export const SCALE_MAX = 1_000;
 
+/** The powers of ten that a double holds exactly. */
+export const POWERS_OF_TEN = Array.from({ length: 23 }, (_, exponent) => Number(`1e${exponent}`));
+
 /** An integer in two's complement, most significant byte first; undefined if it is too long to be a number. */
 export function signedInteger(bytes: Buffer): bigint | undefined {
   if (bytes.length > BYTES_MAX) return undefined;

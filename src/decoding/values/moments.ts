@@ -1,5 +1,6 @@
 /** Converts dates and times of binary formats to and from ISO 8601 text, keeping their precision. */
 
+const DAY_SECONDS = 86_400;
 const DAY_MS = 86_400_000;
 const DATE_MS_MAX = 8.64e15;
 
@@ -8,17 +9,35 @@ const DATE_MS_MAX = 8.64e15;
  * outside the range of dates.
  */
 export function momentText(value: number | bigint, unitsPerSecond: number, zone = 'Z'): string | number | bigint {
-  const units = BigInt(value);
-  const perSecond = BigInt(unitsPerSecond);
-  const rest = ((units % perSecond) + perSecond) % perSecond;
-  const ms = Number((units - rest) / perSecond) * 1_000;
-  if (Math.abs(ms) > DATE_MS_MAX) return value;
-  return `${new Date(ms).toISOString().slice(0, -5)}${fraction(Number(rest), unitsPerSecond)}${zone}`;
+  let [seconds, rest] = [0, 0];
+  if (typeof value === 'number' && Number.isSafeInteger(value)) {
+    rest = value % unitsPerSecond;
+    seconds = (value - rest) / unitsPerSecond;
+  } else {
+    rest = Number(BigInt(value) % BigInt(unitsPerSecond));
+    seconds = Number(BigInt(value) / BigInt(unitsPerSecond));
+  }
+  if (rest < 0) [seconds, rest] = [seconds - 1, rest + unitsPerSecond];
+  if (Math.abs(seconds * 1_000) > DATE_MS_MAX) return value;
+  const days = Math.floor(seconds / DAY_SECONDS);
+  return `${dateText(days)}T${clockText(seconds - days * DAY_SECONDS, rest, unitsPerSecond)}${zone}`;
 }
 
 export function dateText(days: number | bigint): string | number | bigint {
   const ms = Number(days) * DAY_MS;
-  return Math.abs(ms) > DATE_MS_MAX ? days : new Date(ms).toISOString().split('T')[0]!;
+  if (Math.abs(ms) > DATE_MS_MAX) return days;
+  const date = new Date(ms);
+  const year = date.getUTCFullYear();
+  // toISOString takes several times as long.
+  if (year < 1_000 || year > 9_999) return date.toISOString().split('T')[0]!;
+  return `${year}-${twoDigits(date.getUTCMonth() + 1)}-${twoDigits(date.getUTCDate())}`;
+}
+
+/** Hours, minutes and seconds, with `rest` as their fraction. */
+export function clockText(seconds: number, rest: number, unitsPerSecond: number): string {
+  const [hours, minutes] = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60];
+  const fraction = String(unitsPerSecond + rest).slice(1) || '0';
+  return `${twoDigits(hours)}:${twoDigits(minutes)}:${twoDigits(seconds % 60)}.${fraction}`;
 }
 
 export function timeText(value: number | bigint, unitsPerSecond: number): string | number | bigint {
@@ -26,8 +45,8 @@ export function timeText(value: number | bigint, unitsPerSecond: number): string
   return typeof text === 'string' && text.startsWith('1970-01-01T') ? text.slice(11) : value;
 }
 
-function fraction(value: number, unitsPerSecond: number): string {
-  return `.${String(value).padStart(String(unitsPerSecond).length - 1, '0')}`;
+function twoDigits(value: number): string {
+  return value < 10 ? `0${value}` : String(value);
 }
 
 const DATE = String.raw`(\d{4}|[+-]\d{4,6})-(\d\d)-(\d\d)`;

@@ -4,14 +4,17 @@ import { parseDate, parseMoment, parseTime } from '../../../decoding/index.ts';
 const MICROS_PER_SECOND = 1_000_000;
 /** Most readers support the years 1 to 9999. */
 const [DAYS_MIN, DAYS_MAX] = [-719_162, 2_932_896];
+const DAY_MS = 86_400_000;
 const DAY_MICROS = 86_400_000_000n;
 const [MICROS_MIN, MICROS_END] = [BigInt(DAYS_MIN) * DAY_MICROS, BigInt(DAYS_MAX + 1) * DAY_MICROS];
+const DECODED_DATE = /^[1-9]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])$/;
 /** A time in milliseconds or microseconds as the decoders write it, from the year 1000 on. */
 const DECODED_TIME =
   /^[1-9]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d\.\d{3}(?:\d{3})?Z$/;
 
 export function daysOf(value: unknown): number | undefined {
-  const days = typeof value === 'string' ? parseDate(value) : undefined;
+  if (typeof value !== 'string') return undefined;
+  const days = DECODED_DATE.test(value) ? decodedDays(value) : parseDate(value);
   return days !== undefined && days >= DAYS_MIN && days <= DAYS_MAX ? days : undefined;
 }
 
@@ -21,17 +24,26 @@ export function microsOf(value: unknown): bigint | undefined {
   return DECODED_TIME.test(value) ? decodedMicros(value) : inRange(parseMoment(value, MICROS_PER_SECOND));
 }
 
+/** Fast path of parseDate for texts that begin with DECODED_DATE. */
+function decodedDays(text: string): number | undefined {
+  const [year, month, day] = [digits(text, 0, 4), digits(text, 5, 7) - 1, digits(text, 8, 10)];
+  const ms = Date.UTC(year, month, day);
+  return day > 28 && ms >= Date.UTC(year, month + 1) ? undefined : ms / DAY_MS;
+}
+
 /** Fast path of parseMoment for texts that match DECODED_TIME. */
 function decodedMicros(text: string): bigint | undefined {
-  const digits = (from: number, to: number): number => {
-    let number = 0;
-    for (let at = from; at < to; at++) number = 10 * number + text.charCodeAt(at) - 48;
-    return number;
-  };
-  const [year, month] = [digits(0, 4), digits(5, 7) - 1];
-  const ms = Date.UTC(year, month, digits(8, 10), digits(11, 13), digits(14, 16), digits(17, 19), digits(20, 23));
-  if (ms >= Date.UTC(year, month + 1)) return undefined;
-  return BigInt(ms) * 1_000n + BigInt(digits(23, text.length - 1));
+  const days = decodedDays(text);
+  if (days === undefined) return undefined;
+  const seconds = 3_600 * digits(text, 11, 13) + 60 * digits(text, 14, 16) + digits(text, 17, 19);
+  const micros = seconds * MICROS_PER_SECOND + 1_000 * digits(text, 20, 23) + digits(text, 23, text.length - 1);
+  return BigInt(days) * DAY_MICROS + BigInt(micros);
+}
+
+function digits(text: string, from: number, to: number): number {
+  let number = 0;
+  for (let at = from; at < to; at++) number = 10 * number + text.charCodeAt(at) - 48;
+  return number;
 }
 
 export function inRange(micros: bigint | undefined): bigint | undefined {

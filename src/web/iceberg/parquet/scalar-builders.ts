@@ -87,6 +87,7 @@ const LAYOUTS: Readonly<Partial<Record<Primitive, Layout>>> = {
     width: 8,
     exact: (value) => {
       if (Number.isSafeInteger(value)) return value as number;
+      if (typeof value === 'bigint') return BigInt.asIntN(64, value) === value ? value : undefined;
       return isNumber(value) ? integerOf(value, 64) : undefined;
     },
     write: writeLong,
@@ -104,9 +105,14 @@ const LAYOUTS: Readonly<Partial<Record<Primitive, Layout>>> = {
 };
 
 function decimalLayout(scale: number): Layout {
+  const shortScale = Math.min(scale, 6);
+  const [unit, factor] = [Number(`1e${shortScale}`), 10n ** BigInt(scale - shortScale)];
   return {
     width: 16,
     exact: (value) => {
+      // Fast path: a double that a number of up to 15 digits rounds to is printed as that number.
+      const short = typeof value === 'number' && scale <= 18 ? Math.round(value * unit) : Number.NaN;
+      if (Math.abs(short) < 1e15 && short / unit === value) return BigInt(short) * factor;
       const digits = isNumber(value) ? unscaled(numberText(value) ?? '', scale) : undefined;
       return digits !== undefined && digits < DECIMAL_END && digits > -DECIMAL_END ? digits : undefined;
     },
