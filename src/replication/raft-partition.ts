@@ -137,7 +137,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     });
     const remoteHeads = new RemoteHeads(group);
     this.#remoteHeads = remoteHeads;
-    group.setListeners(
+    group.events.setListeners(
       [appends, this, remoteHeads],
       [replicas, appends, transfers, this.elections, this.tasks, remoteHeads, this],
     );

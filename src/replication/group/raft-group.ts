@@ -1,4 +1,4 @@
-import { assert, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
+import { assert, type TransferableBuffer } from '../../base/index.ts';
 import type { LogError, LogProgress, PartitionLog } from '../../log/index.ts';
 import {
   type AppendWork,
@@ -26,18 +26,20 @@ import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotSource } from '../snapshots/snapshot-types.ts';
 import { takeOwnership } from './batch-memory.ts';
 import { CommitInterest } from './commit-interest.ts';
+import { CommitPosition } from './commit-position.ts';
 import { EntryLoader } from './entry-loader.ts';
 import { FollowerChecks } from './follower-checks.ts';
+import { GroupEvents } from './group-events.ts';
 import { GroupMemory } from './group-memory.ts';
+import { GroupSender } from './group-sender.ts';
 import type { StorageOwner } from './group-storage.ts';
 import { GroupTimes } from './group-times.ts';
-import type { EntryListener, GroupContext, GroupOptions, StateListener } from './group-types.ts';
+import type { GroupContext, GroupOptions } from './group-types.ts';
 import { LeadershipChecks } from './leadership-checks.ts';
 import { LogWrites, type WritesOwner } from './log-writes.ts';
 import { openNode } from './open-node.ts';
 import { peerNextIndex } from './peer-next-index.ts';
 import { StorageRetry } from './storage-retry.ts';
-import { isSuperseded } from './superseded.ts';
 
 /** Limit for the rounds of one `pump`: a Raft node that has more to do is in an endless loop. */
 const READY_ROUNDS_MAX = 10_000;
@@ -50,21 +52,20 @@ const NO_MEMBERS: readonly PeerView[] = [];
 /**
  * One member of a Raft group: connects the Raft node with this node's log and with the other members. Entries go to the
  * log and to the peers at the same time, so followers write while their leader does. Messages that depend on durable
- * data are sent when it is durable. All calls to the Raft node are made from here.
+ * data are sent when it is durable. Only this class and its parts call the Raft node.
  */
 export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly id: GroupId;
   readonly log: PartitionLog;
   readonly metrics: GroupMetrics;
   readonly commitInterest: CommitInterest;
+  readonly events: GroupEvents = new GroupEvents();
   /** Whether it is in the scheduler's list of groups to pump. */
   isScheduled = false;
   /** Whether the scheduler omits its ticks. */
   isQuiesced = true;
 
   readonly #context: GroupContext;
-  #entryListeners: readonly EntryListener[] = NO_ITEMS;
-  #stateListeners: readonly StateListener[] = NO_ITEMS;
   readonly #owner: GroupOptions['owner'];
   readonly #times: GroupTimes;
   readonly #snapshots: SnapshotSource | undefined;
@@ -72,6 +73,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   readonly #followerChecks: FollowerChecks;
   readonly #memory: GroupMemory;
   readonly #writes: LogWrites;
+  readonly #sender: GroupSender;
+  readonly #position: CommitPosition;
   readonly #termAtOpen: Term;
   /** Created with the first snapshot, which most groups never get. */
   #installer: SnapshotInstaller | undefined;
@@ -80,16 +83,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   /** Created when the log first rejects writes. */
   #retry: StorageRetry | undefined;
   #node: RaftNode;
-  #committed: Index;
-  /** The last index that `onCached` has reported. */
-  #cached: Index = 0;
-  /**
-   * The commit index that a leader sent with its first append to an empty log; 0 if the log was not empty. Undefined
-   * before.
-   */
-  #emptyUpTo: Index | undefined;
   #failure: LogError | undefined;
-  #wasLeader = false;
   #closed = false;
   #term: Term;
   /** Copies proposals: messages to peers use them for longer than the request lasts. */
@@ -111,9 +105,16 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#followerChecks = new FollowerChecks(options.log, options.context);
     this.#memory = new GroupMemory(options.context.pool, options.log);
     this.#writes = new LogWrites(options.log, this.#memory, options.metrics, this);
+    const { commitInterest } = this;
+    this.#sender = new GroupSender(options, {
+      group: this,
+      followerChecks: this.#followerChecks,
+      memory: this.#memory,
+      commitInterest,
+    });
     this.#node = this.#openNode();
-    this.#committed = this.log.commitIndex;
-    if (this.log.lastIndex > 0) this.#emptyUpTo = 0;
+    // After the node is opened, which commits the log of a sole voter.
+    this.#position = new CommitPosition(options.log, this.#times, this.events);
     this.#term = this.#node.term;
     this.#termAtOpen = this.#term;
     this.#failure = this.log.failure;
@@ -121,12 +122,6 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     if (this.#failure !== undefined) this.#node.onStorageFailed();
     this.log.setProgressListener(this);
     if (this.#node.isUncertain) this.#context.logger.warn(this.#subject(), this.isAlone ? UNCERTAIN_ALONE : UNCERTAIN);
-  }
-
-  /** Sets the receivers of events, which are called in this order. */
-  setListeners(ofEntries: readonly EntryListener[], ofState: readonly StateListener[]): void {
-    this.#entryListeners = ofEntries;
-    this.#stateListeners = ofState;
   }
 
   // --- state, for the partition and the scheduler ---
@@ -151,11 +146,10 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     return this.#node.membership;
   }
   get commitIndex(): Index {
-    return this.#committed;
+    return this.#position.committed;
   }
-  /** The index up to which producers get their acknowledgement, and consumers read. */
   get acknowledgedIndex(): Index {
-    return Math.max(this.#committed, this.#cached);
+    return this.#position.acknowledged;
   }
   /** Whether the write of the newest proposal may wait. */
   get isCaching(): boolean {
@@ -166,7 +160,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
   /** See Partition.hasCaughtUp. */
   get hasCaughtUp(): boolean {
-    return this.isLeader || this.#committed >= (this.#emptyUpTo ?? Number.POSITIVE_INFINITY);
+    return this.isLeader || this.#position.isFilled;
   }
   get failure(): LogError | undefined {
     return this.#failure;
@@ -326,7 +320,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     // A new leader's first entry may skip lost offsets, at which a fetch must not be out of range meanwhile.
     if (message.type === MessageType.VoteResponse) this.writeAppended();
     const isAppend = message.type === MessageType.Append;
-    if (isAppend) this.#emptyUpTo ??= message.commit;
+    if (isAppend) this.#position.onAppend(message.commit);
     if (isAppend && message.entries.length > 0) {
       this.metrics.lastHeartbeatMs = this.#context.clock.monotonicMs();
       this.commitInterest.noteEntries(message.entries);
@@ -340,7 +334,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
 
   #stepSnapshot(message: SnapshotMessage): void {
-    if (message.term >= this.#node.term && message.snapshot.index > this.#committed) {
+    if (message.term >= this.#node.term && message.snapshot.index > this.commitIndex) {
       this.#snapshots?.fetch(this, message);
       return;
     }
@@ -392,20 +386,17 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
       this.#memory.whileSending(() => this.#handle(ready));
     }
     this.#noteCommit();
-    this.#noteCached();
+    if (this.isLeader) this.#position.cacheTo(this.#node.cachedIndex);
     this.#noteQuiescence();
     this.log.peerNextIndex = this.isLeader ? peerNextIndex(this.#node, this.log) : 0;
-    for (const each of this.#entryListeners) each.onProgress?.();
+    this.events.progress();
   }
 
   // --- parts of the output ---
 
   #handle(ready: Ready): void {
     if (ready.append !== undefined) this.#write(ready.append);
-    const { messages } = ready;
-    for (let at = 0; at < messages.length; at++) {
-      if (!isSuperseded(messages[at]!, messages[at + 1])) this.#send(messages[at]!);
-    }
+    this.#sender.sendAll(ready.messages, this.#node);
     for (const load of ready.loads) this.#openLoader().load(this.#node, load);
     this.#checks.take(ready);
     // The log accepts a membership only for an entry that it knows to be committed.
@@ -420,24 +411,6 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     assert(work.snapshot === undefined, 'the core installs only what was received');
     this.#writes.add(work);
     this.#completeWorks();
-  }
-
-  #send(message: Message): void {
-    const { transport } = this.#context;
-    if (transport === undefined || this.#followerChecks.withholds(message, this.#node)) return;
-    if (message.type === MessageType.Append && message.entries.length > 0) {
-      const done = this.#memory.hold(message.entries);
-      if (!transport.send(this.id, message, done)) this.#node.reportUnreachable(message.to);
-      return;
-    }
-    if (message.type === MessageType.AppendResponse) {
-      transport.send(this.id, this.commitInterest.mark(message, this.#node.commitIndex, this.#owner.isWatched));
-      return;
-    }
-    const isTaken = transport.send(this.id, message);
-    if (message.type !== MessageType.Snapshot) return;
-    if (isTaken) this.#snapshots?.sent(this, message.to);
-    else this.#node.reportSnapshot(message.to, false);
   }
 
   #openLoader(): EntryLoader {
@@ -461,7 +434,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
         'the members of a partition changed',
       );
     }
-    this.#emitMembership();
+    this.events.membership();
   }
 
   #noteRole(ready: Ready): void {
@@ -470,38 +443,25 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#memory.detach();
     if (ready.role === 'leader' && !this.isAlone)
       this.#context.logger.info({ ...this.#subject(), term }, 'became leader of a partition');
-    this.#emitRole();
+    this.events.role(this.isLeader);
   }
 
   #noteCommit(): void {
     if (this.#installer?.isInstalling === true || this.#failure !== undefined) return;
-    const index = Math.min(this.#node.commitIndex, this.log.lastIndex);
-    if (index <= this.#committed) return;
-    this.#times.committed(index, index - this.#committed);
-    this.#committed = index;
-    this.log.commitTo(index);
-    for (const each of this.#entryListeners) each.onCommitted?.(index);
-  }
-
-  #noteCached(): void {
-    const index = this.#node.cachedIndex;
-    if (index <= this.acknowledgedIndex || !this.isLeader) return;
-    this.#cached = index;
-    this.log.exposeTo(index);
-    for (const each of this.#entryListeners) each.onCached?.(index);
+    this.#position.commitTo(this.#node.commitIndex);
   }
 
   #noteQuiescence(): void {
     const isQuiesced = this.#node.quiesced || this.#failure !== undefined;
     if (isQuiesced === this.isQuiesced) return;
     this.#context.scheduler.setQuiesced(this, isQuiesced);
-    if (!isQuiesced) for (const each of this.#stateListeners) each.onWake?.();
+    if (!isQuiesced) this.events.wake();
   }
 
   // --- callbacks of the log ---
 
   onWritten(index: Index): void {
-    for (const each of this.#entryListeners) each.onWritten?.(index);
+    this.events.written(index);
   }
 
   onDurable(): void {
@@ -523,11 +483,10 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   #replaced(works: readonly AppendWork[]): void {
     this.#memory.detach();
     this.#writes.restart();
-    this.#committed = Math.max(this.#committed, this.log.commitIndex);
-    this.#cached = 0;
+    this.#position.onReplaced();
     for (const work of works) this.#write(work);
-    for (const each of this.#entryListeners) each.onReplaced?.();
-    this.#emitMembership();
+    this.events.replaced();
+    this.events.membership();
     this.pump();
   }
 
@@ -542,7 +501,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#installer?.cancel();
     this.#memory.abandon();
     this.#node.onStorageFailed();
-    for (const each of this.#entryListeners) each.onFailed?.(error);
+    this.events.failed(error);
     this.pump();
     if (error.reason === 'disk-full') this.#resumeLater();
   }
@@ -581,8 +540,8 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     this.#node = this.#openNode();
     this.#writes.restart();
     if (this.isAlone) this.#node.campaign();
-    this.#emitRole();
-    this.#emitMembership();
+    this.events.role(this.isLeader);
+    this.events.membership();
     this.pump();
   }
 
@@ -612,22 +571,10 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
   }
 
   onTruncating(from: Index): void {
-    this.#cached = Math.min(this.#cached, from - 1);
-    for (const each of this.#entryListeners) each.onTruncated?.(from);
+    this.#position.onTruncating(from);
   }
 
   // --- internal ---
-
-  #emitRole(): void {
-    const { isLeader } = this;
-    const hasLostLeadership = this.#wasLeader && !isLeader;
-    this.#wasLeader = isLeader;
-    for (const each of this.#stateListeners) each.onRole?.(hasLostLeadership);
-  }
-
-  #emitMembership(): void {
-    for (const each of this.#stateListeners) each.onMembership?.();
-  }
 
   #schedule(): void {
     this.#context.scheduler.schedule(this);
