@@ -127,7 +127,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
       // The original may have reached the last replica while no producer waited, and a quiesced group reports no
       // further progress.
       if (options.acks === -1) this.#acknowledgeProgress();
-      return this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
+      const repeated = this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
+      if (!this.#isReplicated || !batchHeader.isControl(records, 0)) return repeated;
+      // Markers have no sequence, so a deposed leader takes that of a transaction which it has missed for a repetition.
+      return repeated.then((result) => (result.errorCode === ErrorCode.NONE ? this.#ifStillLeader(result) : result));
     }
     const { batch } = verdict;
     const full = this.#replicas.fullNodes(Math.max(this.#replicas.quorum, options.acks === -1 ? this.#minInSync : 0));
