@@ -19,10 +19,11 @@ export class StoredProgress {
   }
 
   /** The highest offset at which a consumer group or share group may continue; 0 without any. */
-  furthestOffset({ topic, topicId, partition }: LogId): Offset {
+  furthestOffset({ topic, topicId, partition }: LogId, atMost: Offset): Offset {
     return [topic, topicId]
       .flatMap((name) => [...(this.#positions.get(`${name}:${partition}`)?.values() ?? [])])
       .filter((position) => position.topicId === topicId || position.topicId === ZERO_UUID)
+      .filter(({ offset }) => offset <= atMost)
       .reduce((furthest, { offset }) => Math.max(furthest, offset), 0);
   }
 

@@ -12,6 +12,8 @@ import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts
 
 /** A group that is further ahead of its partition has committed a wrong offset. It is out of range, and is told so. */
 const GROUP_LEAD_MAX = 2 ** 31 - 1;
+/** The same for a log that may lack any number of records: more offsets than a partition gets in its life. */
+const GROUP_OFFSET_MAX = 2 ** 48;
 
 /** What a recovery appends to a log, so that it agrees with logs that end at other moments. */
 export interface LogEnding {
@@ -45,12 +47,17 @@ export async function planEndings({ partitions, state }: RecoveryPlan, nowMs: Ti
       }
     }
   }
-  const endings = own.map((partition) => [partition, endingOf(partition, progress, stored, nowMs)] as const);
+  const endings = own.map((partition) => {
+    const firstOffset = state.firstHead(partition.topicId, partition.partition)?.endOffset ?? 0;
+    return [partition, endingOf(partition, firstOffset, progress, stored, nowMs)] as const;
+  });
   return new Map(endings.filter(([, { batches }]) => batches.length > 0));
 }
 
+/** `firstOffset`: where the partition began, if it continues another log. */
 function endingOf(
   partition: PlannedPartition,
+  firstOffset: Offset,
   progress: StoredProgress,
   stored: StoredTransactions,
   timestampMs: TimestampMs,
@@ -72,8 +79,9 @@ function endingOf(
     }),
   );
   const endOffset = partition.endOffset + markers.length;
-  const readTo = progress.furthestOffset(partition);
-  const knownEnd = readTo - endOffset > GROUP_LEAD_MAX ? endOffset : Math.max(endOffset, readTo);
+  const isRecent = partition.condition === 'complete' || partition.condition === 'in-sync';
+  const readTo = progress.furthestOffset(partition, isRecent ? endOffset + GROUP_LEAD_MAX : GROUP_OFFSET_MAX);
+  const knownEnd = Math.max(endOffset, readTo, firstOffset);
   const continuesAt = knownEnd + (mayLackOffsets(partition) ? UNKNOWN_OFFSETS : 0);
   if (continuesAt === endOffset) return { transactions, continuesAt: undefined, batches: markers };
   return { transactions, continuesAt, batches: [...markers, buildEmptyBatch(endOffset, continuesAt)] };
