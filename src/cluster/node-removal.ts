@@ -120,15 +120,19 @@ export class NodeRemoval implements ControllerTask {
     const counts = new Map<NodeId, number>();
     const leads = new Map<NodeId, number>();
     const toMove: { readonly topic: string; readonly partition: number; readonly replicas: readonly NodeId[] }[] = [];
+    // These have their places already, and may be waiting for this very node.
+    const toRedirect: typeof toMove = [];
     let moving = 0;
     for (const { topic, partition, assignment } of this.#assignments()) {
       if (assignment.target !== undefined) moving++;
       const replicas = assignment.target ?? assignment.replicas;
       for (const node of replicas) count(counts, node);
       count(leads, replicas[0]!);
-      if (replicas.includes(nodeId) && canMove(replicas)) toMove.push({ topic, partition, replicas });
+      if (replicas.includes(nodeId) && canMove(replicas))
+        (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas });
     }
-    return toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving)).flatMap(({ topic, partition, replicas }) => {
+    const next = [...toRedirect, ...toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving))];
+    return next.flatMap(({ topic, partition, replicas }) => {
       const substitute = nodeForReplica(nodes, without(replicas, [nodeId]), counts, ownerOf);
       // With fewer nodes than replicas left, the partition continues with fewer replicas.
       const others = replicas.flatMap((node) => (node === nodeId ? (substitute ?? []) : node));
