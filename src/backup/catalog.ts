@@ -65,11 +65,20 @@ async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, sign
   }
 }
 
+/** Returns the number of partitions of a topic that a cluster has tiered into the store; 0 if that is unknown. */
+export type PartitionCount = (topicId: string) => Promise<number>;
+
 /** Reads a topic's note and manifests from the store. */
-export async function readSavedTopic(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedTopic> {
+export async function readSavedTopic(
+  store: ObjectStore,
+  id: TopicId,
+  signal?: AbortSignal,
+  partitionCount?: PartitionCount,
+): Promise<SavedTopic> {
   const { topic, topicId } = id;
   const note = await readTopicNote(store, id);
-  const partitions = note === undefined ? await partitionsIn(store, id) : [...Array(note.partitions).keys()];
+  const count = note?.partitions ?? Math.max(await partitionsIn(store, id), (await partitionCount?.(topicId)) ?? 0);
+  const partitions = [...Array(count).keys()];
   const found: (RemoteManifest | undefined)[] = [];
   await inParallel(MANIFESTS_AT_ONCE, partitions, async (partition) => {
     found[partition] = (await newestManifest(store, { topic, topicId, partition }, signal))?.manifest;
@@ -101,7 +110,7 @@ export async function readSavedTopic(store: ObjectStore, id: TopicId, signal?: A
   };
 }
 
-async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number[]> {
+async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number> {
   const prefix = topicPrefix(id);
   const partitions: number[] = [];
   for (let key = await firstKey(store, prefix, ''); key !== undefined; ) {
@@ -109,8 +118,7 @@ async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number[]> 
     partitions.push(Number(name));
     key = await firstKey(store, prefix, `${prefix}${name}/${LAST}`);
   }
-  const highest = Math.max(-1, ...partitions.filter(Number.isSafeInteger));
-  return [...Array(highest + 1).keys()];
+  return Math.max(-1, ...partitions.filter(Number.isSafeInteger)) + 1;
 }
 
 async function firstKey(store: ObjectStore, prefix: string, after: string): Promise<string | undefined> {

@@ -19,6 +19,7 @@ import {
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
+import type { PartitionCount } from './catalog.ts';
 import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
 import {
@@ -51,6 +52,7 @@ export interface RestoreOptions {
   readonly groups: boolean;
   /** Leaves out the records that the topic had deleted at the time of its last backup. Default: if it is compacted. */
   readonly withoutDeleted?: boolean | undefined;
+  readonly partitionCount?: PartitionCount | undefined;
   readonly parallel: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;

@@ -5,6 +5,7 @@ import { ApiError, type Metadata, type NewTopic } from '../../metadata/index.ts'
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { decodeManifest, manifestKey, RemoteFormatError, type RemoteManifest } from '../../tiering/index.ts';
+import { partitionCountIn } from '../source/partition-count.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
 import { findPartitions, findTopicIds, newestManifest } from './source-topic.ts';
@@ -49,6 +50,10 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
     );
   }
   const url = text.slice(0, hash);
+  const exact = parseSourceAddress(text);
+  // A restore brings back a topic whose source was deleted as it was: attached, and empty.
+  const isRestored = topic.firstHeads !== undefined && exact !== undefined;
+  if (isRestored && (await findPartitions(await sources.open(url), exact)).length === 0) return topic;
   const source = { url, ...(await findSource(await sources.open(url), text)) };
   if (metadata.topicById(source.topicId) !== undefined) {
     throw refuse(`${source.topic} in ${url} belongs to this cluster. To copy it, use "chronik topic restore".`);
@@ -66,7 +71,7 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
-  const count = partitions.at(-1)! + 1;
+  const count = Math.max(partitions.at(-1)! + 1, await partitionCountIn(await sources.open(url), source.topicId));
   return {
     ...topic,
     id,

@@ -52,12 +52,13 @@ export class SchemaCopies {
     }
     if (highWatermark === this.#copiedEnd) return;
     const batches = await readAll(partition, highWatermark);
+    if (batches === 'later') return;
     if (batches === undefined || (await this.#series.write(batches, signal))) this.#copiedEnd = highWatermark;
   }
 }
 
-/** The batches below `end`, or undefined if they are too large. */
-async function readAll(partition: Partition, end: Offset): Promise<Buffer | undefined> {
+/** The batches below `end`, or undefined if they are too large. 'later': the object store has not delivered some yet. */
+async function readAll(partition: Partition, end: Offset): Promise<Buffer | undefined | 'later'> {
   const copies: Buffer[] = [];
   let bytes = 0;
   let offset = partition.status.logStartOffset;
@@ -68,6 +69,7 @@ async function readAll(partition: Partition, end: Offset): Promise<Buffer | unde
     } finally {
       read.release();
     }
+    if (read.nextOffset === offset && offset < partition.status.localStartOffset) return 'later';
     if (read.nextOffset === offset) break;
     offset = read.nextOffset;
     bytes += read.sizeBytes;

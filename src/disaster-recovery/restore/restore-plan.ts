@@ -108,10 +108,11 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
         endOffset: Math.max(watermark?.highWatermark ?? -1, committed.get(`${name}/${partition}`) ?? -1),
         unknownOffsets,
       };
-      if (name === schemaTopic && partition === 0 && source.schemas !== undefined && source.schemas.length > 0) {
-        return planSchemas(name, source.schemas, last);
-      }
-      return planPartition(topic, partition, found.get(partition), last, isCompacted);
+      const ofSegments = planPartition(topic, partition, found.get(partition), last, isCompacted);
+      if (name !== schemaTopic || partition !== 0 || !source.schemas?.length) return ofSegments;
+      const ofSnapshot = planSchemas(name, source.schemas, last);
+      const isWhole = ofSegments.log !== undefined && ofSegments.lostAtStart === 0;
+      return isWhole && ofSegments.endOffset > ofSnapshot.endOffset ? ofSegments : ofSnapshot;
     });
     return { name, id, replicationFactor, configs, retention, partitions };
   });
@@ -153,7 +154,7 @@ function planPartition(
   return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
 }
 
-/** The schema snapshot holds the whole log, and is newer than the topic's segments in the store. */
+/** The schema snapshot holds the whole log up to its time. */
 function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPartition {
   const batches = [...iterateBatches(schemas)];
   const endOffset = batchHeader.lastOffset(schemas, batches.at(-1)!) + 1;
