@@ -109,6 +109,7 @@ class PartitionBackup {
   async #copy(reader: SourceReader): Promise<boolean> {
     for (let passes = 1; !(await this.#copyRange(reader)); passes++) {
       if (this.#writer.needsEveryRecord) return false;
+      this.#writer.lacksKeys = this.#isCompacted;
       const added = this.#isCompacted ? await reader.extend() : 0;
       if (added === 0) break;
       if (passes === PASSES_MAX) {
@@ -119,6 +120,7 @@ class PartitionBackup {
       }
       this.#transfer.expect(added);
     }
+    this.#writer.lacksKeys = false;
     return true;
   }
 

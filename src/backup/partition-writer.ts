@@ -27,6 +27,8 @@ const MANIFEST_MS = 10_000;
 interface Written extends PartitionId {
   readonly configs: Readonly<Record<string, string>>;
   readonly startOffset: number;
+  /** A backup that reaches this offset counts as complete. */
+  readonly endOffset: number;
 }
 
 interface WriterContext {
@@ -46,6 +48,8 @@ export class PartitionWriter {
    * The earlier backup stays intact until finish().
    */
   readonly isReplacing: boolean;
+  /** Set while compaction has removed records whose keys may have later ones that are not saved yet. */
+  lacksKeys = false;
   readonly #source: Written;
   readonly #context: WriterContext;
   readonly #names: Generator<ObjectWriter>;
@@ -146,7 +150,13 @@ export class PartitionWriter {
 
   /** After a failure: keeps what was added, so that the next run continues there. */
   async keep(): Promise<void> {
-    if (!this.isReplacing) await this.#flush();
+    if (this.#mayKeepTo(this.#nextOffset)) await this.#flush();
+    else await this.abandon();
+  }
+
+  /** Whether an unfinished run may write a manifest. At the source's end it would count as complete. */
+  #mayKeepTo(endOffset: number): boolean {
+    return !this.isReplacing && (!this.lacksKeys || endOffset < this.#source.endOffset);
   }
 
   /** Waits for the running upload. A later run removes its object. */
@@ -164,7 +174,8 @@ export class PartitionWriter {
   async #store(): Promise<void> {
     const { parts, ...segment } = this.#collector.take();
     const stored = await this.#upload;
-    const isDue = !this.isReplacing && this.#context.clock.monotonicMs() - this.#manifestMs > MANIFEST_MS;
+    const isLate = this.#context.clock.monotonicMs() - this.#manifestMs > MANIFEST_MS;
+    const isDue = isLate && this.#mayKeepTo(this.#segments.at(-1)?.nextOffset ?? 0);
     const key = segmentKey(partitionPrefix(this.#source), segment.baseOffset, this.#names.next().value);
     const { ledger } = this.#tracker;
     // A failure stays in `#upload`, so that no manifest is written with this segment missing.

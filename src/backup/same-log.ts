@@ -1,6 +1,7 @@
 import { UNKNOWN_OFFSETS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader } from '../protocol/index.ts';
+import { FORCED_TERM_STEP } from '../raft/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import { batchAt, isSameBatch } from './same-records.ts';
@@ -54,14 +55,21 @@ export async function checkSameLog(
     last !== undefined && standsForLost(present, 0) && batchHeader.partitionLeaderEpoch(present, 0) >= 0;
   if (isSkipped && !standsForLost(last, 0) && isCompacted(configs)) throw lost();
   // Compaction removes that placeholder, but not the gap that it stood for.
-  if (isCompacted(configs) && (nextRecordAt(present, offset) ?? endOffset) - offset > UNKNOWN_OFFSETS / 2) throw lost();
+  if (isCompacted(configs) && (await isGapOfRecovery(saved, offset, present, reader))) throw lost();
 }
 
-/** Where the log goes on at or after `offset`, by the batch that a read there has returned. */
-function nextRecordAt(present: Buffer, offset: number): number | undefined {
-  if (present.length === 0) return undefined;
-  if (standsForLost(present, 0)) return batchHeader.lastOffset(present, 0) + 1;
-  return Math.max(offset, batchHeader.baseOffset(present, 0));
+/** Whether the offsets from `offset` on are missing, and the leader epochs jump there. `present`: what a read has returned. */
+async function isGapOfRecovery(
+  saved: RemoteManifest,
+  offset: number,
+  present: Buffer,
+  reader: SourceReader,
+): Promise<boolean> {
+  const isEmpty = present.length > 0 && standsForLost(present, 0);
+  const next = isEmpty ? await reader.batchAt(batchHeader.lastOffset(present, 0) + 1) : present;
+  if (next.length === 0) return reader.endOffset - offset > UNKNOWN_OFFSETS / 2;
+  const epochStep = batchHeader.partitionLeaderEpoch(next, 0) - (saved.epochs.at(-1)?.[0] ?? 0);
+  return batchHeader.baseOffset(next, 0) - offset > UNKNOWN_OFFSETS / 2 && epochStep >= FORCED_TERM_STEP;
 }
 
 /** Whether a batch may be a placeholder for lost records. In a compacted topic, it may also stand for removed ones. */

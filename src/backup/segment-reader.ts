@@ -2,6 +2,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, RecordsError, validateBatch } from '../protocol/index.ts';
 import {
   decodeSegmentIndex,
+  encodeSegmentIndex,
   RemoteFormatError,
   type RemoteSegment,
   type SegmentIndex,
@@ -75,7 +76,10 @@ export async function checkIndex(
 ): Promise<void> {
   const { baseOffset, nextOffset } = segment;
   const index = await readIndex(store, segment, signal);
-  const expected = places.build(baseOffset, nextOffset, index.abortedTransactions);
+  const whole = places.build(baseOffset, nextOffset, index.abortedTransactions);
+  // A cluster leaves out the points that do not fit the size which it has announced.
+  const isThinned = index.offsets.length < whole.offsets.length;
+  const expected = isThinned ? decodeSegmentIndex(encodeSegmentIndex(whole, segment.indexBytes), segment.key) : whole;
   const isSame =
     index.baseOffset === baseOffset &&
     index.nextOffset === nextOffset &&

@@ -6,7 +6,14 @@ import { memoryStore } from '../../src/object-store/index.ts';
 import { batchHeader, buildBatch } from '../../src/protocol/index.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
-const SOURCE = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, configs: {}, startOffset: 0 };
+const SOURCE = {
+  topic: 'orders',
+  topicId: 'AAAAAAAAAAAAAAAAAAAAAQ',
+  partition: 0,
+  configs: {},
+  startOffset: 0,
+  endOffset: 10,
+};
 const HOUR_MS = 3_600_000;
 
 test('a backup that another run has overtaken fails, and leaves the objects of that run alone', async () => {
