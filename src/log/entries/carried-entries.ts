@@ -52,13 +52,24 @@ export class CarriedItem implements WalItem {
 export class CarriedEntries {
   /** Durable in a newer WAL file, while others of the same call of `push` are not. */
   readonly #durable: CarriedItem[] = [];
+  /** Copies that are queued or being written. */
+  #waiting = 0;
+  #lastGeneration = Number.NEGATIVE_INFINITY;
+
+  /** Generation of the WAL file with the newest copy; infinite while one waits. */
+  get lastGeneration(): number {
+    return this.#waiting > 0 ? Number.POSITIVE_INFINITY : this.#lastGeneration;
+  }
 
   push(entries: readonly TailEntry[], queue: Pick<FrameQueue, 'push'>): void {
+    this.#waiting += entries.length;
     for (const entry of entries) queue.push(new CarriedItem(entry, entry === entries.at(-1)));
   }
 
   /** The old WAL files are needed until all entries are in newer ones, so all generations change at once. */
   onDurable(item: CarriedItem): void {
+    this.#waiting--;
+    this.#lastGeneration = item.generation;
     this.#durable.push(item);
     if (!item.isLast) return;
     for (const { entry, generation } of this.#durable.splice(0)) {
@@ -69,6 +80,7 @@ export class CarriedEntries {
 
   /** Called when a write failed: `items` and those after them are dropped. */
   onFailed(items: readonly WalItem[]): void {
+    this.#waiting = 0;
     for (const { entry } of this.#durable.splice(0)) entry.release();
     for (const item of items) if (item instanceof CarriedItem) item.entry.release();
   }

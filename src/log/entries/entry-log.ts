@@ -407,6 +407,11 @@ export class EntryLog implements WalOwner {
     this.#carried.push([...this.unflushed()], this.queue);
   }
 
+  /** Generation of the WAL file in which `carryForward` has last ended; infinite while it is in progress. */
+  get carriedGeneration(): number {
+    return this.#carried.lastGeneration;
+  }
+
   /** Generation of the oldest WAL file that holds an unflushed entry; undefined if there is none. */
   oldestGeneration(): number | undefined {
     const entry = this.tail.at(this.flushedIndex + 1);

@@ -269,16 +269,22 @@ export class Flusher {
     for (const log of logs.values()) {
       if ((log.entryLog.oldestGeneration() ?? target) < target) await this.#flush(log);
     }
-    // Also when it is urgent: one entry that waits for a majority would hold every later file.
-    if (this.#diskFull === undefined) {
-      for (const { entryLog } of logs.values()) {
-        if ((entryLog.oldestGeneration() ?? old) < old) entryLog.carryForward();
-      }
-    }
+    if (this.#diskFull === undefined) this.#carryOlderThan(old);
     await this.writeCheckpoint('open');
     this.#checkpoint = 'none';
     this.#endDiskFull();
     for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
+  }
+
+  /**
+   * One entry that waits for a majority would hold every later WAL file. Other writes must have filled some files since
+   * the last copies, or copies that fill many files would make each other old forever.
+   */
+  #carryOlderThan(old: number): void {
+    const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
+    const all = [...logs.values()].map(({ entryLog }) => entryLog);
+    if (all.some(({ carriedGeneration }) => carriedGeneration > walGeneration() - slotsPerCheckpoint)) return;
+    for (const entryLog of all) if ((entryLog.oldestGeneration() ?? old) < old) entryLog.carryForward();
   }
 
   /** Syncs segments and writes a checkpoint of all logs. Call this only within the queue. Errors: DiskError. */
