@@ -148,7 +148,8 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     // Leadership is being transferred or is already lost: the client sends the batch to the next leader.
     if (typeof placed === 'string') return Promise.resolve(this.#refused(NOT_LEADER));
     this.#uncommitted.add(placed, batch.length);
-    if (options.acks === 1 && group.isCaching) this.#waits.written(placed);
+    // A sole replica waits for `onCached`: until then, a failed write would take the batch.
+    if (options.acks === 1 && group.isCaching && this.#isReplicated) this.#waits.written(placed);
     return this.#acknowledge(options, placed, baseOffset, lastOffset, verdict.appendTimeMs);
   }
 
@@ -180,6 +181,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   }
 
   onCached(index: Index): void {
+    this.#waits.written(index);
     this.onCommitted(index);
   }
 
