@@ -455,9 +455,7 @@ export class LogReader {
     const { name } = this.#entryLog;
     const failure = isMissing(error) ? new LogError('damaged', error.message) : toLogError(error, name);
     if (failure.reason !== 'damaged' || failure instanceof DamagedRecordsError) return failure;
-    const segment = this.#segments.all.find(({ path }) =>
-      failure.message.includes(path.slice(path.lastIndexOf('/') + 1)),
-    );
+    const segment = this.#segments.namedIn(failure);
     const start = segment && this.#startWithout(segment);
     if (start !== undefined) return this.#leaveToStore(start, failure);
     const known = segment && this.#damage?.of(segment);

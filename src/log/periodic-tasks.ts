@@ -199,7 +199,7 @@ export class PeriodicTasks {
     } catch (error) {
       if (isFatal(error)) this.#options.onFatal(toLogError(error, `${what} of ${log.entryLog.name}`));
       if (log.entryLog.removed) return;
-      if (error instanceof LogError && error.reason === 'damaged') log.segments.markUnchecked();
+      if (error instanceof LogError && error.reason === 'damaged') log.segments.namedIn(error)?.markDue();
       const message = error instanceof Error ? error.message : String(error);
       const { topic, partition } = log.id;
       this.#options.logger.warn(

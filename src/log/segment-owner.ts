@@ -201,7 +201,11 @@ export class SegmentOwner {
     try {
       await entryLog.pushNote(
         (callbacks) => NoteItem.swap(entryLog, entryLog.number, swap, callbacks),
-        () => assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay'),
+        () =>
+          assert(
+            segments.swap(swap, this.#context.clock.wallMs()),
+            'a swap that is written takes effect, as it does in replay',
+          ),
       );
     } finally {
       segments.isSwapping = false;

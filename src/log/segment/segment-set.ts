@@ -157,6 +157,7 @@ export class SegmentSet {
   /** Adds a new segment, to which entries are flushed from now on. */
   add(segment: Segment): void {
     assert(segment.baseOffset > (this.#all.at(-1)?.baseOffset ?? -1), 'each segment has a file of its own');
+    segment.epochAt = this.#epochAt;
     this.#earlierBytes = this.sizeBytes;
     this.#all = this.#all.concat(segment);
   }
@@ -253,10 +254,11 @@ export class SegmentSet {
     return segmentBase;
   }
 
-  /**
-   * Marks all segments as unchecked. Called when background work found damage, since it may have read a file that
-   * was being replaced.
-   */
+  /** The segment whose file an error names. */
+  namedIn({ message }: Error): Segment | undefined {
+    return this.#all.find(({ path }) => message.includes(path.slice(path.lastIndexOf('/') + 1)));
+  }
+
   markUnchecked(): void {
     for (const segment of this.#all) segment.markUnchecked();
   }
@@ -301,14 +303,17 @@ export class SegmentSet {
     return at !== -1 && bases.every((base, step) => this.#all[at + step]?.baseOffset === base);
   }
 
-  /** Replaces segments by a compacted or repaired one; returns false if they are no longer all in the log. */
-  swap(swap: SegmentSwap): boolean {
+  /**
+   * Replaces segments by a compacted or repaired one; returns false if they are no longer all in the log. `checkedMs`:
+   * see Segment.
+   */
+  swap(swap: SegmentSwap, checkedMs = Number.NEGATIVE_INFINITY): boolean {
     if (!this.#canSwap(swap)) return false;
     const { bases, replacement, cleanOffset, cleanCount } = swap;
     const at = this.#all.findIndex((segment) => segment.baseOffset === bases[0]);
     const added = replacement === null ? [] : [this.#fromImage(replacement)];
     const last = this.#all[at + bases.length - 1]!;
-    for (const segment of added) segment.writtenMs = last.writtenMs;
+    for (const segment of added) Object.assign(segment, { writtenMs: last.writtenMs, checkedMs });
     // Evict the entries, so that reads from memory do not return records that were removed.
     this.#tail.evict(last.lastIndex);
     this.cleanOffset = Math.max(this.cleanOffset, cleanOffset);
@@ -328,6 +333,7 @@ export class SegmentSet {
     this.#startOffset = Math.max(ownStart, image.logStartOffset);
     this.cleanOffset = image.cleanOffset;
     this.installCount = image.installCount ?? 0;
+    for (const segment of segments) segment.epochAt = this.#epochAt;
     this.#replaceAll([...segments]);
     this.#estimateWrites();
     this.#dissolveTwins();

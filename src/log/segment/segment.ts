@@ -60,7 +60,7 @@ export class Segment {
   readonly firstIndex: Index;
   readonly createdMs: TimestampMs;
   /** Leader epoch of a record according to the log's terms, not to its own bytes; 0 if unknown. */
-  readonly epochAt: (offset: Offset) => LeaderEpoch;
+  epochAt: (offset: Offset) => LeaderEpoch;
   readonly #folder: string;
   lastIndex: Index;
   nextOffset: Offset;
@@ -163,6 +163,11 @@ export class Segment {
   /** Marks the whole segment as unchecked, because its file may have changed. */
   markUnchecked(): void {
     this.checkedTo = 0;
+    this.checkedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Lets the background check read the segment soon. A check in progress goes on, so that it reaches the end. */
+  markDue(): void {
     this.checkedMs = Number.NEGATIVE_INFINITY;
   }
 
