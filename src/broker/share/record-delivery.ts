@@ -106,7 +106,10 @@ export class RecordDelivery {
           read.release();
           return undefined;
         }
-        const delivery = this.#acquire(from, read, aborted, terms);
+        // The log forgets the aborted transactions before its start.
+        const isDeleted = from < partition.status.logStartOffset;
+        if (isDeleted) read.release();
+        const delivery = isDeleted ? undefined : this.#acquire(from, read, aborted, terms);
         if (delivery !== undefined) return delivery;
         reading = undefined;
         const next = this.#next();
