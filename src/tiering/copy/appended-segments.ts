@@ -64,7 +64,9 @@ async function copyNext(
   uploads: Uploads,
 ): Promise<RemoteContents> {
   const sizeBytes = next.reduce((sum, copy) => sum + copy.sizeBytes, 0);
-  const mergedFrom = mergeStart(contents.segments, sizeBytes, log.localStartOffset, settings);
+  // Compacted segments may lack the tombstone for a value in an older object.
+  const earliest = Math.max(log.localStartOffset, log.compactedTo);
+  const mergedFrom = mergeStart(contents.segments, sizeBytes, earliest, settings);
   if (mergedFrom === undefined) return withSegment(contents, await uploads.add(next));
   const copies = await log.copySegments(mergedFrom, true);
   try {
