@@ -5,8 +5,9 @@ import type { RaftPartition } from './raft-partition.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 const METHOD = 'replication.may-leave';
+const TAKES_PART_METHOD = 'replication.takes-part';
 const TIMEOUT_MS = 1_000;
-/** How long a leader lets no other replica leave. By then, the first one is out of the ISR or of the group. */
+/** How long a leader lets no other replica leave. By then, the first one is offline, if it has got the answer. */
 const LEAVING_MS = 30_000;
 
 export interface LeavingReplicasOptions {
@@ -24,29 +25,44 @@ export class LeavingReplicas {
 
   constructor(options: LeavingReplicasOptions) {
     this.#options = options;
-    options.transport.serve(METHOD, (from, payload) => {
-      const partition = options.directory.find(JSON.parse(payload.toString()) as GroupId);
-      return Buffer.from(JSON.stringify(partition !== undefined && this.#allows(partition, from)));
-    });
+    const serve = (
+      method: string,
+      answer: (partition: RaftPartition, from: NodeId) => boolean | Promise<boolean>,
+    ): void => {
+      options.transport.serve(method, async (from, payload) => {
+        const partition = options.directory.find(JSON.parse(payload.toString()) as GroupId);
+        return Buffer.from(JSON.stringify(partition !== undefined && (await answer(partition, from))));
+      });
+    };
+    serve(METHOD, (partition, from) => this.#allows(partition, from));
+    serve(TAKES_PART_METHOD, ({ status }) => status.failure === undefined);
   }
 
   /** Asks the leader. */
   async mayLeave(replica: RaftPartition): Promise<boolean> {
-    const { nodeId, transport } = this.#options;
-    if (replica.isLeader) return this.#allows(replica, nodeId);
-    if (replica.leaderId === NO_NODE) return false;
-    const payload = Buffer.from(JSON.stringify(replica.group.id));
+    if (replica.isLeader) return await this.#allows(replica, this.#options.nodeId);
+    return replica.leaderId !== NO_NODE && (await this.#ask(replica.leaderId, METHOD, replica, TIMEOUT_MS)) === true;
+  }
+
+  /** Undefined if the call was refused, as releases that lack the method do. */
+  async #ask(peer: NodeId, method: string, { group }: RaftPartition, timeoutMs: number): Promise<boolean | undefined> {
     try {
-      const answer = await transport.call(replica.leaderId, METHOD, payload, { timeoutMs: TIMEOUT_MS });
+      const answer = await this.#options.transport.call(peer, method, Buffer.from(JSON.stringify(group.id)), {
+        timeoutMs,
+      });
       return answer.toString() === 'true';
     } catch (error) {
-      if (error instanceof RpcError) return false;
-      throw error;
+      if (!(error instanceof RpcError)) throw error;
+      return error.code === 'refused' ? undefined : false;
     }
   }
 
   /** Whether the other voters that are up, in sync and not about to leave are a majority. */
-  #allows(partition: RaftPartition, asking: NodeId): boolean {
+  async #allows(partition: RaftPartition, asking: NodeId): Promise<boolean> {
+    // Without writes, a replica that is offline still seems to be in sync.
+    const peers = partition.isr.filter((id) => id !== asking && id !== this.#options.nodeId);
+    const answers = await Promise.all(peers.map((id) => this.#ask(id, TAKES_PART_METHOD, partition, TIMEOUT_MS / 2)));
+    const offline = peers.filter((_, at) => answers[at] === false);
     const nowMs = this.#options.clock.monotonicMs();
     const leaving = this.#leaving.get(partition);
     if (leaving !== undefined && leaving.nodeId !== asking && nowMs < leaving.untilMs) return false;
@@ -56,7 +72,7 @@ export class LeavingReplicas {
       .followerState()
       .filter(({ isActive, lastCaughtUpMs }) => isActive && lastCaughtUpMs >= 0);
     const others = answering.filter(
-      ({ nodeId }) => nodeId !== asking && isr.includes(nodeId) && target.includes(nodeId),
+      ({ nodeId }) => nodeId !== asking && isr.includes(nodeId) && target.includes(nodeId) && !offline.includes(nodeId),
     );
     if (2 * others.length <= replicas.length || membership.votersOutgoing.length > 0) return false;
     this.#leaving.set(partition, { nodeId: asking, untilMs: nowMs + LEAVING_MS });
