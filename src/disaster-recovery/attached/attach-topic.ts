@@ -5,6 +5,7 @@ import { ApiError, type Metadata, type NewTopic } from '../../metadata/index.ts'
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { decodeManifest, manifestKey, RemoteFormatError, type RemoteManifest } from '../../tiering/index.ts';
+import { emptyHead } from '../restore/log-plan.ts';
 import { partitionCountIn } from '../source/partition-count.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
@@ -72,13 +73,17 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
   const count = Math.max(partitions.at(-1)! + 1, await partitionCountIn(await sources.open(url), source.topicId));
+  const epochOf = (head: RemoteHead | null | undefined): number => head?.epochs.at(-1)?.[0] ?? 0;
+  const highestEpoch = [...heads.values()].reduce((highest, head) => Math.max(highest, epochOf(head)), 0);
+  const withoutRecords = (partition: number): RemoteHead =>
+    emptyHead(0, Math.max(highestEpoch, epochOf(topic.firstHeads?.[partition])));
   return {
     ...topic,
     id,
     numPartitions: count,
     assignments: new Map(),
     configs: new Map([...topic.configs, ['remote.source', formatSourceAddress(source)]]),
-    firstHeads: Array.from({ length: count }, (_, partition) => heads.get(partition) ?? null),
+    firstHeads: Array.from({ length: count }, (_, partition) => heads.get(partition) ?? withoutRecords(partition)),
   };
 }
 

@@ -50,7 +50,8 @@ export interface ClusterRestoreOptions {
 /** One run of `chronik cluster restore`. Idempotent: skips whatever is already restored. */
 export class ClusterRestore {
   readonly #options: ClusterRestoreOptions;
-  readonly #isSameStore: boolean;
+  /** Known once the restore has checked that the lost cluster does not run. */
+  #isSameStore = false;
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
   /** By topic id and partition. */
   readonly #unverified = new Map<Uuid, readonly (readonly Transaction[])[]>();
@@ -59,7 +60,6 @@ export class ClusterRestore {
 
   constructor(options: ClusterRestoreOptions) {
     this.#options = options;
-    this.#isSameStore = options.source.description === options.store.description;
   }
 
   /** Rejects with ApiError or ObjectStoreError; after the report if only some topics or groups have failed. */
@@ -163,8 +163,9 @@ export class ClusterRestore {
   async *#refuseLive(clusterIds: readonly Uuid[]): AsyncIterable<RestoreStep> {
     const { metadata, source, store, clock, signal } = this.#options;
     const ownId = metadata.clusterId;
-    const aheadMs = this.#isSameStore ? await clockDifference(store, ownId, clock) : 0;
-    const storeMs = (): number => clock.wallMs() + aheadMs;
+    const aheadMs = await clockDifference(store, source, ownId, clock);
+    this.#isSameStore = aheadMs !== undefined;
+    const storeMs = (): number => clock.wallMs() + (aheadMs ?? 0);
     for (const id of clusterIds.filter((each) => each !== '')) {
       const watch = watchLiveness({ store: source, clusterId: id, storeMs, clock, signal });
       let next = await watch.next();
@@ -199,7 +200,8 @@ export class ClusterRestore {
 
   async #restoreTopic(topic: PlannedTopic): Promise<void> {
     const { source, store } = this.#options;
-    this.#unverified.set(topic.id, await restoreTopic({ ...this.#options, store: source, ownStore: store }, topic));
+    const options = { ...this.#options, store: source, ownStore: store, isSameStore: this.#isSameStore };
+    this.#unverified.set(topic.id, await restoreTopic(options, topic));
   }
 
   /** Processes items in concurrent batches. A failure is recorded and does not stop the others. */

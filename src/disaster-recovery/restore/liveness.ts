@@ -55,11 +55,20 @@ async function intervalOf(store: ObjectStore, { key }: ListedCopy): Promise<numb
   }
 }
 
-/** How far the clock of the store is ahead of this node's, milliseconds. Writes an object to find out. */
-export async function clockDifference(store: ObjectStore, ownId: Uuid, clock: Clock): Promise<number> {
+/**
+ * How far the clock of `source` is ahead of this node's, in milliseconds; undefined unless it is this cluster's own
+ * store. Writes an object to find out, since two services can have buckets of the same name.
+ */
+export async function clockDifference(
+  own: ObjectStore,
+  source: ObjectStore,
+  ownId: Uuid,
+  clock: Clock,
+): Promise<number | undefined> {
+  if (source.description !== own.description) return undefined;
   const key = `${CLUSTERS}${ownId}/clock`;
   const sentMs = clock.wallMs();
-  await store.put(key, Buffer.from(`${sentMs}\n`));
-  for await (const found of store.list(key)) if (found.key === key) return found.modifiedMs - sentMs;
-  return 0;
+  await own.put(key, Buffer.from(`${sentMs}\n`));
+  for await (const found of source.list(key)) if (found.key === key) return found.modifiedMs - sentMs;
+  return undefined;
 }

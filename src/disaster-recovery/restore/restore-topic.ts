@@ -16,8 +16,9 @@ export interface RestoreTopicOptions extends FillOptions {
   readonly controller: Controller;
   /** Completes a topic with `remote.source`. */
   readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
-  /** The store of this cluster, which may be the one with the segments. */
   readonly ownStore: ObjectStore;
+  /** Whether the store of this cluster is the one with the segments. */
+  readonly isSameStore: boolean;
 }
 
 /**
@@ -55,12 +56,11 @@ export async function openTopic(controller: Controller, name: string): Promise<v
 
 /** Makes sure that the store of this cluster has the objects that the first head names. */
 async function prepareHead(
-  { store, ownStore, clock, signal }: RestoreTopicOptions,
+  { store, ownStore, isSameStore, clock, signal }: RestoreTopicOptions,
   { log, stored, leaderEpoch, startOffset }: PlannedPartition,
 ): Promise<RemoteHead> {
   if (log === undefined || stored === undefined) return emptyHead(startOffset, leaderEpoch);
   if (log.kept.length === 0) return firstHead(log, '', leaderEpoch);
-  const isSameStore = store.description === ownStore.description;
   if (isSameStore && log.appended.length === 0) return firstHead(log, stored.manifestKey, leaderEpoch);
   if (!isSameStore) await transferSegments(store, ownStore, stored.id, log.kept, signal);
   // Sorts before the manifests of all leaders, so that another attempt still finds the complete one.
