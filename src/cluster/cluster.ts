@@ -24,7 +24,13 @@ import type { Registration, RegistrationRequest } from './member-requests.ts';
 import { askMembership, isKnownAsOther, type Membership } from './membership-watch.ts';
 import { METADATA_ID, openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
-import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited, replacedMetadata } from './old-copy.ts';
+import {
+  distrustOldReplicas,
+  refuseFormerFolder,
+  rejoinIfAwaited,
+  replacedMetadata,
+  serveEmptiness,
+} from './old-copy.ts';
 import { replicationThrottles } from './replication-throttles.ts';
 
 const STARTING = 'the node is starting';
@@ -161,11 +167,12 @@ export class Cluster {
     disposers.defer(saveClusterId(metadata, node, onFatal));
     disposers.defer(saveRevokedFolders(metadata, node, onFatal));
     const { reconciler } = components;
+    serveEmptiness(reconciler, this.#calls);
     // The folder may be an earlier one of this node. Only current metadata says which of its replicas count as lost.
     const isDoubted = opened.isRebuilt !== true && isKnownAsOther(known, opened.partition);
     if (opened.isRebuilt === true || isDoubted) await this.#catchUp(components);
     if (isDoubted) await refuseFormerFolder(this.#options, metadata);
-    if (isOldCopy) await distrustOldReplicas(this.#options, metadata);
+    if (isOldCopy) await distrustOldReplicas(this.#options, metadata, this.#calls);
     folderCheck?.start();
     const replicasOpen = reconciler.start(logs.found);
     if (transport !== undefined) {

@@ -205,8 +205,10 @@ export class MemberController {
       // The removal may have been cancelled while this was queued.
       if (metadata.state.members.get(nodeId)?.draining !== true) return;
       const remaining = without(voters, [nodeId]);
+      const { members, brokers } = metadata.state;
+      // The group would wait for a learner that is down. That one votes when it has registered again.
       const waiting = without(learners, [nodeId]).filter(
-        (node) => mayVote(metadata.state.members.get(node)) && metadata.state.members.get(node)?.draining === false,
+        (node) => brokers.has(node) && mayVote(members.get(node)) && members.get(node)?.draining === false,
       );
       const promoted = waiting.slice(0, METADATA_VOTERS_MAX - remaining.length);
       if (remaining.length + promoted.length === 0) return;

@@ -1,5 +1,5 @@
 import { listed } from '../base/index.ts';
-import { logKey, type PartitionLog } from '../log/index.ts';
+import { type LogId, logKey, type PartitionLog } from '../log/index.ts';
 import {
   type Assignment,
   ClusterError,
@@ -7,6 +7,7 @@ import {
   METADATA_TOPIC,
   type Metadata,
   sameSet,
+  without,
 } from '../metadata/index.ts';
 import { type NodeId, replicaIdOf } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
@@ -14,6 +15,11 @@ import type { ClusterOptions } from './cluster-options.ts';
 import { otherFolderText } from './folder-check.ts';
 import type { Membership } from './membership-watch.ts';
 import { METADATA_ID } from './metadata-opener.ts';
+import type { NodeCalls } from './node-calls.ts';
+import type { ReplicaReconciler } from './replica-reconciler.ts';
+
+const IS_EMPTY = 'cluster.is-empty';
+const CALL_TIMEOUT_MS = 2_000;
 
 /**
  * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
@@ -22,7 +28,11 @@ import { METADATA_ID } from './metadata-opener.ts';
  * One or two replicas cannot be rebuilt by their group, and keep their place: the other of two has all committed records,
  * and a single one is all that is left.
  */
-export async function distrustOldReplicas(options: ClusterOptions, metadata: Metadata): Promise<void> {
+export async function distrustOldReplicas(
+  options: ClusterOptions,
+  metadata: Metadata,
+  calls: NodeCalls,
+): Promise<void> {
   const { node, logs, config, logger } = options;
   const { nodeId } = node.record;
   const single: string[] = [];
@@ -33,11 +43,12 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
   for (const { name, id: topicId, partitions, configs } of metadata.topics()) {
     for (const { partition } of partitions) {
       const assignment = metadata.state.assignment(topicId, partition)!;
-      const { holders } = assignment;
-      if (!holders.includes(nodeId)) continue;
+      if (!assignment.holders.includes(nodeId)) continue;
       const replicaId = replicaIdOf(assignment, nodeId);
       const id = { topic: name, topicId, partition };
       const log = await logs.open(id, config.topicSettings(configs), replicaId);
+      const isUnmoved = await isMoveUnbegun(log, assignment, calls);
+      const holders = isUnmoved ? assignment.replicas : assignment.holders;
       // Its successor is filled by the other replica, whatever members this log names.
       if (holders.length === 2 && log.replicaId < replicaId) continue;
       if (isOutgrown(log, assignment)) {
@@ -58,14 +69,40 @@ export async function distrustOldReplicas(options: ClusterOptions, metadata: Met
 }
 
 /**
+ * Whether one or two replicas, which this log names, are still the whole group although a move is under way: a new
+ * replica that has no entry cannot have replaced any.
+ */
+async function isMoveUnbegun(log: PartitionLog, assignment: Assignment, calls: NodeCalls): Promise<boolean> {
+  const { replicas, holders, lost } = assignment;
+  const added = without(holders, replicas);
+  if (added.length === 0 || replicas.length > 2 || lost.length > 0 || !namesVoters(log, replicas, assignment))
+    return false;
+  const isEmptyOn = (node: NodeId): Promise<boolean> =>
+    calls.call<LogId, boolean>(node, IS_EMPTY, log.id, CALL_TIMEOUT_MS).catch(() => false);
+  return (await Promise.all(added.map(isEmptyOn))).every(Boolean);
+}
+
+/** Lets an old copy ask whether this node's replica of a partition has no entry. */
+export function serveEmptiness(replicas: Pick<ReplicaReconciler, 'get'>, calls: NodeCalls): void {
+  calls.serve(IS_EMPTY, ({ topicId, partition }: LogId): boolean => {
+    const status = replicas.get(topicId, partition)?.status;
+    return status?.isEmpty === true && status.failure === undefined;
+  });
+}
+
+function namesVoters({ membership }: PartitionLog, nodes: readonly NodeId[], assignment: Assignment): boolean {
+  const hasSameIds = nodes.every((node) => replicaIdOf(membership, node) === replicaIdOf(assignment, node));
+  return hasSameIds && sameSet(membership.voters, nodes) && membership.votersOutgoing.length === 0;
+}
+
+/**
  * Whether the group consists of two voters, and the log names earlier members. It must not act as one of those, and a
  * damaged log could not vote. An empty one elects the other replica, which then fills it.
  */
-function isOutgrown({ lastIndex, membership }: PartitionLog, assignment: Assignment): boolean {
+function isOutgrown(log: PartitionLog, assignment: Assignment): boolean {
   const { holders, target, lost } = assignment;
-  if (lastIndex === 0 || holders.length !== 2 || target !== undefined || lost.length > 0) return false;
-  const hasSameIds = holders.every((node) => replicaIdOf(membership, node) === replicaIdOf(assignment, node));
-  return !hasSameIds || !sameSet(membership.voters, holders) || membership.votersOutgoing.length > 0;
+  if (log.lastIndex === 0 || holders.length !== 2 || target !== undefined || lost.length > 0) return false;
+  return !namesVoters(log, holders, assignment);
 }
 
 /**
