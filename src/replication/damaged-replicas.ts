@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '../base/index.ts';
 import { type BatchSource, type DamageReports, LogError, type OffsetRange } from '../log/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import { type GroupId, RpcError, type Transport } from '../transport/index.ts';
+import { defaultLimits, type GroupId, RpcError, type Transport } from '../transport/index.ts';
 import type { DiskPressure } from './group/disk-pressure.ts';
 import { LeavingReplicas } from './leaving-replicas.ts';
 import type { RaftPartition } from './raft-partition.ts';
@@ -143,10 +143,11 @@ export class DamagedReplicas {
     };
   }
 
-  /** Returns the first committed batches of a range; nothing if they are deleted here. */
+  /** Returns the first committed batches of a range; nothing if they are deleted here, or too large for an answer. */
   async #serve({ topicId, partition, fromOffset, toOffset }: ReadRequest): Promise<Buffer> {
     const log = this.#options.directory.find({ topicId, partition })?.log;
     if (log === undefined || log.committedOffset < toOffset) throw new Error('this node lacks these records');
-    return await log.damage.supply({ fromOffset, toOffset });
+    const batches = await log.damage.supply({ fromOffset, toOffset });
+    return batches.length <= defaultLimits.callBytesMax ? batches : Buffer.alloc(0);
   }
 }

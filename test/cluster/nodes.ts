@@ -85,6 +85,10 @@ export class TestNode {
     if (this.#running === undefined) throw new Error(`node ${this.nodeId} is not in its cluster`);
     return this.#running;
   }
+  /** 0 until it has started. */
+  get featureLevel(): number {
+    return this.#running?.metadata.featureLevel ?? 0;
+  }
   get metadata(): ClusterNode['metadata'] {
     return this.running.metadata;
   }
@@ -195,7 +199,9 @@ export class TestNodes {
     };
     const disk = this.#disk(nodeId).mount();
     const onFatal = (error: Error): void => void fatal.push(error);
+    let node: TestNode | undefined;
     const logs = await openLogManager({
+      commitsLogStart: () => (node?.featureLevel ?? 0) >= SAFETY_LEVEL,
       disk,
       clock,
       random,
@@ -261,7 +267,7 @@ export class TestNodes {
       logger,
       onFatal,
     });
-    const node = new TestNode({ nodeId, cluster, replicas, state, transport, logs, lines, fatal });
+    node = new TestNode({ nodeId, cluster, replicas, state, transport, logs, lines, fatal });
     this.nodes.set(nodeId, node);
     return node;
   }

@@ -129,8 +129,8 @@ async function closeExpired(log: UnifiedLog, writer: SegmentWriter, nowMs: Times
 }
 
 /** Whether the leader has deleted all records of the open segment. It may have closed its own earlier. */
-function hasDeletedEnd({ commitsStart, segments, flushedOffset }: UnifiedLog): boolean {
-  return commitsStart && (segments.open?.sizeBytes ?? 0) > 0 && flushedOffset <= segments.deletedOffset;
+function hasDeletedEnd({ segments, flushedOffset }: UnifiedLog): boolean {
+  return (segments.open?.sizeBytes ?? 0) > 0 && flushedOffset <= segments.deletedOffset;
 }
 
 async function closeDeleted(log: UnifiedLog, writer: SegmentWriter): Promise<void> {

@@ -1,15 +1,5 @@
 import type { PartitionLog } from '../../log/index.ts';
-import {
-  type Entry,
-  type Index,
-  type MembershipConfig,
-  NO_NODE,
-  type NodeId,
-  type ReplicaId,
-  type Snapshot,
-  type Storage,
-  type Term,
-} from '../../raft/index.ts';
+import type { Entry, Index, MembershipConfig, NodeId, ReplicaId, Snapshot, Storage, Term } from '../../raft/index.ts';
 import { batchToCeiling } from '../append/offset-ceiling.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
@@ -52,7 +42,7 @@ export class GroupStorage implements Storage {
   initialState(): ReturnType<Storage['initialState']> {
     const { hardState, commitIndex, lastIndex, lastTerm } = this.#log;
     // A failed write can take the term of entries that stay because they are committed. No vote in that term was sent.
-    const raised = hardState.term < lastTerm ? { term: lastTerm, vote: NO_NODE } : undefined;
+    const raised = hardState.term < lastTerm ? { term: lastTerm, vote: 0 } : undefined;
     const commit = Math.min(commitIndex, lastIndex);
     return { hardState: { ...hardState, ...raised, commit }, membership: this.#membership };
   }

@@ -155,6 +155,7 @@ export class SnapshotFetches {
       if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);
       else end();
       await (lacksRoom ? install?.abort() : install?.suspend())?.catch(() => {});
+      if (lacksRoom && install !== undefined) await deleteExpired(group, install).catch(() => {});
       await this.#tell(fetch, succeeded);
     }
   }
@@ -283,4 +284,10 @@ export class SnapshotFetches {
       // The leader notices by itself that nothing more is requested.
     }
   }
+}
+
+/** Makes room for a snapshot: a follower that has fallen behind learns the log start from nothing else. */
+async function deleteExpired({ log }: SnapshotGroup, { committedStart }: SnapshotInstall): Promise<void> {
+  const offset = Math.min(committedStart, log.committedOffset);
+  if (offset > log.logStartOffset) await log.deleteRecordsBefore(offset);
 }
