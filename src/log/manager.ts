@@ -298,7 +298,9 @@ class NodeLogManager implements LogManager {
   }
 
   waitForRoom(): Promise<void> | undefined {
-    return this.#context.budget.waitForRoom();
+    const waiting = this.#context.budget.waitForRoom();
+    if (waiting !== undefined) this.#flusher.onProducerWaits();
+    return waiting;
   }
 
   setCurrentSettings(current: () => Promise<SettingsOf | undefined>): void {

@@ -197,15 +197,12 @@ export class SegmentOwner {
       bases: group.map(({ baseOffset }) => baseOffset),
       installCount: segments.installCount,
     };
+    const nowMs = this.#context.clock.wallMs();
     segments.isSwapping = true;
     try {
       await entryLog.pushNote(
         (callbacks) => NoteItem.swap(entryLog, entryLog.number, swap, callbacks),
-        () =>
-          assert(
-            segments.swap(swap, this.#context.clock.wallMs()),
-            'a swap that is written takes effect, as it does in replay',
-          ),
+        () => assert(segments.swap(swap, nowMs), 'a swap that is written takes effect, as it does in replay'),
       );
     } finally {
       segments.isSwapping = false;

@@ -114,6 +114,13 @@ export class Flusher {
     this.queue.wake();
   }
 
+  /** A producer waits for memory. It causes no commit, which would lead to a flush. */
+  onProducerWaits(): void {
+    if (!this.#options.budget.isFull) return;
+    this.#isMemoryShort = true;
+    this.queue.wake();
+  }
+
   /** Whether a flush would only record direct writes. One that writes too would keep the next commit from doing so. */
   #isMostlyWritten({ entryLog, segments: { open } }: MaintainedLog): boolean {
     const bytes = this.#options.flushLogBytes * WRITTEN_SHARE;
@@ -187,7 +194,14 @@ export class Flusher {
 
   /** The unflushed entries of a damaged log stay in the write-ahead log. Errors: DiskError. */
   async #flush(log: MaintainedLog, extent?: FlushExtent): Promise<void> {
-    if (log.entryLog.failure?.reason !== 'damaged') await this.#options.writer.flush(log, extent);
+    if (log.entryLog.failure?.reason === 'damaged') return;
+    try {
+      await this.#options.writer.flush(log, extent);
+    } catch (error) {
+      // The file of the open segment is gone. Stopping the node would not help: each start repeats the flush.
+      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
+      log.entryLog.fail(new LogError('damaged', error.message));
+    }
   }
 
   /** Flushes the logs with the most unflushed bytes, until a quarter of the limit is left. */

@@ -142,7 +142,7 @@ export class DirectSegmentWriter {
     }
   }
 
-  /** Resolves when everything is on disk; false if there was no room. */
+  /** Resolves when everything is on disk; false if there was no room, or a file is gone, which its flush reports. */
   async #writeAll(runs: readonly Run[], scratch: Buffer): Promise<boolean> {
     const { blockBytes } = this.#options;
     let writes: Promise<void>[] = [];
@@ -157,7 +157,8 @@ export class DirectSegmentWriter {
       filled = 0;
       for (const result of results) {
         if (result.status === 'fulfilled') continue;
-        if (!(result.reason instanceof DiskError && result.reason.code === 'ENOSPC')) throw result.reason;
+        if (!(result.reason instanceof DiskError && ['ENOSPC', 'ENOENT'].includes(result.reason.code)))
+          throw result.reason;
         hasRoom = false;
       }
     };

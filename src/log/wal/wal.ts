@@ -335,7 +335,11 @@ export class WriteAheadLog implements FrameQueue {
 
   async #rotate(sizeBytes: number): Promise<void> {
     const { slots, makeRoom, onRotated } = this.#options;
-    let slot = await slots.take(sizeBytes, this.#generation + 1, this.#sequence, false);
+    let slot = await slots.take(sizeBytes, this.#generation + 1, this.#sequence, false).catch((error: unknown) => {
+      // A quota does not show in the free space.
+      if (error instanceof DiskError && error.code === 'ENOSPC') return undefined;
+      throw error;
+    });
     if (slot === undefined) {
       await makeRoom();
       // All files may be held by entries that wait for a majority, which may in turn wait for this commit:

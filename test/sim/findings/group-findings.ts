@@ -117,7 +117,7 @@ export const groupFindings: readonly Finding[] = [
       },
       {
         file: 'src/log/segment-owner.ts',
-        from: "assert(segments.swap(swap), 'a swap that is written takes effect, as it does in replay')",
+        from: "assert(segments.swap(swap, nowMs), 'a swap that is written takes effect, as it does in replay')",
         to: 'void segments.swap(swap)',
       },
       {
