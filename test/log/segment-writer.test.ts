@@ -47,6 +47,7 @@ class Source implements FlushableLog {
   readonly entryLog = this;
   readonly lastIndex = Number.MAX_SAFE_INTEGER;
   readonly segments: SegmentSet;
+  readonly fail = assert.ifError;
   flushedOffset = 0;
   readonly isReplacing = false;
   readonly removed = false;

@@ -198,9 +198,8 @@ export class Flusher {
     try {
       await this.#options.writer.flush(log, extent);
     } catch (error) {
-      // The file of the open segment is gone. Stopping the node would not help: each start repeats the flush.
-      if (!(error instanceof DiskError && error.code === 'ENOENT')) throw error;
-      log.entryLog.fail(new LogError('damaged', error.message));
+      // The log is offline now. Stopping the node would not help: each start repeats the flush.
+      if (!(error instanceof LogError && error.reason === 'damaged' && log.entryLog.failure !== undefined)) throw error;
     }
   }
 

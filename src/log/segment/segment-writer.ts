@@ -1,10 +1,10 @@
 import { assert, type Clock, type Random } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
-import type { Disk, DiskFile } from '../disk/disk.ts';
+import { type Disk, DiskError, type DiskFile } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { LogMetrics } from '../metrics.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
-import type { Offset, TimestampMs } from '../types.ts';
+import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { RollPolicy } from './roll-policy.ts';
 import { baseOffsetFor, Segment } from './segment.ts';
 import { completeIndex, writeIndexFiles } from './segment-files.ts';
@@ -34,6 +34,7 @@ interface FlushableEntries {
   unflushed(): Iterable<TailEntry>;
   flushable(bytesMax: number): readonly TailEntry[];
   onFlushed(last: TailEntry, bytes: number): void;
+  fail(error: LogError): void;
 }
 
 /** A log whose entries are flushed from memory to segments. */
@@ -134,12 +135,21 @@ export class SegmentWriter {
     if (this.dueMs(log.segments) <= this.nowMs()) await this.roll(log);
   }
 
-  /** Runs `write` while nothing else is written to the log's segments. */
-  async #alone({ segments }: FlushableLog, write: () => Promise<void>): Promise<void> {
+  /**
+   * Runs `write` while nothing else is written to the log's segments. If the file of the open segment is gone, the log
+   * goes offline, and this rejects with its LogError.
+   */
+  async #alone({ entryLog, segments }: FlushableLog, write: () => Promise<void>): Promise<void> {
     while (segments.directWrite !== undefined) await segments.directWrite;
     segments.isBeingFlushed = true;
     try {
       await write();
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOENT') || segments.open === undefined) throw error;
+      this.unsynced.delete(segments.open.path);
+      const failure = new LogError('damaged', error.message);
+      entryLog.fail(failure);
+      throw failure;
     } finally {
       segments.isBeingFlushed = false;
     }
