@@ -155,7 +155,9 @@ export class SnapshotFetches {
       if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);
       else end();
       await (lacksRoom ? install?.abort() : install?.suspend())?.catch(() => {});
-      if (lacksRoom && install !== undefined) await deleteExpired(group, install).catch(() => {});
+      // The old events of the metadata do not expire: they are this node's state until the snapshot replaces them.
+      if (lacksRoom && install !== undefined && this.#options.moves.appliesTo(topic))
+        await deleteExpired(group, install).catch(() => {});
       await this.#tell(fetch, succeeded);
     }
   }
