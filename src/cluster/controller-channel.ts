@@ -25,6 +25,8 @@ export interface CallOptions {
    * broke, or the controller changed meanwhile); otherwise it fails with REQUEST_TIMED_OUT.
    */
   readonly idempotent: boolean;
+  /** Called before the request is sent again. */
+  readonly onRepeat?: (() => void) | undefined;
 }
 
 interface Positioned<Result> {
@@ -69,6 +71,7 @@ export class ControllerChannel {
       if (leftMs <= 0) throw this.#failure('did not respond in time');
       const answer = await this.#attempt<Request, Result>(method, request, leftMs, options.idempotent);
       if (answer === undefined) {
+        options.onRepeat?.();
         await this.#nextChange(Math.min(RETRY_AFTER_MS, leftMs));
         continue;
       }

@@ -102,8 +102,20 @@ export class ControllerClient implements Controller {
   ): Promise<boolean> {
     const settings = { changes: [...changes], basis: [...basis] };
     const request: ConfigsRequest = { resourceType, resourceName, ...settings, validateOnly };
-    const isDone = await this.#call<ConfigsRequest, boolean | null>('controller.alter-configs', request);
-    return isDone !== false;
+    let isRepeated = false;
+    const onRepeat = (): void => {
+      isRepeated = true;
+    };
+    const isDone = await this.#call<ConfigsRequest, boolean | null>(
+      'controller.alter-configs',
+      request,
+      true,
+      onRepeat,
+    );
+    if (isDone !== false) return true;
+    // An attempt whose answer was lost has changed the basis of the next one.
+    const known = this.#options.metadata.dynamicConfigs(resourceType, resourceName);
+    return isRepeated && settings.changes.every(([name, value]) => (known.get(name) ?? null) === value);
   }
 
   async finalize(level: number, { validateOnly }: { validateOnly: boolean }): Promise<void> {
@@ -167,8 +179,8 @@ export class ControllerClient implements Controller {
     return topic();
   }
 
-  #call<Request, Result>(method: string, request: Request, idempotent = true): Promise<Result> {
+  #call<Request, Result>(method: string, request: Request, idempotent = true, onRepeat?: () => void): Promise<Result> {
     const timeoutMs = this.#options.config.number('request.timeout.ms');
-    return this.#options.channel.call(method, request, { timeoutMs, idempotent });
+    return this.#options.channel.call(method, request, { timeoutMs, idempotent, onRepeat });
   }
 }

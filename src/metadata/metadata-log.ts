@@ -132,7 +132,11 @@ export class MetadataLog {
     if (this.#proposals >= PROPOSALS_MAX) {
       throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'Too many metadata changes are waiting; try again.');
     }
+    const { partition } = this.#options;
+    const { leaderEpoch } = partition.status;
     while (this.#snapshotGate !== undefined) await this.#snapshotGate;
+    // The events were validated without the changes of another controller, which may have got the same request.
+    if (partition.status.leaderEpoch !== leaderEpoch) throw this.#errorOf(ErrorCode.NOT_LEADER_OR_FOLLOWER, null);
     this.#proposals++;
     try {
       await this.#append(events, false);

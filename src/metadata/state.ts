@@ -115,6 +115,11 @@ export class MetadataState {
     return this.#topics.assignment(id, partition);
   }
 
+  /** Whether this is the id of one of the topics that were deleted last. */
+  wasJustDeleted(id: Uuid): boolean {
+    return this.#topics.wasJustDeleted(id);
+  }
+
   /** See NewTopic.firstHeads. */
   firstHead(id: Uuid, partition: number): RemoteHead | undefined {
     return this.#topics.firstHead(id, partition);

@@ -89,6 +89,13 @@ export class TopicController implements TopicChanges {
     return this.#queue.run(topicKey(topic.name), async () => {
       const { state } = this.#metadata;
       if (state.topicById(id) !== undefined) return this.#ready(topic.name);
+      // A replica that has missed the deletion would take its old log for that of the new topic.
+      if (topic.id === undefined && state.wasJustDeleted(id)) {
+        throw new ApiError(
+          ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+          `${topic.name} was created, and has been deleted since.`,
+        );
+      }
       const start = state.partitionCount + this.#partitionsProposed;
       const plan = planTopic(topic, options.internal ?? false, state, this.#config, start);
       checkSettingsSupported(Object.entries(plan.configs), this.#metadata.featureLevel);

@@ -15,6 +15,9 @@ import type { LeaderTuple, MetadataEvent } from './events.ts';
 import { collisionKey } from './topic-names.ts';
 import type { MetadataChange, PartitionImage, TopicImage } from './types.ts';
 
+/** More topics than are deleted during the retries of one request. */
+const DELETED_IDS_MAX = 4_096;
+
 /** Partitions in one `leaders-changed` event of a snapshot. */
 const LEADERS_PER_EVENT = 500;
 
@@ -33,6 +36,8 @@ export class Topics {
   readonly #assignments = new Map<Uuid, Map<number, Assignment>>();
   /** By topic id; only for topics that began with records in an object store, or have a restarted partition. */
   readonly #firstHeads = new Map<Uuid, readonly (RemoteHead | null)[]>();
+  /** The ids of the topics that were deleted last, oldest first. Not stored. */
+  readonly #deleted = new Set<Uuid>();
   #partitionCount = 0;
   #sorted: readonly TopicImage[] | undefined;
 
@@ -73,6 +78,10 @@ export class Topics {
     return image === undefined ? undefined : newAssignment(image.replicas);
   }
 
+  wasJustDeleted(id: Uuid): boolean {
+    return this.#deleted.has(id);
+  }
+
   /** See NewTopic.firstHeads. */
   firstHead(id: Uuid, partition: number): RemoteHead | undefined {
     return this.#firstHeads.get(id)?.[partition] ?? undefined;
@@ -110,6 +119,7 @@ export class Topics {
     this.#assignments.delete(id);
     this.#firstHeads.delete(id);
     this.#namesById.delete(id);
+    if (this.#deleted.add(id).size > DELETED_IDS_MAX) this.#deleted.delete(this.#deleted.values().next().value!);
     this.#namesByCollision.delete(collisionKey(topic.name));
     this.#partitionCount -= topic.partitions.length;
     this.#sorted = undefined;
