@@ -51,7 +51,7 @@ export class LogImport implements SnapshotInstall {
   readonly index: Index;
   readonly term: Term;
   readonly membership: MembershipConfig;
-  readonly committedStart: number;
+  readonly startOffset: number;
   readonly segments: readonly SnapshotSegment[];
   readonly #context: LogContext;
   readonly #log: ReplacedLog;
@@ -79,7 +79,7 @@ export class LogImport implements SnapshotInstall {
     this.index = manifest.index;
     this.term = manifest.term;
     this.membership = manifest.membership;
-    this.committedStart = manifest.remote?.start?.offset ?? 0;
+    this.startOffset = manifest.logStartOffset;
     this.segments = manifest.segments.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }));
     this.#incoming = manifest.segments.map((image) => ({
       segment: new Segment(log.segments.folder, { ...image, swapNumber: -number }),
