@@ -65,25 +65,26 @@ async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, sign
   }
 }
 
-/** Returns the number of partitions of a topic that a cluster has tiered into the store; 0 if that is unknown. */
-export type PartitionCount = (topicId: string) => Promise<number>;
+/** Describes a topic that a cluster has tiered into the store, if that cluster's snapshots know it. */
+export type FindTiered = (topicId: string) => Promise<Pick<TopicNote, 'partitions' | 'configs'> | undefined>;
 
 /** Reads a topic's note and manifests from the store. */
 export async function readSavedTopic(
   store: ObjectStore,
   id: TopicId,
   signal?: AbortSignal,
-  partitionCount?: PartitionCount,
+  findTiered?: FindTiered,
 ): Promise<SavedTopic> {
   const { topic, topicId } = id;
   const note = await readTopicNote(store, id);
-  const count = note?.partitions ?? Math.max(await partitionsIn(store, id), (await partitionCount?.(topicId)) ?? 0);
+  const tiered = note === undefined ? await findTiered?.(topicId) : undefined;
+  const count = note?.partitions ?? Math.max(await partitionsIn(store, id), tiered?.partitions ?? 0);
   const partitions = [...Array(count).keys()];
   const found: (RemoteManifest | undefined)[] = [];
   await inParallel(MANIFESTS_AT_ONCE, partitions, async (partition) => {
     found[partition] = (await newestManifest(store, { topic, topicId, partition }, signal))?.manifest;
   });
-  const configs = note?.configs ?? found.find((each) => each !== undefined)?.configs ?? {};
+  const configs = note?.configs ?? tiered?.configs ?? lastUploaded(found)?.configs ?? {};
   const nothing = {
     version: 1,
     topic,
@@ -108,6 +109,12 @@ export async function readSavedTopic(
     manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
     missing: partitions.filter((partition) => found[partition] === undefined),
   };
+}
+
+/** A manifest has the settings of its last upload. */
+function lastUploaded(found: readonly (RemoteManifest | undefined)[]): RemoteManifest | undefined {
+  const manifests = found.filter((each) => each !== undefined);
+  return manifests.sort((a, b) => lastCopiedMs([b]) - lastCopiedMs([a]))[0];
 }
 
 async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number> {

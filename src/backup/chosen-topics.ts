@@ -1,7 +1,7 @@
 import { chooseGeneration, type Generation, generationAt } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import { type PartitionCount, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
+import { type FindTiered, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { BackupError } from './errors.ts';
 import { type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -22,7 +22,7 @@ export interface Choice {
   readonly generation?: string | undefined;
   readonly groups: boolean;
   readonly withoutDeleted?: boolean | undefined;
-  readonly partitionCount?: PartitionCount | undefined;
+  readonly findTiered?: FindTiered | undefined;
   readonly signal: AbortSignal;
   readonly onNote: (text: string) => void;
   /** Called for a topic that cannot be read. */
@@ -44,7 +44,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
   for (const name of names) {
     const generation = generationOf(store, found.get(name)!, choice);
     try {
-      const saved = await readSavedTopic(store, generation, choice.signal, choice.partitionCount);
+      const saved = await readSavedTopic(store, generation, choice.signal, choice.findTiered);
       if (saved.missing.length > 0 && saved.note.savedMs !== 0) throw interrupted(store, saved);
       // The tombstones for deleted values of a compacted topic may never have been saved.
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;

@@ -4,4 +4,4 @@ export { AttachedTopics, type AttachedTopicsOptions } from './attached/attached-
 export { ClusterCopies, type ClusterCopiesOptions } from './copies/cluster-copies.ts';
 export { OwnedStore } from './copies/owned-store.ts';
 export { Recovery, type RecoveryOptions } from './recovery.ts';
-export { partitionCountIn } from './source/partition-count.ts';
+export { findTieredTopic } from './source/tiered-topic.ts';

@@ -1,18 +1,16 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
-import { readMetadataCopy } from '../../src/disaster-recovery/source/cluster-source.ts';
 import { type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
+import { copiedTopic } from './copied-topic.ts';
 import { done, type LostCluster, startCluster } from './lab.ts';
 
 function untilInSnapshot(store: ObjectStore, topic: string): Promise<boolean> {
-  return eventually(async () => {
-    const [cluster] = (await listClusters(store)).values();
-    const copy = cluster && (await readMetadataCopy(store, cluster, []));
-    return copy?.value.state.topic(topic) !== undefined;
-  }, `the snapshot of the metadata has ${topic}`);
+  return eventually(
+    async () => (await copiedTopic(store, topic)) !== undefined,
+    `the snapshot of the metadata has ${topic}`,
+  );
 }
 
 /** Starts a cluster whose topic `orders` has two partitions, and a record in the first. */

@@ -6,7 +6,7 @@ import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts'
 import { ErrorCode } from '../../protocol/index.ts';
 import { decodeManifest, manifestKey, RemoteFormatError, type RemoteManifest } from '../../tiering/index.ts';
 import { emptyHead } from '../restore/log-plan.ts';
-import { partitionCountIn } from '../source/partition-count.ts';
+import { findTieredTopic } from '../source/tiered-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
 import { findPartitions, findTopicIds, newestManifest } from './source-topic.ts';
@@ -72,7 +72,8 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
-  const count = Math.max(partitions.at(-1)! + 1, await partitionCountIn(await sources.open(url), source.topicId));
+  const tiered = await findTieredTopic(await sources.open(url), source.topicId);
+  const count = Math.max(partitions.at(-1)! + 1, tiered?.partitions ?? 0);
   const epochOf = (head: RemoteHead | null | undefined): number => head?.epochs.at(-1)?.[0] ?? 0;
   const highestEpoch = [...heads.values()].reduce((highest, head) => Math.max(highest, epochOf(head)), 0);
   const withoutRecords = (partition: number): RemoteHead =>

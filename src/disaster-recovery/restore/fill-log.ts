@@ -15,13 +15,14 @@ export interface FillOptions extends RefillOptions {
 
 /**
  * Appends the planned batches to a new log, or resumes doing so. Returns the transactions that may be incomplete.
- * Rejects with ApiError, ObjectStoreError or RemoteFormatError.
+ * `prepare` changes batches before they are sent. Rejects with ApiError, ObjectStoreError or RemoteFormatError.
  */
 export async function fillLog(
   options: FillOptions,
   topic: TopicToFill,
   partition: number,
   plan: LogPlan,
+  prepare = (batches: Buffer): Buffer => batches,
 ): Promise<readonly Transaction[]> {
   const { store, signal } = options;
   const { manifest, startOffset, endOffset, continueAt, ledger, appended, beginAt } = plan;
@@ -29,7 +30,7 @@ export async function fillLog(
   const send = async (batches: Buffer): Promise<void> => {
     if (signal.aborted) throw interrupted();
     const missing = batchesIn(batches, logEnd, Number.POSITIVE_INFINITY);
-    if (missing.length > 0) await sendBatches(options, topic, partition, missing);
+    if (missing.length > 0) await sendBatches(options, topic, partition, prepare(missing));
   };
   const log = new RestoredLog(ledger, beginAt, lastWriteMs(plan.kept));
   for (const segment of appended) {

@@ -1,20 +1,29 @@
 import type { LogId, RemoteHead } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import { encodeManifest, manifestKey, partitionPrefix } from '../../tiering/index.ts';
 import { firstHead, keptManifest, type LogPlan } from '../restore/log-plan.ts';
 
 /** Number of objects copied concurrently. */
 const COPIES_AT_ONCE = 8;
+const SEQUENCE_MAX = 2 ** 31 - 1;
+
+/** The objects of a new topic. */
+export interface CopiedKeys {
+  /** Gets each key before it is written, so that the caller can clean up. */
+  readonly begun: Set<string>;
+  readonly done: Set<string>;
+}
 
 /**
- * Copies the segments that stay in the store to the partition `id`, and writes a manifest for them. Calls `onKey` with
- * each new key before writing it, so that the caller can clean up. Rejects with ObjectStoreError.
+ * Copies the segments that stay in the store to the partition `id`, except those that an earlier attempt has copied, and
+ * writes a manifest for them. Rejects with ObjectStoreError.
  */
 export async function copyKeptSegments(
   store: ObjectStore,
   plan: LogPlan,
   id: LogId,
-  onKey: (key: string) => void,
+  { begun, done }: CopiedKeys,
   signal: AbortSignal,
 ): Promise<RemoteHead> {
   const { kept, manifest } = plan;
@@ -24,11 +33,30 @@ export async function copyKeptSegments(
   for (let first = 0; first < kept.length; first += COPIES_AT_ONCE) {
     signal.throwIfAborted();
     const next = segments.slice(first, first + COPIES_AT_ONCE);
-    for (const { key } of next) onKey(key);
-    await Promise.all(next.map(({ key }, each) => store.copy(kept[first + each]!.key, key)));
+    const copies = next.map(async ({ key }, each) => {
+      if (done.has(key)) return;
+      begun.add(key);
+      await store.copy(kept[first + each]!.key, key);
+      done.add(key);
+    });
+    for (const copy of await Promise.allSettled(copies)) if (copy.status === 'rejected') throw copy.reason;
   }
   const key = manifestKey(id, { term: 0, counter: 0 });
-  onKey(key);
+  begun.add(key);
   await store.put(key, encodeManifest({ ...keptManifest(plan), ...id, segments }), signal);
   return firstHead(plan, key, 0);
+}
+
+/**
+ * Returns the batches with sequences after which 0 comes next. Their producers may still run, and begin with 0 in the
+ * new topic, which must not count as a repetition. The ids stay, since the indexes of copied segments name them.
+ */
+export function withEndedSequences(stored: Buffer): Buffer {
+  const batches = Buffer.from(stored);
+  for (const at of iterateBatches(batches)) {
+    if (batchHeader.baseSequence(batches, at) < 0) continue;
+    const [id, epoch] = [batchHeader.exactProducerId(batches, at), batchHeader.producerEpoch(batches, at)];
+    batchHeader.setProducer(batches, at, id, epoch, SEQUENCE_MAX - batchHeader.lastOffsetDelta(batches, at));
+  }
+  return batches;
 }

@@ -11,6 +11,7 @@ import {
   type TopicImage,
   withoutLink,
 } from '../../metadata/index.ts';
+import { ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { type Watermark, Watermarks } from '../format/watermarks-copy.ts';
@@ -18,11 +19,14 @@ import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import { openTopic } from '../restore/restore-topic.ts';
 import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
-import { copyKeptSegments } from './copied-partition.ts';
+import { type CopiedKeys, copyKeptSegments, withEndedSequences } from './copied-partition.ts';
 import { findCut, offsetOf } from './cut.ts';
 
 /** Retention is disabled for the restored topic, since its records may be older than the source's retention. */
 const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
+
+/** How often the copy of a partition is planned, if objects disappear meanwhile. */
+const ATTEMPTS_MAX = 10;
 
 export interface TopicCopyOptions extends FillOptions {
   readonly metadata: Metadata;
@@ -57,34 +61,43 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   // Refuses a name that is taken before anything is copied.
   await controller.createTopic(newTopic, { validateOnly: true });
   const total = 2 * source.partitions.length + 1;
-  const watermarks = await currentWatermarks(options);
-  const { partitions, problems } = await findStoredPartitions(store, () => true, {
-    topic: source.name,
-    topicId: source.id,
-  });
-  if (partitions.length === 0) {
+  let found = await findSource(options, source);
+  if (found.stored.size === 0) {
     throw new ApiError(ErrorCode.INVALID_REQUEST, `${store.description} has nothing of the topic ${source.name} yet.`);
   }
-  const stored = new Map(partitions.map((each) => [each.id.partition, each]));
   const topic = { name: request.as, id: newUuid(random) };
   const plans: PlannedCopy[] = [];
   const firstHeads: (RemoteHead | null)[] = [];
-  const keys: string[] = [];
+  const keys: CopiedKeys = { begun: new Set(), done: new Set() };
+  const copyPartition = async (partition: number, attempt = 1): Promise<void> => {
+    try {
+      const plan = await planCopy(
+        options,
+        partition,
+        found.stored.get(partition),
+        found.watermarks.get(source.id, partition),
+      );
+      const id = { topic: topic.name, topicId: topic.id, partition };
+      firstHeads.push(plan.log === undefined ? null : await copyKeptSegments(store, plan.log, id, keys, signal));
+      plans.push(plan);
+    } catch (error) {
+      // Retention, merging and compaction of the source go on meanwhile.
+      if (!(error instanceof ObjectStoreError && error.reason === 'missing') || attempt === ATTEMPTS_MAX) throw error;
+      found = await findSource(options, source);
+      await copyPartition(partition, attempt + 1);
+    }
+  };
   let state: 'copying' | 'created' | 'complete' = 'copying';
   try {
     for (const { partition } of source.partitions) {
       yield step(`copying ${source.name}-${partition} within the store`, partition, total);
-      const plan = await planCopy(options, partition, stored.get(partition), watermarks.get(source.id, partition));
-      const id = { topic: topic.name, topicId: topic.id, partition };
-      const onKey = (key: string): void => void keys.push(key);
-      plans.push(plan);
-      firstHeads.push(plan.log === undefined ? null : await copyKeptSegments(store, plan.log, id, onKey, signal));
+      await copyPartition(partition);
     }
     await controller.createTopic({ ...newTopic, id: topic.id, firstHeads }, { validateOnly: false });
     state = 'created';
     for (const [partition, { log }] of plans.entries()) {
       yield step(`completing ${topic.name}-${partition}`, plans.length + partition, total);
-      if (log?.isRefilled === true) await fillLog(options, topic, partition, log);
+      if (log?.isRefilled === true) await fillLog(options, topic, partition, log, withEndedSequences);
     }
     await openTopic(controller, topic.name);
     state = 'complete';
@@ -93,15 +106,27 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       copiedMs: -1,
       partitions: plans.map((each) => each.report),
       transactions: affectedTransactions(plans.map((each) => each.transactions)),
-      notes: [...problems, ...notesOf(options, source, partitions.some(hasGaps))],
+      notes: [...found.problems, ...notesOf(options, source, [...found.stored.values()].some(hasGaps))],
       ...{ groups: [], users: 0, acls: 0, quotas: 0, settings: 0 },
     };
     yield { message: `${topic.name} is ready`, done: total, total, report };
   } finally {
     // Remove a partial result, since it would look like a complete one.
-    if (state === 'copying') await store.remove(keys).catch(() => {});
+    if (state === 'copying') await store.remove([...keys.begun]).catch(() => {});
     if (state === 'created') await controller.deleteTopic(topic.id).catch(() => {});
   }
+}
+
+interface FoundSource {
+  readonly watermarks: Watermarks;
+  readonly stored: ReadonlyMap<number, StoredPartition>;
+  readonly problems: readonly string[];
+}
+
+async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): Promise<FoundSource> {
+  const watermarks = await currentWatermarks(options);
+  const { partitions, problems } = await findStoredPartitions(options.store, () => true, { topic: name, topicId: id });
+  return { watermarks, stored: new Map(partitions.map((each) => [each.id.partition, each])), problems };
 }
 
 async function planCopy(

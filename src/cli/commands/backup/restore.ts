@@ -70,8 +70,8 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
         settings: Object.fromEntries(config),
         replicationFactor,
         groups,
-        // Loaded late, since a backup has the count in its notes.
-        partitionCount: async (id) => (await import('../../../disaster-recovery/index.ts')).partitionCountIn(store, id),
+        // Loaded late, since a backup has all this in its notes.
+        findTiered: async (id) => (await import('../../../disaster-recovery/index.ts')).findTieredTopic(store, id),
         parallel,
         signal,
         transfer,

@@ -1,0 +1,11 @@
+import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
+import { readMetadataCopy } from '../../src/disaster-recovery/source/cluster-source.ts';
+import type { TopicImage } from '../../src/metadata/index.ts';
+import type { ObjectStore } from '../../src/object-store/index.ts';
+
+/** A topic as the newest snapshot of the metadata has it, in the store of one cluster. */
+export async function copiedTopic(store: ObjectStore, name: string): Promise<TopicImage | undefined> {
+  const [cluster] = (await listClusters(store)).values();
+  const copy = cluster && (await readMetadataCopy(store, cluster, []));
+  return copy?.value.state.topics().find((topic) => topic.name === name);
+}
