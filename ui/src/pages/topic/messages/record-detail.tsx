@@ -161,7 +161,9 @@ function actionsOf(record: RecordRow, onSendAgain: RecordDetailProps['onSendAgai
         ]
       : []),
     ...(timestamp < 0 ? [] : [{ title: 'List from this time', onClick: listFromHere }]),
-    ...(onSendAgain === undefined || isConverted ? [] : [{ title: 'Edit and send…', onClick: () => onSendAgain(record) }]),
+    ...(onSendAgain === undefined || isConverted
+      ? []
+      : [{ title: 'Edit and send…', onClick: () => onSendAgain(record) }]),
   ];
 }
 
