@@ -69,8 +69,8 @@ export interface SnapshotInstall {
   readonly term: Term;
   readonly membership: MembershipConfig;
   readonly segments: readonly SnapshotSegment[];
-  /** Records before it are deleted, or in the object store by a committed head. */
-  readonly startOffset: Offset;
+  /** The log start that the group has committed; 0 if it commits none. */
+  readonly committedStart: Offset;
   /**
    * Writes the next piece of a segment. The pieces of a segment come in order and without gaps, segments in any order.
    * A segment is checked after its last piece. Errors: LogError('damaged') if it does not match the manifest (only

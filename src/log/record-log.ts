@@ -124,6 +124,4 @@ export interface RecordLog {
   readonly producers: ProducerStates;
   /** DeleteRecords: raises logStartOffset to at most `committedOffset`, durably. */
   deleteRecordsBefore(offset: Offset): Promise<void>;
-  /** As `deleteRecordsBefore`, for the segments of this node only. */
-  expireBefore(offset: Offset): Promise<void>;
 }

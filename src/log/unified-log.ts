@@ -412,6 +412,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.#raiseStart(offset, this.reader.startOffset, true);
   }
 
+  /** As `deleteRecordsBefore`, for retention, which applies to the segments of this node. */
   expireBefore(offset: Offset): Promise<void> {
     return this.#raiseStart(offset, this.localStartOffset, false);
   }

@@ -51,7 +51,7 @@ export class LogImport implements SnapshotInstall {
   readonly index: Index;
   readonly term: Term;
   readonly membership: MembershipConfig;
-  readonly startOffset: number;
+  readonly committedStart: number;
   readonly segments: readonly SnapshotSegment[];
   readonly #context: LogContext;
   readonly #log: ReplacedLog;
@@ -79,7 +79,7 @@ export class LogImport implements SnapshotInstall {
     this.index = manifest.index;
     this.term = manifest.term;
     this.membership = manifest.membership;
-    this.startOffset = manifest.logStartOffset;
+    this.committedStart = manifest.remote?.start?.offset ?? 0;
     this.segments = manifest.segments.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }));
     this.#incoming = manifest.segments.map((image) => ({
       segment: new Segment(log.segments.folder, { ...image, swapNumber: -number }),

@@ -13,9 +13,6 @@ import type { GroupContext } from './group-types.ts';
 
 const FROM_LEADER: ReadonlySet<number> = new Set([MessageType.Append, MessageType.Heartbeat, MessageType.Snapshot]);
 
-/** How long a follower that has refused records is silent. Then its leader may have a snapshot that frees the disk. */
-const SILENCE_MS = 5_000;
-
 interface Records {
   readonly areCommitted: boolean;
   readonly bytes: number;
@@ -27,7 +24,6 @@ export class FollowerChecks {
   readonly #context: GroupContext;
   /** The records that were last refused for lack of space. */
   #refused: Records | undefined;
-  #refusedMs = 0;
   #ignoredTerm: Term = -1;
 
   constructor(log: PartitionLog, context: GroupContext) {
@@ -51,7 +47,6 @@ export class FollowerChecks {
     const records = { areCommitted: message.prevIndex < message.commit, bytes };
     const isRefused = this.#refuses(node, records) && message.entries.some(hasRecords);
     this.#refused = isRefused ? records : undefined;
-    if (isRefused) this.#refusedMs = this.#context.clock.monotonicMs();
     return isRefused ? { ...message, entries: [] } : message;
   }
 
@@ -60,8 +55,7 @@ export class FollowerChecks {
     // The leader then waits for this node's disk, which is all that limits the memory of a follower.
     if (type === MessageType.Cached) return this.#log.isMemoryFull;
     if (this.#refused === undefined) return false;
-    const isOld = this.#context.clock.monotonicMs() - this.#refusedMs > SILENCE_MS;
-    if (isOld || !this.#refuses(node, this.#refused)) this.#refused = undefined;
+    if (!this.#refuses(node, this.#refused)) this.#refused = undefined;
     return (
       this.#refused !== undefined && (type === MessageType.AppendResponse || type === MessageType.HeartbeatResponse)
     );

@@ -288,8 +288,8 @@ export class SnapshotFetches {
   }
 }
 
-/** Makes room for a snapshot: a follower that has fallen behind learns from nothing else where the log starts. */
-async function deleteExpired({ log }: SnapshotGroup, { startOffset }: SnapshotInstall): Promise<void> {
-  await log.expireBefore(Math.min(startOffset, log.committedOffset));
-  if (startOffset >= log.committedOffset) await log.closeSegment();
+/** Makes room for a snapshot: a follower that has fallen behind learns the log start from nothing else. */
+async function deleteExpired({ log }: SnapshotGroup, { committedStart }: SnapshotInstall): Promise<void> {
+  const offset = Math.min(committedStart, log.committedOffset);
+  if (offset > log.logStartOffset) await log.deleteRecordsBefore(offset);
 }
