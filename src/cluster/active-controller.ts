@@ -23,8 +23,9 @@ import type { LeaderReports } from './leader-reports.ts';
 import { MemberController } from './member-controller.ts';
 import type { JoinRequest, RegistrationRequest } from './member-requests.ts';
 import { MetadataGroup } from './metadata-group.ts';
+import type { NodeCalls } from './node-calls.ts';
 import { NodeRemoval } from './node-removal.ts';
-import { planRestart, type RestartRequest } from './partition-restart.ts';
+import { emptyTargets, planRestart, type RestartRequest } from './partition-restart.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
 export interface ActiveControllerOptions {
@@ -34,6 +35,7 @@ export interface ActiveControllerOptions {
   readonly partition: Partition;
   readonly election: ControllerElection;
   readonly channel: ControllerChannel;
+  readonly calls: NodeCalls;
   readonly replicas: ReplicaOpener;
   readonly surveyor: Surveyor;
   /** Resolves when the topic's partitions on this node are open, or have failed to open. */
@@ -80,7 +82,8 @@ export class ActiveController {
     this.#serveMembers(options.channel, metadata);
     options.channel.serve('controller.restart-partition', (request: RestartRequest) =>
       queue.run(assignmentKey(request), async () => {
-        await metadata.propose(planRestart(request, metadata.state));
+        const empty = await emptyTargets(request, metadata.state, options.calls);
+        await metadata.propose(planRestart(request, metadata.state, empty));
         const { topic, partition: number, offset } = request;
         logger.warn({ topic, partition: number }, `${topic}-${number} was restarted empty, at offset ${offset}`);
       }),

@@ -97,6 +97,7 @@ export function createComponents(
     partition,
     election,
     channel,
+    calls,
     replicas,
     surveyor,
     partitionsReady,

@@ -18,19 +18,14 @@ import { saveClusterId } from './cluster-id.ts';
 import { type ClusterComponents, type ClusterNode, createComponents } from './cluster-node.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { isCutOff } from './cut-off.ts';
+import { serveEmptiness } from './empty-replicas.ts';
 import { FolderCheck } from './folder-check.ts';
 import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-folders.ts';
 import type { Registration, RegistrationRequest } from './member-requests.ts';
 import { askMembership, isKnownAsOther, type Membership } from './membership-watch.ts';
 import { METADATA_ID, openMetadata } from './metadata-opener.ts';
 import { NodeCalls } from './node-calls.ts';
-import {
-  distrustOldReplicas,
-  refuseFormerFolder,
-  rejoinIfAwaited,
-  replacedMetadata,
-  serveEmptiness,
-} from './old-copy.ts';
+import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited, replacedMetadata } from './old-copy.ts';
 import { replicationThrottles } from './replication-throttles.ts';
 
 const STARTING = 'the node is starting';

@@ -1,5 +1,5 @@
 import { listed } from '../base/index.ts';
-import { type LogId, logKey, type PartitionLog } from '../log/index.ts';
+import { logKey, type PartitionLog } from '../log/index.ts';
 import {
   type Assignment,
   ClusterError,
@@ -12,14 +12,11 @@ import {
 import { type NodeId, replicaIdOf } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { ClusterOptions } from './cluster-options.ts';
+import { emptyReplicas } from './empty-replicas.ts';
 import { otherFolderText } from './folder-check.ts';
 import type { Membership } from './membership-watch.ts';
 import { METADATA_ID } from './metadata-opener.ts';
 import type { NodeCalls } from './node-calls.ts';
-import type { ReplicaReconciler } from './replica-reconciler.ts';
-
-const IS_EMPTY = 'cluster.is-empty';
-const CALL_TIMEOUT_MS = 2_000;
 
 /**
  * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
@@ -77,17 +74,7 @@ async function isMoveUnbegun(log: PartitionLog, assignment: Assignment, calls: N
   const added = without(holders, replicas);
   if (added.length === 0 || replicas.length > 2 || lost.length > 0 || !namesVoters(log, replicas, assignment))
     return false;
-  const isEmptyOn = (node: NodeId): Promise<boolean> =>
-    calls.call<LogId, boolean>(node, IS_EMPTY, log.id, CALL_TIMEOUT_MS).catch(() => false);
-  return (await Promise.all(added.map(isEmptyOn))).every(Boolean);
-}
-
-/** Lets an old copy ask whether this node's replica of a partition has no entry. */
-export function serveEmptiness(replicas: Pick<ReplicaReconciler, 'get'>, calls: NodeCalls): void {
-  calls.serve(IS_EMPTY, ({ topicId, partition }: LogId): boolean => {
-    const status = replicas.get(topicId, partition)?.status;
-    return status?.isEmpty === true && status.failure === undefined;
-  });
+  return (await emptyReplicas(calls, log.id, added)).length === added.length;
 }
 
 function namesVoters({ membership }: PartitionLog, nodes: readonly NodeId[], assignment: Assignment): boolean {

@@ -9,15 +9,36 @@ import {
   without,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import { FORCED_TERM_STEP } from '../raft/index.ts';
+import { FORCED_TERM_STEP, type NodeId } from '../raft/index.ts';
+import { emptyReplicas } from './empty-replicas.ts';
+import type { NodeCalls } from './node-calls.ts';
 
 export interface RestartRequest extends TopicPartition {
   /** The offset of the next record. */
   readonly offset: Offset;
 }
 
-/** Returns the events that restart a partition empty, if no running node has its records. Throws ApiError. */
-export function planRestart({ topic, partition, offset }: RestartRequest, state: MetadataState): MetadataEvent[] {
+/** The nodes to which the partition is being moved, and that have not got any of its entries. */
+export async function emptyTargets(
+  { topic, partition }: TopicPartition,
+  state: MetadataState,
+  calls: NodeCalls,
+): Promise<readonly NodeId[]> {
+  const topicId = state.topic(topic)?.id;
+  const assignment = topicId === undefined ? undefined : state.assignment(topicId, partition);
+  if (topicId === undefined || assignment === undefined) return [];
+  return await emptyReplicas(calls, { topic, topicId, partition }, without(assignment.holders, assignment.replicas));
+}
+
+/**
+ * Returns the events that restart a partition empty, if no running node has its records. `empty`: see `emptyTargets`.
+ * Throws ApiError.
+ */
+export function planRestart(
+  { topic, partition, offset }: RestartRequest,
+  state: MetadataState,
+  empty: readonly NodeId[],
+): MetadataEvent[] {
   const name = `${topic}-${partition}`;
   const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_REQUEST, message);
   const found = state.topic(topic);
@@ -30,7 +51,7 @@ export function planRestart({ topic, partition, offset }: RestartRequest, state:
     throw refuse(`Restarting a partition needs feature level ${OPERATIONS_LEVEL}: upgrade all nodes, and finalize.`);
   }
   const { holders, lost } = state.assignment(found.id, partition)!;
-  const running = holders.find((node) => !lost.includes(node) && state.brokers.has(node));
+  const running = without(holders, [...lost, ...empty]).find((node) => state.brokers.has(node));
   if (running !== undefined) {
     throw refuse(`Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty.`);
   }
