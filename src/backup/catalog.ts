@@ -66,7 +66,9 @@ async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, sign
 }
 
 /** Describes a topic that a cluster has tiered into the store, if that cluster's snapshots know it. */
-export type FindTiered = (topicId: string) => Promise<Pick<TopicNote, 'partitions' | 'configs'> | undefined>;
+export type FindTiered = (
+  topicId: string,
+) => Promise<Pick<TopicNote, 'partitions' | 'configs' | 'retentionDefaults'> | undefined>;
 
 /** Reads a topic's note and manifests from the store. */
 export async function readSavedTopic(
@@ -103,6 +105,7 @@ export async function readSavedTopic(
       partitions: partitions.length,
       replicationFactor: -1,
       configs,
+      ...(tiered?.retentionDefaults && { retentionDefaults: tiered.retentionDefaults }),
       clusterId: '',
       savedMs: 0,
     },

@@ -17,7 +17,7 @@ import {
   type RestoredTransactions,
 } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
-import { batchHeader, ErrorCode } from '../protocol/index.ts';
+import { ErrorCode } from '../protocol/index.ts';
 import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
 import type { FindTiered } from './catalog.ts';
 import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
@@ -31,8 +31,9 @@ import {
 } from './partition-restore.ts';
 import { type RestoredGroup, restoreGroups, type TopicWithGroups } from './restore-groups.ts';
 import { prepareTopic } from './restored-topic.ts';
-import { standsForLost } from './same-log.ts';
+import { hasSkippedEnd } from './same-log.ts';
 import { portable } from './saved-settings.ts';
+import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
@@ -168,8 +169,14 @@ async function restoreTopic(
     unverified: [],
   }));
   if (isUnharmed) {
-    for (const target of targets)
-      await refuseIfLost(new RawPartition(client, target, topicId), target, manifests[target.partition]!);
+    for (const target of targets) {
+      const reader = new SourceReader(new RawPartition(client, target, topicId), target, options);
+      if (!(await hasSkippedEnd(manifests[target.partition]!, target.startOffset, reader, { store, ...options })))
+        continue;
+      throw new BackupError(
+        `${name}-${target.partition} has lost records that the backup has, and has skipped their offsets. Restore the backup beside it with --as`,
+      );
+    }
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
@@ -202,18 +209,6 @@ async function restoreTopic(
     groups: { name, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
-}
-
-/** Throws BackupError if the partition has skipped the end of its backup, as after the restore or recovery of a cluster. */
-async function refuseIfLost(log: RawPartition, target: RestoreTarget, { endOffset }: RemoteManifest): Promise<void> {
-  if (endOffset <= target.startOffset) return;
-  const { bytes } = await log.fetch(endOffset - 1, 1, false);
-  // The empty batch that a broker returns for compacted records has no leader epoch.
-  if (bytes.length === 0 || !standsForLost(bytes, 0) || batchHeader.partitionLeaderEpoch(bytes, 0) < 0) return;
-  if (batchHeader.baseOffset(bytes, 0) >= endOffset || batchHeader.lastOffset(bytes, 0) < endOffset) return;
-  throw new BackupError(
-    `${target.topic}-${target.partition} has lost records that the backup has, and has skipped their offsets. Restore the backup beside it with --as`,
-  );
 }
 
 /** Infinity if no record has a timestamp. */

@@ -73,6 +73,28 @@ async function isGapOfRecovery(
   return batchHeader.baseOffset(next, 0) - offset > UNKNOWN_OFFSETS / 2 && epochStep > FORCED_TERM_STEP / 2;
 }
 
+/** Whether a partition has skipped the last records of its backup, as after the restore or recovery of a cluster. */
+export async function hasSkippedEnd(
+  saved: RemoteManifest,
+  startOffset: number,
+  reader: SourceReader,
+  { store, signal }: Pick<SameLogContext, 'store' | 'signal'>,
+): Promise<boolean> {
+  const segment = saved.segments.at(-1);
+  if (segment === undefined || segment.nextOffset <= startOffset) return false;
+  const offset = segment.nextOffset - 1;
+  const present = await reader.batchAt(offset);
+  if (present.length === 0) return reader.endOffset - offset > UNKNOWN_OFFSETS / 2;
+  const isEmpty = standsForLost(present, 0);
+  // The empty batch that a broker returns for compacted records has no leader epoch.
+  const isPlaceholder =
+    isEmpty && batchHeader.partitionLeaderEpoch(present, 0) >= 0 && batchHeader.baseOffset(present, 0) <= offset;
+  const next = isEmpty && !isPlaceholder ? batchHeader.lastOffset(present, 0) : batchHeader.baseOffset(present, 0);
+  if (!isPlaceholder && next - offset <= UNKNOWN_OFFSETS / 2) return false;
+  const last = await batchAt(store, segment, offset, signal);
+  return last.length > 0 && !standsForLost(last, 0);
+}
+
 /** Whether a batch may be a placeholder for lost records. In a compacted topic, it may also stand for removed ones. */
 export function standsForLost(bytes: Buffer, at: number): boolean {
   return batchHeader.recordsCount(bytes, at) === 0 && batchHeader.producerId(bytes, at) === -1;

@@ -1,4 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
+import type { RetentionDefaults } from '../../copies/index.ts';
 import { withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { listClusters } from './cluster-listing.ts';
@@ -7,8 +8,8 @@ import { readMetadataCopy } from './cluster-source.ts';
 /** What manifests do not tell: a quiet partition has none, or one with the settings of its last upload. */
 export interface TieredTopic {
   readonly partitions: number;
-  /** Its own settings, and its effective retention. */
   readonly configs: Readonly<Record<string, string>>;
+  readonly retentionDefaults: RetentionDefaults;
 }
 
 /**
@@ -22,8 +23,9 @@ export async function findTieredTopic(store: ObjectStore, topicId: Uuid): Promis
       const found = await readMetadataCopy(store, cluster, []);
       const topic = found?.value.state.topicById(topicId);
       if (found === undefined || topic === undefined || found.copy.modifiedMs < (newest?.copiedMs ?? 0)) continue;
-      const configs = { ...found.value.retentionDefaults, ...Object.fromEntries(withoutLink(topic.configs)) };
-      newest = { partitions: topic.partitions.length, configs, copiedMs: found.copy.modifiedMs };
+      const configs = Object.fromEntries(withoutLink(topic.configs));
+      const { retentionDefaults = {} } = found.value;
+      newest = { partitions: topic.partitions.length, configs, retentionDefaults, copiedMs: found.copy.modifiedMs };
     }
   } catch (error) {
     if (!(error instanceof ObjectStoreError && error.reason === 'denied')) throw error;

@@ -1,7 +1,7 @@
 import type { LogId, RemoteHead } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
-import { encodeManifest, manifestKey, partitionPrefix } from '../../tiering/index.ts';
+import { encodeManifest, manifestKey, partitionPrefix, type RemoteSegment } from '../../tiering/index.ts';
 import { firstHead, keptManifest, type LogPlan } from '../restore/log-plan.ts';
 
 /** Number of objects copied concurrently. */
@@ -16,35 +16,37 @@ export interface CopiedKeys {
 }
 
 /**
- * Copies the segments that stay in the store to the partition `id`, except those that an earlier attempt has copied, and
- * writes a manifest for them. Rejects with ObjectStoreError.
+ * Copies all segments of the plan to the partition `id`, except those that an earlier attempt has copied, and writes a
+ * manifest for those that stay in the store. Returns the first head, and the plan with the copies, which the source's
+ * retention cannot delete. Rejects with ObjectStoreError.
  */
-export async function copyKeptSegments(
+export async function copySegments(
   store: ObjectStore,
   plan: LogPlan,
   id: LogId,
   { begun, done }: CopiedKeys,
   signal: AbortSignal,
-): Promise<RemoteHead> {
-  const { kept, manifest } = plan;
-  if (kept.length === 0) return firstHead(plan, '', 0);
-  const [from, to] = [partitionPrefix(manifest), partitionPrefix(id)];
-  const segments = kept.map((segment) => ({ ...segment, key: to + segment.key.slice(from.length) }));
-  for (let first = 0; first < kept.length; first += COPIES_AT_ONCE) {
+): Promise<{ readonly head: RemoteHead; readonly plan: LogPlan }> {
+  const [from, to] = [partitionPrefix(plan.manifest), partitionPrefix(id)];
+  const copyOf = (segment: RemoteSegment): RemoteSegment => ({ ...segment, key: to + segment.key.slice(from.length) });
+  const all = [...plan.kept, ...plan.appended];
+  for (let first = 0; first < all.length; first += COPIES_AT_ONCE) {
     signal.throwIfAborted();
-    const next = segments.slice(first, first + COPIES_AT_ONCE);
-    const copies = next.map(async ({ key }, each) => {
+    const copies = all.slice(first, first + COPIES_AT_ONCE).map(async (segment) => {
+      const { key } = copyOf(segment);
       if (done.has(key)) return;
       begun.add(key);
-      await store.copy(kept[first + each]!.key, key);
+      await store.copy(segment.key, key);
       done.add(key);
     });
     for (const copy of await Promise.allSettled(copies)) if (copy.status === 'rejected') throw copy.reason;
   }
+  const copied = { ...plan, kept: plan.kept.map(copyOf), appended: plan.appended.map(copyOf) };
+  if (plan.kept.length === 0) return { head: firstHead(plan, '', 0), plan: copied };
   const key = manifestKey(id, { term: 0, counter: 0 });
   begun.add(key);
-  await store.put(key, encodeManifest({ ...keptManifest(plan), ...id, segments }), signal);
-  return firstHead(plan, key, 0);
+  await store.put(key, encodeManifest({ ...keptManifest(plan), ...id, segments: copied.kept }), signal);
+  return { head: firstHead(plan, key, 0), plan: copied };
 }
 
 /**

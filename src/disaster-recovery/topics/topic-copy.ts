@@ -19,7 +19,7 @@ import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import { openTopic } from '../restore/restore-topic.ts';
 import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
-import { type CopiedKeys, copyKeptSegments, withEndedSequences } from './copied-partition.ts';
+import { type CopiedKeys, copySegments, withEndedSequences } from './copied-partition.ts';
 import { findCut, offsetOf } from './cut.ts';
 
 /** Retention is disabled for the restored topic, since its records may be older than the source's retention. */
@@ -78,12 +78,16 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
         found.watermarks.get(source.id, partition),
       );
       const id = { topic: topic.name, topicId: topic.id, partition };
-      firstHeads.push(plan.log === undefined ? null : await copyKeptSegments(store, plan.log, id, keys, signal));
-      plans.push(plan);
+      const copied = plan.log && (await copySegments(store, plan.log, id, keys, signal));
+      firstHeads.push(copied?.head ?? null);
+      plans.push({ ...plan, log: copied?.plan });
     } catch (error) {
       // Retention, merging and compaction of the source go on meanwhile.
       if (!(error instanceof ObjectStoreError && error.reason === 'missing') || attempt === ATTEMPTS_MAX) throw error;
-      found = await findSource(options, source);
+      const again = await findSource(options, source);
+      // The source was deleted.
+      if ([...found.stored.keys()].some((each) => !again.stored.has(each))) throw error;
+      found = again;
       await copyPartition(partition, attempt + 1);
     }
   };
@@ -99,6 +103,8 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       yield step(`completing ${topic.name}-${partition}`, plans.length + partition, total);
       if (log?.isRefilled === true) await fillLog(options, topic, partition, log, withEndedSequences);
     }
+    const kept = new Set(plans.flatMap(({ log }) => log?.kept.map(({ key }) => key) ?? []));
+    await store.remove([...keys.done].filter((key) => !kept.has(key)));
     await openTopic(controller, topic.name);
     state = 'complete';
     const report = {
