@@ -143,7 +143,14 @@ export class Recovery implements ReplayTarget {
   }
 
   onDamagedFrame(frame: Frame, where: string): void {
-    const entryLog = this.#logs.byNumber.get(frame.logNumber)?.entryLog;
+    const log = this.#logs.byNumber.get(frame.logNumber);
+    const entryLog = log?.entryLog;
+    const isEntry = frame.type === FrameType.Entry || frame.type === FrameType.DirectEntry;
+    if (log !== undefined && isEntry && frame.index <= log.entryLog.flushedIndex) {
+      // Its segment has the entry, so only the header counts, which is intact.
+      this.#replayOf(log).replay(frame, 0);
+      return;
+    }
     if (frame.type === FrameType.Create && entryLog === undefined && frame.logNumber >= this.#firstNewNumber) {
       const what = `the name of a new partition cannot be read in ${where}`;
       throw new LogError('damaged', `the write-ahead log is damaged: ${what}; restore the folder from a copy`);

@@ -170,12 +170,13 @@ export class SegmentWriter {
     const { segments } = log;
     const index = await completeIndex(this.#options.files, segment, segments.settings.indexIntervalBytes);
     if (segment.maxTimestamp >= 0) index.addTime(segment.maxTimestamp, segment.maxTimestampOffset);
+    // Before the cut: if a later step fails, the segment stays open, and the next flush must not skip those bytes.
+    segment.isDirect = false;
+    segment.directTo = Math.min(segment.directTo, segment.sizeBytes);
     await this.#options.files.use(segment.path, {}, (file) => this.#cut(log, segment, file));
     this.unsynced.add(segment.path);
     await writeIndexFiles(this.#options.files, segment, index);
     segment.sealed = true;
-    segment.isDirect = false;
-    segment.directTo = Math.min(segment.directTo, segment.sizeBytes);
   }
 
   /**
