@@ -1,4 +1,4 @@
-import { targetOf } from '../src/cluster/local-replica.ts';
+import { targetOf } from '../src/cluster/replicas/local-replica.ts';
 import {
   type Assignment,
   completed,

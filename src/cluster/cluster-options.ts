@@ -3,8 +3,8 @@ import type { ServerConfig } from '../config/index.ts';
 import type { LogManager } from '../log/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
-import type { NodeState } from './node-state.ts';
-import type { ReplicaOpener } from './replica-opener.ts';
+import type { NodeState } from './data-folder/node-state.ts';
+import type { ReplicaOpener } from './replicas/replica-opener.ts';
 
 export interface ClusterOptions {
   readonly node: NodeState;

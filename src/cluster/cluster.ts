@@ -12,21 +12,21 @@ import {
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
-import { Acceptance } from './acceptance.ts';
-import { Bootstrap } from './bootstrap.ts';
-import { saveClusterId } from './cluster-id.ts';
 import { type ClusterComponents, type ClusterNode, createComponents } from './cluster-node.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import { isCutOff } from './cut-off.ts';
-import { serveEmptiness } from './empty-replicas.ts';
-import { FolderCheck } from './folder-check.ts';
+import { saveClusterId } from './data-folder/cluster-id.ts';
+import { FolderCheck } from './data-folder/folder-check.ts';
+import { METADATA_ID, openMetadata } from './data-folder/metadata-opener.ts';
+import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited, replacedMetadata } from './data-folder/old-copy.ts';
 import { saveRevokedFolders, stopWhenRevoked } from './majority-loss/revoked-folders.ts';
-import type { Registration, RegistrationRequest } from './member-requests.ts';
-import { askMembership, isKnownAsOther, type Membership } from './membership-watch.ts';
-import { METADATA_ID, openMetadata } from './metadata-opener.ts';
+import { Acceptance } from './members/acceptance.ts';
+import { Bootstrap } from './members/bootstrap.ts';
+import { isCutOff } from './members/cut-off.ts';
+import type { Registration, RegistrationRequest } from './members/member-requests.ts';
+import { askMembership, isKnownAsOther, type Membership } from './members/membership-watch.ts';
 import { NodeCalls } from './node-calls.ts';
-import { distrustOldReplicas, refuseFormerFolder, rejoinIfAwaited, replacedMetadata } from './old-copy.ts';
-import { replicationThrottles } from './replication-throttles.ts';
+import { serveEmptiness } from './replicas/empty-replicas.ts';
+import { replicationThrottles } from './replicas/replication-throttles.ts';
 
 const STARTING = 'the node is starting';
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */

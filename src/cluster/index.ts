@@ -9,30 +9,8 @@ export type {
   ReassignmentProgress,
   RebalanceOptions,
   RebalancePlan,
-} from './admin-types.ts';
-export { Cluster } from './cluster.ts';
-export type { ClusterNode } from './cluster-node.ts';
-export type { ClusterOptions } from './cluster-options.ts';
-export type { ControllerElection } from './controller-election.ts';
-export {
-  type PlannedPartition,
-  planRecovery,
-  type RecoveryPlan,
-  type ReplicaCondition,
-  type SurvivingFolder,
-} from './majority-loss/recovery-plan.ts';
-export { storedBatches } from './majority-loss/stored-logs.ts';
-export { SurvivorRecovery } from './majority-loss/survivor-recovery.ts';
-export { clusterFamilies } from './metric-families.ts';
-export type { NodeCalls } from './node-calls.ts';
-export {
-  diskNodeStateStore,
-  type InitialMember,
-  type NodeRecord,
-  NodeState,
-  type NodeStateOptions,
-  type NodeStateStore,
-} from './node-state.ts';
+} from './admin/admin-types.ts';
+export { clusterFamilies } from './admin/metric-families.ts';
 export type {
   ClusterRecovery,
   ClusterRestoreRequest,
@@ -42,4 +20,26 @@ export type {
   RestoreReport,
   RestoreStep,
   TopicRestoreRequest,
-} from './recovery-types.ts';
+} from './admin/restore-types.ts';
+export { Cluster } from './cluster.ts';
+export type { ClusterNode } from './cluster-node.ts';
+export type { ClusterOptions } from './cluster-options.ts';
+export type { ControllerElection } from './controller/controller-election.ts';
+export {
+  diskNodeStateStore,
+  type InitialMember,
+  type NodeRecord,
+  NodeState,
+  type NodeStateOptions,
+  type NodeStateStore,
+} from './data-folder/node-state.ts';
+export {
+  type PlannedPartition,
+  planRecovery,
+  type RecoveryPlan,
+  type ReplicaCondition,
+  type SurvivingFolder,
+} from './majority-loss/recovery-plan.ts';
+export { storedBatches } from './majority-loss/stored-logs.ts';
+export { SurvivorRecovery } from './majority-loss/survivor-recovery.ts';
+export type { NodeCalls } from './node-calls.ts';

@@ -3,5 +3,5 @@ export { AttachedSources } from './attached/attached-sources.ts';
 export { AttachedTopics, type AttachedTopicsOptions } from './attached/attached-topics.ts';
 export { ClusterCopies, type ClusterCopiesOptions } from './copies/cluster-copies.ts';
 export { OwnedStore } from './copies/owned-store.ts';
-export { Recovery, type RecoveryOptions } from './recovery.ts';
+export { Restores, type RestoresOptions } from './restores.ts';
 export { findTieredTopic } from './source/tiered-topic.ts';

@@ -13,6 +13,7 @@ import { FoundFolders } from './found-folders.ts';
 import { KeptFolders } from './kept-folders.ts';
 import { LogFolders } from './log-folders.ts';
 import { LogRegistry } from './log-registry.ts';
+import { LogReplay } from './log-replay.ts';
 import { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import { Flusher } from './maintenance/flusher.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
@@ -21,7 +22,6 @@ import { type LogMetrics, newLogMetrics } from './metrics.ts';
 import { DEFAULT_MAINTENANCE, LOG_DEFAULTS, type LogManagerOptions, type MaintenanceSettings } from './options.ts';
 import type { LogManager, PartitionLog, SettingsOf } from './partition-log.ts';
 import { PeriodicTasks } from './periodic-tasks.ts';
-import { Recovery } from './recovery.ts';
 import { DirectSegmentWriter } from './segment/direct-segment-writer.ts';
 import { ReadAhead } from './segment/read-ahead.ts';
 import { SegmentWriter } from './segment/segment-writer.ts';
@@ -36,7 +36,7 @@ import { UnifiedLog } from './unified-log.ts';
 import { VolatileQueue } from './wal/volatile-queue.ts';
 import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
 import { FLAG_KEPT, SALT_BYTES } from './wal/wal-format.ts';
-import type { ReplayEnd } from './wal/wal-recovery.ts';
+import type { ReplayEnd } from './wal/wal-replay.ts';
 import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
 import { GIVEN_UP_FILE, isWalGivenUp, removeGivenUpFile } from './wal-folder/given-up.ts';
@@ -79,7 +79,7 @@ class NodeLogManager implements LogManager {
   #lock: DiskLock | undefined;
   #queue!: FrameQueue;
   #flusher!: Flusher;
-  /** Undefined until recovery is done. */
+  /** Undefined until the replay is done. */
   #periodicTasks: PeriodicTasks | undefined;
   readonly #ownSettings = async (): Promise<SettingsOf> => (id) => this.#opened.get(logKey(id))?.segments.settings;
   #currentSettings: () => Promise<SettingsOf | undefined> = this.#ownSettings;
@@ -210,7 +210,7 @@ class NodeLogManager implements LogManager {
     const { disk } = this.#options;
     this.#lock = await disk.lock(LOCK_FILE);
     try {
-      if (disk.persistent) await this.#recover();
+      if (disk.persistent) await this.#replay();
       else this.#startVolatile();
       this.#periodicTasks = this.#startPeriodicTasks();
       if (this.#flusher.diskFull !== undefined) void this.#periodicTasks.retainAll();
@@ -347,7 +347,7 @@ class NodeLogManager implements LogManager {
     await this.#release();
   }
 
-  async #recover(): Promise<void> {
+  async #replay(): Promise<void> {
     const { disk, clock, random, logger, defaultSettings } = this.#options;
     const startedMs = clock.monotonicMs();
     await this.#checkpoints.checkFormat();
@@ -378,18 +378,18 @@ class NodeLogManager implements LogManager {
     const names = await disk.list('');
     this.#kept.adopt(names);
     const found = new FoundFolders(names, this.#logs);
-    const recovery = new Recovery(this.#context, defaultSettings, this.#logs, found);
-    const end = await recovery.replay({ ...checkpoint, head }, this.#slots);
-    await this.#slots.finishRecovery();
+    const replay = new LogReplay(this.#context, defaultSettings, this.#logs, found);
+    const end = await replay.replay({ ...checkpoint, head }, this.#slots);
+    await this.#slots.finishReplay();
     this.#slots.prepareFirst();
     this.#queue = this.#startWal(salt, end);
     this.#flusher = this.#startFlusher(salt);
-    await recovery.finish();
+    await replay.finish();
     // Otherwise the next start would miss the given-up commits again.
     if (isGivenUp) await this.checkpoint();
     await removeGivenUpFile(disk);
     // If a newer log has the same name, it found the folder free, so everything in there is its own.
-    for (const { log, isKept } of recovery.removed) {
+    for (const { log, isKept } of replay.removed) {
       // Its first segment may be newer than the checkpoint.
       log.segments.hasFolder = true;
       // `removeStrays` keeps the folder otherwise.
@@ -408,7 +408,7 @@ class NodeLogManager implements LogManager {
     const clean = head.closedAtSequence === end.nextSequence;
     logger.info({ logs: logs.length, tookMs, clean }, `the log in ${disk.description} is open`);
     for (const log of logs) this.#context.onFlushable(log);
-    this.#flusher.onFound(head.generation, recovery.directBytes);
+    this.#flusher.onFound(head.generation, replay.directBytes);
   }
 
   #startVolatile(): void {

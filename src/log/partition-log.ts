@@ -92,7 +92,7 @@ export type SettingsOf = (id: LogId) => LogSettings | undefined;
 
 /** All logs of a node, which share one write-ahead log. */
 export interface LogManager {
-  /** Opens the log that was recovered at the start, or creates it with `replicaId`. The same LogId returns the same object. */
+  /** Opens the log that the start has found, or creates it with `replicaId`. The same LogId returns the same object. */
   open(id: LogId, settings: LogSettings, replicaId?: number): Promise<PartitionLog>;
   /**
    * Makes releases up to 0.4 refuse the data folder before they change it. Rejects with DiskError; a later checkpoint

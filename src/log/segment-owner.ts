@@ -102,7 +102,7 @@ export class SegmentOwner {
     });
   }
 
-  /** Removes the segments below the log start, up to the first that a reader or recovery needs. Errors: DiskError. */
+  /** Removes the segments below the log start, up to the first that a reader or a replay needs. Errors: DiskError. */
   dropDead(): Promise<void> {
     const { maintain, writer, syncWal } = this.#context;
     return this.#inTurn(async () => {

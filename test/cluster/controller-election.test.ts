@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ControllerElection } from '../../src/cluster/controller-election.ts';
+import { ControllerElection } from '../../src/cluster/controller/controller-election.ts';
 import type { Metadata } from '../../src/metadata/metadata.ts';
 import type { Partition } from '../../src/replication/index.ts';
 

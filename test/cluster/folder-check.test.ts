@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { systemClock } from '../../src/base/index.ts';
-import { FolderCheck, type FolderCheckOptions } from '../../src/cluster/folder-check.ts';
+import { FolderCheck, type FolderCheckOptions } from '../../src/cluster/data-folder/folder-check.ts';
 import { RpcError } from '../../src/transport/index.ts';
 
 type Handler = (request: unknown, from: number) => unknown;

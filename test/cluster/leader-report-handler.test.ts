@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { LeaderReportHandler } from '../../src/cluster/leader-report-handler.ts';
-import type { LeaderReport } from '../../src/cluster/leader-reports.ts';
+import { LeaderReportHandler } from '../../src/cluster/controller/leader-report-handler.ts';
+import type { LeaderReport } from '../../src/cluster/replicas/leader-reports.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 import { TestCluster } from './support.ts';

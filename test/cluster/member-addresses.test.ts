@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
-import type { ControllerElection } from '../../src/cluster/controller-election.ts';
-import { MemberAddresses } from '../../src/cluster/member-addresses.ts';
+import type { ControllerElection } from '../../src/cluster/controller/controller-election.ts';
+import { MemberAddresses } from '../../src/cluster/members/member-addresses.ts';
 import type { NodeCalls } from '../../src/cluster/node-calls.ts';
 import type { Metadata } from '../../src/metadata/metadata.ts';
 import type { PeerAddress, Transport } from '../../src/transport/index.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { MembershipWatch, type MembershipWatchOptions } from '../../src/cluster/membership-watch.ts';
+import { MembershipWatch, type MembershipWatchOptions } from '../../src/cluster/members/membership-watch.ts';
 
 it('a node takes itself for removed only if a peer with newer metadata says so', async () => {
   let end = 12;

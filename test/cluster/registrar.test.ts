@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
-import type { ControllerChannel } from '../../src/cluster/controller-channel.ts';
-import type { Registration } from '../../src/cluster/member-requests.ts';
-import { Registrar } from '../../src/cluster/registrar.ts';
+import type { ControllerChannel } from '../../src/cluster/controller/controller-channel.ts';
+import type { Registration } from '../../src/cluster/members/member-requests.ts';
+import { Registrar } from '../../src/cluster/members/registrar.ts';
 import type { Metadata } from '../../src/metadata/metadata.ts';
 
 const SELF = 1;

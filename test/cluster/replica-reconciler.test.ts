@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { ReplicaReconciler } from '../../src/cluster/replica-reconciler.ts';
+import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { MetadataState } from '../../src/metadata/state.ts';
 import { ManualClock } from '../log/manual-clock.ts';

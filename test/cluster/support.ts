@@ -1,6 +1,6 @@
 import { type Clock, KeyedQueue, type Random, silentLogger, systemClock } from '../../src/base/index.ts';
-import type { ReplicaOpener } from '../../src/cluster/replica-opener.ts';
-import { ReplicaReconciler } from '../../src/cluster/replica-reconciler.ts';
+import type { ReplicaOpener } from '../../src/cluster/replicas/replica-opener.ts';
+import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ServerConfig, type TopicSettings } from '../../src/config/index.ts';
 import type { LogId } from '../../src/log/index.ts';
 import { followDynamicConfigs } from '../../src/metadata/dynamic-configs.ts';

@@ -18,8 +18,8 @@ import {
   type PartitionImage,
 } from '../../metadata/index.ts';
 import type { NodeId, Term } from '../../raft/index.ts';
-import { METADATA_ID } from '../metadata-opener.ts';
-import { type NodeRecord, type NodeStateStore, revokedError } from '../node-state.ts';
+import { METADATA_ID } from '../data-folder/metadata-opener.ts';
+import { type NodeRecord, type NodeStateStore, revokedError } from '../data-folder/node-state.ts';
 import { readStoredMetadata, retrack } from './stored-logs.ts';
 
 const CHECK_PIECE_BYTES = 4 * 1024 * 1024;

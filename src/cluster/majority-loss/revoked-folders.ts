@@ -1,7 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import type { Metadata, MetadataState } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import { type NodeState, revocationOf, revokedError } from '../node-state.ts';
+import { type NodeState, revocationOf, revokedError } from '../data-folder/node-state.ts';
 
 /**
  * The data folders that recoveries have given up, with their node ids as values. Stored like the settings of a

@@ -10,7 +10,7 @@ import {
   TRANSACTION_STATE,
 } from '../../metadata/index.ts';
 import { decodeConfChange, FORCED_TERM_STEP, replicaIdsField, type Term } from '../../raft/index.ts';
-import { METADATA_ID } from '../metadata-opener.ts';
+import { METADATA_ID } from '../data-folder/metadata-opener.ts';
 import { forceSoleVoter } from './forced-log.ts';
 import type { PlannedPartition, RecoveryPlan } from './recovery-plan.ts';
 import { REVOKED_FOLDERS, revokedFoldersOf } from './revoked-folders.ts';

@@ -64,7 +64,7 @@ export interface Disk {
   readonly description: string;
   /** Writes to files opened as `direct` must start and end at multiples of this; 1 if there is no such rule. */
   readonly blockBytes: number;
-  /** False if nothing outlives the process: then there is nothing to recover and nothing to sync. */
+  /** False if nothing outlives the process: then there is nothing to replay and nothing to sync. */
   readonly persistent: boolean;
   /** Whether names that differ only in case lead to the same file. Known once the disk is locked. Missing: false. */
   readonly ignoresCase?: boolean;

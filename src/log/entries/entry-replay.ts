@@ -2,7 +2,7 @@ import { type Entry, EntryKind, type Index, type Term } from '../../raft/index.t
 import type { LogError, Offset } from '../types.ts';
 import { FLAG_CARRIED, type Frame } from '../wal/wal-format.ts';
 
-/** An entry that was written directly to its segment, as recovery finds it. */
+/** An entry that was written directly to its segment, as the replay finds it. */
 export interface FoundEntry {
   readonly segmentBase: Offset;
   /** Undefined if the file has other bytes there: the entry was replaced later in the log, or it is damaged. */

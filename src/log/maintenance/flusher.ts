@@ -136,7 +136,7 @@ export class Flusher {
   }
 
   /**
-   * Records how much recovery had to read, WAL files from `generation` on and `directBytes` of segments, so that the
+   * Records how much the replay had to read, WAL files from `generation` on and `directBytes` of segments, so that the
    * next checkpoint is scheduled for it.
    */
   onFound(generation: number, directBytes: number): void {
@@ -144,7 +144,7 @@ export class Flusher {
     this.onDirectWrite(directBytes);
   }
 
-  /** Counts bytes written directly to segments: they fill no WAL files, but recovery must read them too. */
+  /** Counts bytes written directly to segments: they fill no WAL files, but a replay must read them too. */
   onDirectWrite(bytes: number): void {
     this.#directBytes += bytes;
     this.#checkpointWhenDue();

@@ -58,7 +58,7 @@ export class Retention {
     const { queue } = flusher;
     const { segments } = log;
     if (segments.dead().length === 0) return;
-    // Recovery may need segments that were written since the last checkpoint. A full disk has no room for another
+    // A replay may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
     const isCheckpointDue = segments.dead().some((segment) => writer.isReferenced(segment));
     if (isCheckpointDue && flusher.diskFull === undefined)

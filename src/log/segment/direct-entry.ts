@@ -48,7 +48,7 @@ interface Piece {
 }
 
 /**
- * Reads the batches in segments to which the write-ahead log refers, during recovery, while nothing is written. Reads
+ * Reads the batches in segments to which the write-ahead log refers, during the replay, while nothing is written. Reads
  * larger pieces, since the entries of a log follow each other.
  */
 export class DirectEntryReader {

@@ -180,7 +180,7 @@ export class SegmentWriter {
   }
 
   /**
-   * Whether recovery may need the file of `segment`, even if that is sealed: then a checkpoint must be written before
+   * Whether a replay may need the file of `segment`, even if that is sealed: then a checkpoint must be written before
    * the file is removed.
    */
   isReferenced(segment: Segment): boolean {

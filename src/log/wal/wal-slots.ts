@@ -105,10 +105,10 @@ export class WalSlots {
   }
 
   /**
-   * After recovery: syncs the used slots, since the process that wrote them may have died before its sync, and removes
+   * After the replay: syncs the used slots, since the process that wrote them may have died before its sync, and removes
    * free slots of another size (incomplete, or created with another setting). Errors: DiskError.
    */
-  async finishRecovery(): Promise<void> {
+  async finishReplay(): Promise<void> {
     for (const slot of [...this.#slots]) {
       if (slot.generation !== FREE) await slot.file.sync();
       else if (slot.sizeBytes !== this.#options.slotBytes) await this.#remove(slot);

@@ -3,7 +3,7 @@ import { Coordinators } from '../../coordinator/index.ts';
 import { IcebergTables } from '../node/iceberg-tables.ts';
 import { ServerLinks } from '../node/links.ts';
 import { watchWithoutStore } from '../node/missing-store.ts';
-import { type NodeRecovery, openRecovery } from '../node/recovery.ts';
+import { type NodeRestores, openRestores } from '../node/restores.ts';
 import type { ClusterPart } from './cluster.ts';
 import type { NodeContext } from './context.ts';
 import type { StoragePart } from './storage.ts';
@@ -12,7 +12,7 @@ export interface ServicesPart {
   readonly nodeRequests: TransportRequests;
   readonly coordinators: Coordinators;
   /** Undefined without an object store. */
-  readonly recovery: NodeRecovery | undefined;
+  readonly recovery: NodeRestores | undefined;
   readonly links: ServerLinks;
   readonly iceberg: IcebergTables;
 }
@@ -81,14 +81,14 @@ async function startUploads(
   { tiering }: StoragePart,
   { link, cluster, replicas, node }: ClusterPart,
   { groups }: Coordinators,
-): Promise<NodeRecovery | undefined> {
+): Promise<NodeRestores | undefined> {
   const { metadata } = node;
   if (tiering === undefined) {
     disposers.defer(watchWithoutStore(metadata, replicas, config, loggerOf('tiering')));
     return undefined;
   }
   const logger = loggerOf('recovery');
-  const recovery = await openRecovery({
+  const recovery = await openRestores({
     tiering,
     cluster: node,
     isNewFolder: link.node.record.restarts === 0,

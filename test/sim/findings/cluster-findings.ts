@@ -24,7 +24,7 @@ export const clusterFindings: readonly Finding[] = [
     layer: 'cluster',
     firstSeed: 10,
     edits: [
-      edit('cluster/replica-reconciler.ts', 'opened.\n    this.#updateSettings(topic.name);'),
+      edit('cluster/replicas/replica-reconciler.ts', 'opened.\n    this.#updateSettings(topic.name);'),
       edit('log/periodic-tasks.ts', 'if (settings !== undefined) log.updateSettings(settings);'),
     ],
   },
@@ -33,7 +33,7 @@ export const clusterFindings: readonly Finding[] = [
     bug: 'a node that was away deletes records whose retention has been raised',
     layer: 'cluster',
     firstSeed: 84,
-    edits: [edit('cluster/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
+    edits: [edit('cluster/replicas/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
   },
   {
     name: 'the offsets of lost cached records are used again (474)',

@@ -139,7 +139,7 @@ export const groupFindings: readonly Finding[] = [
     firstSeed: 3,
     edits: [
       {
-        file: 'src/log/recovery.ts',
+        file: 'src/log/log-replay.ts',
         from: 'frame.logNumber < this.#firstNewNumber',
         to: 'frame.logNumber < this.#logs.nextNumber',
       },

@@ -1,6 +1,6 @@
 import { type ClusterResult, makeClusterPlan, runCluster, SOUND_CLUSTER } from '../../../sim/cluster/index.ts';
 import { UnacknowledgedBatches } from '../../../src/broker/produce/unacknowledged-batches.ts';
-import { MemberController } from '../../../src/cluster/member-controller.ts';
+import { MemberController } from '../../../src/cluster/controller/member-controller.ts';
 import { PartitionLoader } from '../../../src/coordinator/runtime/loader.ts';
 import { BatchCompactor, type CompactedBatch } from '../../../src/log/compaction/batch-compactor.ts';
 import { EntryLog } from '../../../src/log/entries/entry-log.ts';

@@ -1,6 +1,6 @@
 import { withOldCopy } from '../../../sim/cluster/cluster-swarm.ts';
 import { type ClusterFault, type ClusterPlan, makeClusterPlan } from '../../../sim/cluster/index.ts';
-import { FolderCheck } from '../../../src/cluster/folder-check.ts';
+import { FolderCheck } from '../../../src/cluster/data-folder/folder-check.ts';
 import { SegmentReader } from '../../../src/log/segment/segment-reader.ts';
 import { batchHeader } from '../../../src/protocol/index.ts';
 import { type ClusterMutant, patch } from './cluster-mutant.ts';

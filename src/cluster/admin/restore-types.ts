@@ -1,0 +1,82 @@
+import type { Uuid } from '../../base/index.ts';
+import type { AffectedTransaction } from '../../copies/index.ts';
+import type { Offset } from '../../log/index.ts';
+import type { Progress } from './admin-types.ts';
+
+export interface ClusterRestoreRequest {
+  /** URL of the object store with the lost cluster's data; '': this cluster's store. */
+  readonly from: string;
+  /** The lost cluster; '': the only one in the store. */
+  readonly clusterId: Uuid;
+  /** Only reports what would be restored. */
+  readonly dryRun: boolean;
+}
+
+/** The restored range of a partition. Without records, `startOffset` and `endOffset` are equal. */
+export interface RestoredPartition {
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: Offset;
+  readonly endOffset: Offset;
+  /** The last known end offset of the partition; -1 if unknown. */
+  readonly lastKnownEnd: Offset;
+  /** Number of offsets below `startOffset` that are lost because their objects are missing. */
+  readonly lostAtStart: number;
+  /** Why the partition is incomplete, as a sentence; empty if it is complete. */
+  readonly problem: string;
+}
+
+export interface RestoredGroup {
+  readonly group: string;
+  /** Partitions with a committed offset. */
+  readonly offsets: number;
+  /** Always 0: partitions continue above all committed offsets. */
+  readonly setBack: number;
+}
+
+/** Report of what was restored and what was lost. */
+export interface RestoreReport {
+  /** The lost cluster. */
+  readonly clusterId: Uuid;
+  /** Time of its last metadata snapshot, by the store's clock; -1 if there is none. */
+  readonly copiedMs: number;
+  /** Sorted by topic and partition. */
+  readonly partitions: readonly RestoredPartition[];
+  /** Committed transactions that are, or may be, only partly visible. */
+  readonly transactions: readonly AffectedTransaction[];
+  readonly groups: readonly RestoredGroup[];
+  readonly users: number;
+  readonly acls: number;
+  readonly quotas: number;
+  /** Brokers, groups and others with settings of their own. */
+  readonly settings: number;
+  /** Everything else that the operator should know, in sentences. */
+  readonly notes: readonly string[];
+}
+
+/** The last step has the report. An error follows it if some topics or groups could not be restored. */
+export interface RestoreStep extends Progress {
+  readonly report: RestoreReport | undefined;
+}
+
+/**
+ * A point in a topic: an offset, a time in milliseconds since the epoch, or the end of what the store has.
+ */
+export type RestorePoint = { readonly offset: Offset } | { readonly timestampMs: number } | 'end';
+
+export interface TopicRestoreRequest {
+  readonly topic: string;
+  /** Name of the new topic. */
+  readonly as: string;
+  readonly to: RestorePoint;
+}
+
+/**
+ * Restores from an object store. All methods reject with ApiError. A caller that stops iterating or aborts stops the
+ * work, which can be repeated and then continues.
+ */
+export interface ClusterRecovery {
+  restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep>;
+  /** Restores a topic up to a point as a new topic, within the same store. */
+  restoreTopic(request: TopicRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep>;
+}

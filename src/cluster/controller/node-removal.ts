@@ -1,0 +1,175 @@
+import type { Clock, Logger, Timer } from '../../base/index.ts';
+import type { Assignment, Metadata, PlacementNode, TopicController } from '../../metadata/index.ts';
+import { ApiError, countNodes, type PartitionMove, without } from '../../metadata/index.ts';
+import type { NodeId } from '../../raft/index.ts';
+import type { Partition } from '../../replication/index.ts';
+import { nodeForReplica } from '../balance/layout.ts';
+import type { ControllerTask } from './controller-election.ts';
+import type { MemberController } from './member-controller.ts';
+import { isIn } from './metadata-voters.ts';
+
+/** Partitions that are moved at the same time; the next ones follow as these complete. */
+const MOVES_AT_ONCE = 50;
+const CHECK_EVERY_MS = 500;
+
+const NO_COUNTS: ReadonlyMap<NodeId, number> = new Map();
+
+export interface NodeRemovalOptions {
+  readonly metadata: Metadata;
+  /** `__meta`-0. */
+  readonly partition: Partition;
+  readonly topics: TopicController;
+  readonly members: MemberController;
+  readonly isAtReserve: (member: NodeId) => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Removes draining nodes, on the controller: moves their replicas to other nodes, then removes them from the group of
+ * `__meta` and from the cluster. The next step follows from the metadata alone, so a new controller continues where the
+ * last one stopped.
+ */
+export class NodeRemoval implements ControllerTask {
+  readonly #options: NodeRemovalOptions;
+  #timer: Timer | undefined;
+  #stopListening: (() => void) | undefined;
+  #isActive = false;
+  /** Changes whenever this node becomes the controller or stops being it. */
+  #epoch = 0;
+  #isRunning = false;
+
+  constructor(options: NodeRemovalOptions) {
+    this.#options = options;
+  }
+
+  begin(): void {
+    this.#isActive = true;
+    this.#epoch++;
+    this.#stopListening = this.#options.metadata.onChange((change) => {
+      if (change.kind === 'brokers-changed' || change.kind === 'partition-moved') this.#schedule(0);
+    });
+    this.#schedule(0);
+  }
+
+  end(): void {
+    this.#isActive = false;
+    this.#epoch++;
+    this.#stopListening?.();
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** Schedules the next check of draining nodes: after every change, and every `CHECK_EVERY_MS`. */
+  #schedule(delayMs: number): void {
+    if (this.#draining().length === 0 || this.#isRunning) return;
+    this.#timer?.cancel();
+    this.#timer = this.#options.clock.setTimer(delayMs, () => {
+      this.#timer = undefined;
+      void this.#run();
+    });
+  }
+
+  async #run(): Promise<void> {
+    const epoch = this.#epoch;
+    this.#isRunning = true;
+    try {
+      for (const nodeId of this.#draining()) if (epoch === this.#epoch) await this.#drain(nodeId);
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      this.#options.logger.debug({ err: error }, 'cannot write the next step of the removal of a node; trying again');
+    } finally {
+      this.#isRunning = false;
+    }
+    // A check from an earlier term may have delayed the first one of this term.
+    if (this.#isActive) this.#schedule(epoch === this.#epoch ? CHECK_EVERY_MS : 0);
+  }
+
+  async #drain(nodeId: NodeId): Promise<void> {
+    const { metadata, partition, topics, members, logger } = this.#options;
+    const moves = this.#movesAwayFrom(nodeId);
+    if (moves.length > 0) {
+      const outcomes = await topics.reassign(moves, { isPlanned: true });
+      for (const { topic, partition: number, errorCode, errorMessage } of outcomes) {
+        if (errorCode !== 0)
+          logger.warn({ topic, partition: number }, `cannot move ${topic}-${number} away: ${errorMessage}`);
+      }
+      return;
+    }
+    // A node ends as soon as one of its event loops finds itself removed, so the others must be empty too.
+    const { state } = metadata;
+    const ofSameNode = this.#draining().filter((member) => state.ownerOf(member) === state.ownerOf(nodeId));
+    if ([nodeId, ...ofSameNode].some((member) => this.#holdsAny(member))) return;
+    await members.leaveMetadata(nodeId);
+    const { voters, learners } = metadata.state.metadataMembers;
+    if (voters.includes(nodeId) || learners.includes(nodeId) || isIn(partition, nodeId)) return;
+    await members.remove(nodeId, () => this.#holdsAny(nodeId));
+  }
+
+  #movesAwayFrom(nodeId: NodeId): readonly PartitionMove[] {
+    const { metadata, isAtReserve } = this.#options;
+    const { state } = metadata;
+    const ownerOf = (node: NodeId): NodeId => state.ownerOf(node);
+    const staying = [...state.members.values()].filter(({ draining }) => !draining);
+    const nodes: readonly PlacementNode[] = staying.filter((member) => !member.fenced && !isAtReserve(member.nodeId));
+    const nodeCount = countNodes(staying);
+    // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
+    const canMove = (replicas: readonly NodeId[]): boolean =>
+      nodeCount < replicas.length ||
+      nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined;
+    const counts = new Map<NodeId, number>();
+    const leads = new Map<NodeId, number>();
+    const toMove: { readonly topic: string; readonly partition: number; readonly replicas: readonly NodeId[] }[] = [];
+    // These have their places already, and may be waiting for this very node.
+    const toRedirect: typeof toMove = [];
+    let moving = 0;
+    for (const { topic, partition, assignment } of this.#assignments()) {
+      if (assignment.target !== undefined) moving++;
+      const replicas = assignment.target ?? assignment.replicas;
+      for (const node of replicas) count(counts, node);
+      count(leads, replicas[0]!);
+      if (replicas.includes(nodeId) && canMove(replicas))
+        (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas });
+    }
+    const next = [...toRedirect, ...toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving))];
+    return next.flatMap(({ topic, partition, replicas }) => {
+      const substitute = nodeForReplica(nodes, without(replicas, [nodeId]), counts, ownerOf);
+      // With fewer nodes than replicas left, the partition continues with fewer replicas.
+      const others = replicas.flatMap((node) => (node === nodeId ? (substitute ?? []) : node));
+      if (others.length === 0) return [];
+      if (substitute !== undefined) count(counts, substitute);
+      return [{ topic, partition, replicas: replicas[0] === nodeId ? leastBusyFirst(others, leads) : others }];
+    });
+  }
+
+  #holdsAny(nodeId: NodeId): boolean {
+    for (const { assignment } of this.#assignments()) if (assignment.holders.includes(nodeId)) return true;
+    return false;
+  }
+
+  *#assignments(): Iterable<{ readonly topic: string; readonly partition: number; readonly assignment: Assignment }> {
+    const { state } = this.#options.metadata;
+    for (const { name, id, partitions } of state.topics()) {
+      for (const { partition } of partitions) {
+        yield { topic: name, partition, assignment: state.assignment(id, partition)! };
+      }
+    }
+  }
+
+  #draining(): readonly NodeId[] {
+    return [...this.#options.metadata.state.members.values()]
+      .filter(({ draining }) => draining)
+      .map(({ nodeId }) => nodeId);
+  }
+}
+
+function count(counts: Map<NodeId, number>, node: NodeId): void {
+  counts.set(node, (counts.get(node) ?? 0) + 1);
+}
+
+/** Moves the replica with the fewest preferred leaderships to the front, and increments its count. */
+function leastBusyFirst(replicas: readonly NodeId[], leads: Map<NodeId, number>): readonly NodeId[] {
+  const [first, ...rest] = replicas.toSorted((a, b) => (leads.get(a) ?? 0) - (leads.get(b) ?? 0));
+  count(leads, first!);
+  return [first!, ...replicas.filter((node) => rest.includes(node))];
+}

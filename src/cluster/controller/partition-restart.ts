@@ -1,0 +1,77 @@
+import { epochBefore, type Offset } from '../../log/index.ts';
+import {
+  ApiError,
+  type MetadataEvent,
+  type MetadataState,
+  OPERATIONS_LEVEL,
+  rememberFactors,
+  type TopicPartition,
+  without,
+} from '../../metadata/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { FORCED_TERM_STEP, type NodeId } from '../../raft/index.ts';
+import type { NodeCalls } from '../node-calls.ts';
+import { emptyReplicas } from '../replicas/empty-replicas.ts';
+
+export interface RestartRequest extends TopicPartition {
+  /** The offset of the next record. */
+  readonly offset: Offset;
+}
+
+/** The nodes to which the partition is being moved, and that have not got any of its entries. */
+export async function emptyTargets(
+  { topic, partition }: TopicPartition,
+  state: MetadataState,
+  calls: NodeCalls,
+): Promise<readonly NodeId[]> {
+  const topicId = state.topic(topic)?.id;
+  const assignment = topicId === undefined ? undefined : state.assignment(topicId, partition);
+  if (topicId === undefined || assignment === undefined) return [];
+  return await emptyReplicas(calls, { topic, topicId, partition }, without(assignment.holders, assignment.replicas));
+}
+
+/**
+ * Returns the events that restart a partition empty, if no running node has its records. `empty`: see `emptyTargets`.
+ * Throws ApiError.
+ */
+export function planRestart(
+  { topic, partition, offset }: RestartRequest,
+  state: MetadataState,
+  empty: readonly NodeId[],
+): MetadataEvent[] {
+  const name = `${topic}-${partition}`;
+  const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_REQUEST, message);
+  const found = state.topic(topic);
+  const image = found?.partitions[partition];
+  if (found === undefined || image === undefined) {
+    throw new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The partition ${name} does not exist.`);
+  }
+  if (!Number.isSafeInteger(offset) || offset < 0) throw refuse('The offset must be a whole number of at least 0.');
+  if (state.featureLevel < OPERATIONS_LEVEL) {
+    throw refuse(`Restarting a partition needs feature level ${OPERATIONS_LEVEL}: upgrade all nodes, and finalize.`);
+  }
+  const { holders, lost } = state.assignment(found.id, partition)!;
+  const running = without(holders, [...lost, ...empty]).find((node) => state.brokers.has(node));
+  if (running !== undefined) {
+    throw refuse(`Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty.`);
+  }
+  const candidates = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
+  // A sole replica that is lost has no log. Among several, one that is listed as lost may still have a damaged one.
+  const preferred = candidates.find(({ nodeId }) => holders.includes(nodeId) === (holders.length === 1));
+  const target = preferred ?? candidates[0];
+  if (target === undefined) throw refuse(`No node is running that could take ${name}.`);
+  const lastEpoch = Math.max(image.leaderEpoch, epochBefore(state.firstHead(found.id, partition)));
+  const epochs = [[lastEpoch + FORCED_TERM_STEP, offset] as const];
+  const head = { startOffset: offset, endOffset: offset, sizeBytes: 0, manifest: '', epochs, beginAt: offset };
+  return [
+    ...rememberFactors(state, found.id, [partition]),
+    { kind: 'partition-restarted', id: found.id, partition, nodeId: target.nodeId, head },
+  ];
+}
+
+/** Names of the partitions whose replicas have all lost their data. */
+export function lostPartitions(state: MetadataState): readonly string[] {
+  return [...state.unsettled()]
+    .filter(({ assignment: { replicas, target = [], lost } }) => without([...replicas, ...target], lost).length === 0)
+    .map(({ topic, partition }) => `${topic.name}-${partition}`);
+}

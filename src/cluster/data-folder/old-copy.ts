@@ -1,0 +1,152 @@
+import { listed } from '../../base/index.ts';
+import { logKey, type PartitionLog } from '../../log/index.ts';
+import {
+  type Assignment,
+  ClusterError,
+  isFolderAwaited,
+  METADATA_TOPIC,
+  type Metadata,
+  sameSet,
+  without,
+} from '../../metadata/index.ts';
+import { type NodeId, replicaIdOf } from '../../raft/index.ts';
+import type { Transport } from '../../transport/index.ts';
+import type { ClusterOptions } from '../cluster-options.ts';
+import type { Membership } from '../members/membership-watch.ts';
+import type { NodeCalls } from '../node-calls.ts';
+import { emptyReplicas } from '../replicas/empty-replicas.ts';
+import { otherFolderText } from './folder-check.ts';
+import { METADATA_ID } from './metadata-opener.ts';
+
+/**
+ * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
+ * their groups have rebuilt them. That includes partitions which are newer than the copy. `metadata` must be current.
+ *
+ * One or two replicas cannot be rebuilt by their group, and keep their place: the other of two has all committed records,
+ * and a single one is all that is left.
+ */
+export async function distrustOldReplicas(
+  options: ClusterOptions,
+  metadata: Metadata,
+  calls: NodeCalls,
+): Promise<void> {
+  const { node, logs, config, logger } = options;
+  const { nodeId } = node.record;
+  const single: string[] = [];
+  // A deleted topic may occupy the folder of a newer one with its name.
+  for (const id of logs.found) {
+    if (id.topic !== METADATA_TOPIC && metadata.topicById(id.topicId) === undefined) await logs.delete(id);
+  }
+  for (const { name, id: topicId, partitions, configs } of metadata.topics()) {
+    for (const { partition } of partitions) {
+      const assignment = metadata.state.assignment(topicId, partition)!;
+      if (!assignment.holders.includes(nodeId)) continue;
+      const replicaId = replicaIdOf(assignment, nodeId);
+      const id = { topic: name, topicId, partition };
+      const log = await logs.open(id, config.topicSettings(configs), replicaId);
+      const isUnmoved = await isMoveUnbegun(log, assignment, calls);
+      const holders = isUnmoved ? assignment.replicas : assignment.holders;
+      // Its successor is filled by the other replica, whatever members this log names.
+      if (holders.length === 2 && log.replicaId < replicaId) continue;
+      if (isOutgrown(log, assignment)) {
+        await logs.giveUp(id, 'it is from an old copy of the data folder, and the other replica has all records');
+        await logs.open(id, config.topicSettings(configs), replicaId);
+        continue;
+      }
+      const hasSameMembers = log.lastIndex === 0 || sameSet(log.membership.voters, holders);
+      if (holders.length > 2 || !hasSameMembers)
+        log.distrust(`${name}-${partition} is from an old copy of the data folder`);
+      else if (holders.length === 1) single.push(`${name}-${partition}`);
+    }
+  }
+  await logs.checkpoint();
+  await node.update({ isOldCopy: false });
+  if (single.length === 0) return;
+  logger.error({}, `records written after the copy are lost in partitions with one replica: ${listed(single, 20)}`);
+}
+
+/**
+ * Whether one or two replicas, which this log names, are still the whole group although a move is under way: a new
+ * replica that has no entry cannot have replaced any.
+ */
+async function isMoveUnbegun(log: PartitionLog, assignment: Assignment, calls: NodeCalls): Promise<boolean> {
+  const { replicas, holders, lost } = assignment;
+  const added = without(holders, replicas);
+  if (added.length === 0 || replicas.length > 2 || lost.length > 0 || !namesVoters(log, replicas, assignment))
+    return false;
+  return (await emptyReplicas(calls, log.id, added)).length === added.length;
+}
+
+function namesVoters({ membership }: PartitionLog, nodes: readonly NodeId[], assignment: Assignment): boolean {
+  const hasSameIds = nodes.every((node) => replicaIdOf(membership, node) === replicaIdOf(assignment, node));
+  return hasSameIds && sameSet(membership.voters, nodes) && membership.votersOutgoing.length === 0;
+}
+
+/**
+ * Whether the group consists of two voters, and the log names earlier members. It must not act as one of those, and a
+ * damaged log could not vote. An empty one elects the other replica, which then fills it.
+ */
+function isOutgrown(log: PartitionLog, assignment: Assignment): boolean {
+  const { holders, target, lost } = assignment;
+  if (log.lastIndex === 0 || holders.length !== 2 || target !== undefined || lost.length > 0) return false;
+  return !namesVoters(log, holders, assignment);
+}
+
+/**
+ * Throws ClusterError if the node has had another folder meanwhile, but partitions wait for this one. Its next start then
+ * joins as an old copy does, and the controller takes the folder back. `metadata` must be current.
+ */
+export async function rejoinIfAwaited(options: ClusterOptions, metadata: Metadata): Promise<void> {
+  const { nodeId, directoryId } = options.node.record;
+  if (isFolderAwaited(metadata.state, nodeId, directoryId))
+    await rejoinAtNextStart(options, ranWithOtherFolder(nodeId));
+}
+
+/**
+ * Why the log of `__meta` in this folder must be rebuilt, if the cluster has given this node a later one. It receives
+ * nothing any more, so only the other nodes can tell. A former folder is then taken back as a new disk would be, except
+ * that the partitions which have waited for it continue.
+ */
+export function replacedMetadata({ node, logs }: ClusterOptions, known: Membership | undefined): string | undefined {
+  const { nodeId } = node.record;
+  const own = logs.logs.get(logKey(METADATA_ID));
+  if (known === undefined || own === undefined || (known.replicaId ?? 0) <= own.replicaId) return undefined;
+  if (known.hasOtherFolder === true) return ranWithOtherFolder(nodeId);
+  return known.isMember ? `The cluster has replaced the metadata log of node ${nodeId}` : undefined;
+}
+
+/** Throws ClusterError if a node finds out only after its start that its log of `__meta` is replaced. */
+export async function refuseReplacedMetadata(options: ClusterOptions, known: Membership | undefined): Promise<void> {
+  const reason = replacedMetadata(options, known);
+  if (reason !== undefined) await rejoinAtNextStart(options, reason);
+}
+
+function ranWithOtherFolder(nodeId: NodeId): string {
+  return `Node ${nodeId} ran with another data folder meanwhile`;
+}
+
+async function rejoinAtNextStart({ logs }: ClusterOptions, message: string): Promise<never> {
+  logs.logs.get(logKey(METADATA_ID))!.distrust(message);
+  await logs.checkpoint();
+  throw new ClusterError(`${message}. The next start takes this one back.`, { needsOperator: false });
+}
+
+/**
+ * Throws ClusterError if the member has another folder by now. The replicas in this one must not be opened: leaders would
+ * count what they acknowledge for the other. `metadata` must be current.
+ */
+export async function refuseFormerFolder(options: ClusterOptions, metadata: Metadata): Promise<void> {
+  const { nodeId, directoryId } = options.node.record;
+  await rejoinIfAwaited(options, metadata);
+  const known = metadata.state.members.get(nodeId)?.directoryId ?? '';
+  if (known !== '' && known !== directoryId) throw new ClusterError(otherFolderText(nodeId));
+}
+
+/**
+ * Whether a peer runs with another data folder than the metadata names. A former folder that starts while nobody can warn
+ * it would vote without what the newer one has acknowledged. For a new folder, this holds until its registration is applied.
+ */
+export function hasOtherFolder(peer: NodeId, { state }: Metadata, transport: Transport): boolean {
+  const known = state.members.get(peer)?.directoryId ?? '';
+  return known !== '' && (transport.peer(peer).identity?.directoryId ?? known) !== known;
+}

@@ -1,0 +1,135 @@
+import type { Clock, Logger } from '../../base/index.ts';
+import type { LiveConfig, TopicSettings } from '../../config/index.ts';
+import type { LogId, Offset, SettingsOf } from '../../log/index.ts';
+import { ApiError, type Metadata } from '../../metadata/index.ts';
+import type { NodeId } from '../../raft/index.ts';
+import type { Partition } from '../../replication/index.ts';
+import { RpcError } from '../../transport/index.ts';
+import type { NodeState } from '../data-folder/node-state.ts';
+import type { NodeCalls } from '../node-calls.ts';
+
+const METHOD = 'cluster.settings-end';
+const TIMEOUT_MS = 1_000;
+/** A pause of retention and compaction is logged when it has lasted this long, and then at this interval. */
+const WARN_EVERY_MS = 60_000;
+
+/** Offsets in the metadata log of a voter. */
+interface Ends {
+  /** After the last change of settings that it has applied. */
+  readonly applied: Offset;
+  /** The same, or after the events that it has not applied, which may be changes too. */
+  readonly possible: Offset;
+}
+
+export interface CurrentSettingsOptions {
+  readonly node: NodeState;
+  readonly metadata: Metadata;
+  /** `__meta`-0. */
+  readonly partition: Partition;
+  readonly config: LiveConfig;
+  readonly calls: NodeCalls;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Provides the settings for retention and compaction, but only while this node knows every committed change of them. It
+ * may have been down or cut off when a retention was raised.
+ *
+ * Any majority of the voters of `__meta` includes one that has such a change in its log. Asking them needs neither a
+ * controller nor a write, so retention can still free a full disk.
+ */
+export class CurrentSettings {
+  readonly #options: CurrentSettingsOptions;
+  readonly close: () => void;
+  /** By the topic's own settings, since all partitions of a topic ask in each round. */
+  #resolved = new WeakMap<ReadonlyMap<string, string>, TopicSettings>();
+  /** Undefined while the settings are confirmed. */
+  #warnAtMs: number | undefined;
+
+  constructor(options: CurrentSettingsOptions) {
+    this.#options = options;
+    options.calls.serve(METHOD, () => this.#ownEnds());
+    this.close = options.config.onChange(() => {
+      this.#resolved = new WeakMap();
+    });
+  }
+
+  /** See LogManager.setCurrentSettings. */
+  async confirm(): Promise<SettingsOf | undefined> {
+    const { clock, logger } = this.#options;
+    const obstacle = await this.#findObstacle();
+    if (obstacle === undefined) {
+      this.#warnAtMs = undefined;
+      return (id) => this.#settingsOf(id);
+    }
+    const nowMs = clock.monotonicMs();
+    this.#warnAtMs ??= nowMs + WARN_EVERY_MS;
+    if (nowMs >= this.#warnAtMs) {
+      this.#warnAtMs = nowMs + WARN_EVERY_MS;
+      logger.warn({}, `retention and compaction are paused on this node: ${obstacle}`);
+    }
+    return undefined;
+  }
+
+  async #findObstacle(): Promise<string | undefined> {
+    const { metadata, partition } = this.#options;
+    const { voters, votersOutgoing } = partition.status.membership;
+    const ends = new Map<NodeId, Ends>();
+    const asked = [...new Set([...voters, ...votersOutgoing])];
+    await Promise.allSettled(asked.map(async (id) => ends.set(id, await this.#ask(id))));
+    const end = Math.max(
+      // This node may not know the current voters.
+      ...[...ends.values()].map(({ applied }) => applied),
+      endOfMajority(voters, ends),
+      votersOutgoing.length > 0 ? endOfMajority(votersOutgoing, ends) : 0,
+    );
+    if (end === Number.POSITIVE_INFINITY)
+      return 'no majority of the nodes confirms its settings. Start or reconnect them';
+    try {
+      await metadata.waitUntilApplied(end, TIMEOUT_MS);
+      return undefined;
+    } catch (error) {
+      if (error instanceof ApiError) return 'it lacks the latest settings. If its disk is full, free some space';
+      throw error;
+    }
+  }
+
+  #ownEnds(): Ends {
+    const { appliedEnd, settingsEnd } = this.#options.metadata;
+    const { logEndOffset } = this.#options.partition.status;
+    return { applied: settingsEnd, possible: appliedEnd < logEndOffset ? logEndOffset : settingsEnd };
+  }
+
+  async #ask(voter: NodeId): Promise<Ends> {
+    const { calls, node } = this.#options;
+    try {
+      return await calls.call<null, Ends>(voter, METHOD, null, TIMEOUT_MS);
+    } catch (error) {
+      if (!(error instanceof RpcError) || error.code !== 'refused') throw error;
+      // Release 0.4 and earlier tell only how much they have applied.
+      const { nodeId, directoryId } = node.record;
+      const request = { nodeId, directoryId };
+      const { end } = await calls.call<unknown, { end: Offset }>(voter, 'cluster.membership', request, TIMEOUT_MS);
+      return { applied: end, possible: end };
+    }
+  }
+
+  #settingsOf({ topicId }: LogId): TopicSettings | undefined {
+    const { metadata, config } = this.#options;
+    const configs = metadata.state.topicById(topicId)?.configs;
+    if (configs === undefined) return undefined;
+    const settings = this.#resolved.get(configs) ?? config.topicSettings(configs);
+    this.#resolved.set(configs, settings);
+    return settings;
+  }
+}
+
+/**
+ * The smallest offset that covers the answers of a majority; infinite without a majority. Not the largest answer, since a
+ * deposed controller may have events that are never committed.
+ */
+function endOfMajority(voters: readonly NodeId[], ends: ReadonlyMap<NodeId, Ends>): Offset {
+  const answers = voters.flatMap((id) => ends.get(id)?.possible ?? []).sort((a, b) => a - b);
+  return answers[Math.floor(voters.length / 2)] ?? Number.POSITIVE_INFINITY;
+}

@@ -1,0 +1,90 @@
+import type { Clock, Logger, Random } from '../base/index.ts';
+import type {
+  ClusterRecovery,
+  ClusterRestoreRequest,
+  NodeCalls,
+  RestoreStep,
+  TopicRestoreRequest,
+} from '../cluster/index.ts';
+import type { LiveConfig } from '../config/index.ts';
+import type { GroupCoordinator } from '../coordinator/index.ts';
+import { ApiError, type Controller, type Metadata, type NewTopic } from '../metadata/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
+import { ErrorCode } from '../protocol/index.ts';
+import type { PartitionDirectory } from '../replication/index.ts';
+import type { AttachedSources } from './attached/attached-sources.ts';
+import { ClusterRestore } from './restore/cluster-restore.ts';
+import { type RefilledPartitions, serveRefill } from './restore/refill.ts';
+import { serveOffsets } from './restore/restore-offsets.ts';
+import { serveLogEnds } from './restore/target-check.ts';
+import { asApiError } from './source/stored-batches.ts';
+import { copyTopic } from './topics/topic-copy.ts';
+
+export interface RestoresOptions {
+  readonly store: ObjectStore;
+  /** The same store, for deletions. */
+  readonly ownedStore: ObjectStore;
+  readonly sources: AttachedSources;
+  readonly metadata: Metadata;
+  readonly controller: Controller;
+  /** Completes a topic with `remote.source`. */
+  readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
+  readonly calls: NodeCalls;
+  readonly partitions: RefilledPartitions & Pick<PartitionDirectory, 'all'>;
+  readonly groups: Pick<GroupCoordinator, 'findNode' | 'restoreOffsets'>;
+  readonly config: LiveConfig;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/**
+ * Restores clusters and topics from object stores. All nodes take part; the one that receives the command coordinates.
+ */
+export class Restores implements ClusterRecovery {
+  readonly #options: RestoresOptions;
+  #isBusy = false;
+
+  constructor(options: RestoresOptions) {
+    const { calls, partitions, groups, clock } = options;
+    this.#options = options;
+    serveRefill(calls, partitions, clock);
+    serveOffsets(calls, groups);
+    serveLogEnds(calls, partitions, clock);
+  }
+
+  async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {
+    const { store, metadata, sources } = this.#options;
+    // Only the controller restores, since restores on two nodes would do everything twice.
+    if (!request.dryRun && metadata.controllerId !== metadata.nodeId) {
+      throw new ApiError(ErrorCode.NOT_CONTROLLER, `Ask the controller, node ${metadata.controllerId}.`);
+    }
+    const source = request.from === '' ? store : await sources.open(request.from).catch(fail);
+    yield* this.#alone(new ClusterRestore({ ...this.#options, source, request, signal }).run());
+  }
+
+  restoreTopic(request: TopicRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {
+    return this.#alone(copyTopic({ ...this.#options, store: this.#options.ownedStore, request, signal }));
+  }
+
+  async *#alone(steps: AsyncIterable<RestoreStep>): AsyncIterable<RestoreStep> {
+    if (this.#isBusy) {
+      throw new ApiError(
+        ErrorCode.INVALID_REQUEST,
+        'This node is restoring something already. Wait until that has ended.',
+      );
+    }
+    this.#isBusy = true;
+    try {
+      yield* steps;
+    } catch (error) {
+      fail(error);
+    } finally {
+      this.#isBusy = false;
+    }
+  }
+}
+
+function fail(error: unknown): never {
+  throw asApiError(error) ?? error;
+}
