@@ -153,8 +153,8 @@ export const groupFindings: readonly Finding[] = [
     edits: [
       {
         file: 'src/log/manager.ts',
-        from: 'recovery.replay({ ...checkpoint, head }',
-        to: 'recovery.replay({ ...checkpoint, head: { ...head, closedAtSequence: null } }',
+        from: 'replay.replay({ ...checkpoint, head }',
+        to: 'replay.replay({ ...checkpoint, head: { ...head, closedAtSequence: null } }',
       },
     ],
   },
