@@ -68,9 +68,7 @@ go() {
 }
 
 sequences() {
-  node "$root/compat/test-mode/sequences/run.ts" --tests 25 --nodes 1
-  # With several nodes, kafkajs sometimes joins twice and then waits for timeouts.
-  node "$root/compat/test-mode/sequences/run.ts" --tests 25 --nodes 3 java librdkafka aiokafka franz-go
+  for nodes in 1 3; do node "$root/compat/test-mode/sequences/run.ts" --tests 25 --nodes $nodes; done
 }
 
 [ $# -gt 0 ] || set -- typescript python java go sequences
