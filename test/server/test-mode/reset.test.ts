@@ -113,6 +113,20 @@ test('the last commit of a removed member is not stored, however late it comes',
   assert.equal(await committed(await open()), 2);
 });
 
+test('the last commit of a removed member is not stored if it comes over a new connection', async () => {
+  const client = await open();
+  const member = await join(client);
+  await write(2);
+  await fetchError(client, 2);
+  await resetWith(client, member);
+  await kafka.restartNode();
+  await write(3);
+  const next = await open();
+  await committed(next);
+  await commit(next, 2);
+  assert.equal(await committed(await open()), -1);
+});
+
 test('a consumer without a group neither commits its old position nor continues at it', async () => {
   const client = await open();
   await write(2);

@@ -197,12 +197,16 @@ export class Positions {
   async #commit({ handler, context, request, connection, metadata, wasHeld }: ClientCall): Promise<unknown> {
     const { clientId } = context;
     const isAllOld = wasHeld || this.#members.on(connection, request['groupId'] as string)?.hasOldOffsets === true;
+    // A member whose connection the test has broken sends its last commit over a new one, before it joins.
+    const mayBeBack = this.#members
+      .ofGroup(request['groupId'] as string)
+      .some(({ hasOldOffsets, connection: own }) => hasOldOffsets && own.signal.aborted && own.clientId === clientId);
     const isOld = ([partition, item]: [PartitionName, Message]): boolean => {
       const epoch = item['committedLeaderEpoch'] as number;
       if (epoch > 0)
         return this.#readers.hasReadBefore(clientId, partition) && this.#epochs.isOfEarlierTest(partition, epoch);
-      const isOldConnection = connection.test < this.#connections.test;
-      return isOldConnection && this.#readers.isAtOldOffset(clientId, partition, Number(item['committedOffset']));
+      const isOldClient = mayBeBack || connection.test < this.#connections.test;
+      return isOldClient && this.#readers.isAtOldOffset(clientId, partition, Number(item['committedOffset']));
     };
     const old = new Map([...partitionItems(request['topics'], metadata())].filter(isOld));
     if (!isAllOld && old.size === 0) return handler.handle(context, request);
