@@ -3,6 +3,7 @@
 import subprocess
 import time
 from datetime import timedelta
+from decimal import Decimal
 
 import pytest
 from chronik_stream import Chronik, ChronikError, ChronikWarning
@@ -245,6 +246,16 @@ def test_bytes_and_repeated_headers_survive(chronik):
     assert (message.key(), message.value(), message.headers()) == (b"\xff", b"\x00\x80", headers)
     listed = chronik.records("orders")[0]["headerList"]
     assert [each.get("valueBase64", each["value"]) for each in listed] == ["yA==", "a", None]
+
+
+def test_a_reset_adds_topics_and_helpers_keep_digits_and_repeated_headers(chronik):
+    chronik.reset(topics=["added:2", {"name": "filled", "records": [{"value": b"a"}]}])
+    value = {"id": 2**53 + 1, "total": Decimal("0.12345678901234567890123"), "rate": 0.1}
+    headers = {"hop": ["a", b"\xff"]}
+    chronik.produce("added", [{"partition": 1, "value": value, "headers": headers}, {"partition": 1, "value": "[0.10000000000000001]"}])
+    first, second = chronik.records("added", 2)
+    assert (first["value"], second["value"], values(chronik, "filled")) == (value, [0.1], ["a"])
+    assert [each.get("valueBase64", each["value"]) for each in first["headerList"]] == ["a", "/w=="]
 
 
 def test_a_consumer_that_does_not_poll_misses_nothing_after_the_wait(chronik):

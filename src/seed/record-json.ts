@@ -4,9 +4,9 @@ type Json = Readonly<Record<string, unknown>>;
 
 const isObject = (value: unknown): value is Json => typeof value === 'object' && value !== null;
 
-/** A record that a program has given, as JSON text. JSON.stringify would turn its bytes into objects. */
+/** A record that a program has given, as JSON text. JSON.stringify would turn its bytes into objects, and refuse a bigint. */
 export function recordJson(record: unknown): string {
-  if (!isObject(record) || Array.isArray(record)) return JSON.stringify(record);
+  if (!isObject(record) || Array.isArray(record)) return stringify(record);
   const fields = { ...withBase64(withBase64(record, 'key'), 'value') };
   for (const name of ['headers', 'headerList']) {
     const given = fields[name];
@@ -15,7 +15,12 @@ export function recordJson(record: unknown): string {
     const list = Array.isArray(given) ? given : Object.entries(given).map(([name, value]) => ({ name, value }));
     fields[name] = list.map((header: unknown) => (isObject(header) ? withBase64(header, 'value') : header));
   }
-  return JSON.stringify(fields);
+  return stringify(fields);
+}
+
+function stringify(json: unknown): string {
+  const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
+  return JSON.stringify(json, (_, value: unknown) => (typeof value === 'bigint' ? rawJSON(String(value)) : value));
 }
 
 function withBase64(fields: Json, name: string): Json {

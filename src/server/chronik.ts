@@ -4,6 +4,7 @@ import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
 import { securedOptions } from './process/secured-options.ts';
 import { withSeed } from './seeding/with-seed.ts';
 import { type Server, startServer } from './server.ts';
+import { withOptionNames } from './start-error.ts';
 
 /**
  * A Kafka-compatible server inside this process, for tests and tools. Several can run at the same time.
@@ -55,7 +56,9 @@ export class Chronik {
           onFatal(error);
         },
       }),
-    );
+    ).catch((error: unknown) => {
+      throw withOptionNames(error);
+    });
     try {
       await server.createTopics(topics);
     } catch (error) {

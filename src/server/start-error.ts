@@ -18,6 +18,30 @@ export async function orStartError<T>(opening: Promise<T>): Promise<T> {
   }
 }
 
+class AddressError extends StartError {
+  readonly address: readonly [what: string, host: string, port: number];
+
+  constructor(message: string, cause: unknown, address: AddressError['address']) {
+    super(message, { cause });
+    this.address = address;
+  }
+}
+
+/** For a server that was started with options, not flags: an error about an address names the option to change. */
+export function withOptionNames(error: unknown, kafkaPort = 'the option port'): unknown {
+  if (!(error instanceof AddressError)) return error;
+  const options: Record<string, string> = {
+    'Kafka listener': kafkaPort,
+    metrics: 'the option metricsPort',
+    console: 'the option consolePort',
+  };
+  const option = options[error.address[0]];
+  if (option === undefined) return error;
+  const { code } = error.cause as NodeJS.ErrnoException;
+  const isOfPort = code === 'EADDRINUSE' || code === 'EACCES';
+  return addressError(error.cause, ...error.address, isOfPort ? option : 'the option host or the setting listeners');
+}
+
 /** Describes a system error about an address, and what to do. */
 export function addressError(error: unknown, what: string, host: string, port: number, setting: string): StartError {
   const code = (error as NodeJS.ErrnoException).code ?? '';
@@ -31,5 +55,5 @@ export function addressError(error: unknown, what: string, host: string, port: n
   };
   const reason =
     reasons[code] ?? `cannot listen on ${place}: ${error instanceof Error ? error.message : String(error)}`;
-  return new StartError(`${what}: ${reason}`, { cause: error });
+  return new AddressError(`${what}: ${reason}`, error, [what, host, port]);
 }

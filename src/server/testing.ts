@@ -5,9 +5,17 @@ import type { ChronikOptions, ChronikTopic } from './options.ts';
 import { checkOptions, SERVER_OPTIONS } from './process/check-options.ts';
 import { asConfigError } from './seeding/start-seed.ts';
 import { controlsOf, type TestControls, type TestRecordInput } from './test-mode/controls.ts';
+import { withTopicRecords } from './test-mode/record-values.ts';
 import { consoleUrlOf, NODES_MAX, TestMode, urlOf } from './test-mode/test-mode.ts';
 
-export type { LeaderMove, ReadOptions, TestControls, TestRecord, TestRecordInput } from './test-mode/controls.ts';
+export type {
+  LeaderMove,
+  ReadOptions,
+  ResetOptions,
+  TestControls,
+  TestRecord,
+  TestRecordInput,
+} from './test-mode/controls.ts';
 export type { Fault, FaultRule, GroupFacts } from './test-mode/types.ts';
 
 type Settings = NonNullable<ChronikOptions['settings']>;
@@ -152,7 +160,9 @@ async function start(nodes: number | undefined, options: TestServerOptions): Pro
 async function seedOfOptions({ seed, topics = [] }: TestServerOptions): Promise<Seed> {
   const locate = (path: readonly unknown[]): string => ['options.seed', ...path].join('.').replace(/\.(\d+)/g, '[$1]');
   const given =
-    typeof seed === 'string' ? await readSeedFile(seed, process.env) : seedOf(seed ?? {}, locate, process.env);
+    typeof seed === 'string'
+      ? await readSeedFile(seed, process.env)
+      : seedOf(withTopicRecords(seed ?? {}), locate, process.env);
   // Each is read alone, because a topic may be named twice here; the first counts.
   // -1 stands for the default number of partitions.
   const more = topics.flatMap((topic, index) => {

@@ -1,6 +1,14 @@
 import { HttpError } from '../../base/index.ts';
 import { existingTopics, fenceProducer, type KafkaClient, transactionState } from '../../client/index.ts';
-import { encodeRecords, type Fields, recordJson, type Seed, seedOf } from '../../seed/index.ts';
+import {
+  encodeRecords,
+  type Fields,
+  recordJson,
+  type Seed,
+  seedOf,
+  topicsOfList,
+  withTopics,
+} from '../../seed/index.ts';
 import { localRegistry } from '../seeding/local-registry.ts';
 import { advanceTime } from './advance-time.ts';
 import { RULE_FIELDS, readRule } from './fault-rule.ts';
@@ -137,7 +145,14 @@ export const ACTIONS = {
     fields: ['topics'],
     isExclusive: true,
     async run(fields, { reset }) {
-      const warnings = await reset(seedOf({ topics: fields.any('topics') }, (path) => fields.place(...path), {}));
+      // As with --topics, a name may be followed by its partitions.
+      const given = fields.list('topics');
+      const topics = given.map((topic) => (typeof topic === 'string' ? topic.split(':')[0] : topic));
+      const seed = seedOf({ topics }, (path) => fields.place(...path), {});
+      const listed = given.flatMap((topic, index) =>
+        typeof topic === 'string' && topic.includes(':') ? topicsOfList(topic, fields.place('topics', index)) : [],
+      );
+      const warnings = await reset(withTopics(seed, listed));
       return warnings.length === 0 ? {} : { warnings };
     },
   },

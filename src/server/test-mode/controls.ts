@@ -1,6 +1,11 @@
+import { isObject } from '../../base/index.ts';
+import type { ChronikTopic } from '../options.ts';
 import type { Route } from './actions.ts';
+import { parseWithoutRounding, withRepeatedHeaders, withTopicRecords } from './record-values.ts';
 import type { TestMode } from './test-mode.ts';
 import type { Fault, FaultRule, GroupFacts, GroupWait } from './types.ts';
+
+type HeaderValue = string | Uint8Array | null;
 
 /** A record as the HTTP API takes it. Keys and values are text, JSON or a Uint8Array, unless they name a format. */
 export interface TestRecordInput {
@@ -16,8 +21,11 @@ export interface TestRecordInput {
   /** The message of a Protobuf schema. */
   readonly keyType?: string;
   readonly valueType?: string;
-  readonly headers?: Readonly<Record<string, string | null>>;
-  /** Instead of `headers`, for bytes and for repeated names. */
+  /** An array repeats the header, as in kafkajs. */
+  readonly headers?:
+    | Readonly<Record<string, string | null>>
+    | Readonly<Record<string, HeaderValue | readonly HeaderValue[] | undefined>>;
+  /** Instead of `headers`, for any order of repeated names. */
   readonly headerList?: readonly {
     readonly name: string;
     readonly value?: string | Uint8Array | null;
@@ -27,7 +35,10 @@ export interface TestRecordInput {
   readonly timestamp?: number | string;
 }
 
-/** A decoded record. Bytes of the format `binary` are in Base64. */
+/**
+ * A decoded record. Bytes of the format `binary` are in Base64. An integer that a number would round is a bigint; any
+ * other such number is an object whose `toString()` has all digits.
+ */
 export interface TestRecord<Value = unknown> {
   readonly topic: string;
   readonly partition: number;
@@ -57,6 +68,14 @@ export interface ReadOptions {
   /** Default: detected. */
   readonly keyFormat?: string;
   readonly valueFormat?: string;
+}
+
+export interface ResetOptions {
+  /** Topics to create besides those of the seed. The next reset deletes them. */
+  readonly topics?: readonly (
+    | string
+    | (ChronikTopic & { readonly replicationFactor?: number; readonly records?: readonly TestRecordInput[] })
+  )[];
 }
 
 export interface LeaderMove {
@@ -105,10 +124,11 @@ export interface TestControls {
    * Returns to the seeded state, with all nodes running and without faults. A warning of the process names each client
    * that may carry something into the next test.
    */
+  reset(options: ResetOptions): Promise<void>;
   reset(): Promise<void>;
   produce(topic: string, records: readonly TestRecordInput[]): Promise<{ partition: number; offset: number }[]>;
-  /** All records of a topic, ordered by partition and offset. */
-  records<Value = unknown>(topic: string, options?: ReadOptions): Promise<TestRecord<Value>[]>;
+  /** All records of a topic, ordered by partition and offset. A number stands for `{ count }`. */
+  records<Value = unknown>(topic: string, options?: ReadOptions | number): Promise<TestRecord<Value>[]>;
   waitForGroup(group: string, options?: Omit<GroupWait, 'group'>): Promise<GroupFacts>;
 }
 
@@ -138,11 +158,34 @@ export function controlsOf(mode: TestMode): TestControls {
     fenceProducer: (transactionalId) => act('POST fence-producer', { transactionalId }),
     cleanLogs: () => act('POST clean-logs'),
     advanceTime: (ms) => act('POST advance-time', { ms }),
-    reset: async () => {
-      for (const warning of (await call('POST reset')).warnings ?? []) process.emitWarning(warning, 'ChronikWarning');
+    // The default keeps the function's length at 0: Jest and Mocha would wait for a hook with a parameter to call it.
+    reset: async (options: unknown = {}) => {
+      const { warnings = [] } = await call('POST reset', isTestContext(options) ? {} : withTopicRecords(options));
+      for (const warning of warnings) process.emitWarning(warning, 'ChronikWarning');
     },
-    produce: async (topic, records) => (await call('POST records', { topic, records })).offsets,
-    records: async (topic, options) => (await call('GET records', { ...options, topic })).records,
-    waitForGroup: (group, options) => call('POST wait-for-group', { ...options, group }),
+    produce: async (topic, records) =>
+      (await call('POST records', { topic, records: withRepeatedHeaders(records) })).offsets,
+    records: async (topic, options) => {
+      const fields = typeof options === 'number' ? { count: options } : optionsOf('records', options, '{ count: 3 }');
+      const { records } = await parseWithoutRounding(await mode.call('GET records', { ...fields, topic }));
+      return records.map((record: TestRecord) => ({ ...record, timestamp: Number(record.timestamp) }));
+    },
+    waitForGroup: async (group, options) =>
+      call('POST wait-for-group', { ...optionsOf('waitForGroup', options, '{ members: 2 }'), group }),
   };
+}
+
+/** Spreading anything but an object would silently give no options. */
+function optionsOf(method: string, options: unknown, example: string): object {
+  const given = options ?? {};
+  if (isObject(given)) return given;
+  throw new TypeError(`the options of ${method} must be an object, such as ${example}`);
+}
+
+/** What `beforeEach(kafka.reset)` passes: a function in Vitest, and an instance of a class in node:test. */
+function isTestContext(value: unknown): boolean {
+  if (!isObject(value)) return typeof value === 'function';
+  // Not compared with Object.prototype, because Jest has other globals than the server.
+  const prototype = Object.getPrototypeOf(value);
+  return prototype !== null && Object.getPrototypeOf(prototype) !== null;
 }

@@ -8,11 +8,13 @@ import os
 import re
 import subprocess
 import tempfile
+import uuid
 import warnings
 from contextlib import suppress
 from datetime import timedelta
+from decimal import Decimal
 from http.client import HTTPConnection
-from typing import Any, Iterable, Mapping
+from typing import Any, Iterable, Iterator, Mapping
 from urllib.parse import urlsplit
 
 from .commands import command_line
@@ -32,6 +34,25 @@ def _camel_case(fields: Mapping[str, Any]) -> Json:
     return {re.sub(r"_(\w)", lambda match: match[1].upper(), name): value for name, value in fields.items()}
 
 
+def _dumps(content: Any) -> str:
+    """JSON in which a Decimal keeps its digits. The module json can only write it as a string, which is then unquoted."""
+    mark = uuid.uuid4().hex
+
+    def marked(value: Any) -> str:
+        if isinstance(value, Decimal):
+            return f"{mark}{value}"
+        raise TypeError(f"Object of type {type(value).__name__} is not JSON serializable")
+
+    return re.sub(f'"{mark}([^"]*)"', r"\1", json.dumps(content, default=marked))
+
+
+def _fraction(text: str) -> float | Decimal:
+    """A float, unless that loses digits. Some programs print one with more than it needs: 0.10000000000000001."""
+    value, exact = float(text), Decimal(text)
+    prints = (repr(value), f"{value:.{len(exact.as_tuple().digits)}g}")
+    return value if exact in map(Decimal, prints) else exact
+
+
 def _with_base64(fields: Json, *names: str) -> Json:
     for name in names:
         if isinstance(fields.get(name), (bytes, bytearray, memoryview)):
@@ -45,6 +66,14 @@ def _header(header: Any) -> Any:
     return _with_base64(_camel_case(header), "value") if isinstance(header, Mapping) else header
 
 
+def _pairs(headers: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:
+    """A list of strings or bytes repeats the header."""
+    plain = (str, bytes, bytearray, memoryview, type(None))
+    for name, value in headers.items():
+        is_repeated = isinstance(value, (list, tuple)) and all(isinstance(each, plain) for each in value)
+        yield from ((name, each) for each in (value if is_repeated else [value]))
+
+
 def _record(record: Any) -> Any:
     """Bytes become Base64. Headers may be pairs, as the Kafka clients take them."""
     if not isinstance(record, Mapping):
@@ -53,18 +82,19 @@ def _record(record: Any) -> Any:
     for name in ("headers", "headerList"):
         headers = fields.get(name)
         if isinstance(headers, (Mapping, list, tuple)):
-            fields[name] = [_header(each) for each in (headers.items() if isinstance(headers, Mapping) else headers)]
+            fields[name] = [_header(each) for each in (_pairs(headers) if isinstance(headers, Mapping) else headers)]
     return fields
 
 
-def _seed_line(seed: Mapping[str, Any]) -> bytes:
-    def topic(each: Any) -> Any:
-        has_records = isinstance(each, Mapping) and isinstance(each.get("records"), (list, tuple))
-        return {**each, "records": [_record(record) for record in each["records"]]} if has_records else each
+def _topic(topic: Any) -> Any:
+    has_records = isinstance(topic, Mapping) and isinstance(topic.get("records"), (list, tuple))
+    return {**topic, "records": [_record(record) for record in topic["records"]]} if has_records else topic
 
+
+def _seed_line(seed: Mapping[str, Any]) -> bytes:
     topics = seed.get("topics")
-    content = {**seed, "topics": [topic(each) for each in topics]} if isinstance(topics, (list, tuple)) else dict(seed)
-    return f"{json.dumps(content)}\n".encode()
+    content = {**seed, "topics": [_topic(each) for each in topics]} if isinstance(topics, (list, tuple)) else dict(seed)
+    return f"{_dumps(content)}\n".encode()
 
 
 class Chronik:
@@ -191,21 +221,30 @@ class Chronik:
         """Ends now what would time out or expire within this time, except the sessions of consumers."""
         self.call("POST", "advance-time", ms=ms // timedelta(milliseconds=1) if isinstance(ms, timedelta) else ms)
 
-    def reset(self) -> None:
-        """Returns to the seeded state, with all nodes running and without faults. May issue a `ChronikWarning`."""
-        for warning in self.call("POST", "reset").get("warnings", ()):
+    def reset(self, topics: Iterable[str | Mapping[str, Any]] = ()) -> None:
+        """Returns to the seeded state, with all nodes running and without faults. May issue a `ChronikWarning`.
+
+        Also creates `topics`, until the next reset. Each is `name`, `name:partitions`, or a dict as in a seed.
+        """
+        added = topics.replace(",", " ").split() if isinstance(topics, str) else topics
+        added = [added] if isinstance(added, Mapping) else added
+        for warning in self.call("POST", "reset", topics=[_topic(each) for each in added]).get("warnings", ()):
             warnings.warn(warning, ChronikWarning, stacklevel=2)
 
     def produce(self, topic: str, records: Iterable[Mapping[str, Any]]) -> list[Json]:
         """Writes records such as `{"key": "a", "value": {"total": 9}}`. Returns their partitions and offsets.
 
         Keys, values and headers may be bytes. `headers` is a dict, or a list of pairs.
+        In a dict, a list of strings or bytes repeats the header.
         """
         return self.call("POST", "records", topic=topic, records=[_record(each) for each in records])["offsets"]
 
-    def records(self, topic: str, **options: Any) -> list[Json]:
-        """All records of a topic, decoded. With `count`, waits until there are that many."""
-        return self.call("GET", "records", topic=topic, **options)["records"]
+    def records(self, topic: str, count: int | None = None, **options: Any) -> list[Json]:
+        """All records of a topic, decoded. With `count`, waits until there are that many.
+
+        A number that a float would round is a `Decimal`.
+        """
+        return self.call("GET", "records", topic=topic, count=count, **options)["records"]
 
     def wait_for_group(self, group: str, **options: Any) -> Json:
         """Waits until a group is stable, or `until="no-lag"`. Also takes `members` and `timeout_ms`."""
@@ -215,12 +254,12 @@ class Chronik:
         """Calls a route below /test/."""
         if self._log.closed:
             raise ChronikError("the server is stopped")
-        body = json.dumps(_camel_case(fields))
+        body = _dumps(_camel_case(fields))
         connection = HTTPConnection(urlsplit(self.url).netloc)
         try:
             connection.request(method, f"/test/{route}", body, {"content-type": "application/json"})
             response = connection.getresponse()
-            result = json.load(response)
+            result = json.load(response, parse_float=_fraction)
         except ConnectionError as error:
             raise self._ended() from error
         finally:

@@ -167,7 +167,15 @@ public final class Chronik implements AutoCloseable {
    * something into the next test.
    */
   public void reset() {
-    List<String> warnings = cast(call("POST", "reset", Map.of("topics", declaredTopics)).getOrDefault("warnings", List.of()));
+    reset(List.of());
+  }
+
+  /** Like {@link #reset()}, and also creates topics until the next reset: {@code name} or {@code name:partitions}. */
+  public void reset(List<String> topics) {
+    List<Object> all = new ArrayList<>(topics);
+    List<String> names = topics.stream().map(topic -> topic.split(":", 2)[0]).toList();
+    for (var declared : declaredTopics) if (!names.contains(declared.get("name"))) all.add(declared);
+    List<String> warnings = cast(call("POST", "reset", Map.of("topics", all)).getOrDefault("warnings", List.of()));
     for (String warning : warnings) System.getLogger("io.chronik").log(System.Logger.Level.WARNING, warning);
   }
 

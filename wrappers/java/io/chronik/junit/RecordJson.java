@@ -4,6 +4,7 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Gives the byte arrays in a record the form that the server takes. */
 final class RecordJson {
@@ -17,8 +18,17 @@ final class RecordJson {
   }
 
   private static Object listOf(Object headers) {
-    if (headers instanceof Map<?, ?> map) return listOf(map.entrySet());
+    if (headers instanceof Map<?, ?> map) return map.entrySet().stream().flatMap(RecordJson::repeated).toList();
     return headers instanceof Collection<?> items ? items.stream().map(RecordJson::header).toList() : headers;
+  }
+
+  /** A list of strings or byte arrays repeats the header. */
+  private static Stream<Object> repeated(Map.Entry<?, ?> pair) {
+    if (pair.getValue() instanceof Collection<?> values
+        && values.stream().allMatch(each -> each == null || each instanceof CharSequence || each instanceof byte[])) {
+      return values.stream().map(each -> header(pair.getKey(), each));
+    }
+    return Stream.of(header(pair));
   }
 
   private static Object header(Object header) {

@@ -27,6 +27,17 @@ class HelpersTest {
   }
 
   @Test
+  void aResetAddsTopicsAndAListRepeatsAHeader(Chronik kafka) {
+    kafka.reset(List.of("added:2"));
+    var value = Map.of("id", 9007199254740993L);
+    kafka.produce("added", List.of(Map.of("partition", 1, "value", value, "headers", Map.of("hop", List.of("a", "b".getBytes())))));
+
+    var record = kafka.records("added").get(0);
+    assertEquals(value, record.value());
+    assertEquals(List.of("a", "b"), record.headerList().stream().map(Chronik.Header::value).toList());
+  }
+
+  @Test
   void recordsExpireOnNode0(Chronik kafka) {
     kafka.restartNode(0);
     kafka.produce("orders", null, "old");
