@@ -26,7 +26,7 @@ import { LeaderReportHandler } from './leader-report-handler.ts';
 import { MemberController } from './member-controller.ts';
 import { MetadataGroup } from './metadata-group.ts';
 import { NodeRemoval } from './node-removal.ts';
-import { emptyTargets, planRestart, type RestartRequest } from './partition-restart.ts';
+import { emptyHolders, planRestart, type RestartRequest } from './partition-restart.ts';
 
 export interface ActiveControllerOptions {
   readonly nodeId: NodeId;
@@ -82,7 +82,7 @@ export class ActiveController {
     this.#serveMembers(options.channel, metadata);
     options.channel.serve('controller.restart-partition', (request: RestartRequest) =>
       queue.run(assignmentKey(request), async () => {
-        const empty = await emptyTargets(request, metadata.state, options.calls);
+        const empty = await emptyHolders(request, metadata.state, options.calls);
         await metadata.propose(planRestart(request, metadata.state, empty));
         const { topic, partition: number, offset } = request;
         logger.warn({ topic, partition: number }, `${topic}-${number} was restarted empty, at offset ${offset}`);

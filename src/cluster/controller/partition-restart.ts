@@ -18,8 +18,8 @@ export interface RestartRequest extends TopicPartition {
   readonly offset: Offset;
 }
 
-/** The nodes to which the partition is being moved, and that have not got any of its entries. */
-export async function emptyTargets(
+/** The running nodes whose replica has no entry yet, as at the beginning of a move or a rebuild. */
+export async function emptyHolders(
   { topic, partition }: TopicPartition,
   state: MetadataState,
   calls: NodeCalls,
@@ -27,11 +27,12 @@ export async function emptyTargets(
   const topicId = state.topic(topic)?.id;
   const assignment = topicId === undefined ? undefined : state.assignment(topicId, partition);
   if (topicId === undefined || assignment === undefined) return [];
-  return await emptyReplicas(calls, { topic, topicId, partition }, without(assignment.holders, assignment.replicas));
+  const running = without(assignment.holders, assignment.lost).filter((node) => state.brokers.has(node));
+  return await emptyReplicas(calls, { topic, topicId, partition }, running);
 }
 
 /**
- * Returns the events that restart a partition empty, if no running node has its records. `empty`: see `emptyTargets`.
+ * Returns the events that restart a partition empty, if no running node has its records. `empty`: see `emptyHolders`.
  * Throws ApiError.
  */
 export function planRestart(
