@@ -31,7 +31,7 @@ import {
 } from './partition-restore.ts';
 import { type RestoredGroup, restoreGroups, type TopicWithGroups } from './restore-groups.ts';
 import { prepareTopic } from './restored-topic.ts';
-import { hasSkippedEnd } from './same-log.ts';
+import { hasLostEnd } from './same-log.ts';
 import { portable } from './saved-settings.ts';
 import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
@@ -171,10 +171,10 @@ async function restoreTopic(
   if (isUnharmed) {
     for (const target of targets) {
       const reader = new SourceReader(new RawPartition(client, target, topicId), target, options);
-      if (!(await hasSkippedEnd(manifests[target.partition]!, target.startOffset, reader, { store, ...options })))
+      if (!(await hasLostEnd(manifests[target.partition]!, target.startOffset, reader, { store, ...options })))
         continue;
       throw new BackupError(
-        `${name}-${target.partition} has lost records that the backup has, and has skipped their offsets. Restore the backup beside it with --as`,
+        `${name}-${target.partition} lacks records that the backup has, and has gone past their offsets. Restore the backup beside it with --as`,
       );
     }
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);

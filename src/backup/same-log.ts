@@ -73,8 +73,8 @@ async function isGapOfRecovery(
   return batchHeader.baseOffset(next, 0) - offset > UNKNOWN_OFFSETS / 2 && epochStep > FORCED_TERM_STEP / 2;
 }
 
-/** Whether a partition has skipped the last records of its backup, as after the restore or recovery of a cluster. */
-export async function hasSkippedEnd(
+/** Whether a partition has lost the last records of its backup, as after the restore or recovery of a cluster. */
+export async function hasLostEnd(
   saved: RemoteManifest,
   startOffset: number,
   reader: SourceReader,
@@ -90,9 +90,11 @@ export async function hasSkippedEnd(
   const isPlaceholder =
     isEmpty && batchHeader.partitionLeaderEpoch(present, 0) >= 0 && batchHeader.baseOffset(present, 0) <= offset;
   const next = isEmpty && !isPlaceholder ? batchHeader.lastOffset(present, 0) : batchHeader.baseOffset(present, 0);
-  if (!isPlaceholder && next - offset <= UNKNOWN_OFFSETS / 2) return false;
+  const isSkipped = isPlaceholder || next - offset > UNKNOWN_OFFSETS / 2;
+  if (!isSkipped && (isEmpty || next > offset)) return false;
   const last = await batchAt(store, segment, offset, signal);
-  return last.length > 0 && !standsForLost(last, 0);
+  // Clusters below feature level 8 give lost offsets to new records.
+  return last.length > 0 && !standsForLost(last, 0) && (isSkipped || !isSameBatch(last, present));
 }
 
 /** Whether a batch may be a placeholder for lost records. In a compacted topic, it may also stand for removed ones. */
