@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '../base/index.ts';
 import type { Disk } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
+import type { LogRegistry } from './log-registry.ts';
 import type { TimestampMs } from './types.ts';
 
 const KEPT_MS = 24 * 3_600_000;
@@ -14,8 +15,7 @@ export interface KeptFoldersOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly space: DiskSpace;
-  /** Whether a log without any entry has taken the place of this folder. */
-  readonly hasEmptySuccessor: (folder: string) => boolean;
+  readonly logs: LogRegistry;
 }
 
 /**
@@ -37,7 +37,9 @@ export class KeptFolders {
     const nowMs = this.#options.clock.wallMs();
     const found = names.map((name) => ({ name, sinceMs: Number(KEPT_NAME.exec(name)?.[1]) }));
     const kept = found.filter(({ sinceMs }) => sinceMs >= 0).sort((left, right) => left.sinceMs - right.sinceMs);
-    for (const { name, sinceMs } of kept) this.#since.set(name, Math.min(sinceMs, nowMs));
+    // The day of an overdue one may have been paused, which is not stored.
+    for (const { name, sinceMs } of kept)
+      this.#since.set(name, nowMs - sinceMs >= KEPT_MS ? nowMs : Math.min(sinceMs, nowMs));
   }
 
   /** Renames `folder`. The caller syncs the data folder. Errors: DiskError. */
@@ -63,12 +65,19 @@ export class KeptFolders {
     return this.#removing;
   }
 
+  #hasEmptySuccessor(name: string): boolean {
+    const { logs } = this.#options;
+    const folder = name.replace(KEPT_NAME, '');
+    if (folder.length < NAME_LENGTH_MAX) return logs.inFolder(folder)?.lastIndex === 0;
+    return [...logs.byNumber.values()].some((log) => log.lastIndex === 0 && log.segments.folder.endsWith(folder));
+  }
+
   async #removeDue(): Promise<void> {
-    const { disk, clock, logger, space, hasEmptySuccessor } = this.#options;
+    const { disk, clock, logger, space } = this.#options;
     const wantedBytes = space.takeRefusedBytes();
     for (const name of this.#since.keys()) {
       // The other replicas may have been given up too.
-      if (hasEmptySuccessor(name.replace(KEPT_NAME, ''))) this.#since.set(name, clock.wallMs());
+      if (this.#hasEmptySuccessor(name)) this.#since.set(name, clock.wallMs());
       const isEarly = clock.wallMs() - this.#since.get(name)! < KEPT_MS;
       if (isEarly && !space.lacksRoomFor(wantedBytes)) continue;
       this.#since.delete(name);

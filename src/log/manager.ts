@@ -164,8 +164,7 @@ class NodeLogManager implements LogManager {
       hasRoomFor: (bytes) => !this.space.isShort && (this.#walFolder.space ?? this.space).hasRoomFor(bytes),
     });
     this.#walFolder = new WalFolder(options, this.#slots);
-    const hasEmptySuccessor = (folder: string): boolean => this.#logs.inFolder(folder)?.lastIndex === 0;
-    this.#kept = new KeptFolders({ disk, clock, logger, space: this.space, hasEmptySuccessor });
+    this.#kept = new KeptFolders({ disk, clock, logger, space: this.space, logs: this.#logs });
     this.#folders = new LogFolders({
       disk,
       removals: this.#removals,
