@@ -72,9 +72,12 @@ test('a known schema changes nothing in how JSON is decoded', async () => {
     [`{ "payload":{"a":1}, "schema":${schema} }\n`, 'connect', '{"a":"1970-01-02"}'],
     [`{"schema":${schema},"payload":{"a":1},"more":{}}`, 'json'],
     [`{"schema":${schema},"payload":{"a":1}]`, 'text', JSON.stringify(`{"schema":${schema},"payload":{"a":1}]`)],
-    ['{"schema":{"type":"string"},"payload":"a JSON Schema"}', 'json'],
+    [`{"schema":${schema.replace(',"optional":false', '')},"payload":{"a":1}}`, 'connect', '{"a":"1970-01-02"}'],
+    ['{"schema":{"type":"string"},"payload":"text"}', 'connect', '"text"'],
+    ['{"schema":{"type":"object"},"payload":"a JSON Schema"}', 'json'],
+    ['{"other":null,"payload":1}', 'json'],
     ['{"schema":{"type":"struct","optional":true,"fields":[1]},"payload":{}}', 'json'],
-    ['{"schema":null,"payload":1}', 'json'],
+    ['{"schema":null,"payload":1}', 'connect', '1'],
   ] as const) {
     for (const decoder of [warm, new Decoder(registry)]) {
       const decoded = await decoder.decode(Buffer.from(json), 'connect');

@@ -3,7 +3,7 @@ import { readJson } from '../schema-codec.ts';
 import type { Decoded } from '../types.ts';
 import { isObject } from '../values/byte-writer.ts';
 import { toJson } from '../values/json.ts';
-import { translatedSchema } from './json-schema.ts';
+import { OPEN, translatedSchema } from './json-schema.ts';
 import { type KeepsField, type Reading, readingOf } from './reading.ts';
 
 /** Maximum number of cached JSON schemas. */
@@ -49,18 +49,18 @@ export class ConnectValues {
     }
   }
 
+  /** Accepts what JsonConverter does: exactly `schema` and `payload`, with a schema of its types, or null. */
   ofJson(decoded: Decoded): Decoded {
     const { value } = decoded;
     if (!isObject(value) || !('payload' in value) || Object.keys(value).length !== 2) return decoded;
     const { schema, payload } = value;
-    // Connect says of each schema whether it is optional, which tells it from a JSON Schema.
-    if (!isObject(schema) || typeof schema['optional'] !== 'boolean' || this.#keeps?.(['payload'])) return decoded;
+    if ((schema !== null && !isObject(schema)) || this.#keeps?.(['payload'])) return decoded;
     const start = Buffer.from(`{"schema":${toJson(schema)},"payload":`);
     let envelope = this.#envelopes.find((each) => each.start.equals(start));
     if (envelope === undefined) {
-      const type = translatedSchema(schema);
+      const type = schema === null ? OPEN : translatedSchema(schema);
       if (type === undefined) return decoded;
-      const name = typeof schema['name'] === 'string' && type.kind === 'record' ? schema['name'] : undefined;
+      const name = typeof schema?.['name'] === 'string' && type.kind === 'record' ? schema['name'] : undefined;
       envelope = { ...readingOf(type, true), start, name };
       if (this.#envelopes.unshift(envelope) > ENVELOPES_MAX) this.#envelopes.pop();
     }

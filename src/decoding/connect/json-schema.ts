@@ -8,7 +8,7 @@ const SCALARS = new Map<unknown, 'boolean' | 'long' | 'double' | 'bytes' | 'stri
 ]);
 const UNNAMED = { doc: undefined, aliases: [] };
 /** The values decide the type. */
-const OPEN: AvroType = { kind: 'null', properties: [] };
+export const OPEN: AvroType = { kind: 'null', properties: [] };
 
 /**
  * Translates the `schema` that Connect's JsonConverter writes beside each `payload`, as its Avro converters would.

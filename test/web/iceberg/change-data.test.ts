@@ -73,6 +73,12 @@ test('the columns of release 0.4 keep their values, and new ones are typed', asy
   assert.deepEqual([payload.after.due, after, key.due], [20_000, undefined, '2024-10-04']);
 });
 
+test('a payload whose schema is null gets columns by its values', async () => {
+  const table = newTable();
+  await table.append('{"schema":null,"payload":{"id":1}}', '{"schema":null,"payload":null}');
+  assert.deepEqual(await table.values(), [{ id: 1 }, {}]);
+});
+
 test('only keys with a structure are decoded, and none makes a misfit', async () => {
   const table = newTable();
   for (const key of ['a', '\0\0\0\0\0\0\0\x07', '{"id":1}', '{"id":"\\ud800"}', '{no JSON'])
