@@ -91,6 +91,9 @@ export type NodeLoad =
 export interface TroubledTable {
   readonly topic: string;
   readonly trouble: 'failing' | 'late' | 'incomplete' | 'setting';
+  /** Of an incomplete table, since it was created. */
+  readonly misfitRecords?: number;
+  readonly missedRecords?: number;
 }
 
 /** What the diagnosis of a cluster needs beyond Kafka's APIs. */

@@ -120,6 +120,26 @@ export function linkProblems(links: readonly DescribedLink[]): Problem[] {
   });
 }
 
+function lossesOf(tables: readonly TroubledTable[]): { readonly state: string; readonly advice: string } {
+  const kinds = (
+    [
+      ['misfitRecords', 'misfit', 'The column _error explains each misfit, and _value has its bytes.'],
+      ['missedRecords', 'missed record', 'The log names the offsets that were deleted before they were written.'],
+    ] as const
+  )
+    .map(([field, noun, advice]) => ({
+      noun,
+      advice,
+      count: tables.reduce((sum, each) => sum + (each[field] ?? 0), 0),
+    }))
+    .filter(({ count }) => count > 0);
+  const counts = kinds.map(({ count, noun }) => counted(count, noun)).join(' and ');
+  return {
+    state: `${tables.length === 1 ? 'has' : 'have'} ${counts}, the latest from the last day`,
+    advice: kinds.map(({ advice }) => advice).join(' '),
+  };
+}
+
 /** One problem for each kind of trouble of Iceberg tables. */
 export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVisible): Problem[] {
   return (['failing', 'late', 'incomplete', 'setting'] as const).flatMap((trouble): Problem[] => {
@@ -137,11 +157,7 @@ export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVis
         state: `${verb} more than ten minutes late`,
         advice: `Check the load of the writing node and the store. ${hurry}`,
       },
-      incomplete: {
-        state: 'had misfits or missed records in the last day',
-        advice:
-          'The status of the tables counts both. The column _error explains each misfit, and the log names the missed offsets.',
-      },
+      incomplete: lossesOf(some),
       setting: {
         state: `${verb} not partitioned as iceberg.partition.by says`,
         advice: 'The status of the tables names the terms that do not apply. Correct the setting.',

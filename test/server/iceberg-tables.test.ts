@@ -83,10 +83,18 @@ test('misfits and missed records are a problem for a day', async () => {
   const report = { id: 'c/a', lagRecords: 0, completeMs: NOW_MS, error: null, warning: null };
   const troubledAfter = (hours: number) => {
     const tables = tablesOf({ a: {} });
-    const all = tables.all().map((table) => ({ ...table, pointer: { incompleteMs: NOW_MS - hours * 60 * MINUTE_MS } }));
+    const all = tables
+      .all()
+      .map((table) => ({
+        ...table,
+        pointer: { misfitRecords: 3, missedRecords: 0, incompleteMs: NOW_MS - hours * 60 * MINUTE_MS },
+      }));
     return Object.assign(tables, { all: () => all }).troubled(async () => [report]);
   };
-  assert.match(tableProblems(await troubledAfter(23), () => true)[0]!.text, /had misfits or missed records/);
+  assert.match(
+    tableProblems(await troubledAfter(23), () => true)[0]!.text,
+    /has 3 misfits, the latest from the last day/,
+  );
   assert.deepEqual(await troubledAfter(25), []);
 });
 

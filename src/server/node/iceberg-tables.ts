@@ -161,7 +161,10 @@ export class IcebergTables {
         report.lagRecords !== null && tableLagMs(pointer, report, nowMs) > settings.commitIntervalMs + LATE_MS;
       if (report.error !== null) return [{ topic, trouble: 'failing' }];
       if (isLate) return [{ topic, trouble: 'late' }];
-      if (nowMs - (pointer?.incompleteMs ?? 0) < INCOMPLETE_MS) return [{ topic, trouble: 'incomplete' }];
+      if (pointer !== null && nowMs - (pointer.incompleteMs ?? 0) < INCOMPLETE_MS) {
+        const { misfitRecords, missedRecords } = pointer;
+        return [{ topic, trouble: 'incomplete', misfitRecords, missedRecords }];
+      }
       return report.warning === null ? [] : [{ topic, trouble: 'setting' }];
     });
   }
