@@ -60,13 +60,20 @@ function contentOf(all: readonly Column[]): { readonly columns: readonly Column[
     const deleted = textColumn(event, '__deleted');
     if (deleted !== undefined) return { columns: all, conditions: [isNot(deleted, 'true')] };
     const operation = textColumn(event, 'op');
-    if (operation === undefined || textColumn(inside(event, 'source'), 'connector') === undefined) continue;
+    if (operation === undefined || !hasChange(event)) continue;
     const row = inside(event, 'after');
     const names = new Set(row.map(({ field }) => field.name.toLowerCase()));
     const beside = all.filter(({ field }) => BESIDE_ROW.includes(field.name) && !names.has(field.name));
     return { columns: row.length === 0 ? all : [...row, ...beside], conditions: [isNot(operation, 'd')] };
   }
   return { columns: all, conditions: [] };
+}
+
+/** Without a schema, `before` and `after` have no columns while they are null. */
+function hasChange(event: readonly Column[]): boolean {
+  const source = inside(event, 'source');
+  const hasRow = event.some(({ field }) => field.name === 'before' || field.name === 'after');
+  return hasRow ? source.length > 0 : textColumn(source, 'connector') !== undefined;
 }
 
 function columnsIn(fields: readonly Field[], prefix: string): Column[] {

@@ -165,6 +165,30 @@ test('plain JSON gets columns as its fields appear, also for values of another t
   assert.equal(table.pointer!.incompleteMs, table.nowMs);
 });
 
+test('numbers get a numeric column beside text, in whatever commits they come', async () => {
+  for (const commits of [[['10.5', '"n/a"']], [['"n/a"'], ['10.5']], [['10.5'], ['"n/a"']]]) {
+    const table = newTable();
+    for (const totals of [['10'], ...commits, ['11.5', '9007199254740993']])
+      await table.append(...totals.map((total) => `{"total":${total}}`));
+    assert.deepEqual(await table.columns(), { total: 'bigint', total_double: 'double', total_string: 'varchar' });
+    const rows = await table.values();
+    assert.deepEqual(
+      rows.flatMap((row) => row['total_double'] ?? []),
+      [10.5, 11.5],
+    );
+    assert.deepEqual(rows.at(-1), { total: 9007199254740993n, total_string: '9007199254740993' });
+    assert.equal(table.pointer!.misfitRecords, 0);
+  }
+});
+
+test('e-mail addresses are the keys of a map', async () => {
+  const table = newTable();
+  await table.append('{"seen":{"a@b.de":1},"log":{"@meta.id":1}}');
+  const { seen, log } = await table.columns();
+  assert.equal(seen, 'map(varchar, bigint)');
+  assert.match(log!, /^struct/);
+});
+
 test('a whole number that JSON writes as a double makes a double column', async () => {
   const table = newTable();
   await table.append(

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { currentView } from '../../../src/web/iceberg/current-view.ts';
 import { DEBEZIUM_SCHEMAS, debeziumRecords } from '../../decoding/support/debezium.ts';
@@ -37,6 +38,21 @@ test('the view has the last row of each key, also after it has moved, unless tha
   send('again', 'back', 1);
   send(null, 'no key', 1);
   assert.deepEqual((await current(table)).map(({ state }) => state).sort(), ['back', 'by offset', 'by time']);
+  const manual = readFileSync(new URL('../../../docs/iceberg.md', import.meta.url), 'utf8');
+  const rows = await table.query(/newest row of each key.*?```sql(.*?)```/s.exec(manual)![1]!);
+  assert.deepEqual(rows.map(({ state }) => state).sort(), ['back', 'by offset', 'by time'], "the manual's query");
+});
+
+test('the view knows an event whose source names no connector', async () => {
+  const table = newTable();
+  for (const [id, op] of ['c', 'd'].entries())
+    table.send(JSON.stringify({ op, source: { lsn: id }, after: op === 'd' ? null : { id } }), {
+      key: Buffer.of(65 + id),
+    });
+  assert.deepEqual(
+    (await current(table)).map(({ id }) => id),
+    [0],
+  );
 });
 
 test("of Debezium's events, the view has the rows that are not deleted, also without tombstones", async () => {

@@ -5,8 +5,8 @@ import { common, type Shape, type StructShape } from './shape.ts';
 export const OTHER_NAMES = '.other';
 /** A nested object has at most this many columns. */
 const INFERRED_FIELDS_MAX = 100;
-/** Begins with a digit or like a UUID, or has four digits in a row. */
-const ID = /^\d|^[\da-f]{8}-|\d{4}/i;
+/** Begins with a digit or like a UUID, has four digits in a row, or is an e-mail address. */
+const ID = /^\d|^[\da-f]{8}-|\d{4}|^[^@]+@[^@]+\./i;
 
 export function isMap({ isDeclared, fields }: StructShape): boolean {
   return !isDeclared && (fields.size > INFERRED_FIELDS_MAX || [...fields.keys()].every((name) => ID.test(name)));

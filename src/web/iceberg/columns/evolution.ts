@@ -3,7 +3,7 @@ import { type Field, type Primitive, scaleOf, type Type } from '../format/schema
 import type { Columns } from '../format/table-metadata.ts';
 import { isMap, withOtherNames } from './data-names.ts';
 import { RECORD_COLUMNS, valueFields } from './record-columns.ts';
-import { itemOf, type Shape, type StructShape } from './shape.ts';
+import { isNumeric, itemOf, type Shape, type StructShape } from './shape.ts';
 
 /** Maximum number of field ids in a table, nested ones included. */
 export const FIELDS_MAX = 1_000;
@@ -53,7 +53,7 @@ class Evolution {
     const taken = new Set([...RESERVED, ...[...beside, ...known].map(({ name }) => name.toLowerCase())]);
     for (const [source, each] of shape.fields) {
       const earlier = bySource.get(source);
-      const type = earlier?.some((field) => takes(field.type, each)) ? undefined : this.#created(each);
+      const type = earlier !== undefined && isTaken(earlier, each) ? undefined : this.#created(each);
       if (type === undefined) continue;
       const name = columnName(earlier === undefined ? source : `${source}_${typeName(type)}`, taken);
       taken.add(name.toLowerCase());
@@ -87,6 +87,16 @@ class Evolution {
     const [keyId, valueId] = [++this.lastId, ++this.lastId];
     return { type: 'map', 'key-id': keyId, key: 'string', 'value-id': valueId, 'value-required': false, value: item };
   }
+}
+
+/** Text that follows a column of another type is for the odd values, so numbers need a column besides it. */
+export function isSpareText({ type }: Field, index: number): boolean {
+  return index > 0 && type === 'string';
+}
+
+/** Whether the columns of a field suffice for values of this shape. */
+function isTaken(columns: readonly Field[], shape: Shape): boolean {
+  return columns.some((field, at) => takes(field.type, shape) && !(isNumeric(shape) && isSpareText(field, at)));
 }
 
 /** Whether a column needs no sibling for values of this shape. A struct can get further fields. */

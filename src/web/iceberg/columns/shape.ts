@@ -49,6 +49,10 @@ function scalarShape(value: unknown): Primitive {
   return /^-?\d{1,20}\.\d{1,18}$/.test(value.text) ? ANY_DECIMAL : 'string';
 }
 
+export function isNumeric(shape: Shape): boolean {
+  return shape === 'long' || shape === 'double' || (typeof shape === 'string' && scaleOf(shape) !== undefined);
+}
+
 /** Whether a number is the text of a double, only not the shortest one. */
 export function isDouble({ text }: Decimal): boolean {
   const digits = text.replace(/[eE].*|\D/g, '').replace(/^0+|0+$/g, '');

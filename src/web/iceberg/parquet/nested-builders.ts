@@ -33,8 +33,9 @@ export class FieldBuilders {
 
   constructor(fields: readonly Field[], prefix: string, context: RowContext) {
     this.builders = fields.map(({ id, name, type }) => builderOf(id, type, prefix + name, context));
-    for (const [source, some] of Map.groupBy(this.builders, (_, at) => sourceName(fields[at]!)))
-      this.#bySource.set(source, some.length === 1 ? some[0]! : new VariantBuilder(some, context));
+    const columns = fields.map((field, at) => ({ field, builder: this.builders[at]! }));
+    for (const [source, some] of Map.groupBy(columns, ({ field }) => sourceName(field)))
+      this.#bySource.set(source, some.length === 1 ? some[0]!.builder : new VariantBuilder(some, context));
     this.#others = this.#bySource.get(OTHER_NAMES);
     this.#bySource.delete(OTHER_NAMES);
     this.#prefix = prefix;

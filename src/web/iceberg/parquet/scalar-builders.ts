@@ -59,7 +59,7 @@ const writeLong: Layout['write'] = (view, at, value) => {
   }
 };
 
-const isNumber = (value: unknown): boolean =>
+export const isNumber = (value: unknown): boolean =>
   typeof value === 'number' || typeof value === 'bigint' || value instanceof Decimal;
 
 function exactDouble(value: unknown): number | undefined {

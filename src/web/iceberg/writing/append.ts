@@ -3,7 +3,7 @@ import { type Decoded, type Format, isObject } from '../../../decoding/index.ts'
 import type { KafkaRecord } from '../../../protocol/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
 import { hasEarlierColumn, withEarlierColumnsMarked } from '../columns/earlier-columns.ts';
-import { evolved, sourceName } from '../columns/evolution.ts';
+import { evolved, FIELDS_MAX, sourceName } from '../columns/evolution.ts';
 import { DECODED_KEY, RECORD_TYPE, SCHEMA_ID, valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
 import { common, type Shape, type StructShape, shapeOf, withFractions } from '../columns/shape.ts';
 import { specFor } from '../format/partition-spec.ts';
@@ -169,16 +169,25 @@ export class Append {
   /** Adds columns for the fields of these records. Values are decoded again later, since they can be large. */
   async #infer(records: readonly KafkaRecord[]): Promise<void> {
     let shape: Shape;
+    for (const record of records) shape = common(shape, await this.#lackingShape(record));
+    if (shape === undefined || !(await this.#evolve(shape as StructShape))) return;
+    // Mixed values have only text in common, and the numbers among them still need their columns.
     for (const record of records) {
-      const key = mayHaveStructure(record) ? await this.#keyOf(await this.#keys.read(record)) : undefined;
-      if (key !== undefined && this.#rows.lacks(key)) shape = common(shape, shapeOf(this.#rows.lacking(key)));
-      const decoded = await this.#values.read(record);
-      const { fields } = this.#valueOf(decoded) ?? (await this.#declare(decoded));
-      if (fields === undefined || !this.#rows.lacks(fields)) continue;
-      const sample = decoded.format === 'json' ? (await this.#sampleOf(record.value!))! : fields;
-      shape = common(shape, shapeOf(this.#rows.lacking(sample)));
+      if (this.#commit.metadata['last-column-id'] >= FIELDS_MAX) return;
+      const left = await this.#lackingShape(record);
+      if (left !== undefined) await this.#evolve(left as StructShape);
     }
-    if (shape !== undefined) await this.#evolve(shape as StructShape);
+  }
+
+  /** The shape of those parts of a record's key and value that need new columns. */
+  async #lackingShape(record: KafkaRecord): Promise<Shape> {
+    const key = mayHaveStructure(record) ? await this.#keyOf(await this.#keys.read(record)) : undefined;
+    const ofKey = key !== undefined && this.#rows.lacks(key) ? shapeOf(this.#rows.lacking(key)) : undefined;
+    const decoded = await this.#values.read(record);
+    const { fields } = this.#valueOf(decoded) ?? (await this.#declare(decoded));
+    if (fields === undefined || !this.#rows.lacks(fields)) return ofKey;
+    const sample = decoded.format === 'json' ? (await this.#sampleOf(record.value!))! : fields;
+    return common(ofKey, shapeOf(this.#rows.lacking(sample)));
   }
 
   /** The fields of a plain JSON value, as far as their types are concerned. */
@@ -187,12 +196,14 @@ export class Append {
     return this.#valueOf(await this.#values.decoder.decode(Buffer.from(text), 'json'))!.fields;
   }
 
-  async #evolve(shape: StructShape): Promise<void> {
+  /** Returns whether it added columns. */
+  async #evolve(shape: StructShape): Promise<boolean> {
     const known = columnsOf(this.#commit.metadata);
     const columns = evolved(known, shape);
-    if (columns === known) return;
+    if (columns === known) return false;
     await this.finish();
     await this.#use(columns);
+    return true;
   }
 
   async #use(columns: Columns): Promise<void> {
