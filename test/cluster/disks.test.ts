@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
 import type { AppendResult, Partition } from '../../src/replication/index.ts';
 import { type TestNode, TestNodes } from './nodes.ts';
@@ -139,7 +140,7 @@ describe('the disks of a cluster', () => {
     await write('pair');
     await untilEqual('pair', [1, 3]);
     assert.ok(leader('pair')!.status.highWatermark >= 3);
-    assert.equal(leader('single')!.status.highWatermark, 1);
+    assert.equal(leader('single')!.status.highWatermark, 1 + UNKNOWN_OFFSETS);
     const { damage } = (await running.admin.status()).members[2]!;
     assert.deepEqual(damage.map(({ topic, state }) => `${topic} ${state}`).sort(), ['newer repaired', 't repaired']);
     await nodes.sleep(1_100);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
+import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
 import { TestNodes } from './nodes.ts';
 
 const THREE = { members: [1, 2, 3], settings: { 'balancer.enable': 'false' } };
@@ -40,5 +41,5 @@ for (const [from, to] of [
 
     await nodes.until(() => [...metadata.state.unsettled()].length === 0, 'the move is complete');
     await nodes.write('t', 1, 10);
-    assert.equal(nodes.leader('t')!.status.highWatermark, 6);
+    assert.equal(nodes.leader('t')!.status.highWatermark, from.length === 1 ? 6 + UNKNOWN_OFFSETS : 6);
   });
