@@ -40,6 +40,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   closeDueSegments(): Promise<TimestampMs>;
   /** Compaction may have removed records of this node before this offset, and none from it on. */
   readonly compactedTo: Offset;
+  /** Whether the node has an object store. */
+  readonly hasStore: boolean;
   /** The leader epochs of the records in [from, to), as in RemoteHead. */
   epochsIn(from: Offset, to: Offset): readonly (readonly [LeaderEpoch, Offset])[];
   /** Size of the segments with records at or behind `offset`. */

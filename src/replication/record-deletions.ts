@@ -56,7 +56,9 @@ export class RecordDeletions {
    * informed before this node stopped.
    */
   opened(partition: RaftPartition): void {
-    const { deletedOffset, logStartOffset } = partition.log;
+    const { deletedOffset, logStartOffset, hasStore, compactedTo } = partition.log;
+    // There, retention stores this replica's own start as a deletion too, and the others may have to keep more.
+    if (hasStore && (partition.settings.cleanupCompact || compactedTo > 0)) return;
     if (deletedOffset > committedOffsetOf(partition) && deletedOffset === logStartOffset)
       this.#remember(partition, deletedOffset);
   }
