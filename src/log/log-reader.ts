@@ -237,25 +237,37 @@ export class LogReader {
   }
 
   /** See RecordLog. */
-  async offsetForTimestamp(timestamp: TimestampMs, endOffset: Offset): Promise<TimestampOffset | undefined> {
-    this.#entryLog.throwIfFailed();
-    const to = Math.min(endOffset, this.#copiedTo);
-    const older = this.hasOlder
-      ? await this.#remoteSegments().offsetForTimestamp(timestamp, this.startOffset, to)
-      : undefined;
-    return (
-      older ?? (await this.#stable(() => findTimestamp(this.#options.files, this.#searched(), timestamp, endOffset)))
-    );
+  offsetForTimestamp(timestamp: TimestampMs, endOffset: Offset): Promise<TimestampOffset | undefined> {
+    return this.#inBothTiers(async () => {
+      const to = Math.min(endOffset, this.#copiedTo);
+      const older = this.hasOlder
+        ? await this.#remoteSegments().offsetForTimestamp(timestamp, this.startOffset, to)
+        : undefined;
+      return (
+        older ?? (await this.#stable(() => findTimestamp(this.#options.files, this.#searched(), timestamp, endOffset)))
+      );
+    });
   }
 
   /** See RecordLog. */
-  async maxTimestamp(endOffset: Offset): Promise<TimestampOffset | undefined> {
-    this.#entryLog.throwIfFailed();
-    const to = Math.min(endOffset, this.#copiedTo);
-    const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(), endOffset));
-    if (!this.hasOlder) return local;
-    // If two records have the same timestamp, the earlier one is returned.
-    return (await this.#remoteSegments().maxTimestamp(this.startOffset, to, local?.timestamp ?? 0)) ?? local;
+  maxTimestamp(endOffset: Offset): Promise<TimestampOffset | undefined> {
+    return this.#inBothTiers(async () => {
+      const to = Math.min(endOffset, this.#copiedTo);
+      const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(), endOffset));
+      if (!this.hasOlder) return local;
+      // If two records have the same timestamp, the earlier one is returned.
+      return (await this.#remoteSegments().maxTimestamp(this.startOffset, to, local?.timestamp ?? 0)) ?? local;
+    });
+  }
+
+  /** Repeats a search if segments have left the node meanwhile, since neither of its two parts has seen them. */
+  async #inBothTiers<Found>(search: () => Promise<Found>): Promise<Found> {
+    for (;;) {
+      this.#entryLog.throwIfFailed();
+      const copiedTo = this.#copiedTo;
+      const found = await search();
+      if (this.#copiedTo === copiedTo) return found;
+    }
   }
 
   /** See RecordLog. */

@@ -28,10 +28,11 @@ interface Place {
 export async function surveySegment(files: FileCache, segment: Segment): Promise<readonly DamagedRange[]> {
   const survey = new Survey(new Remains(files, segment), segment);
   const ranges: DamagedRange[] = [];
-  for (let from = await survey.firstBad({ position: 0, offset: segment.baseOffset }); from !== undefined; ) {
-    const to = await survey.firstGood(from);
+  for (let bad = await survey.firstBad({ position: 0, offset: segment.baseOffset }); bad !== undefined; ) {
+    const { from } = bad;
+    const to = await survey.firstGood({ position: bad.position, offset: from.offset });
     ranges.push({ fromPosition: from.position, toPosition: to.position, fromOffset: from.offset, toOffset: to.offset });
-    from = await survey.firstBad(to);
+    bad = await survey.firstBad(to);
   }
   return ranges;
 }
@@ -92,12 +93,18 @@ class Survey {
     this.#end = { position: segment.sizeBytes, offset: segment.nextOffset };
   }
 
-  /** The first damaged batch from `start` on. */
-  async firstBad(start: Place): Promise<Place | undefined> {
+  /** The position of the first batch from `start` on that fails its check, and the place from which none can be trusted. */
+  async firstBad(start: Place): Promise<{ readonly position: number; readonly from: Place } | undefined> {
     let place = start;
+    let behindGap: Place | undefined;
     while (place.position < this.#end.position) {
       const batch = await this.batchAt(place.position, place.offset);
-      if (batch === undefined) return place;
+      if (batch === undefined) {
+        // No CRC covers an offset: if only the order is wrong, damage may have raised that of the batch before.
+        const isOutOfOrder = behindGap && (await this.batchAt(place.position, behindGap.offset));
+        return { position: place.position, from: isOutOfOrder ? behindGap! : place };
+      }
+      behindGap = batchHeader.baseOffset(batch, 0) > place.offset ? place : undefined;
       place = { position: place.position + batch.length, offset: batchHeader.lastOffset(batch, 0) + 1 };
     }
     return undefined;
