@@ -126,7 +126,9 @@ export class SegmentUploader {
     const { remoteEnabled, remoteDeleteOnDisable } = partition.settings;
     const isUnwanted = !remoteEnabled && remoteDeleteOnDisable;
     const hasMore = isUnwanted ? await this.#deleteAll(head, signal) : await this.#copy(head, signal);
-    if (this.#isSearchDue) await this.#searchOrphans(signal);
+    // Until the first upload after a restore is complete, the objects of the lost cluster are the only copy.
+    const isFirstUpload = hasMore && partition.remoteHead?.manifest === '';
+    if (this.#isSearchDue && !isFirstUpload) await this.#searchOrphans(signal);
     this.#failures = 0;
     if (this.#lastError?.isCurrent === true) this.#lastError = { ...this.#lastError, isCurrent: false };
     return hasMore;
@@ -151,7 +153,7 @@ export class SegmentUploader {
       this.#nextMs = Math.min(idleUntilMs, closeMs);
       return false;
     }
-    if (head === undefined) await this.#services.check.confirm(signal);
+    if (head === undefined || head.manifest === '') await this.#services.check.confirm(signal);
     const previous = head === undefined ? this.#empty() : await this.#readOrReplace(head, signal);
     if (previous === undefined) return true;
     const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
