@@ -45,7 +45,9 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     const generation = generationOf(store, found.get(name)!, choice);
     try {
       const saved = await readSavedTopic(store, generation, choice.signal, choice.findTiered);
-      if (saved.missing.length > 0 && saved.note.savedMs !== 0) throw interrupted(store, saved);
+      // With the ranges, a restore brings what there is, and then reports the partitions that lack records.
+      if (saved.missing.length > 0 && saved.note.savedMs !== 0 && saved.note.ranges === undefined)
+        throw interrupted(store, saved);
       // The tombstones for deleted values of a compacted topic may never have been saved.
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
       const topic = (choice.withoutDeleted ?? isTable) ? withoutDeleted(saved) : saved;
@@ -127,9 +129,7 @@ export function uncopiedOffsets({ ranges }: TopicNote, { partition, endOffset }:
 function notesOf(saved: SavedTopic, isLeftOut: boolean | undefined, isTable: boolean): string[] {
   const { manifests, missing } = saved;
   const { topic, ranges } = saved.note;
-  const notes = missing.map(
-    (partition) => `${topic}-${partition} is empty: the cluster had not copied any of its records`,
-  );
+  const notes = missing.map((partition) => `${topic}-${partition} is empty: none of its records had been copied`);
   const deleted = manifests.reduce(
     (sum, { partition, startOffset, endOffset }) =>
       sum + Math.max(0, Math.min(endOffset, ranges?.[partition]?.startOffset ?? 0) - startOffset),

@@ -93,7 +93,7 @@ test('a restored partition has what was stored, and continues behind everything 
     manifest: stored.key,
     epochs: [
       [3, 0],
-      [9, 35],
+      [10_009, 35],
     ],
     beginAt: 35,
   });

@@ -55,6 +55,8 @@ export interface RestorePlan {
   readonly groups: readonly GroupOffsets[];
 }
 
+/** Elections that may have followed the last snapshot. Clients that have seen their epochs ignore leaders of lower ones. */
+const UNKNOWN_EPOCHS = 10_000;
 const LATE = 'The last records were not copied yet.';
 
 /** Description of a topic, from the metadata snapshot or, without one, from its manifests. */
@@ -84,6 +86,7 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
   const committed = largestCommitted(groups);
   // Programs that restore the clusters of earlier releases rely on their end offsets.
   const unknownOffsets = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL ? 0 : UNKNOWN_OFFSETS;
+  const unknownEpochs = unknownOffsets === 0 ? 0 : UNKNOWN_EPOCHS;
   const topics = facts.map((topic): PlannedTopic => {
     const { name, id, replicationFactor } = topic;
     // The records of an attached topic expire at its source.
@@ -103,7 +106,7 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
     const partitions = Array.from({ length }, (_, partition) => {
       const watermark = source.watermarks.get(id, partition);
       const last: LastKnown = {
-        leaderEpoch: Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? 0),
+        leaderEpoch: Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? 0) + unknownEpochs,
         startOffset: watermark?.startOffset ?? 0,
         endOffset: Math.max(watermark?.highWatermark ?? -1, committed.get(`${name}/${partition}`) ?? -1),
         unknownOffsets,
