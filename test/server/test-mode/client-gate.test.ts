@@ -12,13 +12,13 @@ const REFUSED = committed(ErrorCode.UNKNOWN_MEMBER_ID);
 const ACCEPTED = { errorCode: ErrorCode.NONE };
 
 /** A connection of the one member. `send` passes its request to a broker that gives the response. */
-function connectTo(gate: ClientGate, fields: object = {}) {
+function connectTo(gate: ClientGate, fields: object = {}, nodeId = 1) {
   const closing = new AbortController();
   const context = { clientId: 'shop', clientSoftwareName: '', signal: closing.signal } as RequestContext;
   const send = async (name: string, response: object) => {
     const handler = { api: { name }, handle: () => response } as unknown as Handler;
     const request = { groupId: 'billing', memberId: 'a', ...fields };
-    return gate.wrap(handler, 1, () => ({}) as MetadataView).handle(context, request);
+    return gate.wrap(handler, nodeId, () => ({}) as MetadataView).handle(context, request);
   };
   return { send, signal: closing.signal, close: () => closing.abort() };
 }
@@ -86,4 +86,17 @@ test('a member never hears that the reset has deleted its group, over whichever 
   gate.release();
   const removed = { errorCode: ErrorCode.UNKNOWN_MEMBER_ID, errorMessage: null };
   assert.deepEqual(await Promise.all(responses), [removed, removed]);
+});
+
+test('the last commit of a removed member does not reach a new coordinator while the former one runs', async () => {
+  const { gate } = await member();
+  const fetch = { topics: [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 2 }] }] };
+  await connectTo(gate, fetch).send('Fetch', {});
+  gate.nextTest(new Map(), new Map());
+  const commit = {
+    memberId: '',
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 2 }] }],
+  };
+  const response = (await connectTo(gate, commit, 2).send('OffsetCommit', REFUSED)) as typeof REFUSED;
+  assert.equal(response.topics[0]!.partitions[0]!.errorCode, ErrorCode.NONE);
 });

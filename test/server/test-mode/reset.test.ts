@@ -179,6 +179,18 @@ test('a member that asks late gets the end at the time of the wait, or of the re
   assert.equal(await latest(next), 2, 'a new consumer starts at the real end');
 });
 
+test('a member that takes a failed OffsetFetch for no offset gets the end at the time of the reset', async () => {
+  const client = await open();
+  await resetWith(client, await join(client));
+  await write(2);
+  await join(client);
+  await kafka.addFault({ api: 'OffsetFetch', action: 'error', error: 'NOT_COORDINATOR', times: 1 });
+  const request = { groupId: 'billing', topics: ORDERS_0 };
+  const { errorCode, topics } = await client.request<OffsetFetchResponse>(ApiKey.OffsetFetch, 3, request);
+  assert.deepEqual([errorCode, topics], [ErrorCode.NOT_COORDINATOR, []]);
+  assert.deepEqual([await latest(client), await latest(client)], [0, 2]);
+});
+
 test('a reset names a producer that may send a failed write again', async () => {
   await kafka.addFault({ api: 'Produce', action: 'error', error: 'NOT_ENOUGH_REPLICAS' });
   await produce(await open(), 'refused');

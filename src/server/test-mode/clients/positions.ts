@@ -149,8 +149,10 @@ export class Positions {
       const asked = this.#assignments.get(keyOf(clientId, group))?.asked;
       const isRepeated = participant !== undefined && isKafkaJs(context);
       if (isRepeated && participant.restarts === 'never') participant.restarts = 'after a break';
-      for (const [partition, item] of partitionItems(answer['topics'], metadata())) {
-        if (item['errorCode'] || answer['errorCode']) continue;
+      if (answer['errorCode'] && !mayIgnoreError(context)) continue;
+      const topics = answer['errorCode'] ? withoutOffsets(request) : answer['topics'];
+      for (const [partition, item] of partitionItems(topics, metadata())) {
+        if (item['errorCode']) continue;
         if (Number(item['committedOffset']) >= 0) this.#readers.forget(clientId, partition);
         else if (asked !== undefined && (isRepeated || !asked.has(partition)))
           this.#starts.begin(clientId, partition, group, () => this.#endFor(group, partition));
@@ -197,10 +199,11 @@ export class Positions {
   async #commit({ handler, context, request, connection, metadata, wasHeld }: ClientCall): Promise<unknown> {
     const { clientId } = context;
     const isAllOld = wasHeld || this.#members.on(connection, request['groupId'] as string)?.hasOldOffsets === true;
-    // A member whose connection the test has broken sends its last commit over a new one, before it joins.
+    // A member whose connection is broken, or whose coordinator has moved, sends its last commit over a new one.
+    const isFormer = ({ signal, nodeId }: ClientConnection): boolean => signal.aborted || nodeId !== connection.nodeId;
     const mayBeBack = this.#members
       .ofGroup(request['groupId'] as string)
-      .some(({ hasOldOffsets, connection: own }) => hasOldOffsets && own.signal.aborted && own.clientId === clientId);
+      .some(({ hasOldOffsets, connection: own }) => hasOldOffsets && isFormer(own) && own.clientId === clientId);
     const isOld = ([partition, item]: [PartitionName, Message]): boolean => {
       const epoch = item['committedLeaderEpoch'] as number;
       if (epoch > 0)
@@ -227,4 +230,23 @@ export class Positions {
  */
 function isKafkaJs({ apiVersion, clientSoftwareName }: RequestContext): boolean {
   return apiVersion === 4 && clientSoftwareName === '';
+}
+
+/**
+ * aiokafka reads only the errors of partitions, so it takes a response that has failed as a whole for one without
+ * offsets, and asks for the end. This takes the context of an OffsetFetch request.
+ */
+function mayIgnoreError({ apiVersion }: RequestContext): boolean {
+  return apiVersion <= 3;
+}
+
+/** The topics of a response that has no committed offset for any partition of this OffsetFetch request. */
+function withoutOffsets(request: Message): Message[] {
+  return ((request['topics'] ?? []) as readonly Message[]).map(({ name, partitionIndexes }) => ({
+    name,
+    partitions: (partitionIndexes as readonly number[]).map((partitionIndex) => ({
+      partitionIndex,
+      committedOffset: -1,
+    })),
+  }));
 }
