@@ -144,6 +144,19 @@ test('a consumer without a group neither commits its old position nor continues 
   assert.deepEqual([await fetchError(client, 0), await fetchError(client, 2)], [0, 0]);
 });
 
+test('two consumers that are taken for the same one both get the end at the time of the reset', async () => {
+  const first = await open();
+  await write(2);
+  await fetchError(first, 2);
+  await kafka.reset();
+  await write(3);
+  assert.equal(await fetchError(first, 2), ErrorCode.OFFSET_OUT_OF_RANGE);
+  await kafka.restartNode();
+  const second = await open();
+  assert.equal(await fetchError(second, 2), ErrorCode.OFFSET_OUT_OF_RANGE);
+  assert.deepEqual([await latest(await open()), await latest(second), await latest(second)], [0, 0, 3]);
+});
+
 test('a consumer that discards a partly failed response gets the same start again', async () => {
   const client = await open();
   await write(2);

@@ -122,8 +122,9 @@ export class Positions {
         this.#starts.onFetch(clientId, partition);
       } else {
         refused.add(partition);
-        if (!isEarly && !this.#starts.isSearching(clientId, partition, old))
-          this.#starts.begin(clientId, partition, old, () => this.#seeded.get(partition) ?? EMPTY);
+        // By connection, since two consumers with one id may match the same old position.
+        if (!isEarly && !this.#starts.isSearching(clientId, partition, connection))
+          this.#starts.begin(clientId, partition, connection, () => this.#seeded.get(partition) ?? EMPTY);
       }
     }
     if (refused.size === 0) return handler.handle(context, request);

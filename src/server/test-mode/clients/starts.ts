@@ -14,7 +14,7 @@ export type Ends = ReadonlyMap<PartitionName, PartitionEnd>;
 
 /** A consumer that has no position in a partition, and is about to ask for one. */
 interface Search {
-  /** Tells the consumers with one client id apart: their group, or their old position. */
+  /** Tells the consumers with one client id apart: their group, or the connection of their refused fetch. */
   readonly owner: unknown;
   readonly sinceMs: number;
   /** Where the end is for this consumer; undefined: where it is now. */
