@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { test } from 'node:test';
 import { applyEdits } from './findings/finding.ts';
 import { findings } from './findings/index.ts';
@@ -8,7 +9,9 @@ test('the edits of each former defect fit the sources', () => {
   for (const { edits } of findings) {
     for (const { file } of edits) {
       const source = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
-      assert.notEqual(applyEdits(file, source, edits), source);
+      const edited = applyEdits(file, source, edits);
+      assert.notEqual(edited, source);
+      assert.doesNotThrow(() => stripTypeScriptTypes(edited), `the edits of ${file} leave no valid code`);
     }
   }
 });

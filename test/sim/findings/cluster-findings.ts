@@ -62,7 +62,7 @@ export const clusterFindings: readonly Finding[] = [
     firstSeed: 6,
     edits: [
       edit('replication/snapshots/snapshot-fetches.ts', 'await this.#takeGrowth(fetch, request.length)', '0'),
-      edit('replication/snapshots/snapshot-offers.ts', 'catchUps.begin(group, from, content.index);'),
+      edit('replication/snapshots/snapshot-offers.ts', 'this.#options.catchUps.begin(group, from, content.index);'),
     ],
   },
   {
@@ -76,13 +76,14 @@ export const clusterFindings: readonly Finding[] = [
     name: 'a refused snapshot stays pinned (453)',
     bug: 'one full disk stops the retention of its leader',
     layer: 'cluster',
-    firstSeed: 85,
+    firstSeed: 111,
     edits: [
       edit(
         'replication/snapshots/snapshot-fetches.ts',
         'if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);',
         'if (lacksRoom) await new Promise<void>((resolve) => after(NO_ROOM_PAUSE_MS, resolve)).then(end);',
       ),
+      edit('replication/snapshots/snapshot-fetches.ts', 'await deleteExpired(group, install).catch(() => {})', '0'),
       edit('replication/snapshots/snapshot-offers.ts', 'if (readers.size === 0) this.forget(group);'),
       edit('replication/snapshots/snapshot-offers.ts', 'offer.content.index >= log.firstIndex - 1 &&'),
     ],

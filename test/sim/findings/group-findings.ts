@@ -31,7 +31,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'a former replica is elected with the votes of emptied ones',
     isCritical: true,
     layer: 'core',
-    firstSeed: 1,
+    firstSeed: 10,
     edits: [{ file: 'src/raft/rules.ts', from: 'return one === other;', to: 'return true;' }],
   },
   {
@@ -39,7 +39,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'a former replica is elected with its outdated log',
     isCritical: true,
     layer: 'core',
-    firstSeed: 17,
+    firstSeed: 56,
     edits: [VOTES_WHILE_EMPTY],
   },
   {
@@ -47,7 +47,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'it votes in them, and a former replica is elected with its outdated log',
     isCritical: true,
     layer: 'core',
-    firstSeed: 129,
+    firstSeed: 609,
     edits: [REPLAYS_MEMBERSHIPS],
   },
   {

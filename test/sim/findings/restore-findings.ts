@@ -24,7 +24,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a replaced cluster deletes without a look for its successor (512)',
     bug: 'Restored records become unreadable when the old cluster returns.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 2,
     edits: [
       {
         file: OWNED_STORE,
