@@ -83,12 +83,10 @@ test('misfits and missed records are a problem for a day', async () => {
   const report = { id: 'c/a', lagRecords: 0, completeMs: NOW_MS, error: null, warning: null };
   const troubledAfter = (hours: number) => {
     const tables = tablesOf({ a: {} });
-    const all = tables
-      .all()
-      .map((table) => ({
-        ...table,
-        pointer: { misfitRecords: 3, missedRecords: 0, incompleteMs: NOW_MS - hours * 60 * MINUTE_MS },
-      }));
+    const all = tables.all().map((table) => ({
+      ...table,
+      pointer: { misfitRecords: 3, missedRecords: 0, incompleteMs: NOW_MS - hours * 60 * MINUTE_MS },
+    }));
     return Object.assign(tables, { all: () => all }).troubled(async () => [report]);
   };
   assert.match(
