@@ -91,7 +91,7 @@ export type NodeLoad =
 export interface TroubledTable {
   readonly topic: string;
   readonly trouble: 'failing' | 'late' | 'incomplete' | 'setting';
-  /** Of an incomplete table, since it was created. */
+  /** Numbers of misfits and of missed records since the table was created; only for an incomplete table. */
   readonly misfitRecords?: number;
   readonly missedRecords?: number;
 }

@@ -69,7 +69,7 @@ async function isGapOfRecovery(
   const next = isEmpty ? await reader.batchAt(batchHeader.lastOffset(present, 0) + 1) : present;
   if (next.length === 0) return reader.endOffset - offset > UNKNOWN_OFFSETS / 2;
   const epochStep = batchHeader.partitionLeaderEpoch(next, 0) - (saved.epochs.at(-1)?.[0] ?? 0);
-  // Both steps are counted from the survivor's log, which may have been behind the backup.
+  // A recovery skips offsets and epochs from the survivor's log, which may have been behind the backup.
   return batchHeader.baseOffset(next, 0) - offset > UNKNOWN_OFFSETS / 2 && epochStep > FORCED_TERM_STEP / 2;
 }
 

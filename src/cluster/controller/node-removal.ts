@@ -120,7 +120,7 @@ export class NodeRemoval implements ControllerTask {
     const counts = new Map<NodeId, number>();
     const leads = new Map<NodeId, number>();
     const toMove: { readonly topic: string; readonly partition: number; readonly replicas: readonly NodeId[] }[] = [];
-    // These have their places already, and may be waiting for this very node.
+    // Running moves need no free place, and may be waiting for this very node.
     const toRedirect: typeof toMove = [];
     let moving = 0;
     for (const { topic, partition, assignment } of this.#assignments()) {

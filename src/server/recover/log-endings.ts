@@ -12,7 +12,7 @@ import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts
 
 /** A group that is further ahead of its partition has committed a wrong offset. It is out of range, and is told so. */
 const GROUP_LEAD_MAX = 2 ** 31 - 1;
-/** The same for a log that may lack any number of records: more offsets than a partition gets in its life. */
+/** Highest plausible group offset for a log that may lack any number of records; no partition ever reaches it. */
 const GROUP_OFFSET_MAX = 2 ** 48;
 
 /** What a recovery appends to a log, so that it agrees with logs that end at other moments. */

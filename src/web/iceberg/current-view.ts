@@ -52,7 +52,10 @@ from (
   };
 }
 
-/** Of Debezium's events, the view has the rows of the database. A delete need not be followed by a tombstone. */
+/**
+ * Returns the view's columns and filters. For Debezium's events, these give the database's rows and leave out deletes,
+ * since a tombstone need not follow a delete.
+ */
 function contentOf(all: readonly Column[]): { readonly columns: readonly Column[]; readonly conditions: string[] } {
   const isNot = ({ sql }: Column, text: string): string => `coalesce(${sql}, '') <> '${text}'`;
   for (const event of [all, inside(all, 'payload')]) {
