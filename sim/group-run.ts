@@ -131,7 +131,7 @@ class GroupRun {
     const random = (stream: number): SeededRandom => new SeededRandom(seed, stream);
     const start = groupStart(group);
     const history = new History();
-    const ledger = new WriteLedger(group.forwardProposals, (entry) => parts.payloads.writeIdOf(entry));
+    const ledger = new WriteLedger((entry) => parts.payloads.writeIdOf(entry));
     const onCommitted = (entry: Entry): void => {
       ledger.committed(entry);
       if (plan.layer === 'log' && entry.kind === EntryKind.Data) this.batches.add(entry.data);

@@ -70,7 +70,6 @@ export const groupSimplifications: Simplifications<Plan> = [
   (plan) => ({ ...plan, load: { ...plan.load, thinkMs: 100 } }),
   (plan) => ({ ...plan, group: { ...plan.group, compactEveryEntries: 0 } }),
   (plan) => ({ ...plan, group: { ...plan.group, quiesces: false } }),
-  (plan) => ({ ...plan, group: { ...plan.group, forwardProposals: false } }),
   (plan) => ({ ...plan, group: { ...plan.group, spares: 0 } }),
   (plan) => ({ ...plan, group: { ...plan.group, learners: 0 } }),
   (plan) => ({ ...plan, group: { ...plan.group, voters: Math.min(3, plan.group.voters) } }),

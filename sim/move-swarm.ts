@@ -39,7 +39,6 @@ export function withMoves(plan: Plan, random: SeededRandom): Plan {
       ...wholeLog,
       moves: identitiesFromMs === undefined ? moves : { ...moves, identitiesFromMs },
       checkQuorum: true,
-      forwardProposals: false,
     },
     storage: { ...plan.storage, storesMembership: true },
     linkQuality: { ...plan.linkQuality, lateCopyPermille },

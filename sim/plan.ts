@@ -20,14 +20,15 @@ export interface GroupPlan {
   readonly heartbeatTicks: number;
   /** Whether election timeouts grow when elections follow each other quickly. Missing in older plans: they do not. */
   readonly backsOff?: boolean;
-  /** How the core learns that its writes are durable; it supports all three ways. */
-  readonly storageMode: 'appended' | 'responses' | 'advance';
+  /**
+   * How the core learns that its writes are durable: from `onAppended`, or from their responses. `serial` is like
+   * `appended`, but takes no Ready during a write, so that the next one combines many events.
+   */
+  readonly storageMode: 'appended' | 'responses' | 'serial';
   readonly checkQuorum: boolean;
-  readonly forwardProposals: boolean;
   readonly quiesces: boolean;
   /** Index of the snapshot after which the log begins. */
   readonly startIndex: number;
-  readonly batchAppends: boolean;
   readonly persistCommitAlone: boolean;
   readonly messageBytesMax: number;
   readonly inflightMessagesMax: number;

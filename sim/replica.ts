@@ -84,8 +84,7 @@ export class Replica implements Witness {
   private deafTicks = 0;
   private readonly state = new AppliedState();
   private readonly calls = new ClientCalls();
-  private isInAdvance = false;
-  private afterAppend: () => void = () => {};
+  private awaitsWrite = false;
   private isFailed = false;
   private applyQueue: (readonly Entry[])[] = [];
   private isApplying = false;
@@ -140,7 +139,7 @@ export class Replica implements Witness {
   }
 
   get isLogShown(): boolean {
-    return !this.isInAdvance;
+    return !this.awaitsWrite;
   }
 
   get isLeader(): boolean {
@@ -408,7 +407,7 @@ export class Replica implements Witness {
   private forgetLife(): void {
     this.core = undefined;
     this.storage = undefined;
-    this.isInAdvance = false;
+    this.awaitsWrite = false;
     this.isFailed = false;
     this.applyQueue = [];
     this.isApplying = false;
@@ -460,7 +459,7 @@ export class Replica implements Witness {
   }
 
   private pump(): void {
-    for (let rounds = 0; this.isRunning && !this.isInAdvance && this.node.hasReady(); rounds++) {
+    for (let rounds = 0; this.isRunning && !this.awaitsWrite && this.node.hasReady(); rounds++) {
       if (rounds > READY_ROUNDS_MAX) throw new Error(`node ${this.id} always has something ready`);
       this.handle(this.node.ready());
     }
@@ -472,14 +471,13 @@ export class Replica implements Witness {
 
   private handle(ready: Ready): void {
     const { append } = ready;
-    const isAdvancing = this.world.plan.group.storageMode === 'advance';
     if (ready.roleChanged) this.note('role', ready.leader, this.node.term, 0, () => this.describeRole(ready));
     if (ready.roleChanged && ready.role === 'leader') this.noteElected();
     if (append !== undefined) this.handOut(append, ready);
     if (!this.isRunning) return;
     this.world.checker.observe(this);
     this.storage!.committed(this.node.commitIndex);
-    this.isInAdvance = isAdvancing;
+    this.awaitsWrite = append !== undefined && this.world.plan.group.storageMode === 'serial';
     for (const message of ready.messages) this.send(message);
     for (const load of ready.loads) {
       this.storage!.load(load, (entries) => {
@@ -489,10 +487,7 @@ export class Replica implements Witness {
     for (const requestId of ready.readsDropped) this.calls.refuseRead(requestId);
     for (const { requestId, index } of ready.readStates) this.calls.confirmRead(requestId, index);
     this.calls.answerReads(this.applied);
-    if (isAdvancing) {
-      if (append === undefined) this.finishAdvance(ready.committed);
-      else this.afterAppend = () => this.finishAdvance(ready.committed, append);
-    } else if (ready.committed.length > 0) {
+    if (ready.committed.length > 0) {
       this.applyQueue.push(ready.committed);
       if (!this.isApplying) this.applyNext();
     }
@@ -546,10 +541,11 @@ export class Replica implements Witness {
     if (isFirst && this.erasures > 0) this.world.reach('an erased replica gets its first entries', this);
     const { storageMode } = this.world.plan.group;
     if (work.snapshot !== undefined && work.snapshot.index > this.applied) this.install(work.snapshot);
-    if (storageMode === 'advance') {
-      this.afterAppend();
-    } else if (storageMode === 'appended') {
-      this.call(() => this.node.onAppended(work));
+    if (storageMode !== 'responses') {
+      this.call(() => {
+        this.awaitsWrite = false;
+        this.node.onAppended(work);
+      });
     } else {
       for (const response of work.responses) this.deliverResponse(response);
     }
@@ -559,16 +555,6 @@ export class Replica implements Witness {
     this.call(() => {
       if (response.to === this.id) this.node.step(response);
       else this.send(response);
-    });
-  }
-
-  private finishAdvance(committed: readonly Entry[], append?: AppendWork): void {
-    this.call(() => {
-      for (const response of append?.responses ?? []) if (response.to !== this.id) this.send(response);
-      this.applyEntries(committed);
-      if (!this.isRunning) return;
-      this.node.advance();
-      this.isInAdvance = false;
     });
   }
 
@@ -652,9 +638,6 @@ function configOf(group: GroupPlan, id: NodeId, storage: Storage, random: () => 
     heartbeatTicks: group.heartbeatTicks,
     electionBackoffMax: group.backsOff === true ? 8 : 1,
     checkQuorum: group.checkQuorum,
-    forwardProposals: group.forwardProposals,
-    asyncStorage: group.storageMode !== 'advance',
-    batchAppends: group.batchAppends,
     persistCommitAlone: group.persistCommitAlone,
     appendBytesMax: group.messageBytesMax,
     inflightMessagesMax: group.inflightMessagesMax,

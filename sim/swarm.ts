@@ -124,22 +124,27 @@ function groupPlan(random: SeededRandom, layer: Layer): GroupPlan {
   const learners = random.pick([0, 0, 0, 1, 2]);
   // In mode `responses` the core is not told when a write ends, so it cannot notice a stalled disk.
   const storageMode =
-    layer === 'log' ? 'appended' : random.pick(['appended', 'appended', 'responses', 'advance'] as const);
+    layer === 'log' ? 'appended' : random.pick(['appended', 'appended', 'responses', 'serial'] as const);
   const spares = random.pick([0, 1, 1, 2]);
+  const startIndex = layer === 'log' ? 0 : random.pick([0, 1, 10]);
+  const tickMs = random.pick([20, 50, 50]);
+  const heartbeatTicks = random.pick([1, 1, Math.max(1, Math.floor(electionTicks / 5))]);
+  const checkQuorum = random.permille(900);
+  // Two draws are unused. Without them, the seeds that test/sim/findings names would get other plans.
+  if (layer === 'core') random.permille(150);
+  const quiesces = storageMode !== 'responses' && random.permille(250);
+  random.permille(800);
   return {
     voters,
     learners,
     spares,
-    startIndex: layer === 'log' ? 0 : random.pick([0, 1, 10]),
-    tickMs: random.pick([20, 50, 50]),
+    startIndex,
+    tickMs,
     electionTicks,
-    heartbeatTicks: random.pick([1, 1, Math.max(1, Math.floor(electionTicks / 5))]),
+    heartbeatTicks,
     storageMode,
-    checkQuorum: random.permille(900),
-    // A batch contains its offset, which only the leader knows.
-    forwardProposals: layer === 'core' && random.permille(150),
-    quiesces: storageMode !== 'responses' && random.permille(250),
-    batchAppends: random.permille(800),
+    checkQuorum,
+    quiesces,
     persistCommitAlone: random.permille(500),
     messageBytesMax: random.pick([64, 256, 4096, 1 << 20]),
     inflightMessagesMax: random.pick([1, 2, 8, 256]),

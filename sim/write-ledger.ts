@@ -5,12 +5,9 @@ import { check } from './violation.ts';
 export class WriteLedger {
   private readonly places = new Map<number, Index>();
   private readonly refusals = new Set<number>();
-  private readonly mayDouble: boolean;
   private readonly writeIdOf: (entry: Entry) => number | undefined;
 
-  /** `mayDouble`: requests are forwarded between nodes, and the network may duplicate them. */
-  constructor(mayDouble: boolean, writeIdOf: (entry: Entry) => number | undefined) {
-    this.mayDouble = mayDouble;
+  constructor(writeIdOf: (entry: Entry) => number | undefined) {
     this.writeIdOf = writeIdOf;
   }
 
@@ -21,7 +18,7 @@ export class WriteLedger {
       return `write ${writeId} was refused, and committed at ${entry.index} all the same`;
     });
     const earlier = this.places.get(writeId);
-    check(earlier === undefined || this.mayDouble, 'acknowledged writes survive', () => {
+    check(earlier === undefined, 'acknowledged writes survive', () => {
       return `write ${writeId} is committed at ${earlier} and at ${entry.index}`;
     });
     this.places.set(writeId, entry.index);
@@ -30,7 +27,7 @@ export class WriteLedger {
   /** Checks a write that was acknowledged to its client. */
   acknowledged(writeId: number, index: Index): void {
     const place = this.places.get(writeId);
-    check(place !== undefined && (place === index || this.mayDouble), 'acknowledged writes survive', () => {
+    check(place === index, 'acknowledged writes survive', () => {
       return `write ${writeId} was acknowledged at ${index} but is committed at ${place ?? 'no place'}`;
     });
   }

@@ -44,7 +44,6 @@ function onAccepted(core: Core, peer: Progress, index: Index): void {
     peer.inflights.freeUpTo(index);
   }
   if (maybeCommit(core)) broadcastAppend(core);
-  else if (!core.settings.batchAppends && peer.canBumpCommit(core.log.committed)) sendAppend(core, peer, true);
   resumeAppends(core, peer);
   continueTransfer(core, peer);
 }

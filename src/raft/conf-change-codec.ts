@@ -52,8 +52,8 @@ export function decodeConfChange(data: Buffer): ConfChange {
   return change;
 }
 
-/** As `decodeConfChange`, for payloads from elsewhere. Undefined if malformed. */
-export function tryDecodeConfChange(data: Buffer): ConfChange | undefined {
+/** Undefined if malformed. */
+function tryDecodeConfChange(data: Buffer): ConfChange | undefined {
   if (data.length === 0) return { transition: ConfChangeTransition.Auto, changes: [], context: Buffer.alloc(0) };
   const version = data.readUInt8(0);
   const layout = LAYOUTS[version];

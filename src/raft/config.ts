@@ -10,7 +10,7 @@ export interface RaftConfig {
   /**
    * For a caller whose state machine is the log itself: of the committed entries, it only receives those of kind
    * ConfChange, from `Storage.confChanges`, so that nothing is read from disk just to be applied. The caller is
-   * responsible for the limits on applying and on uncommitted bytes. Needs asyncStorage. Default false.
+   * responsible for the limits on applying and on uncommitted bytes. Default false.
    */
   readonly appliesConfChangesOnly?: boolean;
   /** Returns a number in [0, 1): spreads election timeouts over [electionTicks, 2 * electionTicks). */
@@ -34,22 +34,8 @@ export interface RaftConfig {
   readonly checkQuorum?: boolean;
   /** A leader that is no longer a voter steps down once the change is applied. Default true. */
   readonly stepDownOnRemoval?: boolean;
-  /** A follower forwards proposals to its leader instead of refusing them. Default false. */
-  readonly forwardProposals?: boolean;
   /** Does not check that a new membership change waits for the previous one. Only for tests. Default false. */
   readonly disableConfChangeValidation?: boolean;
-
-  /**
-   * True: the caller reports completed appends and applies later, with `onAppended` and `onApplied`. It does not use
-   * `advance`, and can call `ready()` again at any time. False: `advance()` after each `ready()` reports that
-   * everything is done. Default true.
-   */
-  readonly asyncStorage?: boolean;
-  /**
-   * Sends the entries of several proposals in one message, at the next `ready()`. False: one message per proposal.
-   * Default true.
-   */
-  readonly batchAppends?: boolean;
 
   /** Limit for the payload bytes of an Append message; a larger entry is sent alone. Default 1 MiB. */
   readonly appendBytesMax?: number;
@@ -109,11 +95,8 @@ export function settingsOf(config: SharedRaftConfig): RaftSettings {
     electionBackoffMax: config.electionBackoffMax ?? 1,
     checkQuorum: config.checkQuorum ?? true,
     stepDownOnRemoval: config.stepDownOnRemoval ?? true,
-    forwardProposals: config.forwardProposals ?? false,
     disableConfChangeValidation: config.disableConfChangeValidation ?? false,
-    asyncStorage: config.asyncStorage ?? true,
     appliesConfChangesOnly: config.appliesConfChangesOnly ?? false,
-    batchAppends: config.batchAppends ?? true,
     appendBytesMax: config.appendBytesMax ?? 1024 * 1024,
     inflightMessagesMax: config.inflightMessagesMax ?? 256,
     inflightBytesMax: config.inflightBytesMax ?? 16 * 1024 * 1024,
@@ -130,10 +113,6 @@ export function settingsOf(config: SharedRaftConfig): RaftSettings {
   assert(
     heartbeatTicks >= 1 && electionTicks > heartbeatTicks,
     'an election timeout is longer than a heartbeat interval',
-  );
-  assert(
-    !settings.appliesConfChangesOnly || settings.asyncStorage,
-    'who applies membership changes alone has an asynchronous storage',
   );
   assert(settings.appendBytesMax >= 1 && settings.pendingReadsMax >= 1, 'limits admit at least one');
   return settings;

@@ -18,8 +18,6 @@ export {
   type HeartbeatResponseMessage,
   type Message,
   MessageType,
-  type Proposal,
-  type ProposeMessage,
   type ReadIndexMessage,
   type ReadIndexResponseMessage,
   type Snapshot,

@@ -232,13 +232,14 @@ export class RaftLog {
    * Entries [applying + 1, returned index) can be handed out now. None while a snapshot is being installed, or while
    * too much is being applied.
    */
-  appliableEnd(allowUnstable: boolean): Index {
+  get appliableEnd(): Index {
     if (this.#applyPaused || this.#snapshot !== undefined) return this.#applying + 1;
-    return this.#appliableIndex(allowUnstable) + 1;
+    return this.#appliableIndex + 1;
   }
 
-  #appliableIndex(allowUnstable: boolean): Index {
-    return allowUnstable ? this.#committed : Math.min(this.#committed, this.durableIndex);
+  /** Only durable entries: beyond them, the storage may still return entries that the unstable tail replaces. */
+  get #appliableIndex(): Index {
+    return Math.min(this.#committed, this.durableIndex);
   }
 
   /** Bytes that can still be handed out for applying. */
@@ -247,7 +248,7 @@ export class RaftLog {
   }
 
   /** Records that `entries` were handed out for applying. Returns their payload bytes. */
-  startApplying(entries: readonly Entry[], allowUnstable: boolean): number {
+  startApplying(entries: readonly Entry[]): number {
     let sizeBytes = 0;
     let payloadBytes = 0;
     for (const entry of entries) {
@@ -257,7 +258,7 @@ export class RaftLog {
     const last = entries[entries.length - 1]!.index;
     this.#applying = last;
     this.#applyWindow.add(last, sizeBytes);
-    this.#applyPaused = this.#applyWindow.full || last < this.#appliableIndex(allowUnstable);
+    this.#applyPaused = this.#applyWindow.full || last < this.#appliableIndex;
     return payloadBytes;
   }
 

@@ -5,7 +5,7 @@ import type { Core } from './core.ts';
 import { type ConfChange, ConfChangeTransition, type MembershipConfig } from './membership-types.ts';
 import { proposeConfChange } from './proposals.ts';
 import { confirmReads } from './reads.ts';
-import { broadcastAppend, maybeCommit, sendAppend } from './replication.ts';
+import { broadcastAppend, maybeCommit } from './replication.ts';
 import { becomeFollower, trackSelf } from './roles.ts';
 import { NO_NODE } from './types.ts';
 
@@ -34,9 +34,8 @@ function onMembershipChanged(core: Core): void {
   // With a smaller quorum, more reads may be confirmed and more entries committed at once: a sole voter waits for no
   // response.
   confirmReads(core);
-  if (maybeCommit(core)) broadcastAppend(core);
-  else if (core.settings.batchAppends) broadcastAppend(core);
-  else for (const peer of tracker.peers) if (peer.id !== core.id) sendAppend(core, peer, false);
+  maybeCommit(core);
+  broadcastAppend(core);
   const { leadTransferee } = core;
   if (leadTransferee !== NO_NODE && !tracker.allVoters.some(({ id }) => id === leadTransferee)) {
     core.leadTransferee = NO_NODE;

@@ -1,7 +1,7 @@
 import type { MembershipConfig } from './membership-types.ts';
 import type { Entry, Index, NodeId, ReplicaId, Term } from './types.ts';
 
-/** The numbers are on the wire: never reuse one. */
+/** The numbers are on the wire: never reuse one. 12 is reserved. */
 export const MessageType = {
   /** AppendEntries (paper, 5.3). */
   Append: 1,
@@ -20,7 +20,6 @@ export const MessageType = {
   TimeoutNow: 10,
   /** Requests that a follower forwards to its leader, and the response. */
   TransferLeader: 11,
-  Propose: 12,
   ReadIndex: 13,
   ReadIndexResponse: 14,
   /** From the node's own storage: what was handed out is durable. Never sent to another node. */
@@ -38,7 +37,7 @@ export interface Envelope {
   /** The replicas on these nodes. Both are missing if both are 0. */
   readonly fromReplica?: ReplicaId;
   readonly toReplica?: ReplicaId;
-  /** The sender's term; 0 for requests that followers forward (Propose, ReadIndex). */
+  /** The sender's term; 0 for a read that a follower forwards. */
   readonly term: Term;
 }
 
@@ -137,17 +136,6 @@ export interface TransferLeaderMessage extends Envelope {
   readonly transferee: NodeId;
 }
 
-export interface ProposeMessage extends Envelope {
-  readonly type: typeof MessageType.Propose;
-  readonly proposals: readonly Proposal[];
-}
-
-/** Becomes an entry when a leader assigns its index and term. */
-export interface Proposal {
-  readonly kind: Entry['kind'];
-  readonly data: Buffer;
-}
-
 export interface ReadIndexMessage extends Envelope {
   readonly type: typeof MessageType.ReadIndex;
   /** The requesting node's number for this attempt; returned in the response. */
@@ -181,7 +169,6 @@ export type Message =
   | SnapshotMessage
   | TimeoutNowMessage
   | TransferLeaderMessage
-  | ProposeMessage
   | ReadIndexMessage
   | ReadIndexResponseMessage
   | StorageAppendedMessage;

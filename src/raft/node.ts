@@ -185,17 +185,6 @@ export class CoreRaftNode implements RaftNode {
     return this.#output.ready();
   }
 
-  advance(): void {
-    const { append, committed } = this.#output.takeOutstanding();
-    if (append !== undefined) {
-      this.core.worksOutstanding--;
-      onWorkDurable(this.core, append);
-      for (const response of append.responses) if (response.to === this.core.id) step(this.core, response);
-    }
-    const last = committed[committed.length - 1];
-    if (last !== undefined) onApplied(this.core, last.index);
-  }
-
   onAppended(work: AppendWork): void {
     const { core } = this;
     if (core.storageFailed) return;

@@ -18,8 +18,6 @@ export class Output {
   #hardState: HardState;
   /** Committed entries that were read from disk and are handed out next. */
   #loaded: readonly Entry[] = NO_ENTRIES;
-  /** Without asyncStorage: the Ready that the next `advance` reports as done. */
-  #outstanding: Ready | undefined;
 
   constructor(core: Core, hardState: HardState) {
     this.#core = core;
@@ -49,7 +47,6 @@ export class Output {
 
   ready(): Ready {
     const core = this.#core;
-    assert(this.#outstanding === undefined, 'advance is called before the next ready, unless storage is asynchronous');
     if (core.heartbeatWanted) broadcastHeartbeat(core);
     flushAppends(core);
     const roleChanged = this.#roleChanged;
@@ -75,14 +72,6 @@ export class Output {
     if (core.reads.dropped.length > 0) core.reads.dropped = [];
     if (core.loads.length > 0) core.loads = [];
     core.log.forgetSlice();
-    if (!core.settings.asyncStorage) this.#outstanding = ready;
-    return ready;
-  }
-
-  takeOutstanding(): Ready {
-    const ready = this.#outstanding;
-    assert(ready !== undefined, 'advance follows a ready, and only without asynchronous storage');
-    this.#outstanding = undefined;
     return ready;
   }
 
@@ -115,8 +104,8 @@ export class Output {
   }
 
   get #hasCommitted(): boolean {
-    const { log, applyLoading, settings } = this.#core;
-    return !applyLoading && log.appliableEnd(!settings.asyncStorage) > log.applying + 1;
+    const { log, applyLoading } = this.#core;
+    return !applyLoading && log.appliableEnd > log.applying + 1;
   }
 
   #takeAppendWork(): AppendWork | undefined {
@@ -178,8 +167,8 @@ export class Output {
    * others.
    */
   #sendWithoutWork(): boolean {
-    const { id, messages, messagesAfterAppend, settings, worksOutstanding } = this.#core;
-    if (!settings.asyncStorage || worksOutstanding > 0 || messagesAfterAppend.hasFor(id)) return false;
+    const { id, messages, messagesAfterAppend, worksOutstanding } = this.#core;
+    if (worksOutstanding > 0 || messagesAfterAppend.hasFor(id)) return false;
     for (const message of messagesAfterAppend.take()) messages.push(message);
     return true;
   }
@@ -187,9 +176,8 @@ export class Output {
   #takeCommitted(): readonly Entry[] {
     const core = this.#core;
     const { log } = core;
-    const allowUnstable = !core.settings.asyncStorage;
     const from = log.applying + 1;
-    const to = log.appliableEnd(allowUnstable);
+    const to = log.appliableEnd;
     if (core.applyLoading || from >= to) return NO_ENTRIES;
     if (core.settings.appliesConfChangesOnly) {
       log.startApplyingTo(to - 1);
@@ -201,12 +189,10 @@ export class Output {
     this.#loaded = NO_ENTRIES;
     if (entries === undefined) {
       core.applyLoading = true;
-      // Only durable entries: beyond them, the storage may still return entries that the unstable tail replaces.
-      const toDurable = Math.min(to, log.durableIndex + 1);
-      core.loads.push({ peer: NO_NODE, from, to: toDurable, bytesMax: log.applyBytesLeft, term: core.term });
+      core.loads.push({ peer: NO_NODE, from, to, bytesMax: log.applyBytesLeft, term: core.term });
       return NO_ENTRIES;
     }
-    const payloadBytes = log.startApplying(entries, allowUnstable);
+    const payloadBytes = log.startApplying(entries);
     core.uncommittedBytes = Math.max(0, core.uncommittedBytes - payloadBytes);
     return entries;
   }

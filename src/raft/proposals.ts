@@ -1,9 +1,7 @@
 import { assert } from '../base/index.ts';
-import { tryDecodeConfChange } from './conf-change-codec.ts';
 import { isJoint, reconfigure } from './configuration.ts';
 import type { Core } from './core.ts';
 import type { ConfChange } from './membership-types.ts';
-import { MessageType, type Proposal, type ProposeMessage } from './message-types.ts';
 import type { ProposeResult, RefusalReason } from './raft-node.ts';
 import { appendEntry, appendNoOp, broadcastAppend } from './replication.ts';
 import { EntryKind, NO_NODE } from './types.ts';
@@ -29,11 +27,11 @@ function refuse(core: Core, reason: RefusalReason): ProposeResult {
   return { outcome: 'refused', reason, leader: core.leader };
 }
 
-/** Appends one entry, or forwards it to the leader. */
+/** Appends one entry. */
 export function propose(core: Core, kind: EntryKind, data: Buffer, isCacheable = false): ProposeResult {
   assert(kind !== EntryKind.ConfChange, 'a membership change is proposed as such');
   const reason = refusalReason(core, data.length);
-  if (reason !== undefined) return forwardOrRefuse(core, reason, [{ kind, data }]);
+  if (reason !== undefined) return refuse(core, reason);
   const { index, term } = appendEntry(core, kind, data, isCacheable);
   broadcastAppend(core);
   return { outcome: 'appended', index, term };
@@ -45,13 +43,7 @@ export function proposeBatch(core: Core, batch: readonly Buffer[]): ProposeResul
   let sizeBytes = 0;
   for (const data of batch) sizeBytes += data.length;
   const reason = refusalReason(core, sizeBytes);
-  if (reason !== undefined) {
-    return forwardOrRefuse(
-      core,
-      reason,
-      batch.map((data) => ({ kind: EntryKind.Data, data })),
-    );
-  }
+  if (reason !== undefined) return refuse(core, reason);
   const index = core.log.lastIndex + 1;
   for (const data of batch) appendEntry(core, EntryKind.Data, data);
   broadcastAppend(core);
@@ -64,7 +56,7 @@ export function proposeBatch(core: Core, batch: readonly Buffer[]): ProposeResul
  */
 export function proposeConfChange(core: Core, change: ConfChange, data: Buffer): ProposeResult {
   const reason = refusalReason(core, data.length);
-  if (reason !== undefined) return forwardOrRefuse(core, reason, [{ kind: EntryKind.ConfChange, data }]);
+  if (reason !== undefined) return refuse(core, reason);
   const verdict = judgeConfChange(core, change);
   if (verdict === 'conf-change-invalid') return refuse(core, verdict);
   if (verdict === 'conf-change-pending') {
@@ -85,30 +77,4 @@ function judgeConfChange(core: Core, change: ConfChange): 'ok' | 'conf-change-pe
   if (core.rules.isConfChangePending(core.pendingConfIndex, core.log.applied)) return 'conf-change-pending';
   if (isJoint(membership) !== wantsToLeave) return 'conf-change-pending';
   return reconfigure(membership, change).ok ? 'ok' : 'conf-change-invalid';
-}
-
-/**
- * Handles proposals that a follower forwarded. Refused ones are dropped: the follower does not learn the result in any
- * case.
- */
-export function onPropose(core: Core, message: ProposeMessage): void {
-  if (core.role !== 'leader') {
-    if (message.from !== core.leader) forwardOrRefuse(core, 'not-leader', message.proposals);
-    return;
-  }
-  for (const { kind, data } of message.proposals) {
-    if (kind === EntryKind.ConfChange) {
-      const change = tryDecodeConfChange(data);
-      if (change !== undefined) proposeConfChange(core, change, data);
-    } else {
-      propose(core, kind, data);
-    }
-  }
-}
-
-function forwardOrRefuse(core: Core, reason: RefusalReason, proposals: readonly Proposal[]): ProposeResult {
-  const canForward = core.settings.forwardProposals && core.role === 'follower' && core.leader !== NO_NODE;
-  if (reason !== 'not-leader' || !canForward) return refuse(core, reason);
-  core.send({ type: MessageType.Propose, from: core.id, to: core.leader, term: 0, proposals });
-  return { outcome: 'forwarded', leader: core.leader };
 }

@@ -29,8 +29,6 @@ export type RefusalReason =
 export type ProposeResult =
   /** Index and term of the first entry, which is committed if and only if this index is committed with this term. */
   | { readonly outcome: 'appended'; readonly index: Index; readonly term: Term }
-  /** Sent to the leader (forwardProposals). The result is unknown. */
-  | { readonly outcome: 'forwarded'; readonly leader: NodeId }
   | { readonly outcome: 'refused'; readonly reason: RefusalReason; readonly leader: NodeId };
 
 export type ReadResult =
@@ -171,8 +169,6 @@ export interface RaftNode {
 
   hasReady(): boolean;
   ready(): Ready;
-  /** Only without asyncStorage: reports that everything in the last Ready is done. */
-  advance(): void;
   /** Reports that `work` is durable. Works must be reported in the order in which they were handed out. */
   onAppended(work: AppendWork): void;
   /** Reports that committed entries up to `index` were applied. */

@@ -1,5 +1,4 @@
 import type { Core } from './core.ts';
-import { broadcastHeartbeat } from './heartbeats.ts';
 import { MessageType, type ReadIndexMessage, type ReadIndexResponseMessage } from './message-types.ts';
 import type { ReadResult } from './raft-node.ts';
 import { ackedReadIdOf } from './tracker.ts';
@@ -43,7 +42,7 @@ export function onReadIndexResponse(core: Core, message: ReadIndexResponseMessag
 }
 
 function startRead(core: Core, from: NodeId, requestId: number): void {
-  const { log, reads, rules, settings, tracker } = core;
+  const { log, reads, rules, tracker } = core;
   core.idleTicks = 0;
   if (!rules.mayRead(log.term(log.committed), core.term)) {
     reads.postpone(from, requestId);
@@ -54,8 +53,7 @@ function startRead(core: Core, from: NodeId, requestId: number): void {
     return;
   }
   reads.add(from, requestId, log.committed);
-  if (settings.batchAppends) core.heartbeatWanted = true;
-  else broadcastHeartbeat(core);
+  core.heartbeatWanted = true;
 }
 
 /** The leader has committed an entry of its term: starts the reads that were postponed until then. */

@@ -70,8 +70,7 @@ export interface Ready {
   readonly messages: readonly Message[];
   /**
    * Entries to apply in order: contiguous, and each index only once. Each `EntryKind.ConfChange` among them must be
-   * passed to `applyConfChange` in its turn. They are already durable on this node (asyncStorage), or will be with the
-   * `append` of this Ready (otherwise).
+   * passed to `applyConfChange` in its turn. They are already durable on this node.
    */
   readonly committed: readonly Entry[];
   /**

@@ -30,16 +30,12 @@ export function appendNoOp(core: Core): void {
   appendEntry(core, EntryKind.NoOp, EMPTY);
 }
 
-/** Sends all followers what is new: at once, or at the next `ready()` together with whatever is added before it. */
+/** Sends all followers what is new at the next `ready()`, together with whatever is added before it. */
 export function broadcastAppend(core: Core): void {
-  if (core.settings.batchAppends) {
-    core.appendsWanted = true;
-    return;
-  }
-  for (const peer of core.tracker.peers) if (peer.id !== core.id) sendAppend(core, peer, true);
+  core.appendsWanted = true;
 }
 
-/** Sends the batched part of `broadcastAppend`. */
+/** Sends what `broadcastAppend` and `resumeAppends` have asked for. */
 export function flushAppends(core: Core): void {
   if (!core.appendsWanted) return;
   core.appendsWanted = false;
@@ -54,9 +50,7 @@ function sendAllAppends(core: Core, peer: Progress): void {
 
 /** Sends a peer what its response has made possible. */
 export function resumeAppends(core: Core, peer: Progress): void {
-  if (!core.settings.batchAppends) {
-    while (sendAppend(core, peer, false));
-  } else if (!peer.paused && (peer.next <= core.log.lastIndex || peer.canBumpCommit(core.log.committed))) {
+  if (!peer.paused && (peer.next <= core.log.lastIndex || peer.canBumpCommit(core.log.committed))) {
     core.appendsWanted = true;
   }
 }

@@ -5,7 +5,6 @@ import { campaign, learnCommit, onVoteRequest, onVoteResponse, refuseVote } from
 import { onAppend, onHeartbeat, onSnapshot } from './follower.ts';
 import { maybeLeaveJoint } from './membership.ts';
 import { type Message, MessageType, type StorageAppendedMessage } from './message-types.ts';
-import { onPropose } from './proposals.ts';
 import { wake } from './quiescence.ts';
 import { onReadIndex, onReadIndexResponse } from './reads.ts';
 import { becomeFollower } from './roles.ts';
@@ -23,7 +22,8 @@ export function step(core: Core, message: Message): void {
   }
   if (message.term > core.term) {
     if (!acceptHigherTerm(core, message)) return;
-  } else if (message.term < core.term && !isForwarded(message)) {
+  } else if (message.term < core.term && message.type !== MessageType.ReadIndex) {
+    // A forwarded read has no term.
     onLowerTerm(core, message);
     return;
   }
@@ -33,11 +33,6 @@ export function step(core: Core, message: Message): void {
 /** Other messages are for an earlier or later replica on this node. */
 export function isForThisReplica({ rules, replicaId }: Core, { type, toReplica = 0 }: Message): boolean {
   return rules.isSameReplica(toReplica, replicaId) || type === MessageType.StorageAppended;
-}
-
-/** Requests that nodes forward have no term. */
-function isForwarded(message: Message): boolean {
-  return message.type === MessageType.Propose || message.type === MessageType.ReadIndex;
 }
 
 /** There is a later term, so this one is over (paper, 5.1). Returns false if the message must be ignored. */
@@ -121,9 +116,6 @@ function dispatch(core: Core, message: Message): void {
       break;
     case MessageType.TransferLeader:
       onTransferLeader(core, message);
-      break;
-    case MessageType.Propose:
-      onPropose(core, message);
       break;
     case MessageType.ReadIndex:
       onReadIndex(core, message);

@@ -109,9 +109,6 @@ export class FrameWriter {
       case MessageType.Snapshot:
         this.#snapshot(group, message);
         break;
-      case MessageType.Propose:
-        this.#propose(group, message);
-        break;
       default:
         this.#plain(group, message);
     }
@@ -202,20 +199,6 @@ export class FrameWriter {
     }
     sealFrame(this.#chunk!, at, FrameType.Payload, this.#at, payloadBytes);
     for (const { data } of entries) this.#payload(data);
-  }
-
-  #propose(group: GroupId, message: Extract<Message, { type: typeof MessageType.Propose }>): void {
-    const { proposals } = message;
-    const at = this.#beginFrame(RECORD_HEAD_BYTES_MAX + 4 + proposals.length * (DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES));
-    this.#record(group, message);
-    this.#count(proposals.length);
-    let payloadBytes = 0;
-    for (const { kind, data } of proposals) {
-      this.#describe(kind, data);
-      payloadBytes += data.length;
-    }
-    sealFrame(this.#chunk!, at, FrameType.Payload, this.#at, payloadBytes);
-    for (const { data } of proposals) this.#payload(data);
   }
 
   #snapshot(group: GroupId, message: Extract<Message, { type: typeof MessageType.Snapshot }>): void {

@@ -10,7 +10,7 @@ import { EntryKind } from '../raft/index.ts';
 // Numbers start at 0. When the table is full, 0 is defined again, which makes all earlier numbers invalid.
 // A record of type 20 precedes a message whose replica ids are not both 0:
 //   20 u8 | fromReplica f64 | toReplica f64
-// The head describes entries, proposals and snapshot data; their bytes follow after the head in the same order:
+// The head describes entries and snapshot data; their bytes follow after the head in the same order:
 //   entry kind u8 | checked by u8 | bytes u32 | CRC-32C u32 | with CheckedBy.Batch: payload bytes [0, 21) again
 
 export const DEFINE_GROUP = 0;

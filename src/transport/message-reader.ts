@@ -6,7 +6,6 @@ import {
   type Message,
   MessageType,
   type NodeId,
-  type Proposal,
   type ReplicaId,
 } from '../raft/index.ts';
 import type { FrameMemory } from './frame-memory.ts';
@@ -202,12 +201,6 @@ export class MessageReader {
         const { data } = this.#described();
         const snapshot = { index, term: snapshotTerm, membership, data };
         return { type: MessageType.Snapshot, from, to, term, snapshot };
-      }
-      case MessageType.Propose: {
-        const count = head.length(DESCRIPTOR_BYTES);
-        const proposals: Proposal[] = [];
-        for (let i = 0; i < count; i++) proposals.push(this.#described());
-        return { type, from, to, term, proposals };
       }
       default:
         throw new WireError('protocol', `unknown message type ${type} with payloads`);

@@ -218,7 +218,7 @@ export class Peer implements LinkOwner {
 
 /** Appends without entries use the data connection too, so that they stay in order with the others. */
 function usesDataConnection({ type }: Message): boolean {
-  return type === MessageType.Append || type === MessageType.Snapshot || type === MessageType.Propose;
+  return type === MessageType.Append || type === MessageType.Snapshot;
 }
 
 function errorType(wasOpen: boolean, code: string | undefined): string {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tryDecodeConfChange } from '../../src/raft/conf-change-codec.ts';
 import { EMPTY_MEMBERSHIP } from '../../src/raft/configuration.ts';
 import {
   type ConfChange,
@@ -296,12 +295,12 @@ test('encoding and decoding preserve a membership change', () => {
 test('a malformed membership change is detected', () => {
   const good = encodeConfChange(change([AddVoter, 1]));
   for (let length = 1; length < good.length; length++) {
-    assert.equal(tryDecodeConfChange(good.subarray(0, length)), undefined);
+    assert.throws(() => decodeConfChange(good.subarray(0, length)), { name: 'AssertionError' });
   }
   for (const at of [0, 1, 4]) {
     const bad = Buffer.from(good);
     bad[at] = 99;
-    assert.equal(tryDecodeConfChange(bad), undefined);
+    assert.throws(() => decodeConfChange(bad), { name: 'AssertionError' });
   }
   assert.throws(() => decodeConfChange(bytes('no')), { name: 'AssertionError' });
 });

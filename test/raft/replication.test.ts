@@ -180,16 +180,11 @@ test('proposals above the limit of uncommitted bytes are refused, except for a s
   assert.equal(cluster.node(1).propose(Buffer.alloc(1000)).outcome, 'appended');
 });
 
-test('a follower refuses proposals, or forwards them to the leader if configured', () => {
+test('a follower refuses proposals, and names the leader', () => {
   const cluster = new Cluster(3);
   cluster.elect(1);
   assert.deepEqual(cluster.node(2).propose(bytes('a')), { outcome: 'refused', reason: 'not-leader', leader: 1 });
-  const forwarding = new Cluster(3, { forwardProposals: true });
-  forwarding.elect(1);
-  assert.deepEqual(forwarding.node(2).propose(bytes('a')), { outcome: 'forwarded', leader: 1 });
-  assert.deepEqual(forwarding.node(3).proposeBatch([bytes('b')]), { outcome: 'forwarded', leader: 1 });
-  forwarding.settle();
-  assert.deepEqual(appliedData(forwarding.member(3)), ['a', 'b']);
+  assert.deepEqual(cluster.node(3).proposeBatch([bytes('b')]), { outcome: 'refused', reason: 'not-leader', leader: 1 });
 });
 
 test('entries that are only on disk are requested, loaded and sent', () => {

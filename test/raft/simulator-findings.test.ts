@@ -154,7 +154,6 @@ test('entries that newer ones in memory replace are never loaded from disk', () 
     electionTicks: 10,
     heartbeatTicks: 1,
     random: () => 0,
-    asyncStorage: false,
   });
   node.step({
     type: MessageType.Append,

@@ -103,7 +103,7 @@ const messagesWithoutIds: fc.Arbitrary<Message> = fc.oneof(
   }),
   messageOf(MessageType.TimeoutNow, {}),
   messageOf(MessageType.TransferLeader, { transferee: number }),
-  messageOf(MessageType.Propose, { proposals: fc.array(plain({ kind, data: payload }), { maxLength: 5 }) }),
+
   messageOf(MessageType.ReadIndex, { requestId: number }),
   messageOf(MessageType.ReadIndexResponse, { requestId: number, index: number }),
 );

@@ -23,14 +23,14 @@ const TYPES: Partial<Record<MessageType, string>> = {
   [MessageType.Snapshot]: 'MsgSnap',
   [MessageType.TimeoutNow]: 'MsgTimeoutNow',
   [MessageType.TransferLeader]: 'MsgTransferLeader',
-  [MessageType.Propose]: 'MsgProp',
   [MessageType.ReadIndex]: 'MsgReadIndex',
   [MessageType.ReadIndexResponse]: 'MsgReadIndexResp',
   [MessageType.StorageAppended]: 'MsgStorageAppendResp',
 };
 
-export function messageTypeName(message: Message): string {
-  return TYPES[message.type] ?? String(message.type);
+export function parcelTypeName(parcel: Parcel): string {
+  if (parcel.kind === 'message') return TYPES[parcel.message.type] ?? String(parcel.message.type);
+  return parcel.kind === 'proposal' ? 'MsgProp' : 'MsgStorageApplyResp';
 }
 
 /** Describes every node and every message in transit. */
@@ -64,7 +64,7 @@ function describeNode(each: ScenarioNode): Record<string, unknown> {
     // etcd shows a copy of its configuration without this flag.
     config: { ...membership, autoLeave: false },
     durable: storage.hardState,
-    hasReady: node.hasReady(),
+    hasReady: each.hasReady,
     id: each.id,
     // In etcd, 0 stands for no node.
     lead: leader === NO_NODE ? 0 : leader,
@@ -85,8 +85,9 @@ function describeNode(each: ScenarioNode): Record<string, unknown> {
 }
 
 function describeParcel(parcel: Parcel): Record<string, unknown> {
-  if (parcel.kind === 'applied')
-    return { from: parcel.to, to: parcel.to, type: 'MsgStorageApplyResp', index: parcel.index };
+  const type = parcelTypeName(parcel);
+  if (parcel.kind === 'applied') return { from: parcel.to, to: parcel.to, type, index: parcel.index };
+  if (parcel.kind === 'proposal') return { type, from: parcel.from, to: parcel.to };
   const { message } = parcel;
   const shown: Record<string, unknown> = {
     from: message.from,
@@ -94,7 +95,6 @@ function describeParcel(parcel: Parcel): Record<string, unknown> {
     term: message.term,
     ...describeBody(message),
   };
-  const type = messageTypeName(message);
   return { type, ...Object.fromEntries(Object.entries(shown).filter(([, value]) => !isZero(value))) };
 }
 

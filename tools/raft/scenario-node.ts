@@ -1,20 +1,33 @@
 import { settingsOf } from '../../src/raft/config.ts';
 import {
   type AppendWork,
+  type ConfChange,
   decodeConfChange,
   type Entry,
   EntryKind,
   type Message,
+  NO_NODE,
+  type ProposeResult,
   type RaftConfig,
   type Snapshot,
 } from '../../src/raft/index.ts';
 import { CoreRaftNode } from '../../src/raft/node.ts';
+import { flushAppends } from '../../src/raft/replication.ts';
 import type { MemoryStorage } from './memory-storage.ts';
 
-/** Something to be delivered to a node: a message, or the notice that its own state machine has applied entries. */
+/**
+ * Something to be delivered to a node: a message, a proposal that a follower passes on, or the notice that its own
+ * state machine has applied entries.
+ */
 export type Parcel =
+  | { readonly kind: 'proposal'; readonly from: number; readonly to: number; readonly proposal: Buffer | ConfChange }
   | { readonly kind: 'message'; readonly to: number; readonly message: Message }
   | { readonly kind: 'applied'; readonly to: number; readonly index: number };
+
+export interface ScenarioOptions extends Omit<RaftConfig, 'storage'> {
+  /** Appends and applies wait for commands of their own. Default: they are done when the Ready is processed. */
+  readonly queuesWork: boolean;
+}
 
 /**
  * A node with its storage and a state machine that concatenates what it applies and keeps a snapshot of every state.
@@ -26,15 +39,14 @@ export class ScenarioNode {
   readonly appendWork: AppendWork[] = [];
   readonly applyWork: (readonly Entry[])[] = [];
   node: CoreRaftNode;
-  readonly #options: Omit<RaftConfig, 'storage'>;
-  readonly #isAsync: boolean;
+  readonly #options: ScenarioOptions;
+  readonly #forwarded: Parcel[] = [];
 
   /** `state`: the initial contents of the state machine. */
-  constructor(options: Omit<RaftConfig, 'storage'>, storage: MemoryStorage, state: Snapshot) {
+  constructor(options: ScenarioOptions, storage: MemoryStorage, state: Snapshot) {
     this.id = options.id;
     this.storage = storage;
     this.#options = options;
-    this.#isAsync = options.asyncStorage === true;
     this.history = [state];
     storage.newestSnapshot = state;
     this.node = this.#start();
@@ -44,6 +56,7 @@ export class ScenarioNode {
   restart(): void {
     this.appendWork.length = 0;
     this.applyWork.length = 0;
+    this.#forwarded.length = 0;
     this.node = this.#start();
   }
 
@@ -52,7 +65,7 @@ export class ScenarioNode {
     this.storage.membership = membership;
     const node = new CoreRaftNode(settingsOf(this.#options), this.storage, applied);
     // In etcd every response passes through the append queue, even if nothing is being written.
-    if (this.#isAsync) node.core.worksOutstanding++;
+    node.core.worksOutstanding++;
     return node;
   }
 
@@ -60,24 +73,47 @@ export class ScenarioNode {
     return this.history[this.history.length - 1]!;
   }
 
-  /** Processes one Ready. Without asynchronous storage its work is done at once, otherwise it is queued. */
+  get hasReady(): boolean {
+    return this.node.hasReady() || this.#forwarded.length > 0;
+  }
+
+  /** The core refuses proposals on a follower. In etcd's scripts, the follower passes them on to its leader. */
+  propose(proposal: Buffer | ConfChange, from = NO_NODE): ProposeResult {
+    const { id, node } = this;
+    const result = Buffer.isBuffer(proposal) ? node.propose(proposal) : node.proposeConfChange(proposal);
+    if (node.role === 'follower' && node.leader !== NO_NODE && node.leader !== from) {
+      this.#forwarded.push({ kind: 'proposal', from: id, to: node.leader, proposal });
+    }
+    return result;
+  }
+
+  /** The core collects appends until the next Ready. etcd's scripts expect them after each event. */
+  endBatch(): void {
+    flushAppends(this.node.core);
+  }
+
+  /** Processes one Ready, and returns what the node sends. */
   processReady(): Parcel[] {
-    const ready = this.node.ready();
-    const parcels = ready.messages.map((message): Parcel => ({ kind: 'message', to: message.to, message }));
-    if (this.#isAsync) {
-      if (ready.append !== undefined) this.appendWork.push(ready.append);
-      if (ready.committed.length > 0) this.applyWork.push(ready.committed);
-      return parcels;
+    const { messages, append, committed } = this.node.ready();
+    const parcels = messages.map((message): Parcel => ({ kind: 'message', to: message.to, message }));
+    parcels.push(...this.#forwarded.splice(0));
+    if (append !== undefined) this.appendWork.push(append);
+    if (committed.length > 0) this.applyWork.push(committed);
+    return this.#options.queuesWork ? parcels : [...parcels, ...this.#workAtOnce()];
+  }
+
+  /** Writes and applies in one step, which includes the committed entries that the core holds back until the write. */
+  #workAtOnce(): Parcel[] {
+    const { log } = this.node.core;
+    const results = this.processAppend();
+    if (log.committed > log.durableIndex) {
+      log.stableTo(log.lastIndex, log.lastTerm);
+      const { committed } = this.node.ready();
+      if (committed.length > 0) this.applyWork.push(committed);
     }
-    if (ready.append !== undefined) {
-      this.#write(ready.append);
-      for (const message of ready.append.responses) {
-        if (message.to !== this.id) parcels.push({ kind: 'message', to: message.to, message });
-      }
-    }
-    this.#apply(ready.committed);
-    this.node.advance();
-    return parcels;
+    while (this.applyWork.length > 0) results.push(...this.processApply());
+    for (const parcel of results) if (parcel.to === this.id) this.deliver(parcel);
+    return results.filter(({ to }) => to !== this.id);
   }
 
   /** Does one queued append and returns the messages that depended on it. */
@@ -98,7 +134,9 @@ export class ScenarioNode {
 
   deliver(parcel: Parcel): void {
     if (parcel.kind === 'applied') this.node.onApplied(parcel.index);
+    else if (parcel.kind === 'proposal') this.propose(parcel.proposal, parcel.from);
     else this.node.step(parcel.message);
+    this.endBatch();
   }
 
   #write(work: AppendWork): void {
@@ -118,6 +156,7 @@ export class ScenarioNode {
         data: isChange ? before : Buffer.concat([before, data]),
       });
       this.storage.newestSnapshot = this.newestSnapshot;
+      this.endBatch();
     }
   }
 }

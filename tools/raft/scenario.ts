@@ -3,7 +3,6 @@ import {
   MessageType,
   type ProposeResult,
   protocolRules,
-  type RaftConfig,
   type RaftNode,
   type Snapshot,
 } from '../../src/raft/index.ts';
@@ -16,9 +15,9 @@ import {
   parseConfChange,
   valuesOf,
 } from './commands.ts';
-import { messageTypeName } from './describe.ts';
+import { parcelTypeName } from './describe.ts';
 import { MemoryStorage } from './memory-storage.ts';
-import { type Parcel, ScenarioNode } from './scenario-node.ts';
+import { type Parcel, ScenarioNode, type ScenarioOptions } from './scenario-node.ts';
 
 const ELECTION_TICKS = 3;
 const HEARTBEAT_TICKS = 1;
@@ -58,12 +57,12 @@ export class Scenario {
         else skipPreVote(this.at(first).node);
         break;
       case 'propose':
-        this.lastProposal = this.at(first).node.propose(Buffer.from(args[1]?.key ?? ''));
+        this.lastProposal = this.at(first).propose(Buffer.from(args[1]?.key ?? ''));
         break;
       case 'propose-conf-change': {
         const transition = firstValueOf(args, 'transition') ?? 'auto';
         const change = parseConfChange(command.input ?? '', transition, firstValueOf(args, 'v1') === 'true');
-        this.lastProposal = this.at(first).node.proposeConfChange(change);
+        this.lastProposal = this.at(first).propose(change);
         break;
       }
       case 'transfer-leadership':
@@ -114,6 +113,7 @@ export class Scenario {
       default:
         throw new Error(`unknown command ${cmd}`);
     }
+    for (const each of this.nodes) each.endBatch();
   }
 
   /** Returns the node with this id; throws if there is none. */
@@ -166,7 +166,7 @@ export class Scenario {
   #deliverTo(id: number, type: string | undefined, drop: boolean): boolean {
     const isMeant = (parcel: Parcel): boolean => {
       if (parcel.to !== id || (drop && isLocal(parcel))) return false;
-      return type === undefined || (parcel.kind === 'message' && messageTypeName(parcel.message) === type);
+      return type === undefined || parcelTypeName(parcel) === type;
     };
     const meant = this.parcels.filter(isMeant);
     this.parcels = this.parcels.filter((parcel) => !isMeant(parcel));
@@ -180,7 +180,7 @@ export class Scenario {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       let busy = false;
       for (const each of nodes) {
-        if (!each.node.hasReady()) continue;
+        if (!each.hasReady) continue;
         this.parcels.push(...each.processReady());
         busy = true;
       }
@@ -207,11 +207,11 @@ export function skipPreVote(node: RaftNode): void {
 
 /** Whether a node sent this to itself; a network cannot lose it. */
 function isLocal(parcel: Parcel): boolean {
-  return parcel.kind === 'applied' || parcel.message.from === parcel.message.to;
+  return parcel.kind === 'message' ? parcel.message.from === parcel.to : parcel.kind === 'applied';
 }
 
-/** The defaults are those of etcd's scripts: no size limits, and each proposal is sent separately. */
-export function optionsOf(args: readonly Argument[]): Omit<RaftConfig, 'id' | 'storage'> {
+/** The defaults are those of etcd's scripts: no size limits. */
+export function optionsOf(args: readonly Argument[]): Omit<ScenarioOptions, 'id'> {
   const flag = (key: string): boolean => firstValueOf(args, key) === 'true';
   return {
     electionTicks: ELECTION_TICKS,
@@ -220,12 +220,10 @@ export function optionsOf(args: readonly Argument[]): Omit<RaftConfig, 'id' | 's
     random: () => 0.99,
     checkQuorum: flag('checkquorum'),
     stepDownOnRemoval: flag('step-down-on-removal'),
-    asyncStorage: flag('async-storage-writes'),
+    queuesWork: flag('async-storage-writes'),
     disableConfChangeValidation: flag('disable-conf-change-validation'),
     inflightMessagesMax: Number(firstValueOf(args, 'inflight') ?? Number.MAX_SAFE_INTEGER),
     applyBytesMax: Number(firstValueOf(args, 'max-committed-size-per-ready') ?? Number.MAX_SAFE_INTEGER),
-    forwardProposals: true,
-    batchAppends: false,
     persistCommitAlone: true,
     appendBytesMax: Number(firstValueOf(args, 'max-size-per-message') ?? Number.MAX_SAFE_INTEGER),
     inflightBytesMax: Number.MAX_SAFE_INTEGER,

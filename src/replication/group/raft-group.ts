@@ -200,7 +200,7 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     const result = node.propose(kept?.bytes ?? batch, EntryKind.Data, isCacheable);
     if (result.outcome !== 'appended') {
       kept?.onReleased?.();
-      return result.outcome === 'refused' ? result.reason : 'not-leader';
+      return result.reason;
     }
     assert(this.log.lastIndex + 1 === index && result.index === index, 'the log is settled before a batch is proposed');
     const entry = { index, term: result.term, kind: EntryKind.Data, data: kept?.bytes ?? batch };
