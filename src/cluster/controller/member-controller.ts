@@ -155,7 +155,7 @@ export class MemberController {
       const member = metadata.state.members.get(nodeId);
       if (member === undefined || member.fenced) return;
       logger.warn({ nodeId }, `node ${nodeId} is fenced: ${reason}`);
-      await metadata.propose([{ kind: 'broker-fenced', nodeId }]);
+      await metadata.propose([{ kind: 'broker-fenced', nodeId }, ...this.#withdrawPromotion(nodeId)]);
     });
   }
 
@@ -244,6 +244,18 @@ export class MemberController {
     });
   }
 
+  /** The event that keeps a learner of `__meta` from becoming a voter, if the group has not promoted it yet. */
+  #withdrawPromotion(nodeId: NodeId): readonly MetadataEvent[] {
+    const { metadata, partition } = this.#options;
+    const { voters, learners, lost } = metadata.state.metadataMembers;
+    if (!voters.includes(nodeId) || lost.length > 0 || !partition.status.membership.learners.includes(nodeId))
+      return [];
+    const remaining = without(voters, [nodeId]);
+    return remaining.length === 0
+      ? []
+      : [{ kind: 'metadata-members', voters: remaining, learners: [...learners, nodeId] }];
+  }
+
   async #replace(member: Member, { nodeId, directoryId, raftHost, raftPort }: JoinRequest): Promise<void> {
     const { metadata, transport, logger } = this.#options;
     const peer = transport?.peer(nodeId);
@@ -324,8 +336,10 @@ export class MemberController {
     // If a single node created the cluster, only the group itself knows its members.
     const { voters, learners } = known.voters.length > 0 ? known : partition.status.membership;
     if (voters.includes(nodeId)) return;
-    const votes = mayVote(metadata.state.members.get(nodeId)) && voters.length < METADATA_VOTERS_MAX;
-    if (learners.includes(nodeId) && !(votes && metadata.state.brokers.has(nodeId))) return;
+    const { members, brokers } = metadata.state;
+    // Only a registered node becomes a voter: other changes of the voters wait until it has caught up.
+    const votes = brokers.has(nodeId) && mayVote(members.get(nodeId)) && voters.length < METADATA_VOTERS_MAX;
+    if (learners.includes(nodeId) && !votes) return;
     await metadata.propose([
       {
         kind: 'metadata-members',
