@@ -44,8 +44,8 @@ import type {
 } from './types.ts';
 
 export interface DeletionSharing {
-  /** Sends the new log start offset to the followers. Resolves when those that can be reached have responded. */
-  share(partition: RaftPartition, offset: Offset): Promise<void>;
+  /** Sends the new log start offset to the followers. Resolves with whether a majority has it. */
+  share(partition: RaftPartition, offset: Offset): Promise<boolean>;
 }
 
 export interface RaftPartitionOptions {
@@ -255,9 +255,9 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     const mayCommit = offset > this.log.logStartOffset && offset <= this.log.committedOffset;
     const isCommitted = mayCommit && (await this.#commitStart(offset));
     if (!isCommitted) await this.log.deleteRecordsBefore(offset);
-    await this.#deletions?.share(this, offset);
-    // The calls may have reached nobody.
-    if (!isCommitted && !this.log.isDiskFull) this.#throwIfDeposed();
+    if ((await this.#deletions?.share(this, offset)) === false) {
+      throw new LogError('busy', `the deletion has not reached a majority of ${this.topic}-${this.partition} yet`);
+    }
     return this.log.logStartOffset;
   }
 

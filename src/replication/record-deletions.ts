@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { type Clock, sleep } from '../base/index.ts';
 import type { Offset } from '../log/index.ts';
 import type { NodeId, Term } from '../raft/index.ts';
 import type { GroupId, Transport } from '../transport/index.ts';
@@ -8,6 +8,8 @@ const METHOD = 'replication.log-start';
 const TIMEOUT_MS = 2_000;
 /** A follower may learn the commit index only from the next heartbeat, which comes late on a node with many groups. */
 const COMMIT_WAIT_MS = 1_500;
+/** A busy follower refuses a call while it has committed entries that are not on its disk. */
+const REPEAT_MS = 50;
 
 interface DeletionRequest extends GroupId {
   readonly offset: Offset;
@@ -63,10 +65,19 @@ export class RecordDeletions {
       this.#remember(partition, deletedOffset);
   }
 
-  /** Tells the followers. Resolves when all connected ones have responded or failed. */
-  async share(partition: RaftPartition, offset: Offset): Promise<void> {
+  /**
+   * Tells the followers, and waits until all connected ones have responded or failed. Resolves with false if the
+   * deletion has not reached a majority within `TIMEOUT_MS`.
+   */
+  async share(partition: RaftPartition, offset: Offset): Promise<boolean> {
+    const deadlineMs = this.#clock.monotonicMs() + TIMEOUT_MS;
     const deletion = this.#remember(partition, offset);
-    await Promise.all(uninformed(partition, deletion).map((id) => this.#send(partition, deletion, id)));
+    for (;;) {
+      await Promise.all(uninformed(partition, deletion).map((id) => this.#send(partition, deletion, id)));
+      if (offset <= committedOffsetOf(partition) || hasMajority(partition, deletion)) return true;
+      if (this.#clock.monotonicMs() >= deadlineMs) return false;
+      await sleep(this.#clock, REPEAT_MS);
+    }
   }
 
   /** Periodic task: tells the members that have not confirmed the deletion yet. */
@@ -168,6 +179,12 @@ function hasEntry({ log, group }: RaftPartition, { offset }: Deletion, node: Nod
   const start = log.committedStart;
   if (start === undefined || start.offset < offset) return false;
   return group.members.some(({ id, match }) => id === node && match >= start.index);
+}
+
+/** Whether this node, which has applied the deletion, and the informed voters are a majority. */
+function hasMajority({ group }: RaftPartition, { informed }: Deletion): boolean {
+  const { voters } = group.membership;
+  return 2 * (1 + voters.filter((id) => informed.get(id) === 'voter').length) > voters.length;
 }
 
 function roleOf({ group }: RaftPartition, node: NodeId): 'voter' | 'learner' {

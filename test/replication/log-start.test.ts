@@ -169,3 +169,13 @@ test('DeleteRecords frees a single node that has no room for the entry', async (
   assert.equal(await deleteBefore(cluster, 5), 5);
   await cluster.until(() => !hasFirstFile(cluster, 1), 10_000, 'the file to go');
 });
+
+test('DeleteRecords by calls fails until a majority has applied it', async () => {
+  const cluster = await filled({ commitsLogStart: () => false, replication: { electionTimeoutMs: 20_000 } });
+  const reconnect = cluster.isolate(1);
+  await assert.rejects(deleteBefore(cluster, 5), { reason: 'busy', message: /has not reached a majority/ });
+  reconnect();
+  await cluster.runFor(2_000);
+  assert.equal(await deleteBefore(cluster, 5), 5);
+  assert.deepEqual(starts(cluster), [5, 5, 5]);
+});

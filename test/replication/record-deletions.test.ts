@@ -163,5 +163,5 @@ test('a deletion by calls fails if its leader is cut off and deposed', async () 
     outcome = await cluster.partition(1)!.deleteRecordsBefore(1).catch(String);
   });
   await cluster.until(() => outcome !== undefined);
-  assert.match(`${outcome}`, /no longer leads/);
+  assert.match(`${outcome}`, /has not reached a majority/);
 });
