@@ -4,11 +4,14 @@ import { type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { interrupted, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
+import { newestManifest } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
+
+const ATTEMPTS_MAX = 5;
 
 export interface VerifyOptions {
   /** Null: all. */
@@ -60,7 +63,7 @@ export async function listBackup(
 /** Reads a whole backup and checks all of it. Damage ends only the check of its partition. */
 export async function verifyBackup(store: ObjectStore, options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { topics, parallel, signal, transfer } = options;
-  const saved = await listBackup(store, topics, signal);
+  const saved = (await listBackup(store, topics, signal)).filter((topic) => !isAttached(topic));
   const incomplete = saved.find(({ note, missing }) => missing.length > 0 && note.savedMs !== 0);
   if (incomplete !== undefined) throw interrupted(store, incomplete);
   const missing = topics?.find((topic) => !saved.some(({ note }) => note.topic === topic));
@@ -70,12 +73,30 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   for (const { startOffset, endOffset } of manifests) transfer.expect(endOffset - startOffset);
   const results = new Map<RemoteManifest, Checked>();
   await inParallel(parallel, manifests, async (manifest) => {
-    results.set(manifest, await verifyPartition(store, manifest, options));
+    results.set(manifest, await verifyNewest(store, manifest, options));
   });
   for await (const _ of readGroupNotes(store)) signal.throwIfAborted();
   return saved.flatMap(({ note, manifests: ofTopic }) =>
     ofTopic.map((manifest) => ({ ...results.get(manifest)!, uncopiedOffsets: uncopiedOffsets(note, manifest) })),
   );
+}
+
+/** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */
+function isAttached({ note, manifests }: SavedTopic): boolean {
+  return note.savedMs === 0 && manifests.some(({ topicId }) => topicId !== note.topicId);
+}
+
+/** Begins again after an error if the cluster that owns the store has replaced segments meanwhile. */
+async function verifyNewest(store: ObjectStore, first: RemoteManifest, options: VerifyOptions): Promise<Checked> {
+  for (let manifest = first, attempt = 1; ; attempt++) {
+    const checked = await verifyPartition(store, manifest, options);
+    if (checked.error === null || attempt === ATTEMPTS_MAX) return checked;
+    const newest = (await newestManifest(store, manifest, options.signal).catch(() => undefined))?.manifest;
+    const named = new Set(newest?.segments.map(({ key }) => key));
+    if (newest === undefined || manifest.segments.every(({ key }) => named.has(key))) return checked;
+    manifest = newest;
+    options.transfer.expect(newest.endOffset - newest.startOffset);
+  }
 }
 
 async function verifyPartition(

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { newestManifest } from '../../src/backup/manifests.ts';
+import { PartitionWriter } from '../../src/backup/partition-writer.ts';
+import { Transfer } from '../../src/backup/transfer.ts';
+import { verifyBackup } from '../../src/backup/verify.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { batchHeader, buildBatch } from '../../src/protocol/index.ts';
+import { encodeManifest, manifestKey } from '../../src/tiering/index.ts';
+import { ManualClock } from '../log/manual-clock.ts';
+
+const ORDERS = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
+
+/** A store without notes, as a cluster writes it. The partition has two segments with one record each. */
+async function tiered() {
+  const clock = new ManualClock(1_750_000_000_000);
+  const store = memoryStore(clock);
+  const random = { next: () => 0.5, bytes: (length: number) => Buffer.alloc(length) };
+  for (const endOffset of [1, 2]) {
+    const source = { ...ORDERS, configs: {}, startOffset: 0, endOffset };
+    const writer = new PartitionWriter(source, { store, clock, random }, await newestManifest(store, ORDERS), false);
+    const batch = buildBatch([{ value: Buffer.from('x'), timestamp: 1 }]);
+    batchHeader.setBaseOffset(batch, 0, writer.nextOffset);
+    await writer.add(batch, [0], []);
+    await writer.finish(async () => Buffer.alloc(0));
+  }
+  const { manifest, writer } = (await newestManifest(store, ORDERS))!;
+  assert.equal(manifest.segments.length, 2);
+  const verify = async () => {
+    const options = { topics: null, parallel: 1, signal: new AbortController().signal, transfer: new Transfer() };
+    return (await verifyBackup(store, options)).map(({ topic, records, error }) => ({ topic, records, error }));
+  };
+  return { store, manifest, next: { ...writer, term: writer.term + 1 }, verify };
+}
+
+test('a segment that retention deletes during the check is no damage', async () => {
+  const { store, manifest, next, verify } = await tiered();
+  const [expired, ...segments] = manifest.segments;
+  const get = store.get.bind(store);
+  store.get = async (key, ...rest) => {
+    if (key === expired!.key) {
+      await store.put(manifestKey(ORDERS, next), encodeManifest({ ...manifest, startOffset: 1, segments }));
+      await store.remove([key]);
+    }
+    return await get(key, ...rest);
+  };
+  assert.deepEqual(await verify(), [{ topic: 'orders', records: 1, error: null }]);
+});
+
+test('a missing segment that the newest manifest names is damage', async () => {
+  const { store, manifest, verify } = await tiered();
+  await store.remove([manifest.segments[0]!.key]);
+  assert.notEqual((await verify())[0]!.error, null);
+});
+
+test('an attached topic is left out, since its records are in another store', async () => {
+  const { store, manifest, next, verify } = await tiered();
+  const segments = manifest.segments.map((segment) => ({ ...segment, key: segment.key.replace('orders', 'far') }));
+  const source = { ...manifest, topic: 'far', topicId: 'AAAAAAAAAAAAAAAAAAAAAg', segments };
+  await store.put(
+    manifestKey({ topic: 'view', topicId: 'AAAAAAAAAAAAAAAAAAAAAw', partition: 0 }, next),
+    encodeManifest(source),
+  );
+  assert.deepEqual(await verify(), [{ topic: 'orders', records: 2, error: null }]);
+});
