@@ -14,7 +14,7 @@ export {
 } from './partition-metric.ts';
 export type { RaftPartition } from './raft-partition.ts';
 export { ReplicaManager, type ReplicaManagerOptions } from './replica-manager.ts';
-export type { OpenDetails } from './replica-opener.ts';
+export { isSucceeded, type OpenDetails, writeInitialVoters } from './replica-opener.ts';
 export { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from './settings.ts';
 export type {
   Acks,

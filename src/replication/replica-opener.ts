@@ -149,7 +149,7 @@ export class ReplicaOpener {
  * Whether the metadata has given the node a later replica than this log. It does so only after the group has committed
  * the removal of this one, or when an operator has restarted the partition empty. A damaged log may have lost its id.
  */
-function isSucceeded(log: PartitionLog, replicaId: ReplicaId, firstHead: RemoteHead | undefined): boolean {
+export function isSucceeded(log: PartitionLog, replicaId: ReplicaId, firstHead: RemoteHead | undefined): boolean {
   if (log.failure === undefined && log.replicaId < replicaId) return true;
   // A restart below feature level 8 changes no id.
   return log.lastIndex > 0 && log.lastTerm <= epochBefore(firstHead);
@@ -166,10 +166,10 @@ async function isTornToOneVoter(log: PartitionLog, nodeId: NodeId, target: Membe
 }
 
 /** Writes the first members to a new log, or the rest of them. With other voters, that is durable before they can count on this node. */
-async function writeInitialVoters(
+export async function writeInitialVoters(
   log: PartitionLog,
   voters: readonly NodeId[],
-  { replicaIds }: MembershipTarget,
+  { replicaIds }: Pick<MembershipTarget, 'replicaIds'>,
   head?: RemoteHead,
 ): Promise<void> {
   // All nodes must write the same entries, in whatever order the members are given.

@@ -1,27 +1,23 @@
 import { listed } from '../../base/index.ts';
-import { UNKNOWN_OFFSETS } from '../../copies/index.ts';
 import { logKey, type PartitionLog } from '../../log/index.ts';
 import {
   type Assignment,
   ClusterError,
-  coordinatorTopics,
   isFolderAwaited,
-  LINK_SOURCE,
   METADATA_TOPIC,
   type Metadata,
   sameSet,
   without,
 } from '../../metadata/index.ts';
-import { buildEmptyBatch } from '../../protocol/index.ts';
-import { FORCED_TERM_STEP, type NodeId, replicaIdOf } from '../../raft/index.ts';
+import { type NodeId, replicaIdOf } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
-import { forceSoleVoter } from '../majority-loss/forced-log.ts';
 import type { Membership } from '../members/membership-watch.ts';
 import type { NodeCalls } from '../node-calls.ts';
 import { emptyReplicas } from '../replicas/empty-replicas.ts';
 import { otherFolderText } from './folder-check.ts';
 import { METADATA_ID } from './metadata-opener.ts';
+import { resumeSoleReplica } from './old-sole-replica.ts';
 
 /**
  * Marks the replicas in an old copy of the data folder as damaged, so that they neither vote nor count as in sync until
@@ -43,7 +39,7 @@ export async function distrustOldReplicas(
     if (id.topic !== METADATA_TOPIC && metadata.topicById(id.topicId) === undefined) await logs.delete(id);
   }
   for (const { name, id: topicId, partitions, configs } of metadata.topics()) {
-    for (const { partition, leaderEpoch } of partitions) {
+    for (const { partition } of partitions) {
       const assignment = metadata.state.assignment(topicId, partition)!;
       if (!assignment.holders.includes(nodeId)) continue;
       const replicaId = replicaIdOf(assignment, nodeId);
@@ -58,41 +54,18 @@ export async function distrustOldReplicas(
         await logs.open(id, config.topicSettings(configs), replicaId);
         continue;
       }
-      const hasSameMembers = log.lastIndex === 0 || sameSet(log.membership.voters, holders);
-      if (holders.length > 2 || !hasSameMembers)
-        log.distrust(`${name}-${partition} is from an old copy of the data folder`);
-      else if (holders.length === 1) {
-        single.push(`${name}-${partition}`);
-        await continueBehindLost(log, nodeId, leaderEpoch, metadata);
-      }
+      if (holders.length === 1) single.push(`${name}-${partition}`);
+      const isUsable =
+        holders.length === 1
+          ? await resumeSoleReplica(options, log, metadata.state)
+          : holders.length === 2 && (log.lastIndex === 0 || sameSet(log.membership.voters, holders));
+      if (!isUsable) logs.logs.get(logKey(id))!.distrust(`${name}-${partition} is from an old copy of the data folder`);
     }
   }
   await logs.checkpoint();
   await node.update({ isOldCopy: false });
   if (single.length === 0) return;
   logger.error({}, `records written after the copy are lost in partitions with one replica: ${listed(single, 20)}`);
-}
-
-/**
- * Lets the only replica go on as after a recovery, in a term and at an offset that its lost successor cannot have
- * reached. Clients ignore a leader of an earlier epoch, and groups would skip new records at used offsets.
- */
-async function continueBehindLost(
-  log: PartitionLog,
-  nodeId: NodeId,
-  leaderEpoch: number,
-  { state }: Metadata,
-): Promise<void> {
-  const { topic, topicId, partition } = log.id;
-  // Opening the replica writes that head, which must be among the first entries.
-  if (log.failure !== undefined || (log.lastIndex === 0 && state.firstHead(topicId, partition) !== undefined)) return;
-  const { configs } = state.topic(topic)!;
-  // Copies get their records again with the same offsets, and nobody stores offsets of the coordinators' topics.
-  const keepsOffsets =
-    coordinatorTopics.has(topic) || configs.has(LINK_SOURCE) || (configs.get('remote.source') ?? '') !== '';
-  const end = log.trackedEnd.offset;
-  const term = Math.max(log.hardState.term, log.lastTerm, leaderEpoch) + FORCED_TERM_STEP;
-  await forceSoleVoter(log, nodeId, term, keepsOffsets ? [] : [buildEmptyBatch(end, end + UNKNOWN_OFFSETS)]);
 }
 
 /**

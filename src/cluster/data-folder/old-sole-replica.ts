@@ -1,0 +1,85 @@
+import { UNKNOWN_OFFSETS } from '../../copies/index.ts';
+import type { PartitionLog } from '../../log/index.ts';
+import { coordinatorTopics, LINK_SOURCE, type MetadataState, sameSet } from '../../metadata/index.ts';
+import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
+import { FORCED_TERM_STEP, replicaIdOf } from '../../raft/index.ts';
+import { isSucceeded, writeInitialVoters } from '../../replication/index.ts';
+import type { ClusterOptions } from '../cluster-options.ts';
+import { forceSoleVoter } from '../majority-loss/forced-log.ts';
+
+/**
+ * Lets the only replica of a partition, from an old copy of the data folder, go on as after a recovery. A partition that
+ * has moved here since the copy gets no leader until an operator restarts it. Resolves with false if the log must stay
+ * offline. `state` must be current.
+ */
+export async function resumeSoleReplica(
+  options: ClusterOptions,
+  found: PartitionLog,
+  state: MetadataState,
+): Promise<boolean> {
+  const { node, logs, config, logger } = options;
+  const { nodeId } = node.record;
+  const { id } = found;
+  const assignment = state.assignment(id.topicId, id.partition)!;
+  const replicaId = replicaIdOf(assignment, nodeId);
+  const head = state.firstHead(id.topicId, id.partition);
+  const settings = config.topicSettings(state.topic(id.topic)!.configs);
+  if (isSucceeded(found, replicaId, head)) await logs.giveUp(id, 'the partition has a later replica on this node');
+  const log = await logs.open(id, settings, replicaId);
+  if (log.failure !== undefined) return true;
+  if (log.lastIndex === 0) {
+    if (!assignment.hasInitialVoters) {
+      logger.error(
+        { topic: id.topic, partition: id.partition },
+        `${id.topic}-${id.partition} has moved to this node after the copy, and stays offline. To give up its records, run: chronik cluster restart-partition`,
+      );
+      return true;
+    }
+    // As a leader, it would take the uploads, which are the only copy of its records, for orphans.
+    if (settings.remoteEnabled) return false;
+    await writeInitialVoters(log, [nodeId], assignment, head);
+  } else if (!sameSet(log.membership.voters, [nodeId])) return false;
+  await continueBehindLost(options, log, state);
+  return true;
+}
+
+/**
+ * Continues in a term and at an offset that the lost successor of the log cannot have reached. Clients ignore a leader
+ * of an earlier epoch, and groups would skip new records at used offsets.
+ */
+async function continueBehindLost(options: ClusterOptions, log: PartitionLog, state: MetadataState): Promise<void> {
+  const { topic, partition } = log.id;
+  const { configs, partitions } = state.topic(topic)!;
+  const { leaderEpoch } = partitions[partition]!;
+  // Copies get their records again with the same offsets.
+  const isCopy = configs.has(LINK_SOURCE) || (configs.get('remote.source') ?? '') !== '';
+  const batches = isCopy ? [] : abortMarkers(options, log);
+  // Nobody stores offsets of the coordinators' topics.
+  if (!isCopy && !coordinatorTopics.has(topic)) {
+    // Each earlier start from an old copy has skipped terms and offsets too.
+    const skips = 1 + Math.floor(Math.max(0, leaderEpoch - log.lastTerm) / FORCED_TERM_STEP);
+    const end = log.trackedEnd.offset + batches.length;
+    batches.push(buildEmptyBatch(end, end + skips * UNKNOWN_OFFSETS));
+  }
+  const term = Math.max(log.hardState.term, log.lastTerm, leaderEpoch) + FORCED_TERM_STEP;
+  await forceSoleVoter(log, options.node.record.nodeId, term, batches);
+}
+
+/** The markers of open transactions may be lost. The next commit of their producer would then include their records. */
+function abortMarkers({ clock, logger }: ClusterOptions, { id, producers }: PartitionLog): Buffer[] {
+  const open = producers.list().filter(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
+  return open.map(({ producerId, producerEpoch, coordinatorEpoch, currentTxnStartOffset }) => {
+    logger.error(
+      { topic: id.topic, partition: id.partition },
+      `the transaction of producer ${producerId} from offset ${currentTxnStartOffset} of ${id.topic}-${id.partition} is aborted, because the old copy lacks its outcome`,
+    );
+    return buildTransactionMarker({
+      // Coordinators assign only safe integers.
+      producerId: Number(producerId),
+      producerEpoch,
+      coordinatorEpoch: Math.max(coordinatorEpoch, 0),
+      committed: false,
+      timestampMs: clock.wallMs(),
+    });
+  });
+}
