@@ -157,6 +157,7 @@ export class LogReader {
     }
     if (await isStillDamaged(this.#options.files, segment, next)) throw new DamagedRecordsError(message);
     await this.damage.survey(segment, cause);
+    this.#throwIfGone(segment);
     return this.damage.of(segment) && (await this.#intactPart(segment, offset));
   }
 

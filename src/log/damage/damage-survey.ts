@@ -37,10 +37,12 @@ export async function surveySegment(files: FileCache, segment: Segment): Promise
   return ranges;
 }
 
-/** Whether the first batch of a range is still damaged. Errors: DiskError. */
+/** Whether a range is still damaged. Errors: DiskError. */
 export async function isStillDamaged(files: FileCache, segment: Segment, range: DamagedRange): Promise<boolean> {
   const survey = new Survey(new Remains(files, segment), segment);
-  return (await survey.batchAt(range.fromPosition, range.fromOffset)) === undefined;
+  return (
+    (await survey.firstBad({ position: range.fromPosition, offset: range.fromOffset }, range.toPosition)) !== undefined
+  );
 }
 
 /** What is left of a segment's file. Bytes that are missing or unreadable are zeros. */
@@ -94,10 +96,13 @@ class Survey {
   }
 
   /** The position of the first batch from `start` on that fails its check, and the place from which none can be trusted. */
-  async firstBad(start: Place): Promise<{ readonly position: number; readonly from: Place } | undefined> {
+  async firstBad(
+    start: Place,
+    toPosition = this.#end.position,
+  ): Promise<{ readonly position: number; readonly from: Place } | undefined> {
     let place = start;
     let behindGap: Place | undefined;
-    while (place.position < this.#end.position) {
+    while (place.position < toPosition) {
       const batch = await this.batchAt(place.position, place.offset);
       if (batch === undefined) {
         // No CRC covers an offset: if only the order is wrong, damage may have raised that of the batch before.

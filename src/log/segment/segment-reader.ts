@@ -9,7 +9,7 @@ import type { ReadAhead } from './read-ahead.ts';
 import type { Segment } from './segment.ts';
 import { type Chunk, readChunk, useChunk } from './segment-chunk.ts';
 import { completeIndex } from './segment-files.ts';
-import { checkBatch, checkedBatchBytes, damaged, expectedAt } from './segment-walk.ts';
+import { checkBatch, checkedBatchBytes, checkNextHeader, damaged, expectedAt, mayHaveGaps } from './segment-walk.ts';
 
 /** Positions remembered for each log, so that as many sequential readers can continue without an index lookup. */
 const CURSORS_MAX = 16;
@@ -95,6 +95,10 @@ export class SegmentReader {
         continue;
       }
       const sizeBytes = cut.end - cut.start;
+      const isUnconfirmed =
+        sizeBytes > 0 && mayHaveGaps(segment) && cut.end + batchHeader.HEADER_BYTES > chunk.bytes.length;
+      if (isUnconfirmed && restFrom(start + cut.end) > 0)
+        await this.#confirm(segment, chunk, start + cut.end, cut.nextOffset);
       if (sizeBytes > 0) this.#remember(segment, cut.nextOffset, start + cut.end);
       if (isSequential && sizeBytes > 0) {
         void this.#startReadAhead(segment, start + cut.end, usual, request.bytesMax, READ_AHEAD_CHUNKS);
@@ -112,6 +116,16 @@ export class SegmentReader {
   /** Reads [position, position + sizeBytes) of the file; at most READ_BYTES_MAX. */
   piece(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
     return this.#load(segment, position, sizeBytes);
+  }
+
+  /** See `checkNextHeader`. Releases the chunk if the check fails. */
+  async #confirm(segment: Segment, chunk: Chunk, position: number, nextOffset: Offset): Promise<void> {
+    try {
+      await this.#files.use(segment.path, {}, (file) => checkNextHeader(file, segment, position, nextOffset));
+    } catch (error) {
+      chunk.release();
+      throw error;
+    }
   }
 
   #load(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
@@ -182,7 +196,7 @@ function wholeBatchBytes(buffer: Buffer, bytesMax: number): number {
 
 /** A damaged offset in a batch or in the index must not make a reader skip records. */
 function checkNoGap(segment: Segment, baseOffset: Offset, position: number, wanted: Offset): void {
-  if (segment.compacted || segment.hasGaps || baseOffset <= Math.max(wanted, segment.baseOffset)) return;
+  if (mayHaveGaps(segment) || baseOffset <= Math.max(wanted, segment.baseOffset)) return;
   throw damaged(segment, position, `a batch has offset ${baseOffset}, not ${wanted}`);
 }
 

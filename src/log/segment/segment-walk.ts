@@ -62,11 +62,10 @@ export function checkedBatchBytes(
     );
   }
   // The CRC of a batch does not cover its offset.
-  const mayHaveGaps = segment.compacted || segment.hasGaps;
-  if (expected !== undefined && (mayHaveGaps ? baseOffset < expected : baseOffset !== expected)) {
+  if (expected !== undefined && (mayHaveGaps(segment) ? baseOffset < expected : baseOffset !== expected)) {
     throw damaged(segment, position, `a batch has offset ${baseOffset}, not ${expected}`);
   }
-  if (!mayHaveGaps && position + sizeBytes === segment.sizeBytes && lastOffset + 1 !== segment.nextOffset) {
+  if (!mayHaveGaps(segment) && position + sizeBytes === segment.sizeBytes && lastOffset + 1 !== segment.nextOffset) {
     throw damaged(segment, position, `the last batch ends at offset ${lastOffset}, not ${segment.nextOffset - 1}`);
   }
   return sizeBytes;
@@ -84,6 +83,25 @@ export function checkBatch(segment: Segment, buffer: Buffer, at: number, positio
   if (batchHeader.computeCrc(buffer, at) !== batchHeader.crc(buffer, at)) {
     throw damaged(segment, position, 'the CRC of the batch is wrong');
   }
+}
+
+/**
+ * Where offsets may have gaps, only the next batch shows whether damage has raised an offset. So a read that ends at
+ * `position`, before `nextOffset`, checks the header there. Errors: DiskError, LogError('damaged').
+ */
+export async function checkNextHeader(
+  file: DiskFile,
+  segment: Segment,
+  position: number,
+  nextOffset: Offset,
+): Promise<void> {
+  const buffer = Buffer.alloc(batchHeader.HEADER_BYTES);
+  await readSegment(file, segment, { buffer, at: 0 }, position, buffer.length);
+  checkedBatchBytes(segment, buffer, 0, position, nextOffset);
+}
+
+export function mayHaveGaps({ compacted, hasGaps }: Segment): boolean {
+  return compacted || hasGaps;
 }
 
 /**
@@ -155,7 +173,10 @@ export async function walkBatches(
           index,
           bytes: buffer.subarray(at, Math.min(end, count)),
         });
-        if (!more) return;
+        if (!more) {
+          const isFollowed = mayHaveGaps(segment) && position + end < endPosition;
+          return isFollowed ? await checkNextHeader(file, segment, position + end, expected) : undefined;
+        }
         index++;
         at = end;
       }
