@@ -58,9 +58,10 @@ export class RecordDeletions {
    * informed before this node stopped.
    */
   opened(partition: RaftPartition): void {
-    const { deletedOffset, logStartOffset, hasStore, compactedTo } = partition.log;
-    // There, retention stores this replica's own start as a deletion too, and the others may have to keep more.
-    if (hasStore && (partition.settings.cleanupCompact || compactedTo > 0)) return;
+    const { deletedOffset, logStartOffset, hasStore, compactedTo, commitsStart } = partition.log;
+    // Beside a store, retention of a compacted log stores this replica's own start as a deletion too, and the others may
+    // have to keep more. The policy may have changed since, so it is trusted only where no entry can replace the calls.
+    if (hasStore && (commitsStart || partition.settings.cleanupCompact || compactedTo > 0)) return;
     if (deletedOffset > committedOffsetOf(partition) && deletedOffset === logStartOffset)
       this.#remember(partition, deletedOffset);
   }

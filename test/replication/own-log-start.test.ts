@@ -7,6 +7,7 @@ import { NONE, ORDERS, SETTINGS, TestCluster } from './support/cluster.ts';
 const BOTH_POLICIES = {
   cleanupCompact: true,
   cleanupDelete: true,
+  minCleanableDirtyRatio: 2,
   retentionMs: -1,
   segmentBytesMax: 25_000,
   fileDeleteDelayMs: 0,
@@ -31,11 +32,15 @@ async function put(cluster: TestCluster, key: string): Promise<void> {
   assert.equal((await on(cluster, 1, () => cluster.partition(1)!.append(batch, options))).errorCode, NONE);
 }
 
-for (const hasStore of [false, true]) {
-  const where = hasStore ? 'with' : 'without';
-  test(`the retention of a full follower ${where} an object store stays its own after a restart`, async (t) => {
-    t.mock.getter(UnifiedLog.prototype, 'hasStore', () => hasStore);
-    const options = { nodes: [1, 2, 3], settings: BOTH_POLICIES, commitsLogStart: () => true, tailBytesMax: 1 << 17 };
+for (const [when, commitsLogStart, cleanupCompact] of [
+  ['although the topic is no longer compacted', true, false],
+  ['below feature level 8', false, true],
+] as const) {
+  test(`the retention of a full follower stays its own after a restart, ${when}`, async (t) => {
+    t.mock.getter(UnifiedLog.prototype, 'hasStore', () => true);
+    // The settings with which a node starts.
+    const settings = { ...BOTH_POLICIES, cleanupCompact };
+    const options = { nodes: [1, 2, 3], settings, commitsLogStart: () => commitsLogStart, tailBytesMax: 1 << 17 };
     const cluster = new TestCluster(3, options);
     await cluster.until(() => cluster.leader() === 1);
     for (let at = 0; at < 10; at++) await put(cluster, `key ${at}`);
