@@ -104,7 +104,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       if (log?.isRefilled === true) await fillLog(options, topic, partition, log, withEndedSequences);
     }
     const kept = new Set(plans.flatMap(({ log }) => log?.kept.map(({ key }) => key) ?? []));
-    // The search for orphans removes what cannot be removed now.
+    // Objects that cannot be removed now only take space, at most until the topic is deleted.
     await store.remove([...keys.done].filter((key) => !kept.has(key))).catch(() => {});
     await openTopic(controller, topic.name);
     state = 'complete';

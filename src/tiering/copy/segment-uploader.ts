@@ -89,7 +89,7 @@ export class SegmentUploader {
   get #isSearchDue(): boolean {
     const { settings } = this.partition;
     const mayDelete = mayCopy(settings) || (!settings.remoteEnabled && settings.remoteDeleteOnDisable);
-    return mayDelete && this.#services.clock.monotonicMs() >= this.#searchMs;
+    return mayDelete && this.#services.clock.monotonicMs() >= this.#searchMs && !this.#awaitsFirstUpload;
   }
 
   /** Whether the last round failed because of this partition. */
@@ -126,12 +126,16 @@ export class SegmentUploader {
     const { remoteEnabled, remoteDeleteOnDisable } = partition.settings;
     const isUnwanted = !remoteEnabled && remoteDeleteOnDisable;
     const hasMore = isUnwanted ? await this.#deleteAll(head, signal) : await this.#copy(head, signal);
-    // Until the first upload after a restore is complete, the objects of the lost cluster are the only copy.
-    const isFirstUpload = hasMore && partition.remoteHead?.manifest === '';
-    if (this.#isSearchDue && !isFirstUpload) await this.#searchOrphans(signal);
+    // Until the uploads after a restore are complete, the objects of the lost cluster are the only copy.
+    if (this.#isSearchDue && !hasMore) await this.#searchOrphans(signal);
     this.#failures = 0;
     if (this.#lastError?.isCurrent === true) this.#lastError = { ...this.#lastError, isCurrent: false };
     return hasMore;
+  }
+
+  get #awaitsFirstUpload(): boolean {
+    const { settings, remoteHead, log } = this.partition;
+    return remoteHead?.manifest === '' && mayCopy(settings) && log.extentFrom(remoteHead.endOffset).closed.length > 0;
   }
 
   #look(): readonly unknown[] {
