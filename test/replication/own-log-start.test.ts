@@ -32,12 +32,14 @@ async function put(cluster: TestCluster, key: string): Promise<void> {
   assert.equal((await on(cluster, 1, () => cluster.partition(1)!.append(batch, options))).errorCode, NONE);
 }
 
-for (const [when, commitsLogStart, cleanupCompact] of [
-  ['although the topic is no longer compacted', true, false],
-  ['below feature level 8', false, true],
+for (const [when, hasStore, commitsLogStart, cleanupCompact] of [
+  ['without an object store', false, true, true],
+  ['with an object store', true, true, true],
+  ['although the topic is no longer compacted', true, true, false],
+  ['below feature level 8', true, false, true],
 ] as const) {
   test(`the retention of a full follower stays its own after a restart, ${when}`, async (t) => {
-    t.mock.getter(UnifiedLog.prototype, 'hasStore', () => true);
+    t.mock.getter(UnifiedLog.prototype, 'hasStore', () => hasStore);
     // The settings with which a node starts.
     const settings = { ...BOTH_POLICIES, cleanupCompact };
     const options = { nodes: [1, 2, 3], settings, commitsLogStart: () => commitsLogStart, tailBytesMax: 1 << 17 };
