@@ -56,8 +56,10 @@ async function expectProgress(transactions: Load | undefined, when: string): Pro
 
 /** Upgrades three nodes from a release to a later one; without `to`, to the program under test. */
 function rollingUpgrade(from: Release, to?: Release): Scenario {
+  // Only release 0.1 cannot read the checkpoints of this release.
+  const goesBack = from !== RELEASE_1;
   return {
-    shows: `three nodes go from ${from.version} to ${to?.version ?? 'this release'} under load, one of them also back: no error, nothing lost`,
+    shows: `three nodes go from ${from.version} to ${to?.version ?? 'this release'} under load${goesBack ? ', one of them also back' : ''}: no error, nothing lost`,
     chronikOnly: true,
     run: async (stage) => {
       const unpack = ({ version }: Release): string => unpackRelease(version, join(stage.directory, version));
@@ -72,17 +74,15 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
 
       const { gapMs, errors } = await underLoad(stage, cluster, async (topic) => {
         const group = await stage.group(cluster, { topic, partitions: 6, group: 'readers', members: 2 });
-        const steps = [
-          [3, newer],
-          [2, newer],
+        const backAndForth = [
           [2, older],
           [2, newer],
-          [1, newer],
         ] as const;
+        const steps = [[3, newer], [2, newer], ...(goesBack ? backAndForth : []), [1, newer]] as const;
         for (const [id, program] of steps) {
           await replace(cluster.node(id), cluster, program);
           await expectProgress(transactions, `after the restart of node ${id}`);
-          if (program === older) equal((await levels(cluster)).finalized, from.level, `level beside ${from.version}`);
+          if (id === 2) equal((await levels(cluster)).finalized, from.level, `level beside ${from.version}`);
         }
         const { failed, behind, acked } = await group.finish();
         equal([failed, behind], [0, 0], 'records that the group skipped or read again, and partitions with lag');

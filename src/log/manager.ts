@@ -154,8 +154,7 @@ class NodeLogManager implements LogManager {
       }),
       onFlushable: (log: MaintainedLog) => this.#flusher.onFlushable(log),
     };
-    const { raiseFormat } = options;
-    this.#checkpoints = new CheckpointWriter({ disk, logger, defer: this.#context.defer, raiseFormat });
+    this.#checkpoints = new CheckpointWriter({ disk, defer: this.#context.defer });
     this.#slots = new WalSlots({
       disk: walDisk ?? disk,
       slotBytes: options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes,

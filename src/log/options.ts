@@ -32,15 +32,9 @@ export interface LogManagerOptions {
   readonly bypassPageCache?: boolean;
   /**
    * Whether large batches of logs that grow fast may be written directly to segments, with only a reference in the
-   * write-ahead log, which the previous release cannot read. Called each time. Default: always. Needs
-   * `bypassPageCache`.
+   * write-ahead log. Needs `bypassPageCache`. Only for tests; called each time. Default: always.
    */
   readonly directSegmentWrites?: () => boolean;
-  /**
-   * Whether the data folder may be raised to format version 2, which release 0.1 cannot read. Called when the log is
-   * opened and before each checkpoint, until the folder has that version. Default: always.
-   */
-  readonly raiseFormat?: () => boolean;
   /**
    * Whether leaders commit the log start as an entry, which release 0.4 would take for a head of an object store.
    * Called each time. Default: never; each replica applies retention by itself.

@@ -8,18 +8,6 @@ export const DAMAGED_REPLICAS_LEVEL = 2;
 /** From this level on, all members ignore a `reassignment-completed` event that is out of date (see `isOvertaken`). */
 export const OVERTAKEN_MOVES_LEVEL = 3;
 
-/**
- * From this level on, no older release can open this node's data folder. So its log may refer to entries that were
- * written directly to segments, which only newer releases understand.
- */
-export const PLACED_ENTRIES_LEVEL = 3;
-
-/**
- * From this level on, no release that reads only version 1 checkpoints can open this node's data folder, so checkpoints
- * may be written in version 2.
- */
-export const BINARY_CHECKPOINTS_LEVEL = 4;
-
 /** From this level on, all members accept a node with the id 0. For older releases, 0 means "no node". */
 export const NODE_ZERO_LEVEL = 4;
 

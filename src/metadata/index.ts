@@ -23,14 +23,12 @@ export { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 export { countNodes, loopId, loopOf, ownerOf } from './event-loops.ts';
 export { decodeEvent, encodeEvent, type LeaderTuple, type MetadataEvent, type NewMember } from './events.ts';
 export {
-  BINARY_CHECKPOINTS_LEVEL,
   DAMAGED_REPLICAS_LEVEL,
   damagedReplicasUnsupported,
   LINKS_LEVEL,
   NODE_ZERO_LEVEL,
   OBJECT_STORE_LEVEL,
   OPERATIONS_LEVEL,
-  PLACED_ENTRIES_LEVEL,
   SAFETY_LEVEL,
   SESSIONS_LEVEL,
   TRANSACTIONS_LEVEL,

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { silentLogger } from '../../src/base/index.ts';
 import type { CheckpointHead } from '../../src/log/checkpoint/checkpoint-codec.ts';
 import { readCheckpoint } from '../../src/log/checkpoint/checkpoint-reader.ts';
 import { encodeLine, recordName } from '../../src/log/checkpoint/checkpoint-records.ts';
 import type { CheckpointedLog } from '../../src/log/checkpoint/checkpoint-types.ts';
-import { CheckpointWriter, type CheckpointWriterOptions } from '../../src/log/checkpoint/checkpoint-writer.ts';
-import type { Disk, DiskFile } from '../../src/log/index.ts';
+import { CheckpointWriter } from '../../src/log/checkpoint/checkpoint-writer.ts';
+import { replaceFormat } from '../../src/log/checkpoint/format-file.ts';
+import type { Disk } from '../../src/log/index.ts';
 import { emptyLogImage, type LogFacts, type LogImage } from '../../src/log/state/log-image.ts';
 import { ProducerLimit } from '../../src/log/state/producer-limit.ts';
 import { toProducerStates } from '../../src/log/state/producer-state.ts';
@@ -74,18 +74,22 @@ class FewFacts implements CheckpointedLog {
   }
 }
 
+function someLogs(count: number): Map<number, FewFacts> {
+  return new Map(Array.from({ length: count }, (_, at) => [at + 1, new FewFacts(at + 1)]));
+}
+
 /** Some logs, and a writer for their checkpoints. */
 class Node {
-  readonly logs = new Map<number, FewFacts>();
+  readonly logs: Map<number, FewFacts>;
   readonly #writer: CheckpointWriter;
   readonly #isOpen: Promise<void>;
   #sequence = 0;
 
-  constructor(disk: Disk, count = 0, fileNumber = 0, options: Partial<CheckpointWriterOptions> = {}) {
-    this.#writer = new CheckpointWriter({ disk, defer: setImmediate, logger: silentLogger, ...options });
+  constructor(disk: Disk, count = 0, fileNumber = 0) {
+    this.#writer = new CheckpointWriter({ disk, defer: setImmediate });
     this.#writer.fileNumber = fileNumber;
     this.#isOpen = this.#writer.checkFormat();
-    for (let number = 1; number <= count; number++) this.logs.set(number, new FewFacts(number));
+    this.logs = someLogs(count);
   }
 
   async checkpoint(): Promise<void> {
@@ -123,6 +127,37 @@ async function found(disk: SimulatedDisk): Promise<{ sequence: number; fileNumbe
   return { sequence: read.head.firstSequence, fileNumber: read.fileNumber, logs };
 }
 
+const VERSION_1_HEAD = {
+  version: 1,
+  salt: 'ab',
+  generation: 3,
+  firstSequence: 4,
+  nextLogNumber: 9,
+  closedAtSequence: 6,
+};
+
+function version1Lines(logs: ReadonlyMap<number, FewFacts>): string[] {
+  return [...logs.values()].map((log) => {
+    const { transactions, failure, terms, segments, ...rest } = log.facts;
+    const { number, topic, topicId, partition, ...facts } = rest;
+    const producers = toProducerStates(log.producers.committed());
+    const image = { number, topic, topicId, partition, ...facts, producers, transactions, terms, segments, failure };
+    return encodeLine(JSON.stringify(image));
+  });
+}
+
+/** Leaves the files that release 0.1 would. */
+async function writeVersion1(disk: SimulatedDisk, lines: readonly string[]): Promise<void> {
+  const bytes = Buffer.from(encodeLine(JSON.stringify({ ...VERSION_1_HEAD, logCount: lines.length })) + lines.join(''));
+  const mounted = disk.mount();
+  for (const name of ['checkpoint', 'checkpoint.copy']) {
+    const file = await mounted.open(name, { create: true });
+    await file.write(bytes, 0, bytes.length, 0);
+    await file.sync();
+  }
+  await replaceFormat(mounted, { version: 1, isWalOutside: false });
+}
+
 function newDisk(seed = 7): SimulatedDisk {
   return new SimulatedDisk({ random: new SeededRandom(seed) });
 }
@@ -157,15 +192,15 @@ test('a crash at any point of a checkpoint leaves either the new or the previous
     const random = new SeededRandom(seed, 1);
     let fileNumber = 0;
     let before: unknown;
-    // The next version is allowed from the start, or from some later moment on.
-    let checkpointsUntilRaised = random.below(3) * random.below(4);
     for (let life = 0; life < 3; life++) {
-      const node = new Node(disk.mount(), 6, fileNumber, { raiseFormat: () => checkpointsUntilRaised <= 0 });
-      await node.checkpoint();
+      const isOld = life === 0 && seed % 3 !== 0;
+      if (isOld) await writeVersion1(disk, version1Lines(someLogs(6)));
+      const node = new Node(disk.mount(), 6, fileNumber);
+      if (!isOld) await node.checkpoint();
       before = node.expected;
       let crashed = false;
       const crash = Promise.withResolvers<void>();
-      disk.crashAfter(1 + random.below(60), () => {
+      disk.crashAfter(1 + random.below(isOld ? 30 : 60), () => {
         crashed = true;
         crash.resolve();
       });
@@ -176,7 +211,6 @@ test('a crash at any point of a checkpoint leaves either the new or the previous
           if (random.below(9) === 0) Array.from(log.producers.expire(random.below(20)));
         }
         const after = node.expected;
-        checkpointsUntilRaised--;
         const written = node.checkpoint().then(() => {
           before = after;
         });
@@ -243,78 +277,17 @@ test('a checkpoint of release 0.1 is read piece by piece, also where one line is
   const disk = newDisk();
   const node = new Node(disk.mount(), 3);
   for (let id = 1; id <= 2000; id++) node.logs.get(2)!.write(id, 2);
-  const head = {
-    version: 1,
-    salt: 'ab',
-    generation: 3,
-    firstSequence: 4,
-    nextLogNumber: 5,
-    closedAtSequence: 6,
-    logCount: 3,
-  };
-  const lines = [...node.logs.values()].map((log) => {
-    const { transactions, failure, terms, segments, ...rest } = log.facts;
-    const { number, topic, topicId, partition, ...facts } = rest;
-    const producers = toProducerStates(log.producers.committed());
-    const image = { number, topic, topicId, partition, ...facts, producers, transactions, terms, segments, failure };
-    return encodeLine(JSON.stringify(image));
-  });
+  const lines = version1Lines(node.logs);
   assert.ok(lines[1]!.length > 600_000);
-  const write = async (content: readonly string[]): Promise<void> => {
-    const bytes = Buffer.from(encodeLine(JSON.stringify(head)) + content.join(''));
-    for (const name of ['checkpoint', 'checkpoint.copy']) {
-      await (await disk.mount().open(name, { create: true })).write(bytes, 0, bytes.length, 0);
-    }
-  };
-  await write(lines);
+  await writeVersion1(disk, lines);
   const read = (await readCheckpoint(disk.mount(), () => true))!;
-  assert.deepEqual(read.head, head satisfies CheckpointHead & { version: number });
+  assert.deepEqual(read.head, { ...VERSION_1_HEAD, logCount: 3 } satisfies CheckpointHead & { version: number });
   assert.deepEqual(byNumber(read.logs), node.expected);
   const recent = await readCheckpoint(disk.mount(), (facts) => facts[3]! >= 3990);
   assert.equal(recent!.logs[1]!.producers.size, 5);
-  await write(lines.map((line, at) => (at === 1 ? line.replace('"lastSequence":3001', '"lastSequence":3003') : line)));
+  await writeVersion1(
+    disk,
+    lines.map((line, at) => (at === 1 ? line.replace('"lastSequence":3001', '"lastSequence":3003') : line)),
+  );
   assert.deepEqual((await readCheckpoint(disk.mount(), () => true))!.damaged, [{ number: 2, id: logId('t2') }]);
-});
-
-test('a large checkpoint for release 0.1 is written piece by piece, with a line that is longer than a piece', async () => {
-  const disk = newDisk();
-  const sizes: number[] = [];
-  const node = new Node(noting(disk.mount(), sizes), 3, 0, { raiseFormat: () => false });
-  for (let id = 1; id <= 2000; id++) node.logs.get(2)!.write(id, 2);
-  await node.checkpoint();
-  assert.ok(disk.contents('checkpoint').length > 600_000);
-  assert.ok(Math.max(...sizes) <= 256 << 10, `${Math.max(...sizes)} bytes`);
-  assert.deepEqual((await found(disk)).logs, node.expected);
-  assert.deepEqual(disk.contents('checkpoint'), disk.contents('checkpoint.copy'));
-});
-
-/** Notes the size of each write. */
-function noting(disk: Disk, sizes: number[]): Disk {
-  const open = disk.open.bind(disk);
-  disk.open = async (path, options): Promise<DiskFile> => {
-    const file = await open(path, options);
-    const write = file.write.bind(file);
-    file.write = (buffer, offset, length, position) => {
-      sizes.push(length);
-      return write(buffer, offset, length, position);
-    };
-    return file;
-  };
-  return disk;
-}
-
-test('a checkpoint that release 0.1 could not read has the new format, which is logged once', async () => {
-  const disk = newDisk();
-  const warnings: string[] = [];
-  const logger = { ...silentLogger, warn: (_fields: object, message: string) => void warnings.push(message) };
-  const node = new Node(disk.mount(), 9, 0, { raiseFormat: () => false, version1BytesMax: 60_000, logger });
-  await node.checkpoint();
-  assert.equal(versionState(disk), 'version1');
-  for (let id = 1; id <= 200; id++) node.logs.get(7)!.write(id, 2);
-  await node.checkpoint();
-  await node.checkpoint();
-  assert.equal(versionState(disk), 'version2');
-  assert.match(warnings.join(), /^this node can no longer go back to release 0\.1 on its data: [^\n]+$/);
-  assert.equal(warnings.length, 1);
-  assert.deepEqual((await found(disk)).logs, node.expected);
 });

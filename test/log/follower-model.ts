@@ -87,14 +87,12 @@ export class FollowerRun {
 
   async #live(life: Life, steps: number, onFatal: (error: unknown) => void): Promise<void> {
     const [random, seed] = [this.#random, this.#seed];
-    const isVersion1 = seed % 5 === 0;
     const manager = await openOn(this.#disk.mount(), {
       clock: life.clock,
       random: new SeededRandom(1),
       onFatal,
       defaultSettings: SETTINGS,
-      raiseFormat: () => !isVersion1,
-      directSegmentWrites: () => !isVersion1,
+      directSegmentWrites: () => seed % 5 !== 0,
       walSlotBytes: FILE_BYTES,
       walBytesMax: (seed % 2 === 0 ? 16 : 4) * FILE_BYTES,
       tailBytesMax: seed % 3 === 0 ? 1 << 22 : 1 << 18,

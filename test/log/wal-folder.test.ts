@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { replaceFormat } from '../../src/log/checkpoint/format-file.ts';
 import { LostDiskError } from '../../src/log/disk/disk.ts';
 import type { LogError } from '../../src/log/index.ts';
 import { IN_WAL_FOLDER, readPair, writeCount } from '../../src/log/wal-folder/pair-file.ts';
@@ -20,8 +21,8 @@ test('the log moves with its setting, and the format keeps older releases out on
 
 test('a folder that is raised to the next format still says that its log is elsewhere', async () => {
   const machine = new Machine();
-  await (await machine.open('/a', '/data', { raiseFormat: () => false })).close();
-  assert.equal(`${machine.disk('/data').contents('format')}`, 'chronik-log 1 with wal.dir\n');
+  await (await machine.open('/a')).close();
+  await replaceFormat(machine.mount('/data'), { version: 1, isWalOutside: true });
   await (await machine.open('/a')).close();
   assert.equal(`${machine.disk('/data').contents('format')}`, 'chronik-log 2 with wal.dir\n');
 });

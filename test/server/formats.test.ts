@@ -81,13 +81,13 @@ test('a node of a cluster raises the format of its folder when the feature level
     };
     const format = (): Promise<string> => readFile(join(folder, 'format'), 'utf8');
     const server = await startServer(options, { logger: silentLogger, onFatal });
-    // Written before the node knew whether members of release 0.1 exist.
+    // Written before the node knew whether members of release 0.4 exist.
     const atStart = await format();
     const { featureLevel } = await server.admin.status().finally(() => server.stop());
     assert.equal(featureLevel, 8);
     const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
     assert.ok(manual.includes(`| 0.5.0 | 5 | ${featureLevel} |`), 'the manual calls that level data format 5');
-    assert.equal(atStart, 'chronik-log 1\n');
+    assert.equal(atStart, 'chronik-log 2\n');
     assert.equal(await format(), 'chronik-log 3\n');
   });
 });

@@ -14,7 +14,7 @@ export const RECORD_HEAD_BYTES = 24;
 /** Limit for the name: topic, topic id and partition. */
 export const RECORD_NAME_BYTES_MAX = 512;
 /** Digits of the checksum at the start of a line. */
-export const CRC_DIGITS = 8;
+const CRC_DIGITS = 8;
 
 /** The types of records. The numbers are on disk: never reuse one. */
 export const RecordType = {
@@ -94,11 +94,7 @@ export function* recordStarts(bytes: Buffer): Iterable<number> {
 
 /** Encodes a line of text, with its checksum in front. */
 export function encodeLine(text: string): string {
-  return `${encodeCrc(crc32(text))} ${text}\n`;
-}
-
-export function encodeCrc(crc: number): string {
-  return crc.toString(16).padStart(CRC_DIGITS, '0');
+  return `${crc32(text).toString(16).padStart(CRC_DIGITS, '0')} ${text}\n`;
 }
 
 /** Decodes such a line, without its line end; undefined if it is damaged. */

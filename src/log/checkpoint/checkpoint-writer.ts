@@ -1,11 +1,9 @@
-import type { Logger } from '../../base/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import type { ProducerChanges } from '../state/producer-table.ts';
 import { type CheckpointHead, writeHead, writeLogFacts, writeProducer } from './checkpoint-codec.ts';
 import { CHECKPOINT_FILE, copyCheckpoint, nextOf, putInPlace, writeFile } from './checkpoint-files.ts';
 import { encodeLine, RECORD_HEAD_BYTES, RecordType, recordName, sealRecord } from './checkpoint-records.ts';
 import type { CheckpointEnd, CheckpointedLog } from './checkpoint-types.ts';
-import { VERSION_1_BYTES_MAX, writeVersion1 } from './checkpoint-v1-writer.ts';
 import { checkFormat, type Format, replaceFormat } from './format-file.ts';
 import { NumberWriter } from './packed-numbers.ts';
 
@@ -28,21 +26,13 @@ interface Written {
 
 export interface CheckpointWriterOptions {
   readonly disk: Disk;
-  readonly logger: Logger;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
-  /** See LogManagerOptions. */
-  readonly raiseFormat?: (() => boolean) | undefined;
-  /** Size of the largest checkpoint of version 1. Default: what release 0.1 can read. */
-  readonly version1BytesMax?: number;
 }
 
 /**
  * Writes checkpoints. Each is appended to the file as the changes since the one before. After a start, after a failure,
  * and when most of the file is outdated, it is a new file with everything.
- *
- * While the data folder has format version 1, each is a new file of version 1 instead, until `raiseFormat` allows
- * version 2, or release 0.1 could not read it anyway.
  *
  * The first copy is complete on disk before the second is changed, and both are the same, byte for byte: a damaged part
  * of one can be read from the other. Only one piece of the file is in memory at a time.
@@ -50,7 +40,6 @@ export interface CheckpointWriterOptions {
 export class CheckpointWriter {
   readonly #options: CheckpointWriterOptions;
   readonly #turn: () => Promise<void>;
-  readonly #mayRaiseFormat: () => boolean;
   #format: Format = { version: 1, isWalOutside: false };
   /** The version that the folder gets with the next new checkpoint file at the latest. */
   #wantedVersion: 2 | 3 = 2;
@@ -62,7 +51,6 @@ export class CheckpointWriter {
   constructor(options: CheckpointWriterOptions) {
     this.#options = options;
     this.#turn = () => new Promise((resolve) => options.defer(resolve));
-    this.#mayRaiseFormat = options.raiseFormat ?? (() => true);
   }
 
   /**
@@ -70,7 +58,7 @@ export class CheckpointWriter {
    * if it is unknown. Errors: DiskError.
    */
   async checkFormat(): Promise<void> {
-    this.#format = await checkFormat(this.#options.disk, this.#mayRaiseFormat() ? 2 : 1);
+    this.#format = await checkFormat(this.#options.disk);
   }
 
   get isWalOutside(): boolean {
@@ -107,7 +95,6 @@ export class CheckpointWriter {
     visit: (log: Log) => void,
     end: (logCount: number) => CheckpointEnd,
   ): Promise<void> {
-    if (this.#format.version === 1 && !this.#mayRaiseFormat() && (await this.#writeVersion1(logs, visit, end))) return;
     const { disk } = this.#options;
     const before = this.#written;
     // Unset until the write has succeeded: after any failure, the next checkpoint contains everything.
@@ -136,28 +123,6 @@ export class CheckpointWriter {
     }
     await copyCheckpoint(disk, isNew ? 0 : before.sizeBytes, lastPosition, sizeBytes);
     this.#written = { sizeBytes, fullBytes: isNew ? sizeBytes : before.fullBytes, logs: present };
-  }
-
-  /** Returns false, and leaves the checkpoint as it was, if release 0.1 could not read the new one. */
-  async #writeVersion1<Log extends CheckpointedLog>(
-    logs: ReadonlyMap<number, Log>,
-    visit: (log: Log) => void,
-    end: (logCount: number) => CheckpointEnd,
-  ): Promise<boolean> {
-    const { disk, logger, version1BytesMax: bytesMax = VERSION_1_BYTES_MAX } = this.#options;
-    const sizeBytes = await writeFile(disk, nextOf(CHECKPOINT_FILE), true, (file) =>
-      writeVersion1(file, bytesMax, logs, visit, end),
-    );
-    if (sizeBytes === undefined) {
-      logger.warn(
-        { bytesMax },
-        `this node can no longer go back to release 0.1 on its data: the checkpoint in ${disk.description} has become larger than that release can read, so it is written in the new format from now on`,
-      );
-      return false;
-    }
-    await putInPlace(disk, CHECKPOINT_FILE);
-    await copyCheckpoint(disk, 0, sizeBytes, sizeBytes);
-    return true;
   }
 
   async #writeLogs<Log extends CheckpointedLog>(

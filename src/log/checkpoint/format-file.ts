@@ -27,11 +27,11 @@ export async function readFormat(disk: Disk): Promise<Format | undefined> {
   throw otherVersion(`${disk.description}/${FORMAT_FILE} says "${text}"`, '"chronik-log 1" to "chronik-log 3"');
 }
 
-/** As `readFormat`, but a new disk gets `versionOfNew`. */
-export async function checkFormat(disk: Disk, versionOfNew: FormatVersion): Promise<Format> {
+/** As `readFormat`, but a new disk gets version 2. */
+export async function checkFormat(disk: Disk): Promise<Format> {
   const found = await readFormat(disk);
   if (found !== undefined) return found;
-  const format = { version: versionOfNew, isWalOutside: false };
+  const format: Format = { version: 2, isWalOutside: false };
   await writeFormat(disk, FORMAT_FILE, format);
   return format;
 }

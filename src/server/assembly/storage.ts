@@ -1,5 +1,5 @@
 import type { Disk, LogManager } from '../../log/index.ts';
-import { BINARY_CHECKPOINTS_LEVEL, type Metadata, PLACED_ENTRIES_LEVEL, SAFETY_LEVEL } from '../../metadata/index.ts';
+import { type Metadata, SAFETY_LEVEL } from '../../metadata/index.ts';
 import { openDisk, openLogs } from '../node/storage.ts';
 import type { Tiering } from '../node/tiering.ts';
 import { openTiering } from '../node/tiering.ts';
@@ -13,7 +13,7 @@ export interface StoragePart {
   readonly logs: LogManager;
   /** Undefined without an object store. */
   readonly tiering: Tiering | undefined;
-  /** The metadata is itself stored in a log, so the logs use the oldest formats until this is called. */
+  /** The metadata is itself stored in a log, so the logs use the format of release 0.4 until this is called. */
   useFeaturesOf(metadata: Pick<Metadata, 'featureLevel' | 'onChange'>): void;
 }
 
@@ -44,12 +44,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     walDisk: walDisk ?? disk,
     ...dependencies.walFolders,
     openRemote: tiering?.openRemote,
-    directSegmentWrites: () => features.featureLevel >= PLACED_ENTRIES_LEVEL,
     commitsLogStart: () => features.featureLevel >= SAFETY_LEVEL,
-    // A standalone node has no peers to wait for, but its operator may want a way back to the previous release.
-    raiseFormat: () =>
-      (options.raft === null && config.boolean('auto.finalize.enable')) ||
-      features.featureLevel >= BINARY_CHECKPOINTS_LEVEL,
     ...(defer === undefined ? {} : { defer }),
   });
   disposers.defer(() => logs.close());

@@ -32,8 +32,6 @@ export interface LogDependencies {
   readonly walDisk?: Disk | undefined;
   readonly findFolder?: NonNullable<LogManagerOptions['findFolder']>;
   readonly openRemote: LogManagerOptions['openRemote'];
-  readonly directSegmentWrites: () => boolean;
-  readonly raiseFormat: () => boolean;
   readonly commitsLogStart?: () => boolean;
 }
 

@@ -37,9 +37,7 @@ export async function recoverFolders({ folders, settings, approve, ...effects }:
   const opened: SurvivingFolder[] = [];
   try {
     for (const { disk, isLoop } of folders) {
-      // The folder keeps its format, since an upgrade may not be finalized.
-      const oldFormats = { directSegmentWrites: () => false, raiseFormat: () => false };
-      const logs = await openLogs(disk, config, { ...effects, ...oldFormats, openRemote: undefined });
+      const logs = await openLogs(disk, config, { ...effects, openRemote: undefined });
       opened.push({ path: disk.description, isLoop, store: diskNodeStateStore(disk), logs });
     }
     const plan = await orStartError(planRecovery(opened, logSettings));

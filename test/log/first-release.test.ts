@@ -3,7 +3,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import * as current from '../../src/log/index.ts';
 import { seedCount } from '../support/seeds.ts';
@@ -26,12 +25,10 @@ const OPTIONS = {
   defaultSettings: current.DEFAULT_LOG_SETTINGS,
   // Records in tests have timestamps from 1970.
   maintenance: () => ({ producerExpirationMs: Number.MAX_SAFE_INTEGER }),
-  // As in a cluster with a member of release 0.1.
-  raiseFormat: () => false,
   ...SMALL,
 };
 
-describe('the log of a node in a cluster that is being upgraded', () => {
+describe('a data folder of release 0.1', () => {
   let folder: string;
   /** The log of release 0.1. */
   let older: Release;
@@ -43,12 +40,12 @@ describe('the log of a node in a cluster that is being upgraded', () => {
   });
   after(() => rm(folder, { recursive: true, force: true }));
 
-  it('can be opened by release 0.1, with all that it contains, until the format is raised', async () => {
+  it('is opened with all that it contains, and release 0.1 then refuses it', async () => {
     await withFolder(async (data) => {
       let contents: unknown;
-      const live = async (release: Release, raiseFormat = false): Promise<void> => {
+      const live = async (release: Release): Promise<void> => {
         const disk = await release.nodeDisk(data);
-        const manager = await release.openLogManager({ ...OPTIONS, disk, raiseFormat: () => raiseFormat });
+        const manager = await release.openLogManager({ ...OPTIONS, disk });
         const writer = await Writer.open(manager);
         if (contents === undefined) await fillWithEverything(writer, 60);
         else assert.deepEqual([await contentsOf(writer.log), writer.log.membership], contents);
@@ -57,9 +54,10 @@ describe('the log of a node in a cluster that is being upgraded', () => {
         contents = [await contentsOf(writer.log), MEMBERS];
         await manager.close();
       };
-      for (const release of [current, older, current, older]) await live(release);
+      await live(older);
+      await live(older);
       assert.equal(await readFile(join(data, 'format'), 'utf8'), 'chronik-log 1\n');
-      await live(current, true);
+      await live(current);
       await live(current);
       await assert.rejects(
         live(older),
@@ -68,17 +66,12 @@ describe('the log of a node in a cluster that is being upgraded', () => {
     });
   });
 
-  it('keeps every promise when the releases take turns, until the format is raised, and crash at any operation', async () => {
+  it('keeps every promise through the upgrade, when both releases crash at any operation', async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
-      const random = new SeededRandom(seed, 2);
-      let isRaised = false;
-      const raiseFormat = (): boolean => {
-        isRaised ||= random.below(10) === 0;
-        return isRaised;
-      };
+      let olderLives = 1 + (seed % 3);
       const run = new CrashRun(seed, ({ disk, ...options }) => {
-        const release = isRaised || random.below(2) === 0 ? current : older;
-        return release.openLogManager({ ...options, disk: withErrorsOf(release, disk), raiseFormat });
+        const release = olderLives-- > 0 ? older : current;
+        return release.openLogManager({ ...options, disk: withErrorsOf(release, disk) });
       });
       await run.run(5, 400).catch((error: unknown) => {
         throw new Error(`seed ${seed}`, { cause: error });
