@@ -25,8 +25,10 @@ export interface Vector {
   readonly __duckdb_type: 'duckdb_vector';
 }
 
+let loaded: Bindings | undefined;
+
 /** Loads DuckDB. The bindings are resolved from its API package, since they may not be visible from here. */
 export function duckBindings(): Bindings {
-  const api = createRequire(import.meta.url).resolve(DUCKDB_PACKAGE);
-  return createRequire(api)('@duckdb/node-bindings') as Bindings;
+  loaded ??= createRequire(createRequire(import.meta.url).resolve(DUCKDB_PACKAGE))('@duckdb/node-bindings') as Bindings;
+  return loaded;
 }

@@ -1,3 +1,14 @@
-export { duckBindings, type Vector } from './bindings.ts';
+export type { Vector } from './bindings.ts';
 export { missingDuckDb } from './installed.ts';
 export { isBloated, killFirst, processBytesMax, watchMemory } from './memory-watch.ts';
+export {
+  assignString,
+  chunkVector,
+  copyValidity,
+  copyValues,
+  describeString,
+  listItems,
+  STRING_BYTES,
+  storeStrings,
+  structChild,
+} from './vectors.ts';

@@ -1,12 +1,12 @@
 import { isObject } from '../../../decoding/index.ts';
-import type { Vector } from '../../duckdb/index.ts';
+import { listItems, structChild, type Vector } from '../../duckdb/index.ts';
 import { isOtherName, OTHER_NAMES } from '../columns/data-names.ts';
 import { FIELDS_MAX, sourceName } from '../columns/evolution.ts';
 import { isVoid } from '../columns/shape.ts';
 import type { Field, ListType, MapType, Type } from '../format/schema.ts';
 import { type Builder, mismatch, type RowContext, scalarBuilder } from './scalar-builders.ts';
 import { type FieldBuilder, VariantBuilder } from './variant-builder.ts';
-import { listItems, Slots, structChild } from './vectors.ts';
+import { Slots } from './vectors.ts';
 
 /** How DuckDB stores a list: the index of its first item and their number, with 64 bits each. */
 const LIST_BYTES = 16;

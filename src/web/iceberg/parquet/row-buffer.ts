@@ -1,12 +1,12 @@
 import type { DuckDBDataChunk } from '@duckdb/node-api';
 import type { KafkaRecord } from '../../../protocol/index.ts';
+import { chunkVector } from '../../duckdb/index.ts';
 import { inRange } from '../columns/conversions.ts';
 import { DECODED_KEY, RECORD_COLUMNS, valueFields } from '../columns/record-columns.ts';
 import { type PartitionSpec, type PartitionValues, partitionKey, transformed } from '../format/partition-spec.ts';
 import type { Columns } from '../format/table-metadata.ts';
 import { builderOf, FieldBuilders } from './nested-builders.ts';
 import { type Builder, type RowContext, type ScalarBuilder, scalarBuilder } from './scalar-builders.ts';
-import { chunkVector } from './vectors.ts';
 
 /** The capacity of DuckDB's chunks. */
 const ROWS_MAX = 2_048;

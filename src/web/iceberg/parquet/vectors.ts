@@ -1,11 +1,14 @@
-// Collects the values of a column in the layout of DuckDB's vectors, so that many rows take a few calls.
-import { duckBindings, type Vector } from '../../duckdb/index.ts';
+// Collects the values of a column until they are moved to one of DuckDB's vectors.
+import {
+  copyValidity,
+  copyValues,
+  describeString,
+  STRING_BYTES,
+  storeStrings,
+  type Vector,
+} from '../../duckdb/index.ts';
 
-const bindings = duckBindings();
 const FIRST_SLOTS = 64;
-/** How DuckDB stores a string: its length, then up to 12 bytes, or its first 4 bytes and a pointer. */
-const STRING_BYTES = 16;
-const INLINE_BYTES_MAX = 12;
 /** Up to this length, copying characters in a loop is faster than a call of `Buffer.write`. */
 const SHORT_TEXT = 32;
 
@@ -45,14 +48,10 @@ export class Slots {
   /** Moves the values to a vector that has room for them. */
   moveTo(vector: Vector): void {
     const sizeBytes = this.length * this.#width;
-    const validBytes = 8 * Math.ceil(this.length / 64);
-    if (sizeBytes > 0) bindings.copy_data_to_vector(vector, 0, this.view.buffer, 0, sizeBytes);
-    if (this.#hasNull) {
-      bindings.vector_ensure_validity_writable(vector);
-      bindings.copy_data_to_vector_validity(vector, 0, this.#valid.buffer, 0, validBytes);
-    }
+    copyValues(vector, this.view.buffer, sizeBytes);
+    if (this.#hasNull) copyValidity(vector, this.#valid.buffer, this.length);
     new Uint8Array(this.view.buffer).fill(0, 0, sizeBytes);
-    this.#valid.fill(0, 0, validBytes);
+    this.#valid.fill(0, 0, Math.ceil(this.length / 8));
     this.length = 0;
     this.#hasNull = false;
   }
@@ -83,30 +82,13 @@ export class Strings {
     if (!isText) bytes.set(value, start);
     const length = isText ? writeText(bytes, start, value) : value.length;
     const at = this.slots.add();
-    const { view } = this.slots;
-    view.setUint32(at, length, true);
-    if (length <= INLINE_BYTES_MAX) {
-      for (let index = 0; index < length; index++) view.setUint8(at + 4 + index, bytes[start + index]!);
-      return;
-    }
-    view.setUint32(at + 4, bytes.readUInt32LE(start), true);
-    view.setUint32(at + 8, start, true);
+    if (!describeString(this.slots.view, at, bytes, start, length)) return;
     this.#used += length;
     this.#usage.bytes += length;
   }
 
   moveTo(vector: Vector): void {
-    if (this.#used > 0) {
-      bindings.vector_assign_string_element_len(vector, 0, this.#bytes.subarray(0, this.#used));
-      const stored = bindings.vector_get_data(vector, STRING_BYTES);
-      const pointer = new DataView(stored.buffer, stored.byteOffset, STRING_BYTES).getBigUint64(8, true);
-      if (pointer === 0n) throw new Error('DuckDB does not take these bytes as text');
-      const { view, length } = this.slots;
-      for (let at = 0; at < length * STRING_BYTES; at += STRING_BYTES) {
-        if (view.getUint32(at, true) <= INLINE_BYTES_MAX) continue;
-        view.setBigUint64(at + 8, pointer + BigInt(view.getUint32(at + 8, true)), true);
-      }
-    }
+    if (this.#used > 0) storeStrings(vector, this.slots.view, this.slots.length, this.#bytes);
     this.slots.moveTo(vector);
     // Otherwise each column would keep the memory of its largest values.
     if (this.#bytes.length > 4 * this.#used) this.#bytes = Buffer.alloc(0);
@@ -123,19 +105,4 @@ function writeText(bytes: Buffer, start: number, text: string): number {
     bytes[start + index] = code;
   }
   return text.length;
-}
-
-export function structChild(vector: Vector, index: number): Vector {
-  return bindings.struct_vector_get_child(vector, index);
-}
-
-/** Makes room for the items of all lists in a vector, and returns their vector. */
-export function listItems(vector: Vector, count: number): Vector {
-  bindings.list_vector_reserve(vector, count);
-  bindings.list_vector_set_size(vector, count);
-  return bindings.list_vector_get_child(vector);
-}
-
-export function chunkVector(chunk: unknown, column: number): Vector {
-  return bindings.data_chunk_get_vector(chunk, column);
 }
