@@ -3,6 +3,7 @@ import type { Assignment, Metadata, PlacementNode, TopicController } from '../..
 import { ApiError, countNodes, type PartitionMove, without } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
+import { isAdvancing } from '../balance/guards.ts';
 import { nodeForReplica } from '../balance/layout.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { MemberController } from './member-controller.ts';
@@ -117,7 +118,6 @@ export class NodeRemoval implements ControllerTask {
     const canMove = (replicas: readonly NodeId[]): boolean =>
       nodeCount < replicas.length ||
       nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined;
-    const canReceive = (node: NodeId): boolean => state.brokers.has(node) && !isAtReserve(node);
     const counts = new Map<NodeId, number>();
     const leads = new Map<NodeId, number>();
     const toMove: { readonly topic: string; readonly partition: number; readonly replicas: readonly NodeId[] }[] = [];
@@ -125,7 +125,7 @@ export class NodeRemoval implements ControllerTask {
     const toRedirect: typeof toMove = [];
     let moving = 0;
     for (const { topic, partition, assignment } of this.#assignments()) {
-      if (isMoving(assignment, canReceive)) moving++;
+      if (isAdvancing(state, state.topic(topic)!.id, partition, isAtReserve)) moving++;
       const replicas = assignment.target ?? assignment.replicas;
       for (const node of replicas) count(counts, node);
       count(leads, replicas[0]!);
@@ -162,11 +162,6 @@ export class NodeRemoval implements ControllerTask {
       .filter(({ draining }) => draining)
       .map(({ nodeId }) => nodeId);
   }
-}
-
-/** Whether a move is under way and can go on. A move that waits for a node takes no place from the others. */
-function isMoving({ replicas, target }: Assignment, canReceive: (node: NodeId) => boolean): boolean {
-  return target !== undefined && without(target, replicas).every(canReceive);
 }
 
 function count(counts: Map<NodeId, number>, node: NodeId): void {

@@ -1,15 +1,17 @@
 import { listed } from '../../base/index.ts';
-import { logKey, type PartitionLog } from '../../log/index.ts';
+import { type LogId, logKey, type PartitionLog } from '../../log/index.ts';
 import {
   type Assignment,
   ClusterError,
   isFolderAwaited,
   METADATA_TOPIC,
   type Metadata,
+  type MetadataState,
   sameSet,
   without,
 } from '../../metadata/index.ts';
 import { type NodeId, replicaIdOf } from '../../raft/index.ts';
+import { isSucceeded } from '../../replication/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import type { Membership } from '../members/membership-watch.ts';
@@ -31,35 +33,25 @@ export async function distrustOldReplicas(
   metadata: Metadata,
   calls: NodeCalls,
 ): Promise<void> {
-  const { node, logs, config, logger } = options;
+  const { node, logs, logger } = options;
   const { nodeId } = node.record;
   const single: string[] = [];
   // A deleted topic may occupy the folder of a newer one with its name.
   for (const id of logs.found) {
     if (id.topic !== METADATA_TOPIC && metadata.topicById(id.topicId) === undefined) await logs.delete(id);
   }
-  for (const { name, id: topicId, partitions, configs } of metadata.topics()) {
+  for (const { name, id: topicId, partitions } of metadata.topics()) {
     for (const { partition } of partitions) {
       const assignment = metadata.state.assignment(topicId, partition)!;
       if (!assignment.holders.includes(nodeId)) continue;
-      const replicaId = replicaIdOf(assignment, nodeId);
-      const id = { topic: name, topicId, partition };
-      const log = await logs.open(id, config.topicSettings(configs), replicaId);
-      const isUnmoved = await isMoveUnbegun(log, assignment, calls);
-      const holders = isUnmoved ? assignment.replicas : assignment.holders;
-      // Its successor is filled by the other replica, whatever members this log names.
-      if (holders.length === 2 && log.replicaId < replicaId) continue;
-      if (isOutgrown(log, assignment)) {
-        await logs.giveUp(id, 'it is from an old copy of the data folder, and the other replica has all records');
-        await logs.open(id, config.topicSettings(configs), replicaId);
-        continue;
-      }
-      if (holders.length === 1) single.push(`${name}-${partition}`);
-      const isUsable =
-        holders.length === 1
-          ? await resumeSoleReplica(options, log, metadata.state)
-          : holders.length === 2 && (log.lastIndex === 0 || sameSet(log.membership.voters, holders));
-      if (!isUsable) logs.logs.get(logKey(id))!.distrust(`${name}-${partition} is from an old copy of the data folder`);
+      const log = await openPresentLog(options, { topic: name, topicId, partition }, metadata.state);
+      const holders = (await isMoveUnbegun(log, assignment, calls)) ? assignment.replicas : assignment.holders;
+      const isSole = sameSet(holders, [nodeId]);
+      if (isSole) single.push(`${name}-${partition}`);
+      const isUsable = isSole
+        ? await resumeSoleReplica(options, log, metadata.state)
+        : holders.length <= 2 && isFilledByOther(log, nodeId, holders, assignment);
+      if (!isUsable) log.distrust(`${name}-${partition} is from an old copy of the data folder`);
     }
   }
   await logs.checkpoint();
@@ -68,15 +60,42 @@ export async function distrustOldReplicas(
   logger.error({}, `records written after the copy are lost in partitions with one replica: ${listed(single, 20)}`);
 }
 
+/** Opens a log, or an empty one in its place if the partition has left it behind. */
+async function openPresentLog(options: ClusterOptions, id: LogId, state: MetadataState): Promise<PartitionLog> {
+  const { node, logs, config } = options;
+  const assignment = state.assignment(id.topicId, id.partition)!;
+  const replicaId = replicaIdOf(assignment, node.record.nodeId);
+  const settings = config.topicSettings(state.topic(id.topic)!.configs);
+  const log = await logs.open(id, settings, replicaId);
+  if (isSucceeded(log, replicaId, state.firstHead(id.topicId, id.partition))) {
+    await logs.giveUp(id, 'the partition has a later replica on this node');
+  } else if (isOutgrown(log, assignment)) {
+    await logs.giveUp(id, 'it is from an old copy of the data folder, and the other replica has all records');
+  }
+  return await logs.open(id, settings, replicaId);
+}
+
+/** Whether the log of one of two `holders` cannot lead without the other, which has all committed records. */
+function isFilledByOther(
+  log: PartitionLog,
+  nodeId: NodeId,
+  holders: readonly NodeId[],
+  assignment: Assignment,
+): boolean {
+  if (log.lastIndex > 0) return sameSet(log.membership.voters, holders);
+  // The only founder would begin the group anew.
+  return !assignment.hasInitialVoters || !sameSet(assignment.replicas, [nodeId]);
+}
+
 /**
- * Whether one or two replicas, which this log names, are still the whole group although a move is under way: a new
+ * Whether one or two replicas, which this log names or would found, are still the whole group although a move is under way: a new
  * replica that has no entry cannot have replaced any.
  */
 async function isMoveUnbegun(log: PartitionLog, assignment: Assignment, calls: NodeCalls): Promise<boolean> {
   const { replicas, holders, lost } = assignment;
   const added = without(holders, replicas);
-  if (added.length === 0 || replicas.length > 2 || lost.length > 0 || !namesVoters(log, replicas, assignment))
-    return false;
+  const isMember = log.lastIndex === 0 ? assignment.hasInitialVoters : namesVoters(log, replicas, assignment);
+  if (added.length === 0 || replicas.length > 2 || lost.length > 0 || !isMember) return false;
   return (await emptyReplicas(calls, log.id, added)).length === added.length;
 }
 

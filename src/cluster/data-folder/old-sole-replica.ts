@@ -1,9 +1,9 @@
 import { UNKNOWN_OFFSETS } from '../../copies/index.ts';
 import type { PartitionLog } from '../../log/index.ts';
-import { coordinatorTopics, LINK_SOURCE, type MetadataState, sameSet } from '../../metadata/index.ts';
+import { coordinatorTopics, LINK_SOURCE, type MetadataState } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
-import { FORCED_TERM_STEP, replicaIdOf } from '../../raft/index.ts';
-import { isSucceeded, writeInitialVoters } from '../../replication/index.ts';
+import { FORCED_TERM_STEP } from '../../raft/index.ts';
+import { writeInitialVoters } from '../../replication/index.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { forceSoleVoter } from '../majority-loss/forced-log.ts';
 
@@ -14,18 +14,13 @@ import { forceSoleVoter } from '../majority-loss/forced-log.ts';
  */
 export async function resumeSoleReplica(
   options: ClusterOptions,
-  found: PartitionLog,
+  log: PartitionLog,
   state: MetadataState,
 ): Promise<boolean> {
-  const { node, logs, config, logger } = options;
+  const { node, config, logger } = options;
   const { nodeId } = node.record;
-  const { id } = found;
+  const { id } = log;
   const assignment = state.assignment(id.topicId, id.partition)!;
-  const replicaId = replicaIdOf(assignment, nodeId);
-  const head = state.firstHead(id.topicId, id.partition);
-  const settings = config.topicSettings(state.topic(id.topic)!.configs);
-  if (isSucceeded(found, replicaId, head)) await logs.giveUp(id, 'the partition has a later replica on this node');
-  const log = await logs.open(id, settings, replicaId);
   if (log.failure !== undefined) return true;
   if (log.lastIndex === 0) {
     if (!assignment.hasInitialVoters) {
@@ -36,9 +31,9 @@ export async function resumeSoleReplica(
       return true;
     }
     // As a leader, it would take the uploads, which are the only copy of its records, for orphans.
-    if (settings.remoteEnabled) return false;
-    await writeInitialVoters(log, [nodeId], assignment, head);
-  } else if (!sameSet(log.membership.voters, [nodeId])) return false;
+    if (config.topicSettings(state.topic(id.topic)!.configs).remoteEnabled) return false;
+    await writeInitialVoters(log, [nodeId], assignment, state.firstHead(id.topicId, id.partition));
+  } else if (!log.membership.voters.includes(nodeId)) return false;
   await continueBehindLost(options, log, state);
   return true;
 }
