@@ -9,7 +9,15 @@ import type { ReadAhead } from './read-ahead.ts';
 import type { Segment } from './segment.ts';
 import { type Chunk, readChunk, useChunk } from './segment-chunk.ts';
 import { completeIndex } from './segment-files.ts';
-import { checkBatch, checkedBatchBytes, checkNextHeader, damaged, expectedAt, mayHaveGaps } from './segment-walk.ts';
+import {
+  checkBatch,
+  checkedBatchBytes,
+  checkNextHeader,
+  damaged,
+  expectedAt,
+  mayHaveGaps,
+  walkBatches,
+} from './segment-walk.ts';
 
 /** Positions remembered for each log, so that as many sequential readers can continue without an index lookup. */
 const CURSORS_MAX = 16;
@@ -37,6 +45,14 @@ interface ReadStart {
 export interface IntactPart {
   readonly from: number;
   readonly to: number;
+}
+
+/** How a read has looked for its first batch. */
+interface Search {
+  readonly offset: Offset;
+  readonly isSequential: boolean;
+  readonly part: IntactPart;
+  readonly indexIntervalBytes: number;
 }
 
 const WHOLE: IntactPart = { from: 0, to: Number.POSITIVE_INFINITY };
@@ -95,10 +111,13 @@ export class SegmentReader {
         continue;
       }
       const sizeBytes = cut.end - cut.start;
-      const isUnconfirmed =
-        sizeBytes > 0 && mayHaveGaps(segment) && cut.end + batchHeader.HEADER_BYTES > chunk.bytes.length;
-      if (isUnconfirmed && restFrom(start + cut.end) > 0)
-        await this.#confirm(segment, chunk, start + cut.end, cut.nextOffset);
+      if (mayHaveGaps(segment)) {
+        const search = { offset: request.offset, isSequential, part, indexIntervalBytes };
+        await this.#confirmOffsets(segment, chunk, cut, search).catch((error: unknown) => {
+          chunk.release();
+          throw error;
+        });
+      }
       if (sizeBytes > 0) this.#remember(segment, cut.nextOffset, start + cut.end);
       if (isSequential && sizeBytes > 0) {
         void this.#startReadAhead(segment, start + cut.end, usual, request.bytesMax, READ_AHEAD_CHUNKS);
@@ -118,14 +137,29 @@ export class SegmentReader {
     return this.#load(segment, position, sizeBytes);
   }
 
-  /** See `checkNextHeader`. Releases the chunk if the check fails. */
-  async #confirm(segment: Segment, chunk: Chunk, position: number, nextOffset: Offset): Promise<void> {
-    try {
-      await this.#files.use(segment.path, {}, (file) => checkNextHeader(file, segment, position, nextOffset));
-    } catch (error) {
-      chunk.release();
-      throw error;
+  /**
+   * No CRC covers an offset, so where gaps are possible, only its neighbours show that damage has changed it. Checks the
+   * batches on both sides of a gap that the reader is about to cross, and the header behind the batches that it gets.
+   */
+  async #confirmOffsets(segment: Segment, { bytes, position }: Chunk, cut: Cut, search: Search): Promise<void> {
+    const { offset, isSequential, part, indexIntervalBytes } = search;
+    const to = Math.min(part.to, segment.sizeBytes);
+    const hasHeaderAt = (at: number): boolean => position + at < to && at + batchHeader.HEADER_BYTES <= bytes.length;
+    const isEmpty = cut.end === cut.start;
+    const isFound = hasHeaderAt(cut.start);
+    if ((isEmpty || !isSequential) && (!isFound || batchHeader.baseOffset(bytes, cut.start) > offset)) {
+      const index = await completeIndex(this.#files, segment, indexIntervalBytes);
+      const before = offset > segment.baseOffset ? (index.placeForOffset(offset - 1)?.position ?? 0) : 0;
+      const behind = isFound ? position + cut.start + batchHeader.sizeBytes(bytes, cut.start) : to;
+      // The Raft index is not used here.
+      const from = { position: Math.max(part.from, before), index: segment.firstIndex };
+      const end = Math.min(to, behind + batchHeader.HEADER_BYTES);
+      await walkBatches(this.#files, segment, from, end, (batch) => batch.lastOffset < offset, { checkContents: true });
     }
+    if (isEmpty || hasHeaderAt(cut.end) || position + cut.end >= to) return;
+    await this.#files.use(segment.path, {}, (file) =>
+      checkNextHeader(file, segment, position + cut.end, cut.nextOffset),
+    );
   }
 
   #load(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
