@@ -340,8 +340,9 @@ export class MetadataLog {
       appends.push(this.#append(events.slice(from, from + SNAPSHOT_BATCH_EVENTS), true));
     }
     const [first] = await Promise.all(appends);
-    await this.#options.partition.deleteRecordsBefore(first!);
+    // Also if the deletion fails: another snapshot would only make the log longer.
     this.#eventsInLog = events.reduce((total, event) => total + weight(event), 0);
+    await this.#options.partition.deleteRecordsBefore(first!);
   }
 }
 

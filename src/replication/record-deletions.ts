@@ -58,10 +58,9 @@ export class RecordDeletions {
    * informed before this node stopped.
    */
   opened(partition: RaftPartition): void {
-    const { deletedOffset, logStartOffset, hasStore, compactedTo, commitsStart } = partition.log;
-    // Beside a store, retention of a compacted log stores this replica's own start as a deletion too, and the others may
-    // have to keep more. The policy may have changed since, so it is trusted only where no entry can replace the calls.
-    if (hasStore && (commitsStart || partition.settings.cleanupCompact || compactedTo > 0)) return;
+    const { deletedOffset, logStartOffset, hasStore } = partition.log;
+    // Beside a store, retention may have stored this replica's own start as a deletion, and the others may have to keep more.
+    if (hasStore) return;
     if (deletedOffset > committedOffsetOf(partition) && deletedOffset === logStartOffset)
       this.#remember(partition, deletedOffset);
   }
@@ -185,7 +184,7 @@ function hasEntry({ log, group }: RaftPartition, { offset }: Deletion, node: Nod
 /** Whether this node, which has applied the deletion, and the informed voters are a majority. */
 function hasMajority({ group }: RaftPartition, { informed }: Deletion): boolean {
   const { voters } = group.membership;
-  return 2 * (1 + voters.filter((id) => informed.get(id) === 'voter').length) > voters.length;
+  return 2 * (1 + voters.filter((id) => informed.has(id)).length) > voters.length;
 }
 
 function roleOf({ group }: RaftPartition, node: NodeId): 'voter' | 'learner' {
