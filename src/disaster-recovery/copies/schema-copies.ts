@@ -36,9 +36,11 @@ export class SchemaCopies {
     const { store, metadata, partitions, schemaTopic } = this.#options;
     const partition = partitions.get(schemaTopic, 0);
     if (partition?.status.isLeader !== true) return;
-    const { leaderEpoch, highWatermark } = partition.status;
+    const { leaderEpoch } = partition.status;
     const { topicId } = partition;
     if (topicId !== this.#topicId || leaderEpoch !== this.#term || this.#series === undefined) {
+      // Until it has committed in its term, a leader may not know that the last schemas are committed.
+      if (!(await partition.confirmLeadership()) || partition.status.leaderEpoch !== leaderEpoch) return;
       this.#topicId = topicId;
       this.#term = leaderEpoch;
       // Write a snapshot of an empty topic too, or that of its predecessor would be restored.
@@ -50,6 +52,7 @@ export class SchemaCopies {
         { isRare: true },
       );
     }
+    const { highWatermark } = partition.status;
     if (highWatermark === this.#copiedEnd) return;
     const batches = await readAll(partition, highWatermark);
     if (batches === 'later') return;

@@ -135,7 +135,8 @@ export class SegmentUploader {
 
   get #awaitsFirstUpload(): boolean {
     const { settings, remoteHead, log } = this.partition;
-    return remoteHead?.manifest === '' && mayCopy(settings) && log.extentFrom(remoteHead.endOffset).closed.length > 0;
+    if (remoteHead === undefined || (remoteHead.manifest !== '' && remoteHead.beginAt === undefined)) return false;
+    return mayCopy(settings) && log.extentFrom(remoteHead.endOffset).closed.length > 0;
   }
 
   #look(): readonly unknown[] {

@@ -16,6 +16,7 @@ import type { RemoteReadSettings } from './settings.ts';
 /** Memory for one segment in a manifest, roughly. */
 const SEGMENT_BYTES = 300;
 
+type Kind = 'manifest' | 'index';
 type Cached = { readonly sizeBytes: number; readonly value: RemoteManifest | SegmentChunks };
 
 export interface IndexCacheOptions {
@@ -34,6 +35,7 @@ export class IndexCache {
   readonly #options: IndexCacheOptions;
   readonly #cached: EvictionOrder<Cached>;
   readonly #loading = new Map<string, { readonly urgency: Urgency; readonly done: Promise<Cached['value']> }>();
+  readonly #latest: Record<Kind, string> = { manifest: '', index: '' };
 
   constructor(options: IndexCacheOptions) {
     this.#options = options;
@@ -83,7 +85,7 @@ export class IndexCache {
 
   async #load(
     key: string,
-    kind: 'manifest' | 'index',
+    kind: Kind,
     isWanted: boolean,
     load: (urgency: Urgency) => Promise<Cached>,
   ): Promise<Cached['value']> {
@@ -100,7 +102,7 @@ export class IndexCache {
     const urgency = { isWanted };
     const done = load(urgency)
       .then((loaded) => {
-        this.#add(key, loaded);
+        this.#add(key, kind, loaded);
         return loaded.value;
       })
       .finally(() => this.#loading.delete(key));
@@ -108,12 +110,13 @@ export class IndexCache {
     return done;
   }
 
-  /** Adds an entry, even one larger than the memory limit: its reader could not continue otherwise. */
-  #add(key: string, loaded: Cached): void {
+  /** A reader needs a manifest and an index at once, so the latest of each stay even beyond the memory limit. */
+  #add(key: string, kind: Kind, loaded: Cached): void {
     const bytesMax = this.#options.settings().indexBytesMax - loaded.sizeBytes;
+    this.#latest[kind] = key;
     for (const [oldest] of this.#cached) {
       if (this.#cached.sizeBytes <= bytesMax) break;
-      this.#cached.delete(oldest);
+      if (oldest !== this.#latest.manifest && oldest !== this.#latest.index) this.#cached.delete(oldest);
     }
     this.#cached.add(key, loaded);
   }
