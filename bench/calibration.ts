@@ -18,14 +18,10 @@ const PIECE_BYTES = 4 << 20;
 const FILE_BYTES_MAX = 1 << 30;
 const SMALL_WRITES = 256;
 
-export const calibrations = [
-  { id: 'cpu', title: 'parsing and writing 1.5 MB of JSON', unit: 'ms', digits: 1 },
-  { id: 'writer', title: 'synced writes of 4 MB', unit: 'MB/s', digits: 0 },
-  { id: 'sync.p50', title: 'a synced write of one block, p50', unit: 'ms', digits: 2 },
-  { id: 'sync.p99', title: 'the same, p99', unit: 'ms', digits: 2 },
-] as const;
-
-/** The figures of {@link calibrations}; each of those of the disk takes up to `seconds`. */
+/**
+ * `cpu`: milliseconds to parse and write 1.5 MB of JSON. `sync.p50` and `sync.p99`: those of a synced write of one block.
+ * `writer`: MB/s of large synced writes. Each figure of the disk takes up to `seconds`.
+ */
 export async function calibrate(seconds: number): Promise<Figures> {
   const directory = temporaryDirectory('calibration');
   try {

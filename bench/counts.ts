@@ -30,8 +30,8 @@ const LOADS: Readonly<Record<string, readonly [string, Record<string, string | n
   full: ['produce', { n: Number(values.seconds) * 40_000 }],
 };
 const COLUMNS = {
-  appends: 'appends and their responses',
-  messages: 'all messages',
+  appends: 'Append messages',
+  messages: 'all Raft messages',
   socketWrites: 'socket writes',
   walCommits: 'WAL commits',
   turns: 'turns',

@@ -4,11 +4,11 @@ import type { BrokerKind } from '../test/support/system/broker.ts';
 import { comeToRest, withCompilerShare } from './comparison/costs.ts';
 import { Driver } from './comparison/driver.ts';
 import { type Context, clear, fixedRate } from './comparison/loads.ts';
-import { KINDS, textReport } from './comparison/report.ts';
+import { textReport } from './comparison/report.ts';
 import { type Results, type ScenarioResult, saveResult, thisMachine } from './comparison/results.ts';
-import { runRounds, WARM_UP_ROUNDS_MAX } from './comparison/rounds.ts';
+import { takeTurns, warmUp } from './comparison/rounds.ts';
 import { showFigures } from './comparison/run.ts';
-import type { Scenario } from './comparison/scenarios.ts';
+import type { Load, Scenario } from './comparison/scenarios.ts';
 import { Setup, type Subject } from './comparison/setups.ts';
 import { type Copier, linkCopier, MirrorMaker } from './link/copiers.ts';
 import { connectAcross, copy, createBacklog, grow, IDLE_STATES, idleCosts, memoryOfLink } from './link/loads.ts';
@@ -48,10 +48,14 @@ const { values } = parseArgs({
 const scale = Number(values.scale ?? (values.quick ? 1 / 3 : 1));
 const patience = Number(values.patience);
 
-interface LinkScenario extends Pick<Scenario, 'name' | 'seconds' | 'metrics' | 'settles'> {
-  readonly measure: (source: Context) => Promise<ScenarioResult['brokers']>;
+interface LinkScenario extends Pick<Scenario, 'name' | 'metrics'>, Pick<Load, 'settles'> {
+  /** Its share of the run's time, of which the warm-up may take two thirds. */
+  readonly seconds: number;
+  readonly measure: (source: Context) => Promise<ScenarioResult['sides']>;
 }
 
+const KINDS = ['chronik', 'kafka'] as const;
+const WARM_UP_ROUNDS_MAX = 30;
 const MEMORY = { unit: 'MB', digits: 0 };
 const LATENCY = { unit: 'ms', digits: 1 };
 
@@ -157,25 +161,22 @@ async function startCopiers({ subject, driver }: Context): Promise<Record<Broker
 }
 
 async function compare(
-  { settles }: LinkScenario,
+  { settles, seconds }: LinkScenario,
   source: Context,
   round: (context: Context, copier: Copier) => Promise<Figures>,
-): Promise<ScenarioResult['brokers']> {
+): Promise<ScenarioResult['sides']> {
   const both = await startCopiers(source);
-  return runRounds({
-    kinds: KINDS,
-    settles,
-    warmUpRoundsMax: values.quick ? 0 : WARM_UP_ROUNDS_MAX,
-    rounds: values.quick ? 1 : 5,
-    length: 1,
-    secondsLeft: () => due - elapsed(),
-    round: async (kind, _, label) => {
-      const { subject } = both[kind];
-      const figures = await withCompilerShare(subject, () => round({ ...source, subject }, both[kind]));
-      log(`  ${kind.padEnd(7)} ${label}: ${showFigures(figures)}`);
-      return figures;
-    },
-  });
+  const roundOf = async (kind: BrokerKind, label: string): Promise<Figures> => {
+    const { subject } = both[kind];
+    const figures = await withCompilerShare(subject, () => round({ ...source, subject }, both[kind]));
+    log(`  ${kind.padEnd(7)} ${label}: ${showFigures(figures)}`);
+    return figures;
+  };
+  const roundsMax = values.quick ? 0 : WARM_UP_ROUNDS_MAX;
+  const exercises = KINDS.map((kind) => ({ settles, roundsMax, round: (label: string) => roundOf(kind, label) }));
+  const series = await warmUp(exercises, () => elapsed() >= due - seconds / 3);
+  const measured = await takeTurns(KINDS, values.quick ? 1 : 5, roundOf);
+  return Object.fromEntries(KINDS.map((kind, at) => [kind, { ...series[at], measured: measured[at] }]));
 }
 
 async function measure(results: Results): Promise<void> {
@@ -184,13 +185,11 @@ async function measure(results: Results): Promise<void> {
   if (chosen.length < names.length) throw new Error('--only takes copy, lag, memory and idle');
   if (!(scale > 0 && patience >= 0)) throw new Error('--scale and --patience must be positive numbers');
   const source = { driver: kept(new Driver()), subject: await startNode('kafka'), scale };
+  const run = new Date().toISOString();
   for (const scenario of chosen) {
-    const start = elapsed();
     due += scenario.seconds * patience;
     log(scenario.name);
-    const brokers = await scenario.measure(source);
-    const date = new Date().toISOString().slice(0, 10);
-    const result = { date, machine: thisMachine(), scale, seconds: Math.round(elapsed() - start), brokers };
+    const result = { run, machine: thisMachine(), scale, sides: await scenario.measure(source) };
     results[scenario.name] = result;
     if (values.results !== undefined) saveResult(values.results, scenario.name, result);
   }

@@ -1,34 +1,11 @@
-/** Measures the time to plan for 10,000 partitions, and the latency of producers while a new node gets its share. */
+/** Measures the time to plan moves for 10,000 partitions. */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseArgs } from 'node:util';
 import { silentLogger, systemClock } from '../src/base/index.ts';
 import { Balancer, type BalancerOptions } from '../src/cluster/balance/balancer.ts';
 import { Surveyor, type SurveyorOptions } from '../src/cluster/balance/survey.ts';
 import { ServerConfig } from '../src/config/index.ts';
 import { type Metadata, MetadataState } from '../src/metadata/index.ts';
-import { Cluster } from '../test/support/system/cluster.ts';
-import { expect, until } from '../test/support/system/expect.ts';
-import { temporaryDirectory } from '../test/support/system/temporary.ts';
-import { chronikCluster } from '../test/support/system/tools.ts';
-import { rdload } from './rdload.ts';
-
-const usage = `node bench/moves.ts [options] measures the planner, and the producers' latency during moves
-
-  --megabytes N  size of the topic that moves (default 2000; the disk needs four times as much)
-  --seconds N    duration of each measurement; the moves must take longer (default 6)
-  --rate N       replica.move.max.bytes.per.second, if not the default
-  --plan-only    start no cluster`;
-
-const { values } = parseArgs({
-  options: {
-    megabytes: { type: 'string', default: '2000' },
-    seconds: { type: 'string', default: '6' },
-    rate: { type: 'string' },
-    'plan-only': { type: 'boolean', default: false },
-    help: { type: 'boolean', default: false },
-  },
-});
 
 /** 100 topics of 100 partitions with three replicas on five nodes, and a sixth node without any. */
 function largeCluster(): MetadataState {
@@ -84,56 +61,4 @@ async function measurePlanner(): Promise<void> {
   console.log(`plan for 10,000 partitions: ${tookMs.toFixed(0)} ms, longest pause ${pauseMs} ms`);
 }
 
-async function measureMoves(cluster: Cluster): Promise<void> {
-  const { bootstrap } = cluster;
-  const [bulk, live] = [
-    { t: 'bulk', p: 24 },
-    { t: 'live', p: 6 },
-  ] as const;
-  for (const topic of [bulk, live]) await rdload(bootstrap, 'create', { ...topic, f: 3 });
-  await rdload(bootstrap, 'produce', { ...bulk, n: Number(values.megabytes) * 1_000, s: 1_000, a: 'all' });
-  const p99 = async (): Promise<number> =>
-    (await rdload(bootstrap, 'latency', { ...live, r: 1_000, d: values.seconds, s: 1_000, a: 'all' }))['p99Ms']!;
-  const isMoving = async (): Promise<boolean> =>
-    (await chronikCluster(cluster.nodes, ['status'])).includes('Balancer moving');
-  const copied = async (): Promise<number> => {
-    const urls = cluster.nodes.map(({ address }) => `http://${address.host}:${address.kafkaPort + 1000}/metrics`);
-    const texts = await Promise.all(urls.map(async (url) => (await fetch(url)).text()));
-    return texts.reduce(
-      (sum, text) => sum + Number(/^chronik_raft_replica_move_bytes_total\S* (\S+)/m.exec(text)![1]),
-      0,
-    );
-  };
-  // The first round warms up.
-  await p99();
-  const normal = await p99();
-  cluster.join();
-  await cluster.formed(30_000);
-  await until(60_000, 'moves begin', isMoving);
-  const [before, beganMs] = [await copied(), performance.now()];
-  const moving = await p99();
-  const megabytesPerSecond = ((await copied()) - before) / (performance.now() - beganMs) / 1_000;
-  expect(await isMoving(), 'the moves ended before the measurement did: raise --megabytes');
-  const ratio = (moving / normal).toFixed(1);
-  console.log(
-    `producers' p99: ${normal.toFixed(1)} ms normally, ${moving.toFixed(1)} ms during moves at ${megabytesPerSecond.toFixed(0)} MB/s (${ratio} times)`,
-  );
-}
-
-if (values.help) console.log(usage);
-else await measurePlanner();
-if (!values.help && !values['plan-only']) {
-  const directory = temporaryDirectory('moves');
-  let cluster: Cluster | undefined;
-  try {
-    const settings = {
-      'balancer.delay.ms': '2000',
-      ...(values.rate && { 'replica.move.max.bytes.per.second': values.rate }),
-    };
-    cluster = await Cluster.start({ kind: 'chronik', directory: directory.path, joiners: 1, settings });
-    await measureMoves(cluster);
-  } finally {
-    await cluster?.killAll();
-    directory.remove();
-  }
-}
+await measurePlanner();

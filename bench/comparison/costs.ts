@@ -12,8 +12,9 @@ const QUIET_STEPS_MAX = 10;
 /** One clock tick in a step, for each node. */
 const QUIET_CPU_SECONDS = 0.011;
 const SECTOR_BYTES = 512;
-/** Columns of a block device's statistics. */
-const SECTORS = { read: 2, written: 6 } as const;
+/** The column of a block device's statistics. */
+const SECTORS_WRITTEN = 6;
+const SYNC_INTERVAL_MS = 3_000;
 
 function cpuOf(subject: Subject): number {
   return subject.pids().reduce((sum, pid) => sum + cpuSeconds(pid), 0);
@@ -23,26 +24,35 @@ export function memoryOf(subject: Subject, which: 'now' | 'peak'): number {
   return subject.pids().reduce((sum, pid) => sum + residentMegabytes(pid)[which], 0);
 }
 
-/** Traffic of the block device under the subject's folder, by any process and by writeback. NaN without a device. */
-function deviceBytes({ directory }: Subject, direction: keyof typeof SECTORS): number {
+/** Bytes written to the block device under the subject's folder, by any process and by writeback. NaN without a device. */
+function writtenBytes({ directory }: Subject): number {
   const { dev } = statSync(directory);
   const file = `/sys/dev/block/${(dev >> 8) & 0xfff}:${(dev & 0xff) | ((dev >>> 12) & 0xfff00)}/stat`;
   if (!existsSync(file)) return Number.NaN;
-  return Number(readFileSync(file, 'utf8').trim().split(/\s+/)[SECTORS[direction]]) * SECTOR_BYTES;
+  return Number(readFileSync(file, 'utf8').trim().split(/\s+/)[SECTORS_WRITTEN]) * SECTOR_BYTES;
 }
 
-/** Makes the next read of the subject's segments come from the disk. They must have been synced. */
-export async function dropFromPageCache({ directory }: Subject): Promise<void> {
-  const segments = ['-type', 'f', '-size', '+1M', '-not', '-name', '*index', '-not', '-path', '*/wal/*'];
-  const drop = ['dd', 'if={}', 'iflag=nocache', 'count=0', 'status=none'];
-  await run('find', [directory, '-ignore_readdir_race', ...segments, '-exec', ...drop, ';']);
-}
-
-/** Writes the dirty pages of the subject's file system. Returns the seconds that it took. */
-async function sync({ directory }: Subject): Promise<number> {
-  const began = performance.now();
+/** Writes the dirty pages of the subject's file system. */
+async function sync({ directory }: Subject): Promise<void> {
   await run('sync', ['--file-system', directory]);
-  return (performance.now() - began) / 1000;
+}
+
+/**
+ * Resolves when what the load wrote is on the disk. The page cache is also written every few seconds meanwhile, as it
+ * would be if memory were short: a single sync at the end could not overlap with the load.
+ */
+export async function whileSyncing<Answer>(subject: Subject, load: () => Promise<Answer>): Promise<Answer> {
+  let isSyncing = false;
+  const timer = setInterval(async () => {
+    if (isSyncing) return;
+    isSyncing = true;
+    // The last sync reports a failure.
+    await sync(subject).catch(() => {});
+    isSyncing = false;
+  }, SYNC_INTERVAL_MS);
+  const answer = await load().finally(() => clearInterval(timer));
+  await sync(subject);
+  return answer;
 }
 
 /** Waits until the subject is idle, for a second at most, and has no dirty pages. */
@@ -61,27 +71,14 @@ export interface Costs {
   /** The same up to the last answer only. */
   readonly cpuUnderLoad: number;
   readonly written: number;
-  readonly read: number;
-  /** Seconds to write what the load left in the page cache. */
-  readonly syncSeconds: number;
 }
 
 export async function withCosts<Answer>(subject: Subject, load: () => Promise<Answer>): Promise<[Answer, Costs]> {
-  const [cpu, written, read] = [cpuOf(subject), deviceBytes(subject, 'written'), deviceBytes(subject, 'read')];
+  const [cpu, written] = [cpuOf(subject), writtenBytes(subject)];
   const answer = await load();
   const cpuUnderLoad = cpuOf(subject) - cpu;
-  const syncSeconds = await sync(subject);
   await comeToRest(subject);
-  return [
-    answer,
-    {
-      cpu: cpuOf(subject) - cpu,
-      cpuUnderLoad,
-      written: deviceBytes(subject, 'written') - written,
-      read: deviceBytes(subject, 'read') - read,
-      syncSeconds,
-    },
-  ];
+  return [answer, { cpu: cpuOf(subject) - cpu, cpuUnderLoad, written: writtenBytes(subject) - written }];
 }
 
 /** Adds `compiler` to the figures of a round of Apache Kafka: the share of its CPU that the JVM's compilers took. */

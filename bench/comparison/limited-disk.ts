@@ -22,7 +22,7 @@ export function mountLimitedDisk(directory: string, onClose: (undo: () => void) 
   const image = join(directory, 'disk.img');
   const path = join(directory, 'disk');
   mkdirSync(path);
-  run('fallocate', '-l', '8G', image);
+  run('fallocate', '-l', '10G', image);
   const device = run('losetup', '--find', '--show', '--direct-io=on', image);
   onClose(() => run('losetup', '--detach', device));
   rmSync(image);

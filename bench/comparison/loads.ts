@@ -1,14 +1,12 @@
 /** One round of each kind of load. Throughput is in MB/s and CPU in seconds per GB, unless a comment says otherwise. */
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { pause } from '../../test/support/system/expect.ts';
 import { cacheRoot } from '../../test/support/system/paths.ts';
 import type { Figures } from '../metrics.ts';
-import { rdload } from '../rdload.ts';
-import { comeToRest, memoryOf, withCosts } from './costs.ts';
+import { comeToRest, memoryOf, whileSyncing, withCosts } from './costs.ts';
 import type { Driver } from './driver.ts';
 import type { Subject } from './setups.ts';
 
@@ -17,113 +15,131 @@ export interface Context {
   readonly driver: Driver;
   /** Multiplies the records or the duration of a round. */
   readonly scale: number;
+  /** For new topics, each as NAME=VALUE. */
+  readonly topicSettings?: readonly string[];
 }
 
 const run = promisify(execFile);
-const PARTITIONS = 6;
 const KILOBYTE = 1024;
 /** A round has kept up with its rate if its last record, and half of all records, arrive within this time. */
 const BACKLOG_MS_MAX = 250;
 
-/** The topic that each subject's scenario reads. */
-const filled = new WeakMap<Subject, string>();
+/** Unmeasured start of a round at a fixed rate, in which the new clients open their connections. */
+const CONNECTING_SECONDS = 0.5;
+/** A slow broker ends here, with fewer gigabytes. */
+const SUSTAINED_SECONDS_MAX = 120;
+const CONSUMED_PARTITIONS = 6;
 
-async function createTopic({ subject, driver }: Context, partitions: number): Promise<string> {
+/** The topic that each subject's consumer reads. */
+const filled = new WeakMap<Subject, { readonly topic: string; readonly records: number }>();
+
+async function createTopic({ subject, driver, topicSettings = [] }: Context, partitions: number): Promise<string> {
   const topic = `bench-${randomUUID().slice(0, 8)}`;
-  await driver.ask('create', subject.bootstrap, topic, partitions, subject.pids().length);
+  await driver.ask('create', subject.bootstrap, topic, partitions, subject.cluster ? 3 : 1, ...topicSettings);
+  // The costs of creating the topic are not those of its records.
+  await comeToRest(subject);
   return topic;
 }
 
-/** Disconnects the clients of a fixed rate, and deletes all topics. */
-export async function clear({ subject, driver }: Context): Promise<void> {
-  await driver.ask('clear', subject.bootstrap);
+/** Disconnects the clients of a fixed rate, and deletes the named topics, or else all. */
+export async function clear({ subject, driver }: Context, ...topics: readonly string[]): Promise<void> {
+  if (topics.length === 0) filled.delete(subject);
+  await driver.ask('clear', subject.bootstrap, ...topics);
   await pause(200);
   await comeToRest(subject);
 }
 
-export interface ToolOptions {
-  readonly megabytes: number;
-  readonly recordBytes?: number;
-  readonly batchBytes?: number;
-  readonly tls?: boolean;
-  /** Tools that run at once and share the megabytes. */
-  readonly producers?: number;
-  /** Counts the time until the page cache is written, too. */
-  readonly untilOnDisk?: boolean;
-}
-
-function recordsOf({ scale }: Context, { megabytes, recordBytes = KILOBYTE, producers = 1 }: ToolOptions): number {
-  return producers * Math.ceil((megabytes * 1e6 * scale) / recordBytes / producers);
-}
-
-/** Runs one of Kafka's tools, and returns the seconds that it reports. */
-async function runTool(
+/** Runs a round in a topic of its own. */
+export async function withTopic(
   context: Context,
-  tool: 'produce' | 'consume',
-  options: ToolOptions,
-  more: readonly (string | number)[],
-): Promise<number> {
-  const { subject, driver } = context;
-  const tls = options.tls ? subject.tls! : undefined;
-  const wanted = recordsOf(context, options);
-  const { producers = 1 } = options;
-  const words = ['--num-records', wanted / producers, ...more];
-  if (tls !== undefined) {
-    const file = join(subject.directory, 'client.properties');
-    writeFileSync(file, `security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location=${tls.authority}\n`);
-    words.push('--command-config', file);
-  }
-  const { bootstrap } = tls ?? subject;
-  const { records, seconds } = await (producers === 1
-    ? driver.ask(tool, bootstrap, ...words)
-    : driver.ask('produce-together', bootstrap, producers, ...words));
-  if (records !== wanted) throw new Error(`the tool could ${tool} ${records} of ${wanted} records`);
-  return seconds!;
-}
-
-function write(context: Context, topic: string, options: ToolOptions): Promise<number> {
-  const { recordBytes = KILOBYTE, batchBytes } = options;
-  const settings = ['acks=all', ...(batchBytes === undefined ? [] : [`batch.size=${batchBytes}`])];
-  const words = ['--topic', topic, '--record-size', recordBytes, '--throughput', -1, '--command-property', ...settings];
-  return runTool(context, 'produce', options, words);
-}
-
-/** `ProducerPerformance`, into a new topic. */
-export async function produce(context: Context, options: ToolOptions): Promise<Figures> {
-  const topic = await createTopic(context, PARTITIONS);
-  const [seconds, { cpu, written, syncSeconds }] = await withCosts(context.subject, () =>
-    write(context, topic, options),
-  );
-  await clear(context);
-  const bytes = recordsOf(context, options) * (options.recordBytes ?? KILOBYTE);
-  return {
-    throughput: bytes / 1e6 / (seconds + (options.untilOnDisk ? syncSeconds : 0)),
-    cpu: cpu / (bytes / 1e9),
-    written: written / bytes,
-    memory: memoryOf(context.subject, 'peak'),
-  };
-}
-
-/** Writes the topic for {@link consume}, and returns its name. */
-export async function fill(context: Context, { megabytes }: ToolOptions): Promise<string> {
-  const topic = await createTopic(context, PARTITIONS);
-  await write(context, topic, { megabytes });
-  filled.set(context.subject, topic);
-  return topic;
-}
-
-/** `ConsumerPerformance`, in a new group. */
-export async function consume(context: Context, options: ToolOptions): Promise<Figures> {
-  const words = ['--topic', filled.get(context.subject)!, '--group', randomUUID()];
-  const [seconds, { cpu }] = await withCosts(context.subject, () => runTool(context, 'consume', options, words));
-  const bytes = recordsOf(context, options) * KILOBYTE;
-  return { throughput: bytes / 1e6 / seconds, cpu: cpu / (bytes / 1e9) };
-}
-
-/** Connects the producers and consumers for {@link fixedRate}, `clients` of each. */
-export async function connect(context: Context, partitions: number, clients: number): Promise<void> {
+  partitions: number,
+  round: (topic: string) => Promise<Figures>,
+): Promise<Figures> {
   const topic = await createTopic(context, partitions);
-  await context.driver.ask('connect', context.subject.bootstrap, topic, partitions, clients);
+  const figures = await round(topic);
+  await clear(context, topic);
+  return figures;
+}
+
+/** Java producers with their defaults, which send records of 1 KB as fast as they can. */
+export interface Producers {
+  readonly producers: number;
+  readonly partitions: number;
+  readonly isKeyed?: boolean;
+  readonly isEncrypted?: boolean;
+}
+
+/** Ends at the first of the two limits. */
+function write({ subject, driver }: Context, topic: string, load: Producers, seconds: number, records = 1e12) {
+  const tls = load.isEncrypted ? subject.tls! : undefined;
+  const words = [topic, load.producers, `${load.isKeyed === true}`, seconds, records, ...(tls ? [tls.authority] : [])];
+  return driver.ask('write', (tls ?? subject).bootstrap, ...words);
+}
+
+function writeRound(
+  context: Context,
+  { partitions }: Producers,
+  load: (topic: string) => Promise<Figures>,
+): Promise<Figures> {
+  const { subject, driver } = context;
+  return withTopic(context, partitions, async (topic) => {
+    const [{ records, seconds, total }, { cpu, written }] = await withCosts(subject, () => load(topic));
+    const { stored } = await driver.ask('count', subject.bootstrap, topic, partitions);
+    if (stored !== total) throw new Error(`${subject.kind} acknowledged ${total} records, but its topic has ${stored}`);
+    const bytes = total! * KILOBYTE;
+    return {
+      throughput: (records! * KILOBYTE) / 1e6 / seconds!,
+      cpu: cpu / (bytes / 1e9),
+      written: written / bytes,
+      memory: memoryOf(subject, 'peak'),
+      gigabytes: bytes / 1e9,
+    };
+  });
+}
+
+/** A burst: the time ends with the last acknowledgement. */
+export function produce(context: Context, load: Producers, seconds: number): Promise<Figures> {
+  return writeRound(context, load, (topic) => write(context, topic, load, seconds * context.scale));
+}
+
+/** The time ends when everything is on the disk. */
+export function sustain(context: Context, load: Producers, gigabytes: number): Promise<Figures> {
+  const records = Math.ceil((gigabytes * 1e9 * context.scale) / KILOBYTE);
+  return writeRound(context, load, async (topic) => {
+    const began = performance.now();
+    const sent = await whileSyncing(context.subject, () => write(context, topic, load, SUSTAINED_SECONDS_MAX, records));
+    return { ...sent, seconds: (performance.now() - began) / 1000 };
+  });
+}
+
+/** `ConsumerPerformance`, in a new group. The topic is filled once for all rounds. */
+export async function consume(context: Context, megabytes: number): Promise<Figures> {
+  const { subject, driver, scale } = context;
+  const wanted = Math.ceil((megabytes * 1e6 * scale) / KILOBYTE);
+  if ((filled.get(subject)?.records ?? 0) < wanted) {
+    const topic = await createTopic(context, CONSUMED_PARTITIONS);
+    await write(context, topic, { producers: 1, partitions: CONSUMED_PARTITIONS }, SUSTAINED_SECONDS_MAX, wanted);
+    await comeToRest(subject);
+    filled.set(subject, { topic, records: wanted });
+  }
+  const words = ['--num-records', wanted, '--topic', filled.get(subject)!.topic, '--group', randomUUID()];
+  const [{ records, seconds }, { cpu }] = await withCosts(subject, () =>
+    driver.ask('consume', subject.bootstrap, ...words),
+  );
+  if (records! < wanted) throw new Error(`the consumer read ${records} of ${wanted} records`);
+  const bytes = records! * KILOBYTE;
+  return { throughput: bytes / 1e6 / seconds!, cpu: cpu / (bytes / 1e9) };
+}
+
+/** One producer and one consumer at a fixed rate. They verify that every record arrives. */
+export function latency(context: Context, megabytesPerSecond: number, duration: number): Promise<Figures> {
+  const { subject, driver } = context;
+  const partitions = 12;
+  return withTopic(context, partitions, async (topic) => {
+    await driver.ask('connect', subject.bootstrap, topic, partitions, 1);
+    await driver.ask('rate', subject.bootstrap, megabytesPerSecond * 1e6, CONNECTING_SECONDS);
+    return fixedRate(context, megabytesPerSecond, duration);
+  });
 }
 
 /** CPU is in percent of a core. A round that falls behind has `behind` instead of latencies, which would measure its backlog. */
@@ -158,21 +174,7 @@ export async function transactions(context: Context, producers: number, duration
 
 /** Throughput is that of reading and accepting. CPU includes producing the records. */
 export async function shareGroup(context: Context, megabytes: number): Promise<Figures> {
-  const records = recordsOf(context, { megabytes, recordBytes: 1000 });
+  const records = Math.ceil(megabytes * 1000 * context.scale);
   const { seconds, cpu } = await txbench(context, 'share', '-records', `${records}`);
   return { throughput: records / 1e3 / seconds!, cpu: cpu! / (records / 1e6) };
-}
-
-/** Kills a partition's leader while librdkafka sends to it at an even rate. `gap` is in milliseconds. */
-export async function failover(context: Context): Promise<Figures> {
-  const { subject } = context;
-  const topic = await createTopic(context, 1);
-  const leader = await subject.cluster!.leader(topic, 0);
-  // Long enough for each to recover; the client also waits for its last acknowledgement.
-  const options = { t: topic, p: 1, r: 200, d: subject.kind === 'kafka' ? 18 : 7, s: 200, a: 'all' };
-  const [{ gapMs }] = await Promise.all([
-    rdload(subject.bootstrap, 'latency', options),
-    pause(3_000).then(() => leader.kill()),
-  ]);
-  return { gap: gapMs! };
 }

@@ -1,15 +1,14 @@
 /** Formats results for the terminal, with targets. */
-import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { median } from '../metrics.ts';
-import type { Results, ScenarioResult } from './results.ts';
+import type { Results } from './results.ts';
 import type { Series } from './rounds.ts';
-import { type Metric, type Scenario, scenarios, type Target } from './scenarios.ts';
+import type { Metric, Scenario, Target } from './scenarios.ts';
+import { COMPILER_SHARE_MAX } from './settling.ts';
+import { SIDE_NAMES } from './sides.ts';
 
-export const KINDS: readonly BrokerKind[] = ['chronik', 'kafka'];
-export const BROKER_NAMES: Readonly<Record<BrokerKind, string>> = { chronik: 'Chronik', kafka: 'Kafka' };
 const FIGURE_NAMES: Readonly<Record<string, string>> = { cpu: 'CPU', p999: 'p99.9' };
 
-function show(value: number, digits: number): string {
+export function show(value: number, digits: number): string {
   if (!Number.isFinite(value)) return '-';
   return value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits });
 }
@@ -27,7 +26,7 @@ export function valuesOf(series: Series | undefined, figure: string): number[] {
   return values.every(Number.isFinite) ? values : [];
 }
 
-export function roundsBehind(series: Series | undefined): number {
+function roundsBehind(series: Series | undefined): number {
   return series?.measured.filter((figures) => 'behind' in figures).length ?? 0;
 }
 
@@ -37,18 +36,20 @@ export function showFigure(series: Series | undefined, figure: string, { digits 
   return showValues(valuesOf(series, figure), digits);
 }
 
-/** A sentence for each broker whose warm-up a cap has ended. */
-export function unsettledNotes(title: string, { brokers }: ScenarioResult): string[] {
-  return KINDS.flatMap((kind) => {
-    const series = brokers[kind];
-    if (series?.unsettled === undefined) return [];
-    if (series.warmUp.length === 0) return [`${title}: ${BROKER_NAMES[kind]} was not warmed up.`];
-    const figures = series.unsettled.figures.map((name) => FIGURE_NAMES[name] ?? name).join(' and ');
-    const cap = series.unsettled.cap === 'time' ? 'time limit' : 'limit of rounds';
-    const compiler = median(valuesOf(series, 'compiler'));
-    const compiling = Number.isNaN(compiler) ? '' : ` Compiling took ${show(100 * compiler, 0)} % of its CPU.`;
-    return `${title}: ${BROKER_NAMES[kind]}'s ${figures} had not settled when the warm-up reached its ${cap}, after ${series.warmUp.length} rounds.${compiling}`;
-  });
+/** Undefined unless a cap has ended the warm-up, or the JVM was still compiling in the measured rounds. */
+export function whyUnsettled(series: Series | undefined): string | undefined {
+  if (series === undefined) return undefined;
+  const { unsettled, warmUp } = series;
+  const compiler = median(valuesOf(series, 'compiler'));
+  const reasons: string[] = [];
+  if (unsettled !== undefined) {
+    const figures = unsettled.figures.map((name) => FIGURE_NAMES[name] ?? name).join(' and ');
+    const cap = unsettled.cap === 'time' ? 'time limit' : 'limit of rounds';
+    reasons.push(`${figures} had not settled at the warm-up's ${cap}, after ${warmUp.length} rounds`);
+  }
+  if (compiler > COMPILER_SHARE_MAX && warmUp.length > 0)
+    reasons.push(`compiling took ${show(100 * compiler, 0)} % of its CPU`);
+  return reasons.length === 0 ? undefined : reasons.join('; ');
 }
 
 function judge(target: Target | undefined, chronik: number, ratio: number): [target: string, verdict: string] {
@@ -63,39 +64,42 @@ function judge(target: Target | undefined, chronik: number, ratio: number): [tar
   return [`≤ ${target.atMost}`, verdict(ratio, ratio <= target.atMost)];
 }
 
-export function textReport(
-  results: Results,
-  shown: readonly Pick<Scenario, 'name' | 'metrics' | 'settles'>[] = scenarios,
-): string {
-  const rows = [['scenario', 'figure', 'Chronik', 'Kafka', 'ratio', 'target', '']];
+/** The ratio is Chronik's figure divided by Kafka's. */
+export function textReport(results: Results, shown: readonly Pick<Scenario, 'name' | 'metrics'>[]): string {
+  const present = SIDE_NAMES.filter((side) => Object.values(results).some(({ sides }) => side in sides));
+  const rows = [['scenario', 'figure', ...present, 'ratio', 'target', '']];
   const notes: string[] = [];
-  for (const { name, metrics, settles } of shown) {
+  for (const { name, metrics } of shown) {
     const result = results[name];
     if (result === undefined) continue;
     if (result.error !== undefined) {
       notes.push(`${name} FAILED: ${result.error}`);
       continue;
     }
-    const { brokers } = result;
+    const { sides } = result;
     for (const [figure, metric] of Object.entries(metrics)) {
-      const [chronik, kafka] = KINDS.map((kind) => median(valuesOf(brokers[kind], figure))) as [number, number];
-      const [target, verdict] = judge(metric.target, chronik, chronik / kafka);
+      const chronik = median(valuesOf(sides.chronik, figure));
+      const ratio = chronik / median(valuesOf(sides.kafka, figure));
+      const [target, verdict] = judge(metric.target, chronik, ratio);
       rows.push([
         name,
         `${FIGURE_NAMES[figure] ?? figure}, ${metric.unit}`,
-        ...KINDS.map((kind) => showFigure(brokers[kind], figure, metric)),
-        show(chronik / kafka, 2),
+        ...present.map((side) => showFigure(sides[side], figure, metric)),
+        show(ratio, 2),
         target,
-        target !== '' && roundsBehind(brokers.chronik) > 0 ? 'missed' : verdict,
+        target !== '' && roundsBehind(sides.chronik) > 0 ? 'missed' : verdict,
       ]);
     }
-    if (settles.length > 0)
-      rows.push([name, 'warm-up rounds', ...KINDS.map((kind) => `${brokers[kind]?.warmUp.length ?? '-'}`), '', '', '']);
-    notes.push(...unsettledNotes(name, result));
+    for (const side of present) {
+      const why = whyUnsettled(sides[side]);
+      if (why !== undefined) notes.push(`${name}, ${side}: ${why}`);
+    }
   }
   const widths = rows[0]!.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
   const lines = rows.map((row) =>
-    row.map((cell, column) => cell[column >= 2 && column < 6 ? 'padStart' : 'padEnd'](widths[column]!)).join('  '),
+    row
+      .map((cell, column) => cell[column >= 2 && column < row.length - 1 ? 'padStart' : 'padEnd'](widths[column]!))
+      .join('  '),
   );
   return [...lines, '', ...notes].map((line) => line.trimEnd()).join('\n');
 }

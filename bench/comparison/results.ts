@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem } from 'node:os';
 import { dirname } from 'node:path';
-import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { kafkaJars } from '../../test/support/system/paths.ts';
 import type { Figures } from '../metrics.ts';
 import { clientJars } from './driver.ts';
 import type { Series } from './rounds.ts';
+import type { Side } from './sides.ts';
 
 export interface Machine {
   readonly cores: number;
@@ -18,13 +18,15 @@ export interface Machine {
 }
 
 export interface ScenarioResult {
-  readonly date: string;
+  /** The time at which its run began. */
+  readonly run: string;
   readonly machine: Machine;
   readonly scale: number;
-  readonly seconds: number;
+  /** The release of the side `before`. */
+  readonly before?: string;
   /** The machine's speed when the scenario's brokers were started. */
   readonly calibration?: Figures;
-  readonly brokers: Partial<Record<BrokerKind, Series>>;
+  readonly sides: Partial<Record<Side, Series>>;
   readonly error?: string;
 }
 

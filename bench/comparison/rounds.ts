@@ -1,8 +1,5 @@
-import type { BrokerKind } from '../../test/support/system/broker.ts';
 import type { Figures } from '../metrics.ts';
 import { unsettledFigures } from './settling.ts';
-
-export const WARM_UP_ROUNDS_MAX = 30;
 
 /** The rounds of one broker under one load. */
 export interface Series {
@@ -12,47 +9,46 @@ export interface Series {
   unsettled?: { readonly figures: readonly string[]; readonly cap: 'rounds' | 'time' };
 }
 
-export interface Plan {
-  readonly kinds: readonly BrokerKind[];
+/** A load of one broker that is repeated until it has settled. */
+export interface Exercise {
   /** The figures that must stop improving. */
   readonly settles: readonly string[];
-  readonly warmUpRoundsMax: number;
-  readonly rounds: number;
-  /** Length of a measured round, in rounds of the warm-up. */
-  readonly length: number;
-  /** Seconds until the measured rounds should be over. */
-  readonly secondsLeft: () => number;
-  readonly round: (kind: BrokerKind, length: number, label: string) => Promise<Figures>;
+  readonly roundsMax: number;
+  readonly round: (label: string) => Promise<Figures>;
 }
 
 /** Rounds that the rule needs to say anything. The time limit does not cut them. */
 const WARM_UP_ROUNDS_MIN = 6;
 
-/** Warms each broker up until it has settled or a cap is reached, then measures them in turn. */
-export async function runRounds(plan: Plan): Promise<Partial<Record<BrokerKind, Series>>> {
-  const brokers = plan.kinds.map((kind) => ({ kind, seconds: 0, series: { warmUp: [], measured: [] } as Series }));
-  for (let done = 0; ; done++) {
-    const cold = brokers
-      .map((broker) => ({ broker, figures: unsettledFigures(broker.series.warmUp, plan.settles) }))
-      .filter(({ figures }) => figures.length > 0);
-    if (cold.length === 0) break;
-    const measuring = plan.rounds * plan.length * brokers.reduce((sum, { seconds }) => sum + seconds, 0);
-    const isLate = done >= WARM_UP_ROUNDS_MIN && plan.secondsLeft() <= measuring;
-    if (done >= plan.warmUpRoundsMax || isLate) {
-      for (const { broker, figures } of cold) broker.series.unsettled = { figures, cap: isLate ? 'time' : 'rounds' };
-      break;
-    }
-    for (const { broker } of cold) {
-      const before = plan.secondsLeft();
-      broker.series.warmUp.push(await plan.round(broker.kind, 1, `warm-up ${done + 1}`));
-      // Pauses and topic changes do not grow with the length of a round.
-      broker.seconds = (before - plan.secondsLeft()) * (plan.length > 1 ? 0.7 : 1);
+/** Runs the exercises in turn, each until it has settled or a cap is reached. Returns a series for each. */
+export async function warmUp(exercises: readonly Exercise[], isLate: () => boolean): Promise<Series[]> {
+  const all = exercises.map((exercise) => ({ ...exercise, series: { warmUp: [], measured: [] } as Series }));
+  const cold = new Set(all);
+  while (cold.size > 0) {
+    for (const exercise of cold) {
+      const { settles, roundsMax, round, series } = exercise;
+      const figures = unsettledFigures(series.warmUp, settles);
+      const done = series.warmUp.length;
+      if (figures.length > 0 && done >= roundsMax) series.unsettled = { figures, cap: 'rounds' };
+      else if (figures.length > 0 && done >= WARM_UP_ROUNDS_MIN && isLate())
+        series.unsettled = { figures, cap: 'time' };
+      if (figures.length === 0 || series.unsettled !== undefined) cold.delete(exercise);
+      else series.warmUp.push(await round(`warm-up ${done + 1}`));
     }
   }
-  for (let number = 1; number <= plan.rounds; number++) {
-    // Neither broker always finds the machine as the other has left it.
-    for (const { kind, series } of number % 2 === 1 ? brokers : brokers.toReversed())
-      series.measured.push(await plan.round(kind, plan.length, `round ${number} of ${plan.rounds}`));
+  return all.map(({ series }) => series);
+}
+
+/** Returns the rounds of each side. No side always finds the machine as the same other one has left it. */
+export async function takeTurns<Side>(
+  sides: readonly Side[],
+  rounds: number,
+  round: (side: Side, label: string) => Promise<Figures>,
+): Promise<Figures[][]> {
+  const all = sides.map((side) => ({ side, measured: [] as Figures[] }));
+  for (let number = 1; number <= rounds; number++) {
+    for (const { side, measured } of number % 2 === 1 ? all : all.toReversed())
+      measured.push(await round(side, `round ${number} of ${rounds}`));
   }
-  return Object.fromEntries(brokers.map(({ kind, series }) => [kind, series]));
+  return all.map(({ measured }) => measured);
 }

@@ -1,22 +1,33 @@
-import type { BrokerKind } from '../../test/support/system/broker.ts';
+import { join } from 'node:path';
 import { calibrate } from '../calibration.ts';
 import type { Figures } from '../metrics.ts';
 import { comeToRest, withCompilerShare } from './costs.ts';
 import { Driver } from './driver.ts';
-import { type Context, clear, produce } from './loads.ts';
+import { clear } from './loads.ts';
+import { withProfile } from './profile.ts';
 import { type ScenarioResult, thisMachine } from './results.ts';
-import { runRounds } from './rounds.ts';
-import type { Scenario } from './scenarios.ts';
-import { Setup, type Subject } from './setups.ts';
+import { type Series, takeTurns, warmUp } from './rounds.ts';
+import { type Load, type Scenario, WARM_UP_SECONDS } from './scenarios.ts';
+import { Setup, type SetupName, type Subject } from './setups.ts';
+import { BROKERS, type BrokerName, SIDES, type Side } from './sides.ts';
 
 export interface RunOptions {
-  readonly kinds: readonly BrokerKind[];
+  readonly sides: readonly Side[];
+  /** The older checkout, for the side `before`. */
+  readonly before: { readonly program: string; readonly version: string } | undefined;
   readonly rounds: number;
   readonly warmUpRoundsMax: number;
   readonly scale: number;
-  /** Multiplies the time that each scenario may take. */
+  /** Multiplies the time that the warm-ups may take. */
   readonly patience: number;
+  /** The folder for CPU profiles. */
+  readonly profiles: string | undefined;
 }
+
+/** V8 has compiled the hot code within seconds, so Chronik's warm-up leaves most of the time to Kafka's. */
+const CHRONIK_WARM_UP = { roundsMax: 10, length: 0.4 };
+/** Length of the round that precedes the measured ones of a side: its broker has been idle, or had other settings. */
+const LEAD_IN_LENGTH = 0.3;
 
 export function showFigures(figures: Figures): string {
   return Object.entries(figures)
@@ -24,16 +35,17 @@ export function showFigures(figures: Figures): string {
     .join(', ');
 }
 
-/** Runs scenarios one after the other. Brokers and clients stay up for as long as the next scenario can use them. */
+/** Runs scenarios. The brokers of a setup are started and warmed up once, for all of its scenarios. */
 export class Run {
   readonly #options: RunOptions;
+  readonly #date = new Date().toISOString();
   readonly #began = performance.now();
-  /** Seconds from the start at which the current scenario should end. Time that one leaves goes to the next. */
+  /** Seconds from the start at which the current setup should be done. */
   #due = 0;
   #driver: Driver | undefined;
   #setup: Setup | undefined;
-  #subjects: Subject[] = [];
-  #calibration: Figures | undefined;
+  readonly #subjects = new Map<BrokerName, Subject>();
+  #isClosed = false;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -47,96 +59,125 @@ export class Run {
     console.error(`${new Date(this.#elapsed * 1000).toISOString().slice(11, 19)} ${line}`);
   };
 
-  /** A failure is part of the result. The next scenario then gets new brokers and clients. */
-  async measure(scenario: Scenario): Promise<ScenarioResult> {
-    const began = this.#elapsed;
-    this.#due += scenario.seconds * this.#options.patience;
-    this.log(`${scenario.name}: ${scenario.title}`);
-    let outcome: Pick<ScenarioResult, 'brokers' | 'error'>;
-    try {
-      outcome = { brokers: await this.#rounds(scenario) };
-    } catch (error) {
-      outcome = { brokers: {}, error: (error as Error).message };
-      this.log(`${scenario.name} FAILED: ${outcome.error}`);
-      for (const subject of this.#subjects) console.error(`the log of ${subject.kind}:\n${subject.logTail()}`);
-      await this.close();
+  /** Calls `onResult` after each scenario. A failure is part of the result, and the run continues. */
+  async measure(chosen: readonly Scenario[], onResult: (name: string, result: ScenarioResult) => void): Promise<void> {
+    const possible = chosen.filter((scenario) => this.#sidesOf(scenario).length > 0);
+    for (const [name, group] of Map.groupBy(possible, ({ setup }) => setup)) {
+      const calibration = await calibrate(Math.min(1, this.#options.scale));
+      const warming = this.#prepare(name, group);
+      for (const scenario of group) {
+        let outcome: Pick<ScenarioResult, 'sides' | 'error'>;
+        try {
+          outcome = { sides: await this.#rounds(scenario, await warming) };
+        } catch (error) {
+          outcome = { sides: {}, error: (error as Error).message };
+          await this.#recover(scenario.name, error);
+        }
+        if (this.#isClosed) return;
+        const { scale, before } = this.#options;
+        const facts = { run: this.#date, machine: thisMachine(), scale, calibration };
+        onResult(scenario.name, { ...facts, ...(before && { before: before.version }), ...outcome });
+      }
+      for (const { bootstrap } of this.#subjects.values()) await this.#driver?.ask('leave', bootstrap).catch(() => {});
+      this.#subjects.clear();
+      await this.#setup?.close();
     }
-    return {
-      date: new Date().toISOString().slice(0, 10),
-      machine: thisMachine(),
-      scale: this.#options.scale,
-      seconds: Math.round(this.#elapsed - began),
-      ...(this.#calibration === undefined ? {} : { calibration: this.#calibration }),
-      ...outcome,
-    };
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     this.#driver?.close();
-    this.#driver = undefined;
-    await this.#closeSetup();
-  }
-
-  async #closeSetup(): Promise<void> {
-    for (const { bootstrap } of this.#subjects.splice(0)) await this.#driver?.ask('leave', bootstrap);
     await this.#setup?.close();
-    this.#setup = undefined;
   }
 
-  /** Compiles the producer's code against a broker of its own, so that a cold client does not slow the first rounds. */
-  async #startDriver(): Promise<Driver> {
-    const driver = new Driver();
-    this.#driver = driver;
-    if (this.#options.warmUpRoundsMax === 0) return driver;
-    this.#setup = new Setup('new node', this.log);
-    const subject = await this.#setup.start('chronik');
-    this.#subjects = [subject];
-    for (let round = 0; round < 3; round++)
-      await produce({ subject, driver, scale: this.#options.scale }, { megabytes: 200 });
-    await this.#closeSetup();
-    return driver;
+  #sidesOf({ sides }: Scenario): Side[] {
+    return sides.filter((side) => this.#options.sides.includes(side));
   }
 
-  async #rounds(scenario: Scenario): Promise<ScenarioResult['brokers']> {
-    const { kinds, scale, warmUpRoundsMax } = this.#options;
-    const driver = this.#driver ?? (await this.#startDriver());
-    const contexts = new Map<BrokerKind, Context>();
-    if (this.#setup?.name === scenario.setup) {
-      for (const subject of this.#subjects) await clear({ subject, driver, scale });
-    } else {
-      await this.#closeSetup();
-      this.#calibration = await calibrate(Math.min(1, scale));
-      const setup = new Setup(scenario.setup, this.log);
-      this.#setup = setup;
-      for (const kind of kinds) {
-        const subject = await setup.start(kind);
-        this.#subjects.push(subject);
-        this.log(`  ${kind.padEnd(7)} started`);
-        await comeToRest(subject);
-      }
-    }
-    for (const subject of this.#subjects) {
-      const context = { subject, driver, scale };
-      contexts.set(subject.kind, context);
-      if (scenario.prepare === undefined) continue;
-      await scenario.prepare(context);
-      this.log(`  ${subject.kind.padEnd(7)} prepared`);
+  /** Starts the brokers and warms them up. Returns the rounds of each load and broker. */
+  async #prepare(name: SetupName, group: readonly Scenario[]): Promise<Map<Load, Map<BrokerName, Series>>> {
+    const { before, patience, warmUpRoundsMax } = this.#options;
+    const warmUntil = this.#due + WARM_UP_SECONDS[name] * patience;
+    this.#due = group.reduce((sum, { seconds }) => sum + seconds, warmUntil);
+    const uses = (scenario: Scenario, broker: BrokerName): boolean =>
+      this.#sidesOf(scenario).some((side) => SIDES[side].broker === broker);
+    this.#setup = new Setup(name, this.log);
+    for (const broker of BROKERS.filter((each) => group.some((scenario) => uses(scenario, each)))) {
+      const program = broker === 'before' ? before!.program : undefined;
+      const subject = await this.#setup.start(broker === 'kafka' ? 'kafka' : 'chronik', program);
+      this.#subjects.set(broker, subject);
+      this.log(`${name}: ${broker} started`);
       await comeToRest(subject);
     }
-    const roundsMax = scenario.settles.length === 0 ? 1 : (scenario.sustained?.rounds ?? Number.POSITIVE_INFINITY);
-    return runRounds({
-      kinds,
-      settles: scenario.settles,
-      warmUpRoundsMax,
-      rounds: Math.min(this.#options.rounds, roundsMax),
-      length: scenario.sustained?.length ?? 1,
-      secondsLeft: () => this.#due - this.#elapsed,
-      round: async (kind, length, label) => {
-        const context = { ...contexts.get(kind)!, scale: scale * length };
-        const figures = await withCompilerShare(context.subject, () => scenario.round(context));
-        this.log(`  ${kind.padEnd(7)} ${label}: ${showFigures(figures)}`);
-        return figures;
-      },
+    const exercises = [...this.#subjects.keys()].flatMap((broker) => {
+      const warmed = group.filter((scenario) => scenario.warmUp !== undefined && uses(scenario, broker));
+      const { roundsMax, length } = broker === 'kafka' ? { roundsMax: warmUpRoundsMax, length: 1 } : CHRONIK_WARM_UP;
+      return [...Map.groupBy(warmed, (scenario) => scenario.warmUp!)].map(([load, [first]]) => ({
+        load,
+        broker,
+        settles: load.settles,
+        roundsMax: Math.min(roundsMax, warmUpRoundsMax),
+        round: (label: string) =>
+          this.#round(broker, load.round, length, `${first!.name}, ${label}`).catch(async (error) => {
+            // The time limit ends a load that fails again and again, and its measured rounds report that.
+            if (this.#isClosed) throw error;
+            await this.#recover(`the warm-up of ${first!.name}`, error);
+            return { failed: 1 };
+          }),
+      }));
     });
+    const series = await warmUp(exercises, () => this.#elapsed >= warmUntil);
+    const warm = new Map<Load, Map<BrokerName, Series>>();
+    for (const [at, { load, broker }] of exercises.entries())
+      warm.set(load, (warm.get(load) ?? new Map()).set(broker, series[at]));
+    return warm;
+  }
+
+  async #rounds(scenario: Scenario, warm: Map<Load, Map<BrokerName, Series>>): Promise<ScenarioResult['sides']> {
+    const { name, once, warmUp: load } = scenario;
+    const { rounds, profiles, warmUpRoundsMax } = this.#options;
+    const sides = this.#sidesOf(scenario);
+    const round = once ?? load!.round;
+    if (once === undefined && warmUpRoundsMax > 0)
+      for (const side of sides) await this.#round(side, round, LEAD_IN_LENGTH, `${name}, lead-in`);
+    const measured = await takeTurns(sides, once === undefined ? rounds : 1, (side, label) => {
+      const measure = (): Promise<Figures> => this.#round(side, round, 1, `${name}, ${label}`);
+      const subject = this.#subjects.get(SIDES[side].broker)!;
+      if (profiles === undefined || subject.kind === 'kafka') return measure();
+      return withProfile(subject, join(profiles, `${name}-${side}.cpuprofile`), measure);
+    });
+    return Object.fromEntries(
+      sides.map((side, at) => {
+        const warmed = load && warm.get(load)!.get(SIDES[side].broker);
+        return [side, { warmUp: [], ...warmed, measured: measured[at] }];
+      }),
+    );
+  }
+
+  async #round(side: Side, round: Load['round'], length: number, label: string): Promise<Figures> {
+    if (this.#isClosed) throw new Error('the run was interrupted');
+    const { broker, topicSettings } = SIDES[side];
+    const subject = this.#subjects.get(broker)!;
+    // The buffers of 16 producers take up to 512 MB.
+    this.#driver ??= new Driver('2G');
+    const context = { subject, topicSettings, driver: this.#driver, scale: this.#options.scale * length };
+    const figures = await withCompilerShare(subject, () => round(context));
+    this.log(`  ${side.padEnd(8)} ${label}: ${showFigures(figures)}`);
+    return figures;
+  }
+
+  /** Keeps the brokers, which are warm, and removes what the failed round has left. The clients are replaced if they fail. */
+  async #recover(what: string, error: unknown): Promise<void> {
+    if (this.#isClosed) return;
+    this.log(`${what} FAILED: ${(error as Error).message}`);
+    for (const [broker, subject] of this.#subjects) {
+      console.error(`the log of ${broker}:\n${subject.logTail()}`);
+      try {
+        if (this.#driver !== undefined) await clear({ subject, driver: this.#driver, scale: 1 });
+      } catch {
+        this.#driver?.close();
+        this.#driver = undefined;
+      }
+    }
   }
 }

@@ -1,20 +1,10 @@
 import { pause } from '../../test/support/system/expect.ts';
 import type { Figures } from '../metrics.ts';
 import { memoryOf } from './costs.ts';
-import { LIMITED_BYTES_PER_SECOND } from './limited-disk.ts';
-import {
-  type Context,
-  connect,
-  consume,
-  failover,
-  fill,
-  fixedRate,
-  produce,
-  shareGroup,
-  type ToolOptions,
-  transactions,
-} from './loads.ts';
+import { type Context, consume, latency, type Producers, produce, shareGroup, sustain, transactions } from './loads.ts';
+import { failover, moves, trickle } from './replication-loads.ts';
 import type { SetupName } from './setups.ts';
+import type { Side } from './sides.ts';
 
 /** A bound for Chronik's figure divided by Apache Kafka's, or for Chronik's own. Only the terminal shows it. */
 export type Target = { readonly atLeast: number } | { readonly atMost: number } | { readonly figureAtMost: number };
@@ -25,185 +15,199 @@ export interface Metric {
   readonly target?: Target;
 }
 
+export interface Load {
+  /** The figures that must stop improving in the warm-up. */
+  readonly settles: readonly string[];
+  readonly round: (context: Context) => Promise<Figures>;
+}
+
 export interface Scenario {
   readonly name: string;
   readonly title: string;
   readonly setup: SetupName;
-  /** Its share of the run's time, with both brokers and their start. The warm-up ends early to keep it. */
-  readonly seconds: number;
+  readonly sides: readonly Side[];
   readonly metrics: Readonly<Record<string, Metric>>;
-  /** The figures that must stop improving. Without any, there is no warm-up and a single round. */
-  readonly settles: readonly string[];
-  /** Fewer and longer measured rounds: each is `length` times a round of the warm-up. */
-  readonly sustained?: { readonly rounds: number; readonly length: number };
-  readonly prepare?: (context: Context) => Promise<unknown>;
-  readonly round: (context: Context) => Promise<Figures>;
+  /** About the time of its measured rounds, for which the warm-up leaves room. */
+  readonly seconds: number;
+  /** The load that warms the brokers up for it. Scenarios that have the same one share the warm-up. */
+  readonly warmUp?: Load;
+  /** Measured once with this, instead of in several rounds of the load above. */
+  readonly once?: Load['round'];
+  /** It runs only when it is named, and is not published. */
+  readonly isExtra?: true;
 }
+
+/** Seconds for the start of the brokers and their warm-up. Time that one setup leaves goes to the next. */
+export const WARM_UP_SECONDS: Readonly<Record<SetupName, number>> = {
+  'new node': 25,
+  'growing cluster': 60,
+  'limited disk': 90,
+  'one node': 330,
+  'three nodes': 480,
+};
 
 const THROUGHPUT: Metric = { unit: 'MB/s', digits: 0 };
-const CPU: Metric = { unit: 's/GB', digits: 2 };
+const CPU: Metric = { unit: 's/GB', digits: 1 };
+const LOAD: Metric = { unit: '% of a core', digits: 0 };
 const LATENCY: Metric = { unit: 'ms', digits: 1 };
-const WRITTEN: Metric = { unit: 'bytes per byte', digits: 2 };
 const MEMORY: Metric = { unit: 'MB', digits: 0 };
-const UNTHROTTLED = {
-  setup: 'one node',
-  settles: ['throughput', 'cpu'],
-  metrics: { throughput: THROUGHPUT, cpu: CPU },
-} as const;
-const PRODUCE_TARGETS = {
-  throughput: { ...THROUGHPUT, target: { atLeast: 1.2 } },
-  cpu: { ...CPU, target: { atMost: 0.6 } },
-};
-const RATE_METRICS = {
-  p50: LATENCY,
-  p99: { ...LATENCY, target: { atMost: 1 } },
-  p999: LATENCY,
-  cpu: { unit: '% of a core', digits: 0 },
-};
-const RATE_SECONDS = 5;
-/** MB/s. With more requests, three JVMs and the clients use up two cores. */
-const CLUSTER_RATE = 3;
+const VOLUME: Metric = { unit: 'GB', digits: 1 };
+const PRODUCED = { throughput: THROUGHPUT, cpu: CPU, written: { unit: 'bytes per byte', digits: 1 } };
 
-function producing(options: ToolOptions): Pick<Scenario, 'round'> {
-  return { round: (context) => produce(context, options) };
+const DEFAULTS: readonly Side[] = ['chronik', 'kafka'];
+const ALL_SETTINGS: readonly Side[] = [...DEFAULTS, 'caching', 'flushing'];
+const ONE: Producers = { producers: 1, partitions: 6 };
+const MANY: Producers = { producers: 16, partitions: 48, isKeyed: true };
+/** Six times Kafka's heap, which is the larger memory limit of the two. */
+const SUSTAINED_GIGABYTES = 6;
+
+function unthrottled(round: Load['round']): Load {
+  return { settles: ['throughput', 'cpu'], round };
 }
 
-function consuming(options: ToolOptions): Pick<Scenario, 'prepare' | 'round'> {
-  return { prepare: (context) => fill(context, options), round: (context) => consume(context, options) };
-}
-
-function rate(megabytesPerSecond: number, seconds: number): Scenario {
-  return {
-    name: `rate-${megabytesPerSecond}`,
-    title: `${megabytesPerSecond} MB/s, 100 partitions, 4 producers, 4 consumers`,
-    setup: 'one node',
-    seconds,
-    metrics: RATE_METRICS,
-    // The higher percentiles of a short round vary too much to show a trend.
-    settles: ['cpu', 'p50'],
-    prepare: (context) => connect(context, 100, 4),
-    round: (context) => fixedRate(context, megabytesPerSecond, RATE_SECONDS),
-  };
-}
-
-function limitedDisk(name: string, producers: number): Scenario {
+function burst(name: string, setup: SetupName, producers: Producers, seconds: number): Scenario {
   return {
     name,
-    title: `produce 1 KB to a disk of ${LIMITED_BYTES_PER_SECOND / 1e6} MB/s, ${producers === 1 ? '1 producer' : `${producers} producers`}`,
-    setup: 'limited disk',
-    seconds: 400,
-    metrics: { throughput: { ...THROUGHPUT, target: { atLeast: 0.85 } }, written: WRITTEN },
-    // The disk sets the pace long before the CPU has settled, so the CPU is not reported.
-    settles: ['throughput'],
-    sustained: { rounds: 3, length: 8 },
-    ...producing({ megabytes: 500, producers, untilOnDisk: true }),
+    title: `${setup}, ${producers.producers === 1 ? '1 producer' : `${producers.producers} producers`}`,
+    setup,
+    sides: ALL_SETTINGS,
+    metrics: PRODUCED,
+    seconds: 14 * seconds + 36,
+    warmUp: unthrottled((context) => produce(context, producers, seconds)),
   };
 }
 
-/** In the order of a run. Those of a setup are adjacent, because they share its brokers. */
+function fixedRate(name: string, setup: SetupName, megabytesPerSecond: number): Scenario {
+  return {
+    name,
+    title: `${setup}, ${megabytesPerSecond} MB/s to a consumer`,
+    setup,
+    sides: DEFAULTS,
+    metrics: { p50: LATENCY, p99: LATENCY, cpu: LOAD },
+    seconds: 50,
+    // The higher percentiles of a short round vary too much to show a trend.
+    warmUp: { settles: ['cpu', 'p50'], round: (context) => latency(context, megabytesPerSecond, 4) },
+  };
+}
+
+const oneProducer = burst('produce-1', 'one node', ONE, 3);
+const steady: Load = { settles: ['cpu'], round: (context) => trickle(context, 500, 3) };
+const ONE_NODE = { setup: 'one node', sides: DEFAULTS, metrics: { throughput: THROUGHPUT, cpu: CPU } } as const;
+
+/** In the order of a run. Those of a setup are adjacent. Kafka's cluster is last, so that it gets all time left. */
 export const scenarios: readonly Scenario[] = [
   {
-    name: 'first-minute',
-    title: 'first minute',
+    name: 'start',
+    title: 'a new node',
     setup: 'new node',
-    seconds: 40,
-    metrics: { start: { unit: 'ms', digits: 0 }, memory: MEMORY, throughput: THROUGHPUT, cpu: CPU },
-    settles: [],
-    round: async (context) => {
-      await pause(3_000 * context.scale);
-      const memory = memoryOf(context.subject, 'now');
-      const { throughput, cpu } = await produce(context, { megabytes: 500 });
-      return { start: context.subject.startMs!, memory, throughput: throughput!, cpu: cpu! };
+    sides: DEFAULTS,
+    metrics: { start: { unit: 'ms', digits: 0 }, memory: MEMORY },
+    seconds: 5,
+    once: async ({ subject, scale }) => {
+      await pause(2_000 * scale);
+      return { start: subject.startMs!, memory: memoryOf(subject, 'now') };
     },
   },
   {
-    ...UNTHROTTLED,
-    name: 'produce-1k',
-    title: 'produce 1 KB',
-    seconds: 200,
-    metrics: { ...PRODUCE_TARGETS, written: { ...WRITTEN, target: { figureAtMost: 1.2 } }, memory: MEMORY },
-    ...producing({ megabytes: 500 }),
+    name: 'steady',
+    title: 'three nodes, 500 records a second without linger',
+    setup: 'growing cluster',
+    sides: ['chronik', 'before'],
+    metrics: { cpu: LOAD },
+    seconds: 45,
+    warmUp: steady,
   },
   {
-    ...UNTHROTTLED,
-    name: 'produce-100b',
-    title: 'produce 100 B',
-    seconds: 110,
-    metrics: PRODUCE_TARGETS,
-    ...producing({ megabytes: 200, recordBytes: 100 }),
+    name: 'single',
+    title: 'three idle nodes, a single record',
+    setup: 'growing cluster',
+    sides: ['chronik', 'before'],
+    metrics: { appends: { unit: 'messages', digits: 1, target: { figureAtMost: 2.05 } } },
+    seconds: 15,
+    once: (context) => trickle(context, 6, 4),
   },
   {
-    ...UNTHROTTLED,
-    name: 'produce-batches',
-    title: 'produce 1 KB in batches of 512 KB',
-    seconds: 110,
-    metrics: PRODUCE_TARGETS,
-    ...producing({ megabytes: 500, batchBytes: 512 << 10 }),
+    name: 'moves',
+    title: 'a fourth node joins three',
+    setup: 'growing cluster',
+    sides: ['chronik'],
+    metrics: {
+      normal: LATENCY,
+      moving: LATENCY,
+      ratio: { unit: 'times', digits: 1, target: { figureAtMost: 2 } },
+      copied: THROUGHPUT,
+    },
+    seconds: 60,
+    once: moves,
   },
   {
-    ...UNTHROTTLED,
+    name: 'limited-disk',
+    title: 'sustained, on a limited disk',
+    setup: 'limited disk',
+    sides: DEFAULTS,
+    metrics: { throughput: THROUGHPUT, gigabytes: VOLUME },
+    seconds: 170,
+    // The disk sets the pace long before the CPU has settled, so the CPU is not reported.
+    warmUp: { settles: ['throughput'], round: (context) => sustain(context, ONE, 0.4) },
+    once: (context) => sustain(context, ONE, SUSTAINED_GIGABYTES),
+  },
+  oneProducer,
+  burst('produce-16', 'one node', MANY, 3),
+  {
+    ...ONE_NODE,
+    name: 'tls',
+    title: 'one node, 1 producer with TLS',
+    seconds: 35,
+    warmUp: unthrottled((context) => produce(context, { ...ONE, isEncrypted: true }, 3)),
+  },
+  {
+    ...ONE_NODE,
     name: 'consume',
-    title: 'consume 1 KB',
-    seconds: 80,
-    metrics: { throughput: THROUGHPUT, cpu: PRODUCE_TARGETS.cpu },
-    ...consuming({ megabytes: 1_500 }),
+    title: 'one node, 1 consumer',
+    seconds: 25,
+    warmUp: unthrottled((context) => consume(context, 1_200)),
   },
-  // The higher rate first: it warms the code that both use sooner.
-  rate(30, 180),
-  rate(10, 160),
+  fixedRate('latency', 'one node', 10),
   {
-    ...UNTHROTTLED,
+    name: 'sustained',
+    title: 'sustained',
+    setup: 'one node',
+    sides: [...DEFAULTS, 'caching'],
+    metrics: { ...PRODUCED, memory: MEMORY, gigabytes: VOLUME },
+    seconds: 120,
+    warmUp: oneProducer.warmUp!,
+    once: (context) => sustain(context, ONE, SUSTAINED_GIGABYTES),
+  },
+  {
+    ...ONE_NODE,
     name: 'transactions',
     title: 'transactions of 10 records, 32 producers',
-    seconds: 130,
     metrics: { throughput: { unit: 'per second', digits: 0 }, cpu: { unit: 'ms each', digits: 2 } },
-    round: (context) => transactions(context, 32, 3),
+    seconds: 40,
+    warmUp: unthrottled((context) => transactions(context, 32, 3)),
+    isExtra: true,
   },
   {
-    ...UNTHROTTLED,
+    ...ONE_NODE,
     name: 'share-group',
-    title: 'share group of 4 members, 1 KB',
-    seconds: 110,
-    round: (context) => shareGroup(context, 300),
+    title: 'share group of 4 members',
+    seconds: 40,
+    warmUp: unthrottled((context) => shareGroup(context, 300)),
+    isExtra: true,
   },
-  {
-    ...UNTHROTTLED,
-    name: 'tls-produce',
-    title: 'produce 1 KB with TLS',
-    seconds: 120,
-    ...producing({ megabytes: 300, tls: true }),
-  },
-  {
-    ...UNTHROTTLED,
-    name: 'tls-consume',
-    title: 'consume 1 KB with TLS',
-    seconds: 80,
-    ...consuming({ megabytes: 800, tls: true }),
-  },
-  {
-    name: 'three-nodes',
-    title: `three nodes, ${CLUSTER_RATE} MB/s, 12 partitions, 1 producer, 1 consumer`,
-    setup: 'three nodes',
-    seconds: 290,
-    metrics: { ...RATE_METRICS, cpu: { ...RATE_METRICS.cpu, target: { atMost: 0.5 } } },
-    settles: ['cpu', 'p50'],
-    prepare: async (context) => {
-      await connect(context, 12, 1);
-      // At the low rate alone, the compilers would need many minutes to find the hot code.
-      await fixedRate(context, 3 * CLUSTER_RATE, context.subject.kind === 'kafka' ? 80 : 15);
-    },
-    round: (context) => fixedRate(context, CLUSTER_RATE, RATE_SECONDS),
-  },
+  burst('cluster-1', 'three nodes', ONE, 5),
+  burst('cluster-16', 'three nodes', MANY, 5),
+  // With more requests, three JVMs and the clients use up two cores.
+  fixedRate('cluster-latency', 'three nodes', 3),
   {
     name: 'failover',
-    title: 'kill -9 of a leader among three nodes',
+    title: '`kill -9` of a leader',
     setup: 'three nodes',
-    seconds: 30,
+    sides: DEFAULTS,
     metrics: { gap: { unit: 'ms', digits: 0 } },
-    settles: [],
-    round: failover,
+    seconds: 30,
+    once: failover,
   },
-  // Last, because their measured rounds take as long as they take.
-  limitedDisk('limited-disk-4', 4),
-  limitedDisk('limited-disk', 1),
 ];
+
+export const published = scenarios.filter(({ isExtra }) => isExtra === undefined);

@@ -7,7 +7,7 @@ import { settingsOf } from '../../test/support/system/settings.ts';
 import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { mountLimitedDisk, verifyLimit } from './limited-disk.ts';
 
-export type SetupName = 'new node' | 'one node' | 'limited disk' | 'three nodes';
+export type SetupName = 'new node' | 'one node' | 'limited disk' | 'three nodes' | 'growing cluster';
 
 /** A running broker or cluster. */
 export interface Subject {
@@ -23,8 +23,7 @@ export interface Subject {
 }
 
 /** How a broker differs from the usual one. */
-export interface Changes {
-  /** Used instead of the chronik-server of this checkout. */
+interface Changes {
   readonly program?: string | undefined;
   readonly settings?: Readonly<Record<string, string>>;
 }
@@ -50,9 +49,10 @@ export class Setup {
     this.#log = log;
   }
 
-  start(kind: BrokerKind, changes: Changes = {}): Promise<Subject> {
+  /** `program` is used instead of the chronik-server of this checkout. */
+  start(kind: BrokerKind, program?: string): Promise<Subject> {
     if (this.#closing !== undefined) throw new Error('the run was interrupted');
-    this.#starting = this.#start(kind, changes);
+    this.#starting = this.#start(kind, { program });
     return this.#starting;
   }
 
@@ -66,6 +66,8 @@ export class Setup {
         return this.#nodeWithTls(kind, path, changes);
       case 'three nodes':
         return this.#cluster(kind, path, changes);
+      case 'growing cluster':
+        return this.#cluster(kind, path, { ...changes, settings: { 'balancer.delay.ms': '2000' } }, 1);
       case 'limited disk': {
         const disk = mountLimitedDisk(path, (undo) => this.#undo.push(undo));
         const { direct, buffered } = verifyLimit(disk);
@@ -121,9 +123,9 @@ export class Setup {
     return { ...(await this.#node(kind, directory, { ...changes, settings }, port)), tls };
   }
 
-  async #cluster(kind: BrokerKind, directory: string, changes: Changes): Promise<Subject> {
+  async #cluster(kind: BrokerKind, directory: string, changes: Changes, joiners = 0): Promise<Subject> {
     const settings = { ...promptDeletion(kind), ...changes.settings };
-    const cluster = await Cluster.plan({ kind, directory, settings, startTimeoutMs: 180_000 });
+    const cluster = await Cluster.plan({ kind, directory, settings, joiners, startTimeoutMs: 180_000 });
     for (const node of cluster.nodes) node.program = changes.program;
     this.#undo.push(() => cluster.killAll());
     await cluster.launch();

@@ -25,19 +25,24 @@ export async function countDuring(
   return { ...Object.fromEntries(Object.keys(after).map((name) => [name, after[name]! - before[name]!])), systemCalls };
 }
 
+/** Reads the node's metrics, and returns a function for the sum of those whose name, without `chronik_`, has a start. */
+export async function metricsOf({ address }: ClusterNode): Promise<(start: string) => number> {
+  const metrics = await (await fetch(`http://${address.host}:${address.kafkaPort + 1000}/metrics`)).text();
+  return (start) => {
+    const found = [...metrics.matchAll(new RegExp(`^chronik_${start}.* (\\S+)$`, 'gm'))];
+    return found.reduce((sum, [, value]) => sum + Number(value), 0);
+  };
+}
+
 async function totals(nodes: readonly ClusterNode[], folder: string): Promise<Figures> {
   const sums: Record<string, number> = {};
-  for (const { pid, address } of nodes) {
-    const metrics = await (await fetch(`http://${address.host}:${address.kafkaPort + 1000}/metrics`)).text();
-    const sum = (start: string): number =>
-      [...metrics.matchAll(new RegExp(`^chronik_${start}.* (\\S+)$`, 'gm'))].reduce(
-        (all, [, one]) => all + Number(one),
-        0,
-      );
+  for (const node of nodes) {
+    const { pid } = node;
+    const sum = await metricsOf(node);
     const counts = {
       ...(await probed(pid, folder)),
       batches: sum('raft_log_last_index') / nodes.length,
-      appends: sum('raft_rpc_calls_total.*"append_entries"'),
+      appends: sum('raft_append_entries_sent_total'),
       messages: sum('raft_rpc_calls_total'),
       walCommits: sum('wal_sync_duration_seconds_count'),
       cpuMs: cpuSeconds(pid) * 1_000,

@@ -4,14 +4,12 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -48,16 +46,13 @@ public final class Driver {
 
   private static String run(String command, String bootstrap, String[] words) throws Exception {
     switch (command) {
-      case "produce": return produce(1, withServer(bootstrap, words));
-      case "produce-together":
-        return produce(Integer.parseInt(words[0]), withServer(bootstrap, Arrays.copyOfRange(words, 1, words.length)));
+      case "produce": return produce(withServer(bootstrap, words));
       case "consume": return consume(withServer(bootstrap, words));
       case "rate": return rates.get(bootstrap).round(Integer.parseInt(words[0]), Double.parseDouble(words[1]));
       case "write":
-        // A fifth word names a topic that is read meanwhile.
-        try (var producers = new Producers(bootstrap, words[0], Integer.parseInt(words[1]), Boolean.parseBoolean(words[2]))) {
-          double seconds = Double.parseDouble(words[3]);
-          return words.length > 4 ? producers.writeAndRead(seconds, words[4]) : producers.write(seconds);
+        // A sixth word names the certificate of the authority, for TLS.
+        try (var producers = new Producers(bootstrap, words[0], Integer.parseInt(words[1]), Boolean.parseBoolean(words[2]), words.length > 5 ? words[5] : null)) {
+          return producers.write(Double.parseDouble(words[3]), Long.parseLong(words[4]));
         }
       case "count": return "{\"stored\":" + count(admin(bootstrap), words[0], Integer.parseInt(words[1])) + "}";
       case "create": create(admin(bootstrap), words); break;
@@ -113,29 +108,12 @@ public final class Driver {
     return all;
   }
 
-  /** Runs the tool several times at once. The result has the records of all, and the time of the slowest. */
-  private static String produce(int producers, String[] options) throws Exception {
-    Callable<Void> tool = () -> { ProducerPerformance.main(options); return null; };
-    String output = printedBy(() -> {
-      var threads = Executors.newFixedThreadPool(producers);
-      try {
-        for (var result : threads.invokeAll(Collections.nCopies(producers, tool))) result.get();
-      } finally {
-        threads.shutdown();
-      }
-      return null;
-    });
-    // Only a summary has percentiles. It counts acknowledged records.
-    var summaries = Pattern.compile("(\\d+) records sent, ([\\d.]+) records/sec.*99\\.9th").matcher(output).results().toList();
-    if (summaries.size() != producers) throw new IllegalStateException("ProducerPerformance printed no summary: " + output);
-    long records = 0;
-    double seconds = 0;
-    for (var summary : summaries) {
-      long sent = Long.parseLong(summary.group(1));
-      records += sent;
-      seconds = Math.max(seconds, sent / Double.parseDouble(summary.group(2)));
-    }
-    return "{\"records\":" + records + ",\"seconds\":" + seconds + "}";
+  private static String produce(String[] options) throws Exception {
+    String output = printedBy(() -> { ProducerPerformance.main(options); return null; });
+    // Only the summary has percentiles. It counts acknowledged records.
+    var summary = Pattern.compile("(\\d+) records sent, .*99\\.9th").matcher(output);
+    if (!summary.find()) throw new IllegalStateException("ProducerPerformance printed no summary: " + output);
+    return "{\"records\":" + summary.group(1) + "}";
   }
 
   private static String consume(String[] options) throws Exception {

@@ -4,50 +4,75 @@ import { test } from 'node:test';
 import type { Results } from '../../bench/comparison/results.ts';
 
 // These modules wait while they are loaded, so the test needs a process of its own.
-const { withFigures } = await import('../../bench/comparison/page.ts');
+const { publishedFiles } = await import('../../bench/comparison/page.ts');
 const { textReport } = await import('../../bench/comparison/report.ts');
 const { thisMachine } = await import('../../bench/comparison/results.ts');
-const { scenarios } = await import('../../bench/comparison/scenarios.ts');
-const page = readFileSync(new URL('../../docs/performance.md', import.meta.url), 'utf8');
+const { published } = await import('../../bench/comparison/scenarios.ts');
 
-/** Every figure of both brokers is 1, 2 and 6 in three rounds. */
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const pageOf = (results: Results): string => publishedFiles(results, read)['docs/performance.md']!;
+
+/** Every figure of every side is 1, 2 and 6 in three rounds. */
 function completeResults(): Results {
-  const machine = thisMachine();
+  const facts = { run: '2026-01-01T10:00', machine: thisMachine(), scale: 1, before: '0.4.0' };
+  const calibration = { writer: 400, 'sync.p50': 1 };
   return Object.fromEntries(
-    scenarios.map(({ name, metrics }) => {
+    published.map(({ name, metrics, sides }) => {
       const series = () => ({
         warmUp: [{}],
         measured: [1, 2, 6].map((value) => Object.fromEntries(Object.keys(metrics).map((figure) => [figure, value]))),
       });
-      const brokers = { chronik: series(), kafka: series() };
-      return [name, { date: '2026-01-01', machine, scale: 1, seconds: 1, brokers }];
+      return [name, { ...facts, calibration, sides: Object.fromEntries(sides.map((side) => [side, series()])) }];
     }),
   );
 }
 
-test('the page gets medians with their range, keeps its own text, and has no targets', () => {
+test('the pages get medians, keep their own text, and have no targets', () => {
   const results = completeResults();
-  const written = withFigures(`before\n${page}after\n`, results);
-  assert.match(written, /^before\n.*\| produce 1 KB \| 2 \(1–6\) \| 2 \(1–6\) \| 2\.00 \(1\.00–6\.00\) .*after\n$/s);
-  assert.equal(withFigures(written, results), written);
-  assert.doesNotMatch(written, /missed|target/);
-  assert.match(textReport(results), /missed/);
+  const files = publishedFiles(results, (path) => `before\n${read(path)}after\n`);
+  const page = files['docs/performance.md']!;
+  assert.match(page, /^before\n.*one node, 1 producer\*\*, MB\/s \| 2 \(1–6\) \| 2 \(1–6\) \| neither .*after\n$/s);
+  assert.match(page, /from one run on 2026-01-01\.\n.*had settled under every load/s);
+  assert.match(page, /1\.00 of release 0\.4\.0/);
+  assert.match(files['README.md']!, /\| Start to first response \| 2 ms \| 2 ms \|/);
+  assert.deepEqual(
+    publishedFiles(results, (path) => files[path]!),
+    files,
+  );
+  assert.doesNotMatch(Object.values(files).join(), /NaN|undefined/);
+  assert.doesNotMatch(page, /missed|target|†/);
+  assert.match(textReport(results, published), /Chronik ≤ 2 +reached/);
 });
 
-test('a round that fell behind replaces the latencies, and a capped warm-up is named', () => {
+test('the page names the broker that is ahead: with more throughput, or with less of a cost', () => {
   const results = completeResults();
-  results['rate-30']!.brokers.kafka!.measured[1] = { behind: 1 };
-  results['consume']!.brokers.kafka!.unsettled = { figures: ['cpu'], cap: 'time' };
-  for (const text of [withFigures(page, results), textReport(results)]) {
+  results['consume']!.sides.kafka!.measured.fill({ throughput: 7, cpu: 7 });
+  assert.match(pageOf(results), /1 consumer\*\*, MB\/s .*\| Kafka \|.*\n\| CPU, s\/GB .*\| Chronik \|/);
+});
+
+test('a round that fell behind replaces the latencies, and a broker that had not settled is named', () => {
+  const results = completeResults();
+  results['latency']!.sides.kafka!.measured[1] = { behind: 1 };
+  results['cluster-16']!.sides.kafka!.unsettled = { figures: ['cpu'], cap: 'time' };
+  results['consume']!.sides.kafka!.measured.fill({ throughput: 1, cpu: 1, compiler: 0.3 });
+  for (const text of [pageOf(results), textReport(results, published)]) {
     assert.match(text, /fell behind in 1 of 3 rounds/);
-    assert.match(text, /consume.*: Kafka's CPU had not settled when the warm-up reached its time limit/);
+    assert.match(text, /16.*: CPU had not settled at the warm-up's time limit/);
+    assert.match(text, /consume.*: compiling took 30 % of its CPU/);
   }
+  assert.match(publishedFiles(results, read)['README.md']!, /three nodes \| 2 MB\/s \| 2 MB\/s † \|.*\n† /s);
+});
+
+test('the page names the loads that were repeated alone', () => {
+  const results = completeResults();
+  results['start'] = { ...results['start']!, run: '2026-01-02T10:00' };
+  assert.match(pageOf(results), /on 2026-01-01, except for these loads, which were repeated alone: a new node\./);
 });
 
 test('the page is not written from missing, failed, shortened or mixed results', () => {
   const { consume, ...others } = completeResults();
-  for (const changed of [{}, { consume: { ...consume!, brokers: {} } }, { consume: { ...consume!, scale: 0.1 } }])
-    assert.throws(() => withFigures(page, { ...others, ...changed }), /--only consume$/);
+  for (const changed of [{}, { consume: { ...consume!, sides: {} } }, { consume: { ...consume!, scale: 0.1 } }])
+    assert.throws(() => pageOf({ ...others, ...changed }), /--only consume$/);
   const machine = { ...consume!.machine, kafka: 'another' };
-  assert.throws(() => withFigures(page, { ...others, consume: { ...consume!, machine } }), /different machines/);
+  assert.throws(() => pageOf({ ...others, consume: { ...consume!, machine } }), /different machines/);
 });

@@ -1,42 +1,46 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runRounds } from '../../bench/comparison/rounds.ts';
+import { takeTurns, warmUp } from '../../bench/comparison/rounds.ts';
 
-/** Chronik is level from the start, and Kafka's CPU halves in each of its first rounds. A round takes a second. */
-async function run(fallingRounds: number, warmUpRoundsMax: number, seconds: number) {
-  const order: string[] = [];
-  const series = await runRounds({
-    kinds: ['chronik', 'kafka'],
+/** One load is level from the start, and the CPU of the other halves in each of its first rounds. A round takes a second. */
+async function warm(fallingRounds: number, roundsMax: number, seconds: number) {
+  const order: number[] = [];
+  const exercises = [0, fallingRounds].map((falling, at) => ({
     settles: ['cpu'],
-    warmUpRoundsMax,
-    rounds: 2,
-    length: 1,
-    secondsLeft: () => seconds - order.length,
-    round: async (kind) => {
-      const done = order.filter((each) => each === kind).length;
-      order.push(kind);
-      return { cpu: kind === 'chronik' ? 1 : 2 ** Math.max(0, fallingRounds - done) };
+    roundsMax,
+    round: async () => {
+      const done = order.filter((each) => each === at).length;
+      order.push(at);
+      return { cpu: 2 ** Math.max(0, falling - done) };
     },
-  });
-  return { order, chronik: series.chronik!, kafka: series.kafka! };
+  }));
+  const [level, falling] = await warmUp(exercises, () => order.length >= seconds);
+  return { order, level: level!, falling: falling! };
 }
 
-test('each broker warms up for as long as it needs, and then they take turns', async () => {
-  const { order, chronik, kafka } = await run(5, 30, 1_000);
-  assert.deepEqual([chronik.warmUp.length, kafka.warmUp.length], [6, 10]);
-  assert.deepEqual([chronik.unsettled, kafka.unsettled], [undefined, undefined]);
-  assert.deepEqual(kafka.measured, [{ cpu: 1 }, { cpu: 1 }]);
-  assert.deepEqual(order.slice(-4), ['chronik', 'kafka', 'kafka', 'chronik']);
+test('the loads of a warm-up alternate, each for as long as it needs', async () => {
+  const { order, level, falling } = await warm(5, 30, 1_000);
+  assert.equal(order.join(''), '0101010101011111');
+  assert.deepEqual([level.unsettled, falling.unsettled], [undefined, undefined]);
 });
 
-test('the limit of rounds is reported for the broker that reached it', async () => {
-  const { chronik, kafka } = await run(100, 8, 1_000);
-  assert.equal(kafka.warmUp.length, 8);
-  assert.deepEqual([chronik.unsettled, kafka.unsettled], [undefined, { figures: ['cpu'], cap: 'rounds' }]);
+test('the limit of rounds is reported for the load that reached it', async () => {
+  const { level, falling } = await warm(100, 8, 1_000);
+  assert.equal(falling.warmUp.length, 8);
+  assert.deepEqual([level.unsettled, falling.unsettled], [undefined, { figures: ['cpu'], cap: 'rounds' }]);
 });
 
-test('the time limit leaves room for the measured rounds, and is reported', async () => {
-  const { order, kafka } = await run(100, 30, 20);
+test('the time limit is reported, and leaves the rounds that the rule needs', async () => {
+  const { order, falling } = await warm(100, 30, 20);
   assert.equal(order.length, 20);
-  assert.deepEqual(kafka.unsettled, { figures: ['cpu'], cap: 'time' });
+  assert.deepEqual(falling.unsettled, { figures: ['cpu'], cap: 'time' });
+  assert.equal((await warm(100, 30, 0)).order.length, 12);
+});
+
+test('the sides take turns in alternating order', async () => {
+  let at = 0;
+  assert.deepEqual(await takeTurns(['one', 'other'], 2, async () => ({ at: at++ })), [
+    [{ at: 0 }, { at: 3 }],
+    [{ at: 1 }, { at: 2 }],
+  ]);
 });

@@ -342,7 +342,9 @@ export const STAGES: readonly Stage[] = [
     when: ['bench/'],
     seconds: 210,
     needs: CLIENTS,
-    commands: ['node bench/main.ts --quick', 'node bench/durability.ts --quick'],
+    commands: [
+      'node bench/main.ts --quick start single produce-1 produce-16 tls consume latency sustained transactions share-group',
+    ],
   },
 
   {
@@ -364,7 +366,8 @@ export const STAGES: readonly Stage[] = [
       'node bench/loops.ts --rounds 1 --seconds 1',
       'node bench/link.ts --quick',
       'node bench/quotas.ts',
-      'node bench/moves.ts --seconds 2',
+      'node bench/moves.ts',
+      'node bench/main.ts --quick --sides chronik,caching steady moves cluster-1 cluster-latency failover',
     ],
   },
   {

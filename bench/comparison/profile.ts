@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { until } from '../../test/support/system/expect.ts';
-import type { Subject } from '../comparison/setups.ts';
+import type { Subject } from './setups.ts';
 
 /** The debugger's address is logged only once. */
 const addresses = new WeakMap<Subject, string>();
