@@ -157,7 +157,12 @@ export function controlsOf(mode: TestMode): TestControls {
     rebalance: (group) => act('POST rebalance', { group }),
     fenceProducer: (transactionalId) => act('POST fence-producer', { transactionalId }),
     cleanLogs: () => act('POST clean-logs'),
-    advanceTime: (ms) => act('POST advance-time', { ms }),
+    // The other methods ignore surplus arguments, because programs for 0.4.0 may pass some, as `ids.map(killNode)` does.
+    advanceTime: async (ms, ...surplus: unknown[]) => {
+      if (surplus.some((each) => each !== undefined))
+        throw new TypeError('advanceTime takes only one argument, the milliseconds, as in advanceTime(60_000)');
+      await act('POST advance-time', { ms });
+    },
     // The default keeps the function's length at 0: Jest and Mocha would wait for a hook with a parameter to call it.
     reset: async (options: unknown = {}) => {
       const { warnings = [] } = await call('POST reset', isTestContext(options) ? {} : withTopicRecords(options));
@@ -165,14 +170,20 @@ export function controlsOf(mode: TestMode): TestControls {
     },
     produce: async (topic, records) =>
       (await call('POST records', { topic, records: withRepeatedHeaders(records) })).offsets,
-    records: async (topic, options) => {
+    records: async (topic, ...rest) => {
+      const options = unlessIndex(rest);
       const fields = typeof options === 'number' ? { count: options } : optionsOf('records', options, '{ count: 3 }');
       const { records } = await parseWithoutRounding(await mode.call('GET records', { ...fields, topic }));
       return records.map((record: TestRecord) => ({ ...record, timestamp: Number(record.timestamp) }));
     },
-    waitForGroup: async (group, options) =>
-      call('POST wait-for-group', { ...optionsOf('waitForGroup', options, '{ members: 2 }'), group }),
+    waitForGroup: async (group, ...rest) =>
+      call('POST wait-for-group', { ...optionsOf('waitForGroup', unlessIndex(rest), '{ members: 2 }'), group }),
   };
+}
+
+/** `topics.map(kafka.records)` passes an index and the array. The index is neither a count nor options. */
+function unlessIndex([options, array]: readonly unknown[]): unknown {
+  return typeof options === 'number' && Array.isArray(array) ? undefined : options;
 }
 
 /** Spreading anything but an object would silently give no options. */

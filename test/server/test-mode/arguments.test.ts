@@ -53,6 +53,20 @@ test('options are applied or refused', async () => {
   await assert.rejects(kafka.reset(['a'] as never), /must be an object; the fields are topics/);
 });
 
+test('advanceTime refuses a surplus argument', async () => {
+  await assert.rejects(
+    Reflect.apply(kafka.advanceTime, kafka, [5, 'minutes']),
+    /^TypeError: advanceTime takes only one/,
+  );
+});
+
+test('the methods of 0.4.0 still work as callbacks of map', async () => {
+  const each = (names: string[], method: unknown) => Promise.all(names.map(method as () => Promise<unknown>));
+  assert.deepEqual(await each(['orders', 'orders'], kafka.records), [[], []]);
+  // An invalid name is refused at once, and only after the options have been accepted.
+  await assert.rejects(each([7 as never], kafka.waitForGroup), /group must be/);
+});
+
 test('the error for a busy port names the option', async () => {
   const { port } = kafka;
   await assert.rejects(startTestServer({ port }), /^StartError: .*already in use.* the option port \(--port\)$/);
