@@ -86,5 +86,49 @@ for (const max of [OPERATIONS_LEVEL, SAFETY_LEVEL]) {
       const offset = await write();
       assert.ok(offset > used, `offset ${offset} was used before`);
     });
+
+    /** Writes the offsets 0 to 5, the last one after the copy. The move to `to` begins while node 3 is down. */
+    async function returnAfterChanges(copied: number[], from: number[], to: number[]): Promise<void> {
+      await nodes.createTopic('t', copied);
+      await nodes.write('t', 5, 10);
+      const putBack = nodes.snapshot(3);
+      await one.controller.reassign([{ ...T0, replicas: from }]);
+      await untilMoved();
+      assert.equal(await write(), 5);
+      await killThree();
+      await one.controller.reassign([{ ...T0, replicas: to }]);
+      await nodes.sleep(1_000);
+      putBack();
+      await nodes.restart(3, options);
+      assert.ok(nodes.said(3, /is an old copy/));
+      await untilMoved();
+    }
+
+    for (const to of [[2], [1]]) {
+      it(`uses no offset twice if it went from 3,2 to 3, and is moving to ${to}`, async () => {
+        await returnAfterChanges([3, 2], [3], to);
+        const offset = await write();
+        assert.ok(offset > 5, `offset ${offset} was used before`);
+      });
+    }
+
+    it('leads again if its only replica is newer than the copy, and the first start is interrupted', async (t) => {
+      const putBack = nodes.snapshot(3);
+      await nodes.createTopic('t', [3]);
+      await nodes.write('t', 5, 10);
+      await killThree();
+      putBack();
+      const three = await nodes.open(3, options);
+      const update = three.state.update.bind(three.state);
+      t.mock.method(three.state, 'update', (change: Parameters<typeof update>[0]) =>
+        change.isOldCopy === false ? Promise.reject(new Error('interrupted')) : update(change),
+      );
+      await assert.rejects(three.start(), /interrupted/);
+
+      const returned = await nodes.restart(3, options);
+      assert.equal(returned.partition('t', 0)?.status.failure, undefined);
+      const offset = await write();
+      assert.ok(offset >= 5, `offset ${offset} was used before`);
+    });
   });
 }

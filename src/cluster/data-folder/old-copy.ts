@@ -45,7 +45,7 @@ export async function distrustOldReplicas(
       const assignment = metadata.state.assignment(topicId, partition)!;
       if (!assignment.holders.includes(nodeId)) continue;
       const log = await openPresentLog(options, { topic: name, topicId, partition }, metadata.state);
-      const holders = (await isMoveUnbegun(log, assignment, calls)) ? assignment.replicas : assignment.holders;
+      const holders = (await isMoveUnbegun(log.id, assignment, calls)) ? assignment.replicas : assignment.holders;
       const isSole = sameSet(holders, [nodeId]);
       if (isSole) single.push(`${name}-${partition}`);
       const isUsable = isSole
@@ -88,15 +88,14 @@ function isFilledByOther(
 }
 
 /**
- * Whether one or two replicas, which this log names or would found, are still the whole group although a move is under way: a new
+ * Whether one or two replicas are still the whole group although a move is under way: a new
  * replica that has no entry cannot have replaced any.
  */
-async function isMoveUnbegun(log: PartitionLog, assignment: Assignment, calls: NodeCalls): Promise<boolean> {
+async function isMoveUnbegun(id: LogId, assignment: Assignment, calls: NodeCalls): Promise<boolean> {
   const { replicas, holders, lost } = assignment;
   const added = without(holders, replicas);
-  const isMember = log.lastIndex === 0 ? assignment.hasInitialVoters : namesVoters(log, replicas, assignment);
-  if (added.length === 0 || replicas.length > 2 || lost.length > 0 || !isMember) return false;
-  return (await emptyReplicas(calls, log.id, added)).length === added.length;
+  if (added.length === 0 || replicas.length > 2 || lost.length > 0) return false;
+  return (await emptyReplicas(calls, id, added)).length === added.length;
 }
 
 function namesVoters({ membership }: PartitionLog, nodes: readonly NodeId[], assignment: Assignment): boolean {

@@ -33,7 +33,10 @@ export async function resumeSoleReplica(
     // As a leader, it would take the uploads, which are the only copy of its records, for orphans.
     if (config.topicSettings(state.topic(id.topic)!.configs).remoteEnabled) return false;
     await writeInitialVoters(log, [nodeId], assignment, state.firstHead(id.topicId, id.partition));
-  } else if (!log.membership.voters.includes(nodeId)) return false;
+  }
+  // The voters are known only if the group has been opened before.
+  const { voters } = log.membership;
+  if (voters.length > 0 && !voters.includes(nodeId)) return false;
   await continueBehindLost(options, log, state);
   return true;
 }
