@@ -44,3 +44,8 @@ test('an offset that is raised beyond the end of a read does not pass for a gap'
   const log = await withDamage(t, 1, { batch: 4, byte: OFFSET_LOW_BYTE, mask: 16 });
   await assert.rejects(async () => await log.read({ ...READ, offset: 4, endOffset: 10 }), DamagedRecordsError);
 });
+
+test('a lowered offset of the last batch of a compacted segment does not hold up a reader', async (t) => {
+  const log = await withDamage(t, 1, { batch: 38, byte: OFFSET_LOW_BYTE, mask: 1 });
+  await assert.rejects(async () => await log.read({ ...READ, offset: 39, endOffset: 40 }), DamagedRecordsError);
+});

@@ -65,7 +65,7 @@ export function checkedBatchBytes(
   if (expected !== undefined && (mayHaveGaps(segment) ? baseOffset < expected : baseOffset !== expected)) {
     throw damaged(segment, position, `a batch has offset ${baseOffset}, not ${expected}`);
   }
-  if (!mayHaveGaps(segment) && position + sizeBytes === segment.sizeBytes && lastOffset + 1 !== segment.nextOffset) {
+  if (position + sizeBytes === segment.sizeBytes && lastOffset + 1 !== segment.nextOffset) {
     throw damaged(segment, position, `the last batch ends at offset ${lastOffset}, not ${segment.nextOffset - 1}`);
   }
   return sizeBytes;
@@ -157,6 +157,7 @@ export async function walkBatches(
         const sizeBytes = checkedBatchBytes(segment, buffer, at, position + at, expected);
         const end = at + sizeBytes;
         if (end > count && needWhole) {
+          if (position + end > endPosition) throw damaged(segment, position + at, `a batch ends behind ${endPosition}`);
           if (sizeBytes > buffer.length) buffer = Buffer.allocUnsafeSlow(sizeBytes);
           break;
         }
