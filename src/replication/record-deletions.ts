@@ -150,7 +150,8 @@ export class RecordDeletions {
     const { log } = mine;
     if (log.committedOffset < offset || log.durableIndex < log.commitIndex) return answer(-1);
     await log.deleteRecordsBefore(offset);
-    this.#remember(mine, offset).informed.set(from, 'voter');
+    const deletion = this.#remember(mine, offset);
+    if (deletion.offset === offset) deletion.informed.set(from, 'voter');
     return answer(log.logStartOffset);
   }
 

@@ -29,3 +29,32 @@ test('a deletion by calls can be repeated after an informed learner has become a
   await cluster.runFor(5_000);
   assert.equal(await deleteBefore(cluster, 5), 5);
 });
+
+test('a follower that reports an older deletion is still told the newer one', async (t) => {
+  const cluster = new TestCluster(7, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  for (let at = 0; at < 10; at++) assert.equal((await cluster.append([`${at}`])).errorCode, NONE);
+  await cluster.runFor(1_000);
+  const deleteBefore = async (offset: number): Promise<void> => {
+    cluster.world.machine(1).run(() => void cluster.partition(1)!.deleteRecordsBefore(offset));
+    await cluster.runFor(3_000);
+  };
+  await deleteBefore(3);
+  assert.equal(cluster.log(3).logStartOffset, 3);
+  cluster.kill(3);
+  await deleteBefore(7);
+
+  // The follower's call comes before the leader's.
+  const { transport } = cluster.nodes.get(1)!;
+  const call = transport.call.bind(transport);
+  const lossy = t.mock.method(transport, 'call', (...args: Parameters<typeof call>) =>
+    args[1] === 'replication.log-start' ? Promise.reject(new Error('lost')) : call(...args),
+  );
+  cluster.restart(3);
+  await cluster.until(() => cluster.partition(3)?.status.highWatermark === 10, 10_000, 'it to return');
+  await cluster.runFor(2_000);
+  lossy.mock.restore();
+
+  await cluster.runFor(10_000);
+  assert.equal(cluster.log(3).logStartOffset, 7);
+});
