@@ -3,8 +3,10 @@ import {
   changeSettings,
   createTopics,
   describeSettings,
+  findOffsets,
   type KafkaClient,
   KafkaError,
+  LATEST,
   ResourceType,
   type Setting,
   SOURCE_TOPIC,
@@ -72,10 +74,12 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const added = isRestoring ? needed : {};
   if (isRestoring) for (const text of retentionNotes([[name, kept]])) onNote(text);
   const settings = { ...chosen, ...added };
-  // Compaction may begin with the first record.
-  const urgent = Object.entries(added).filter(([setting]) => !temporary.includes(setting));
-  if (urgent.length > 0) await changeSettings(client, resource, urgent, []);
+  const lasting = Object.entries(added).filter(([setting]) => !temporary.includes(setting));
+  // Compaction may begin with the first record. A topic that has records may yet turn out to be another one.
+  const isUrgent = lasting.length > 0 && (existing === undefined || (await isEmpty(client, name, note.partitions)));
+  if (isUrgent) await changeSettings(client, resource, lasting, []);
   const wanted = {
+    ...Object.fromEntries(isUrgent ? [] : lasting),
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
     ...(existing === undefined ? {} : given),
   };
@@ -105,6 +109,11 @@ function isLeftByRestore(settings: readonly Setting[], saved: Settings, planned:
     const value = settings.find((each) => each.name === name && each.configSource === SOURCE_TOPIC)?.value;
     return name in temporary ? value === temporary[name] : value === saved[name] || value === planned[name];
   });
+}
+
+async function isEmpty(client: KafkaClient, name: string, partitions: number): Promise<boolean> {
+  const ends = await findOffsets(client, name, [...Array(partitions).keys()], LATEST, true);
+  return [...ends.values()].every(({ offset }) => offset === 0);
 }
 
 /** Returns the settings that keep this cluster's defaults from deleting what the saved topic kept. */
