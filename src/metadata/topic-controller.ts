@@ -8,6 +8,7 @@ import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
 import { placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
+import { RESTORING } from './restoring.ts';
 import { METADATA_TOPIC } from './topic-names.ts';
 import { planPartitions, planTopic } from './topic-plan.ts';
 import {
@@ -131,8 +132,11 @@ export class TopicController implements TopicChanges {
       if (topic.internal) {
         throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic.name} is an internal topic and cannot be deleted.`);
       }
+      // The objects of a topic that is being restored may be the only copy of a lost cluster's records.
       const hasObjects =
-        this.#config.boolean('remote.log.storage.system.enable') && this.#metadata.featureLevel >= OBJECT_STORE_LEVEL;
+        topic.configs.get('remote.source') !== RESTORING &&
+        this.#config.boolean('remote.log.storage.system.enable') &&
+        this.#metadata.featureLevel >= OBJECT_STORE_LEVEL;
       await this.#metadata.propose([
         { kind: 'topic-deleted', id },
         ...(hasObjects ? [{ kind: 'topic-objects-left', id, name } as const] : []),

@@ -9,7 +9,7 @@ import { emptyHead } from '../restore/log-plan.ts';
 import { findTieredTopic } from '../source/tiered-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
-import { findPartitions, findTopicIds, newestManifest } from './source-topic.ts';
+import { findPartitions, findTopicIds, hasObjects, newestManifest } from './source-topic.ts';
 
 /**
  * How far the leader epochs of an attached topic are ahead of its source. Clients that have seen an epoch in a record
@@ -54,11 +54,15 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
   const exact = parseSourceAddress(text);
   // A restore brings back a topic whose source was deleted as it was: attached, and empty.
   const isRestored = topic.firstHeads !== undefined && exact !== undefined;
-  if (isRestored && (await findPartitions(await sources.open(url), exact)).length === 0) return topic;
+  if (isRestored && !(await hasObjects(await sources.open(url), exact))) return topic;
   const source = { url, ...(await findSource(await sources.open(url), text)) };
   if (metadata.topicById(source.topicId) !== undefined) {
     throw refuse(`${source.topic} in ${url} belongs to this cluster. To copy it, use "chronik topic restore".`);
   }
+  // The keys of segments name only the source's topic id, by which reads find their store.
+  const otherUrl = sources.addressOf(source.topicId) ?? url;
+  if (otherUrl !== url)
+    throw refuse(`${source.topic} is attached from ${otherUrl} already. Delete that attached topic first.`);
   const id = topic.id ?? newUuid(random);
   const partitions = await findPartitions(await sources.open(url), source);
   const heads = new Map<number, RemoteHead>();

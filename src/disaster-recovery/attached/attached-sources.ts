@@ -40,12 +40,19 @@ export class AttachedSources {
     return opening;
   }
 
+  /** The URL of the store from which another cluster's topic is attached. */
+  addressOf(topicId: Uuid): string | undefined {
+    this.#addresses ??= this.#findAddresses();
+    return this.#addresses.get(topicId);
+  }
+
   /** Wraps `own` so that segments of attached topics are read from their source stores. */
   routed(own: ObjectStore): ObjectStore {
     return {
       description: own.description,
       get: async (key, range, signal) => {
-        const url = this.#addressOf(key);
+        const topic = parseTopicKey(key);
+        const url = topic && this.addressOf(topic.topicId);
         return (url === undefined ? own : await this.open(url)).get(key, range, signal);
       },
       put: (key, body, signal) => own.put(key, body, signal),
@@ -66,13 +73,6 @@ export class AttachedSources {
     const store = this.#stores.get(url);
     this.#stores.delete(url);
     await store?.then((each) => each.close()).catch(() => {});
-  }
-
-  #addressOf(key: string): string | undefined {
-    this.#addresses ??= this.#findAddresses();
-    if (this.#addresses.size === 0) return undefined;
-    const topic = parseTopicKey(key);
-    return topic === undefined ? undefined : this.#addresses.get(topic.topicId);
   }
 
   #findAddresses(): Map<Uuid, string> {

@@ -9,7 +9,7 @@ import type { OwnedStore } from '../copies/owned-store.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
-import { findPartitions, newestManifest } from './source-topic.ts';
+import { hasObjects, newestManifest } from './source-topic.ts';
 
 /** A partition whose leader can update its remote head. */
 export interface HeadedPartition extends Partition {
@@ -80,7 +80,7 @@ export class AttachedTopics {
     const sourceStore = await sources.open(source.url);
     const found = await newestManifest(sourceStore, id, known);
     if (found === undefined) {
-      if ((await findPartitions(sourceStore, id)).length === 0) await this.#dropRecords(partition);
+      if (!(await hasObjects(sourceStore, id))) await this.#dropRecords(partition);
       return;
     }
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
@@ -119,7 +119,7 @@ export class AttachedTopics {
     const { metadata, logger } = this.#options;
     if (change.kind !== 'topic-deleted' || metadata.controllerId !== metadata.nodeId) return;
     const { name: topic, id: topicId, configs } = change.topic;
-    if (!configs.has('remote.source')) return;
+    if (parseSourceAddress(configs.get('remote.source') ?? '') === undefined) return;
     const folder = topicPrefix({ topic, topicId });
     this.#removeAll(folder).catch((error: unknown) => {
       logger.warn({ topic, folder, err: error }, 'the manifests of a detached topic are not deleted');

@@ -19,6 +19,11 @@ export async function findPartitions(
   return (await foldersIn(store, topicPrefix(topic))).map(Number).sort((a, b) => a - b);
 }
 
+/** Whether the store has anything of a topic. Rejects with ObjectStoreError. */
+export async function hasObjects(store: ObjectStore, topic: Pick<LogId, 'topic' | 'topicId'>): Promise<boolean> {
+  return (await firstKey(store, topicPrefix(topic), '')) !== undefined;
+}
+
 /** The names between `prefix` and the next `/`. Makes one request for each, instead of listing all their objects. */
 async function foldersIn(store: ObjectStore, prefix: string): Promise<readonly string[]> {
   const folders: string[] = [];

@@ -120,8 +120,17 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   } finally {
     // Remove a partial result, since it would look like a complete one.
     if (state === 'copying') await store.remove([...keys.begun]).catch(() => {});
-    if (state === 'created') await controller.deleteTopic(topic.id).catch(() => {});
+    if (state === 'created') await deleteCopy(options, topic).catch(() => {});
   }
+}
+
+/** The controller leaves the objects of an incomplete topic alone, since it cannot tell that they are only copies. */
+async function deleteCopy(
+  { controller, metadata }: TopicCopyOptions,
+  { id, name }: Pick<TopicImage, 'id' | 'name'>,
+): Promise<void> {
+  await controller.deleteTopic(id);
+  await metadata.propose([{ kind: 'topic-objects-left', id, name }]);
 }
 
 interface FoundSource {
