@@ -43,14 +43,16 @@ const sharedWithWeb = [
 
 const layerRules = (folder, layers) =>
   layers.flatMap((modules, level) =>
-    modules.flatMap((module) =>
-      [...layers.slice(0, level).flat(), ...modules.filter((other) => other !== module)].map((target) => ({
-        name: `${module}-must-not-import-${target}`,
+    modules.flatMap((module) => {
+      const targets = [...layers.slice(0, level).flat(), ...modules.filter((other) => other !== module)];
+      if (targets.length === 0) return [];
+      return {
+        name: `${module}-must-import-only-lower-layers`,
         severity: 'error',
         from: { path: `^${folder}/${module}(/|\\.ts$)` },
-        to: { path: `^${folder}/${target}(/|\\.ts$)` },
-      })),
-    ),
+        to: { path: `^${folder}/(${targets.join('|')})(/|\\.ts$)` },
+      };
+    }),
   );
 
 module.exports = {
@@ -103,19 +105,13 @@ module.exports = {
       from: { path: '^src/' },
       to: { path: '^sim/' },
     },
-    {
-      name: 'no-cycles',
-      comment: 'Type imports count as well: whoever reads one file of a cycle has to read all of them.',
-      severity: 'error',
-      from: { path: '^(src|sim|tools)/' },
-      to: { circular: true },
-    },
     { name: 'no-unresolvable', severity: 'error', from: {}, to: { couldNotResolve: true } },
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
-    tsConfig: { fileName: 'tsconfig.json' },
+    // tools/check-layers.ts finds the cycles.
+    skipAnalysisNotInRules: true,
     enhancedResolveOptions: {
       extensions: ['.ts', '.js', '.cjs', '.json'],
       conditionNames: ['import', 'node', 'default'],
