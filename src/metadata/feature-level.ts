@@ -2,9 +2,6 @@ import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import { ApiError, type FeatureLevels } from './types.ts';
 
-/** From this level on, all members support the removal of a single replica because its log is damaged. */
-export const DAMAGED_REPLICAS_LEVEL = 2;
-
 /** From this level on, all members ignore a `reassignment-completed` event that is out of date (see `isOvertaken`). */
 export const OVERTAKEN_MOVES_LEVEL = 3;
 
@@ -63,9 +60,4 @@ export function checkSettingsSupported(settings: Iterable<readonly [string, stri
 export function unsupportedLevel(nodeId: NodeId, { min, max }: FeatureLevels, level: number): string {
   const remedy = level < min ? 'upgrade the other nodes first' : 'start it with the release of the other nodes';
   return `Node ${nodeId} supports feature levels ${min} to ${max}, its cluster uses level ${level}: ${remedy}.`;
-}
-
-/** Returns the error for a damaged replica while the level is below {@link DAMAGED_REPLICAS_LEVEL}. */
-export function damagedReplicasUnsupported(): ApiError {
-  return new ApiError(ErrorCode.UNSUPPORTED_VERSION, 'Some nodes run a release that cannot replace damaged replicas.');
 }

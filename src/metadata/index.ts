@@ -23,8 +23,6 @@ export { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 export { countNodes, loopId, loopOf, ownerOf } from './event-loops.ts';
 export { decodeEvent, encodeEvent, type LeaderTuple, type MetadataEvent, type NewMember } from './events.ts';
 export {
-  DAMAGED_REPLICAS_LEVEL,
-  damagedReplicasUnsupported,
   LINKS_LEVEL,
   NODE_ZERO_LEVEL,
   OBJECT_STORE_LEVEL,

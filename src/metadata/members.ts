@@ -4,7 +4,6 @@ import { without } from './assignment.ts';
 import { readListeners } from './broker-endpoints.ts';
 import { type EventLoop, ownerOf } from './event-loops.ts';
 import type { MetadataEvent, NewMember } from './events.ts';
-import { DAMAGED_REPLICAS_LEVEL } from './feature-level.ts';
 import { METADATA_TOPIC_ID } from './topic-names.ts';
 import type { BrokerImage } from './types.ts';
 
@@ -122,19 +121,14 @@ export class Members {
     this.#replicaIds = { ...this.#replicaIds, [nodeId]: replicaId };
   }
 
-  /** Returns the state as events that all members of a cluster with this feature level support. */
-  *snapshot(featureLevel: number): Iterable<MetadataEvent> {
+  /** Returns the state as events. */
+  *snapshot(): Iterable<MetadataEvent> {
     const { voters, learners, lost } = this.#metadata;
     if (voters.length > 0) yield { kind: 'metadata-members', voters, learners };
     for (const [node, replicaId] of Object.entries(this.#replicaIds)) {
       yield { kind: 'metadata-replica', nodeId: Number(node), replicaId };
     }
-    for (const nodeId of lost) {
-      if (featureLevel >= DAMAGED_REPLICAS_LEVEL)
-        yield { kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId };
-      else yield { kind: 'broker-replaced', nodeId, directoryId: this.#all.get(nodeId)?.directoryId ?? '' };
-    }
-    // After the lost replicas, since `broker-replaced` would fence a node that has registered since.
+    for (const nodeId of lost) yield { kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId };
     for (const { draining, listeners, ...member } of this.#all.values()) {
       yield { kind: 'broker-registered', ...member, ...(listeners === '' ? {} : { listeners }) };
       if (draining) yield { kind: 'broker-draining', nodeId: member.nodeId, draining };

@@ -263,7 +263,7 @@ export class MetadataState {
       ...(this.#balancesByDefault ? { balances: true } : {}),
     };
     if (this.#featureLevel > 1) yield { kind: 'feature-level', level: this.#featureLevel };
-    yield* this.#members.snapshot(this.#featureLevel);
+    yield* this.#members.snapshot();
     yield { kind: 'producer-ids-allocated', next: this.#nextProducerId };
     yield* this.#topics.snapshot();
     for (const [id, name] of this.#topicsWithObjects) yield { kind: 'topic-objects-left', id, name };

@@ -4,8 +4,6 @@ import {
   ApiError,
   type Assignment,
   assignmentKey,
-  DAMAGED_REPLICAS_LEVEL,
-  damagedReplicasUnsupported,
   forgetFolder,
   holds,
   isMajority,
@@ -148,7 +146,6 @@ export class LeaderReportHandler implements ControllerTask {
     const { state } = this.#metadata;
     const assignment = state.assignment(id, partition);
     if (assignment === undefined || !holds(assignment, nodeId)) return;
-    if (state.featureLevel < DAMAGED_REPLICAS_LEVEL) throw damagedReplicasUnsupported();
     const { voters = [], isr = [] } = this.#groups.get(groupKey(id, partition)) ?? {};
     const serving = isr.filter((node) => state.brokers.has(node));
     if (isMajority(without(serving, [...assignment.lost, nodeId]), voters)) {

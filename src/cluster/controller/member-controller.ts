@@ -3,8 +3,6 @@ import type { FeatureLevels, Member, Metadata, MetadataEvent } from '../../metad
 import {
   ApiError,
   changeFolder,
-  DAMAGED_REPLICAS_LEVEL,
-  damagedReplicasUnsupported,
   isFolderAwaited,
   METADATA_TOPIC_ID,
   nextEvent,
@@ -94,9 +92,8 @@ export class MemberController {
     const { nodeId, directoryId } = request;
     await this.#queue.run('members', async () => {
       const { metadata, logger } = this.#options;
-      const { members, metadataMembers, featureLevel } = metadata.state;
+      const { members, metadataMembers } = metadata.state;
       if (members.get(nodeId)?.directoryId !== directoryId || metadataMembers.lost.includes(nodeId)) return;
-      if (featureLevel < DAMAGED_REPLICAS_LEVEL) throw damagedReplicasUnsupported();
       logger.warn({ nodeId }, `the metadata log of node ${nodeId} is damaged: it is rebuilt from the others`);
       await metadata.propose([
         { kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId },
