@@ -66,15 +66,19 @@ class SimConnection implements Connection {
         if (!this.#isClosed) events.drain();
       },
       closed: (end) => {
-        if (!this.#isClosed) events.closed(end === 'closed' ? undefined : failure(end));
+        if (!this.#isClosed) events.closed(end === 'closed' ? undefined : FAILURES[end]);
       },
     };
   }
 }
 
-const CODES = { reset: 'ECONNRESET', refused: 'ECONNREFUSED', 'timed-out': 'ETIMEDOUT' } as const;
+/** Made once, because stack traces take long while a node keeps calling a dead peer. */
+const FAILURES = {
+  reset: failure('reset', 'ECONNRESET'),
+  refused: failure('refused', 'ECONNREFUSED'),
+  'timed-out': failure('timed-out', 'ETIMEDOUT'),
+};
 
-function failure(end: keyof typeof CODES): Error & { readonly code: string } {
-  const code = CODES[end];
+function failure(end: string, code: string): Error & { readonly code: string } {
   return Object.assign(new Error(`the connection ended: ${end}`), { code });
 }
