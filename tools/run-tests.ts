@@ -1,8 +1,10 @@
-// npm run test:unit [-- FILE...]: runs all tests, or those of the given files and patterns, on every core.
+// npm run test:unit [-- [--slow] FILE...]: runs tests on every core. Default: all but the slow ones. Otherwise those of
+// the given files and patterns, and with --slow those in slow-tests.ts.
 import { execFileSync, spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { SLOW_TESTS } from './slow-tests.ts';
 
 /** Time limit of one test. It only ends tests that hang, and is long enough for a busy machine. */
 const TEST_MS_MAX = 300_000;
@@ -25,10 +27,10 @@ const SHARED_PROCESSES = CONCURRENCY - 1;
 const NEEDS_PROCESS =
   /process\.(chdir|memoryUsage|getActive)|delete process\.env|process\.env\S* = |\/proc\/self\/|node:module|^(const .* = )?await /m;
 
-/** Writes the programs of the shared processes to `directory`. Returns these and all other test files. */
-function allTests(directory: string): string[] {
+/** Writes the programs of the shared processes to `directory`. Returns these, and the files that they do not run. */
+function programsFor(tests: readonly string[], directory: string): string[] {
   // In reverse, because the slowest files are in test/web/ and should not come last.
-  const files = globSync('test/**/*.test.ts').sort().reverse();
+  const files = tests.toSorted().reverse();
   const alone = files.filter((file) => NEEDS_PROCESS.test(readFileSync(file, 'utf8')));
   const shared = files.filter((file) => !alone.includes(file));
   const runner = JSON.stringify(resolve('test/shared-process.ts'));
@@ -40,7 +42,9 @@ function allTests(directory: string): string[] {
   return [...programs, ...alone];
 }
 
-const given = process.argv.slice(2);
+const withSlow = process.argv.includes('--slow');
+const given = process.argv.slice(2).filter((argument) => argument !== '--slow');
+const isDefault = given.length === 0 && !withSlow;
 // Not below node_modules, where the runner finds no tests.
 const directory = mkdtempSync(join(tmpdir(), 'chronik-tests-'));
 const parameters = [
@@ -50,11 +54,13 @@ const parameters = [
   '--test-reporter=spec',
   `--test-timeout=${TEST_MS_MAX}`,
   `--test-concurrency=${CONCURRENCY}`,
-  ...(given.length > 0 ? given : allTests(directory)),
+  ...(isDefault ? programsFor(globSync('test/**/*.test.ts', { exclude: SLOW_TESTS }), directory) : []),
+  ...(withSlow ? programsFor(SLOW_TESTS, directory) : []),
+  ...given,
 ];
 // Without the variable, each worker thread and child process would strip the types of the sources again.
 const env: NodeJS.ProcessEnv = { ...process.env, NODE_COMPILE_CACHE: resolve('node_modules/.cache/tests') };
-if (given.length === 0) {
+if (isDefault) {
   // The many worker threads and child processes of a full run start faster from a current bundle.
   execFileSync(process.execPath, ['tools/bundle.mjs'], { stdio: 'inherit' });
   env['TEST_BUNDLED_WORKERS'] = 'true';

@@ -7,6 +7,7 @@ import { BUDGET_SECONDS, durationOf, planFor } from '../../tools/ci/plan.ts';
 import { describeSummary, namesOf } from '../../tools/ci/report.ts';
 import { StageRunner } from '../../tools/ci/stage-runner.ts';
 import { STAGES, type Stage } from '../../tools/ci/stages.ts';
+import { SLOW_TESTS } from '../../tools/slow-tests.ts';
 
 const wide = STAGES.filter(({ when }) => typeof when !== 'string');
 
@@ -61,6 +62,11 @@ test('some stage runs each program of compat/ and bench/, and each long test', (
     programs.filter((file) => !run.has(file)),
     ['compat/acls.ts'],
   );
+});
+
+test('a default run has the slow tests that `npm test` leaves out', () => {
+  assert.ok(STAGES.some(({ when, commands }) => when === 'always' && commands.join().includes('test:unit -- --slow ')));
+  assert.deepEqual(globSync(SLOW_TESTS).sort(), SLOW_TESTS);
 });
 
 const onLinux = { skip: process.platform !== 'linux' };

@@ -57,11 +57,11 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'long-tests',
     when: 'always',
-    seconds: 200,
+    seconds: 340,
     lane: 'alone',
     // The runner has just made the bundle.
     commands: [
-      `TEST_BUNDLED_WORKERS=true ${tests("'test/!(sim|package|web)/**/*.long.ts' 'test/web/!(iceberg)/**/*.long.ts' test/sim/clusters.long.ts")}`,
+      `TEST_BUNDLED_WORKERS=true ${tests("--slow 'test/!(sim|package|web)/**/*.long.ts' 'test/web/!(iceberg)/**/*.long.ts' test/sim/clusters.long.ts")}`,
     ],
   },
   { name: 'package', when: 'quick', seconds: 60, commands: ['bash .ci/stages/package.sh'] },
