@@ -11,7 +11,12 @@ const result = (await cruise(['src', 'sim', 'test', 'tools'], options)).output a
 const { output, exitCode } = await format(result, { outputType: 'err' });
 console.log(output);
 
-const imports = new Map(result.modules.map(({ source, dependencies }) => [source, dependencies.map(({ resolved }) => resolved)]));
-const cycles = importCycles(imports, [...imports.keys()].filter((file) => WITHOUT_CYCLES.test(file)));
+const imports = new Map(
+  result.modules.map(({ source, dependencies }) => [source, dependencies.map(({ resolved }) => resolved)]),
+);
+const cycles = importCycles(
+  imports,
+  [...imports.keys()].filter((file) => WITHOUT_CYCLES.test(file)),
+);
 for (const cycle of cycles) console.log(`  error no-cycles: ${cycle.join(' → ')}`);
 process.exitCode = exitCode === 0 && cycles.length === 0 ? 0 : 1;
