@@ -60,6 +60,32 @@ test('large batches of a growing log are written once, directly to the segment',
   assert.ok(disk.contents(SEGMENT).equals(expected));
 });
 
+test('cached batches are written once from a quarter of the size that synced ones need', async () => {
+  // The limit for synced batches is 32 KiB.
+  const limits = { ...WIDE, tailBytesMax: 16 << 20 };
+  const writeCaching = { flushMs: 60_000, flushBytes: 1 << 20, flushRecords: 1_000 };
+  for (const mayWait of [true, false]) {
+    const { manager } = await open(newDisk(), limits);
+    const writers = await Promise.all(
+      [1, 2, 3, 4].map((partition) => Writer.open(manager, { ...ID, partition }, { writeCaching })),
+    );
+    const commit = async (): Promise<void> => {
+      for (const { log } of writers) {
+        const data = batch({ baseOffset: log.logEndOffset, values: ['x'.repeat(BATCH_BYTES)] });
+        log.append([dataEntry(log.lastIndex + 1, data)], undefined, { mayWait });
+        log.flushCached();
+      }
+      for (let turns = 0; turns < 100; turns++) await turn();
+    };
+    for (let at = 0; at < 6; at++) await commit();
+    const { directSegmentBytes } = manager.metrics;
+    for (let at = 0; at < 10; at++) await commit();
+    const share = (manager.metrics.directSegmentBytes - directSegmentBytes) / (40 * BATCH_BYTES);
+    assert.equal(Math.round(10 * share), mayWait ? 10 : 0);
+    await manager.close();
+  }
+});
+
 test('large batches are written once, also after the end of one was flushed to free memory', async () => {
   const disk = newDisk();
   const { manager, writer } = await open(disk);

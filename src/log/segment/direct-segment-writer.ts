@@ -17,6 +17,8 @@ import type { SmallBatchPolicy } from './small-batch-policy.ts';
 const ENTRIES_MAX = 16;
 /** Cached entries count this much towards that limit, so batches of 1 KB are enough: no producer waits for them. */
 const CACHED_WEIGHT = 1 / 8;
+/** Cached bytes count this many times towards `logBytesMin`: a log has only those of `flush.ms` in a commit. */
+const CACHED_BYTES_FACTOR = 4;
 /** The limits are divided by this while `SmallBatchPolicy` chooses direct writes: a batch of 16 KB is then enough. */
 const SMALL_BATCH_DIVISOR = 16;
 
@@ -84,7 +86,8 @@ export class DirectSegmentWriter {
     for (const item of items) {
       if (!(item instanceof TailEntry) || item.kind !== EntryKind.Data) continue;
       const before = newest.get(item.logNumber);
-      newest.set(item.logNumber, { bytes: (before?.bytes ?? 0) + item.sizeBytes, entry: item });
+      const counted = item.isCached ? CACHED_BYTES_FACTOR * item.sizeBytes : item.sizeBytes;
+      newest.set(item.logNumber, { bytes: (before?.bytes ?? 0) + counted, entry: item });
     }
     const runs: Run[] = [];
     for (const [logNumber, { bytes, entry }] of newest) {
