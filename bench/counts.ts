@@ -30,7 +30,7 @@ const LOADS: Readonly<Record<string, readonly [string, Record<string, string | n
   full: ['produce', { n: Number(values.seconds) * 40_000 }],
 };
 const COLUMNS = {
-  appends: 'Append messages',
+  appends: 'appends and their responses',
   messages: 'all Raft messages',
   socketWrites: 'socket writes',
   walCommits: 'WAL commits',

@@ -8,7 +8,7 @@ export interface Chart {
 }
 
 const WIDTH = 760;
-const [LEFT, RIGHT, TOP] = [210, 730, 64];
+const [LEFT, RIGHT, TOP] = [230, 730, 64];
 const [BAR, GAP] = [12, 14];
 const TICKS_MAX = 7;
 

@@ -1,7 +1,7 @@
 /** Loads of librdkafka on a cluster. It sends for 2 s before it measures latencies, which are in milliseconds. */
 import { expect, pause, until } from '../../test/support/system/expect.ts';
 import { chronikCluster } from '../../test/support/system/tools.ts';
-import { metricsOf } from '../counts/counters.ts';
+import { APPENDS_AND_RESPONSES, metricsOf } from '../counts/counters.ts';
 import type { Figures } from '../metrics.ts';
 import { rdload } from '../rdload.ts';
 import { comeToRest, withCosts } from './costs.ts';
@@ -23,11 +23,12 @@ export function trickle(context: Context, perSecond: number, duration: number): 
   return withTopic(context, 6, async (topic) => {
     // The messages of the elections are not those of the records.
     await pause(500);
-    const appendsBefore = await counted(context, 'raft_append_entries_sent_total');
+    const appendsBefore = await counted(context, APPENDS_AND_RESPONSES);
     const [{ records, seconds }, { cpu }] = await withCosts(context.subject, () =>
       rdload(context.subject.bootstrap, 'latency', { ...RECORDS, t: topic, p: 6, r: perSecond, d }),
     );
-    const appends = (await counted(context, 'raft_append_entries_sent_total')) - appendsBefore;
+    // At these rates, each append has a response of its own.
+    const appends = ((await counted(context, APPENDS_AND_RESPONSES)) - appendsBefore) / 2;
     return { cpu: (100 * cpu) / seconds!, appends: appends / records! };
   });
 }
@@ -51,7 +52,7 @@ export function moves(context: Context): Promise<Figures> {
     const normal = await p99();
     cluster.join();
     await cluster.formed(30_000);
-    await until(60_000, 'moves begin', async () => (await pause(100).then(moved)) > 0);
+    await until(60_000, 'moves begin', async () => (await pause(250).then(moved)) > 0);
     const [before, beganMs] = [await moved(), performance.now()];
     const moving = await p99();
     const copied = ((await moved()) - before) / (performance.now() - beganMs) / 1_000;

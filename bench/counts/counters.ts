@@ -8,6 +8,9 @@ import { until } from '../../test/support/system/expect.ts';
 import { cpuSeconds } from '../../test/support/system/usage.ts';
 import type { Figures } from '../metrics.ts';
 
+/** Release 0.4 has no metric for the appends alone. */
+export const APPENDS_AND_RESPONSES = 'raft_rpc_calls_total.*"append_entries"';
+
 /** The variables with which a server loads the probe. */
 export function probeVariables(folder: string): Record<string, string> {
   return { COUNTS_FOLDER: folder, NODE_OPTIONS: `--import=${new URL('./probe.ts', import.meta.url).href}` };
@@ -42,7 +45,7 @@ async function totals(nodes: readonly ClusterNode[], folder: string): Promise<Fi
     const counts = {
       ...(await probed(pid, folder)),
       batches: sum('raft_log_last_index') / nodes.length,
-      appends: sum('raft_append_entries_sent_total'),
+      appends: sum(APPENDS_AND_RESPONSES),
       messages: sum('raft_rpc_calls_total'),
       walCommits: sum('wal_sync_duration_seconds_count'),
       cpuMs: cpuSeconds(pid) * 1_000,
