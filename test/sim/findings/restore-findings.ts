@@ -116,7 +116,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a restore continues at the last saved high watermark',
     bug: 'Offsets of the last records are used again, so applications that have stored them skip new records.',
     layer: 'restore',
-    firstSeed: 3,
+    firstSeed: 14,
     edits: [NO_UNKNOWN_OFFSETS],
   },
   {
