@@ -15,7 +15,7 @@ export {
   type Transaction,
   wholeEnd,
 } from './ledger.ts';
-export { RestoredLog, UNKNOWN_OFFSETS } from './restored-log.ts';
+export { offsetsToSkip, RestoredLog, UNKNOWN_EPOCHS, UNKNOWN_OFFSETS } from './restored-log.ts';
 export {
   type KeptRetention,
   keptRetention,

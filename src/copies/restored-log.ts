@@ -7,6 +7,13 @@ import { type AbortedTransaction, TransactionTracker } from './tracker.ts';
  * records, and whoever has stored such an offset would miss new ones.
  */
 export const UNKNOWN_OFFSETS = 1_000_000_000;
+/** Leader epochs that a restore skips. A recovery skips more. */
+export const UNKNOWN_EPOCHS = 10_000;
+
+/** The offsets to skip behind a log that lacks its last `epochs`. Each restore or recovery among them has skipped some too. */
+export function offsetsToSkip(epochs: number): number {
+  return (1 + Math.floor(Math.max(0, epochs) / UNKNOWN_EPOCHS)) * UNKNOWN_OFFSETS;
+}
 
 interface Ending extends Transaction {
   readonly outcome: Outcome;

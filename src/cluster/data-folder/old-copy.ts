@@ -82,9 +82,9 @@ function isFilledByOther(
   holders: readonly NodeId[],
   assignment: Assignment,
 ): boolean {
-  if (log.lastIndex > 0) return sameSet(log.membership.voters, holders);
-  // The only founder would begin the group anew.
-  return !assignment.hasInitialVoters || !sameSet(assignment.replicas, [nodeId]);
+  // The other holder is the target of a move, and may have nothing.
+  if (sameSet(assignment.replicas, [nodeId])) return log.lastIndex === 0 && !assignment.hasInitialVoters;
+  return log.lastIndex === 0 || namesVoters(log, holders, assignment);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { UNKNOWN_OFFSETS } from '../../copies/index.ts';
+import { offsetsToSkip } from '../../copies/index.ts';
 import type { PartitionLog } from '../../log/index.ts';
 import { coordinatorTopics, LINK_SOURCE, type MetadataState } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
@@ -54,10 +54,8 @@ async function continueBehindLost(options: ClusterOptions, log: PartitionLog, st
   const batches = isCopy ? [] : abortMarkers(options, log);
   // Nobody stores offsets of the coordinators' topics.
   if (!isCopy && !coordinatorTopics.has(topic)) {
-    // Each earlier start from an old copy has skipped terms and offsets too.
-    const skips = 1 + Math.floor(Math.max(0, leaderEpoch - log.lastTerm) / FORCED_TERM_STEP);
     const end = log.trackedEnd.offset + batches.length;
-    batches.push(buildEmptyBatch(end, end + skips * UNKNOWN_OFFSETS));
+    batches.push(buildEmptyBatch(end, end + offsetsToSkip(leaderEpoch - log.lastTerm)));
   }
   const term = Math.max(log.hardState.term, log.lastTerm, leaderEpoch) + FORCED_TERM_STEP;
   await forceSoleVoter(log, options.node.record.nodeId, term, batches);

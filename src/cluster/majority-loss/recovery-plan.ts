@@ -161,7 +161,10 @@ async function planPartition(
   const { nodeId } = survivor.record;
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
-  if (log.logEndOffset < newest.log.logEndOffset) condition = 'behind';
+  // An old copy of a data folder shows by its mark, or by a later leader that none of the logs has heard of.
+  const isOldCopy =
+    survivor.record.isOldCopy === true || candidates.every((each) => each.log.hardState.term < knownEpoch);
+  if (log.logEndOffset < newest.log.logEndOffset || isOldCopy) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
   const retracked = await retrack(log);
   return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, retracked, wasCaching, ...damage };

@@ -5,7 +5,7 @@ import {
   StoredTransactions,
   type TransactionOutcome,
 } from '../../coordinator/index.ts';
-import { UNKNOWN_OFFSETS } from '../../copies/index.ts';
+import { offsetsToSkip } from '../../copies/index.ts';
 import type { ActiveProducer, Offset, TimestampMs } from '../../log/index.ts';
 import { coordinatorTopics, LINK_SOURCE, TRANSACTION_STATE } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
@@ -82,7 +82,8 @@ function endingOf(
   const isRecent = partition.condition === 'complete' || partition.condition === 'in-sync';
   const readTo = progress.furthestOffset(partition, isRecent ? endOffset + GROUP_LEAD_MAX : GROUP_OFFSET_MAX);
   const knownEnd = Math.max(endOffset, readTo, firstOffset);
-  const continuesAt = knownEnd + (mayLackOffsets(partition) ? UNKNOWN_OFFSETS : 0);
+  const lostEpochs = partition.leaderEpoch - (partition.log?.lastTerm ?? 0);
+  const continuesAt = knownEnd + (mayLackOffsets(partition) ? offsetsToSkip(lostEpochs) : 0);
   if (continuesAt === endOffset) return { transactions, continuesAt: undefined, batches: markers };
   return { transactions, continuesAt, batches: [...markers, buildEmptyBatch(endOffset, continuesAt)] };
 }
