@@ -211,7 +211,7 @@ test('the amount that recovery reads does not grow with repeated crashes', async
   assert.ok(checkpoints > 0, 'what several lives have written is in a checkpoint, although none has written much');
 });
 
-test('without direct segment writes, the write-ahead log has only what release 0.1 can read', async () => {
+test('without direct segment writes, the write-ahead log has only commits of version 1', async () => {
   const versions = async (writesDirectly: boolean): Promise<Set<number>> => {
     const disk = newDisk();
     const { manager, writer } = await open(disk, { directSegmentWrites: () => writesDirectly });

@@ -40,7 +40,7 @@ export interface DirectSegmentWriterOptions {
   readonly commitBytesMin: number;
   /** Undefined: the two limits always apply. */
   readonly smallBatches: SmallBatchPolicy | undefined;
-  /** Whether files may contain what the previous release cannot read. */
+  /** Whether the feature level allows references to segments in the write-ahead log. */
   readonly isAllowed: () => boolean;
   /** Called with the bytes written to segments, to which the write-ahead log only refers. */
   readonly onWritten: (bytes: number) => void;

@@ -1,4 +1,5 @@
 import { batchHeader, type KafkaRecord, readRecords } from '../../protocol/index.ts';
+import { EntryKind } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { TimestampOffset } from '../record-log.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
@@ -36,7 +37,7 @@ export async function findTimestamp(
   let inMemory: TimestampOffset | undefined;
   for (const entry of log.unflushed()) {
     if (entry.baseOffset >= endOffset || inMemory !== undefined) break;
-    if (entry.maxTimestamp >= timestamp) inMemory = firstRecord(entry.data, accept);
+    if (entry.kind === EntryKind.Data && entry.maxTimestamp >= timestamp) inMemory = firstRecord(entry.data, accept);
   }
   for (const segment of [...log.segments]) {
     if (segment.maxTimestamp < timestamp || segment.nextOffset <= log.logStartOffset) continue;
@@ -50,7 +51,7 @@ export async function findTimestamp(
       if (batch.maxTimestamp >= timestamp) found = firstRecord(batch.bytes, accept);
       return found === undefined;
     };
-    await walkBatches(files, segment, start, segment.sizeBytes, visit, { whole: true });
+    await walkBatches(files, segment, start, segment.sizeBytes, visit, { checkContents: true });
     if (found !== undefined) return found;
   }
   return inMemory;
@@ -64,17 +65,25 @@ export async function findMaxTimestamp(
 ): Promise<TimestampOffset | undefined> {
   const inRange = (offset: Offset): boolean => offset >= log.logStartOffset && offset < endOffset;
   const entries = [...log.unflushed()].filter(({ nextOffset }) => nextOffset <= endOffset);
-  const parts = [...log.segments, ...entries].filter(({ nextOffset }) => nextOffset > log.logStartOffset);
-  // The log may start within the first part. The largest timestamp of that part may then belong to a deleted record.
-  const cut = parts.findLast(({ baseOffset }) => baseOffset < log.logStartOffset);
+  const parts = [...log.segments, ...entries].filter(
+    ({ baseOffset, nextOffset }) => nextOffset > log.logStartOffset && baseOffset < endOffset,
+  );
+  // The range may start or end within a part, whose largest timestamp may then belong to a record outside it.
+  const isCut = (part: Segment | TailEntry): boolean =>
+    part.baseOffset < log.logStartOffset || part.nextOffset > endOffset;
   let whole: Segment | TailEntry | undefined;
-  for (const part of parts) if (part !== cut && part.maxTimestamp > (whole?.maxTimestamp ?? -1)) whole = part;
+  for (const part of parts) if (!isCut(part) && part.maxTimestamp > (whole?.maxTimestamp ?? -1)) whole = part;
+  const searched = parts.filter(
+    (part) => part === whole || (isCut(part) && part.maxTimestamp >= (whole?.maxTimestamp ?? 0)),
+  );
   // Entries in memory are read before the first `await`, because their buffer may be reused after it.
   const search = async (part: Segment | TailEntry): Promise<TimestampOffset | undefined> =>
     'data' in part ? latestRecord(part.data, inRange) : maxOfSegment(files, log, part, inRange);
-  const isCutLater = cut !== undefined && cut.maxTimestamp >= (whole?.maxTimestamp ?? 0);
-  const [inCut, inWhole] = await Promise.all([isCutLater ? search(cut) : undefined, whole && search(whole)]);
-  return inCut !== undefined && inCut.timestamp >= (inWhole?.timestamp ?? 0) ? inCut : inWhole;
+  const found = await Promise.all(searched.map(search));
+  return found.reduce(
+    (latest, each) => ((each?.timestamp ?? -1) > (latest?.timestamp ?? -1) ? each : latest),
+    undefined,
+  );
 }
 
 async function maxOfSegment(
@@ -92,7 +101,7 @@ async function maxOfSegment(
     found = firstRecord(batch.bytes, (time, offset) => time === segment.maxTimestamp && inRange(offset));
     return false;
   };
-  await walkBatches(files, segment, known, segment.sizeBytes, visitKnown, { whole: true });
+  await walkBatches(files, segment, known, segment.sizeBytes, visitKnown, { checkContents: true });
   if (found !== undefined) return found;
   // The record with the segment's largest timestamp is outside the range: check all records inside it.
   const visitAll = (batch: WalkedBatch): boolean => {
@@ -102,7 +111,7 @@ async function maxOfSegment(
     return true;
   };
   const start = index.placeForOffset(log.logStartOffset) ?? first;
-  await walkBatches(files, segment, start, segment.sizeBytes, visitAll, { whole: true });
+  await walkBatches(files, segment, start, segment.sizeBytes, visitAll, { checkContents: true });
   return found;
 }
 
