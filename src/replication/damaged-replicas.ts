@@ -37,6 +37,8 @@ interface Attempts {
   pauseMs: number;
   /** Peers that may have the records, but cannot supply the same batches: they are compacted, or of release 0.4. */
   others: readonly NodeId[];
+  /** This node could not write the last repair, as on a full disk. */
+  hasFailed?: boolean;
   /** See LogDamage. */
   refusedReads: number;
 }
@@ -95,6 +97,7 @@ export class DamagedReplicas {
     const answering = new Set<NodeId>();
     const sources = [...peers].map((peer) => this.#source(peer, group.id, answering));
     attempts.others = [];
+    attempts.hasFailed = false;
     try {
       if (!disks.hasRoomFor(topic, log.damage.sizeBytes)) throw new LogError('disk-full', 'the disk has no room');
       let others: readonly NodeId[] | undefined;
@@ -104,6 +107,7 @@ export class DamagedReplicas {
       attempts.others = others ?? [];
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
+      attempts.hasFailed = true;
       logger.warn({ topic, partition }, `the repair of ${topic}-${partition} is tried again later: ${error.message}`);
     }
     attempts.pauseMs = Math.min(PAUSE_MS.max, 2 * attempts.pauseMs || PAUSE_MS.first);
@@ -112,17 +116,18 @@ export class DamagedReplicas {
 
   /** If the damage stays: has the replica rebuilt, or leaves its readers to another leader. */
   async #stepAside(replica: RaftPartition, attempts: Attempts): Promise<void> {
-    const { metadataTopic, transport, clock } = this.#options;
+    const { nodeId, metadataTopic, transport, clock } = this.#options;
     const { damage } = replica.log;
     if (damage.ranges.length === 0) return;
     const isWanted = damage.refusedReads > attempts.refusedReads;
     attempts.refusedReads = damage.refusedReads;
     const isLate = transport === undefined || clock.monotonicMs() - attempts.sinceMs >= METADATA_PATIENCE_MS;
     if (replica.topic === metadataTopic && isWanted && isLate) damage.giveUp();
-    else if (attempts.others.length === 0) return;
-    else if (await this.#leaving!.mayLeave(replica)) damage.giveUp();
+    else if (attempts.others.length > 0 && (await this.#leaving!.mayLeave(replica))) damage.giveUp();
     else if (isWanted && replica.isLeader) {
-      const successor = attempts.others.find((peer) => replica.isr.includes(peer));
+      const successor = replica.isr.find((peer) =>
+        attempts.hasFailed ? peer !== nodeId : attempts.others.includes(peer),
+      );
       if (successor !== undefined) void replica.transferLeadership(successor);
     }
   }
