@@ -51,6 +51,23 @@ export function nothingAdded(manifest: RemoteManifest, deletedTo: number): Resto
   return { partition, startOffset, endOffset, addedRecords: 0, addedBytes: 0, missing };
 }
 
+/** Throws BackupError if a log has other records than the backup. */
+export async function checkTarget(
+  manifest: RemoteManifest,
+  log: RawPartition,
+  target: RestoreTarget,
+  context: RestoreContext,
+): Promise<void> {
+  const check = new TargetCheck(manifest, log, target, context);
+  if (check.isConfirmed) return;
+  for await (const bytes of new SavedBatches(manifest, context).from(check.firstNeeded)) {
+    context.signal.throwIfAborted();
+    await check.compare(bytes);
+    if (check.isConfirmed) return;
+  }
+  check.confirm();
+}
+
 /** Appends the records of a backup to a new log, or to one that has the first of them, and checks each on the way. */
 export async function restorePartition(
   manifest: RemoteManifest,
@@ -141,8 +158,10 @@ class TargetCheck {
     const isEmpty = manifest.startOffset === manifest.endOffset;
     this.#target = target;
     this.#reader = new SourceReader(log, target, context);
-    this.#isConfirmed = target.endOffset === 0 || (isEmpty && target.startOffset === manifest.startOffset);
-    this.#last = Math.min(target.endOffset, manifest.endOffset + ledgerOf(manifest).open.length) - 1;
+    const restoredEnd = manifest.endOffset + ledgerOf(manifest).open.length;
+    const hasNothingElse = target.startOffset === manifest.startOffset && target.endOffset <= restoredEnd;
+    this.#isConfirmed = target.endOffset === 0 || (isEmpty && hasNothingElse);
+    this.#last = Math.min(target.endOffset, restoredEnd) - 1;
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
     const comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset;
     this.firstNeeded = comparesAll ? Math.max(target.startOffset, manifest.startOffset) : this.#last;
@@ -167,6 +186,10 @@ class TargetCheck {
       this.#next = presentTo;
       this.#fetched = present.subarray(batchHeader.sizeBytes(present, 0));
     }
+  }
+
+  get isConfirmed(): boolean {
+    return this.#isConfirmed;
   }
 
   /** Throws unless the comparison has reached the end of the target. */

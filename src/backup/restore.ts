@@ -23,6 +23,7 @@ import type { FindTiered } from './catalog.ts';
 import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
 import {
+  checkTarget,
   nothingAdded,
   type PartitionResult,
   type RestoredPartition,
@@ -180,6 +181,11 @@ async function restoreTopic(
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
+    // No partition gets records if another one shows that this is the wrong topic.
+    await inParallel(options.parallel, targets, (target, worker) => {
+      const log = new RawPartition(clients[worker]!, target, topicId);
+      return checkTarget(manifests[target.partition]!, log, target, { store, ...options });
+    });
     for (const text of saved.notes) options.onNote(text);
     await inParallel(options.parallel, targets, async (target, worker) => {
       options.signal.throwIfAborted();

@@ -65,6 +65,8 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   });
   const present = (setting: string): string | undefined =>
     own.find((each) => each.name === setting)?.value ?? undefined;
+  if ((present('remote.source') ?? '') !== '')
+    throw new BackupError(`${name} is attached or being restored, and is read-only. Choose another name with --as`);
   const defaults = defaultsOf(own);
   const kept = retentionFor(note, chosen, defaults, given);
   const needed = { ...kept.known, ...kept.unknown };

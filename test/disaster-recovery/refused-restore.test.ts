@@ -24,3 +24,45 @@ test('a restore that refuses a topic with other records leaves its cleanup polic
     const [{ configs }] = JSON.parse(await done(cluster, 'topic describe events --json'));
     assert.deepEqual(configs, { 'retention.ms': '-1', 'retention.bytes': '-1' });
   }));
+
+test('a restore that refuses a topic with other records writes to none of its partitions', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create saved other --partitions 2');
+    await done(cluster, 'produce saved --partition 0', 'saved\n');
+    await done(cluster, 'produce saved --partition 1', 'saved\n');
+    await done(cluster, 'produce other --partition 1', 'own\n');
+    await done(cluster, `backup saved --to ${folder}`);
+    const { stderr } = await run(cluster, `restore saved --from ${folder} --as other`);
+    assert.match(stderr, /other-1 has other records than the backup/);
+    assert.equal(await done(cluster, 'consume other'), 'own\n');
+  }));
+
+test('a restore refuses a topic that has other records where the backup has none', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create saved --partitions 1');
+    await done(cluster, 'topic create other --partitions 1 --config retention.ms=-1 --config retention.bytes=-1');
+    await done(cluster, 'produce other', 'own\n');
+    await done(cluster, `backup saved --to ${folder}`);
+    const { code } = await run(cluster, `restore saved --from ${folder} --as other`);
+    const [{ configs }] = JSON.parse(await done(cluster, 'topic describe other --json'));
+    assert.deepEqual(configs, { 'retention.ms': '-1', 'retention.bytes': '-1' });
+    assert.equal(code, 1);
+  }));
+
+test('a restore refuses an attached topic, whose records are only in its source', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, await openObjectStore(`file://${folder}`));
+    await done(source, 'topic create orders --partitions 1 --config remote.storage.enable=true');
+    await done(source, 'produce orders', 'one\n');
+    await eventually(
+      () => source.servers[0]!.partitions.get('orders', 0)!.status.remoteHead?.endOffset === 1,
+      'the copy',
+    );
+    await source.stop();
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, `topic attach orders --from file://${folder} --topic orders`);
+    await eventually(() => cluster.servers[0]!.partitions.get('orders', 0)?.status.highWatermark === 1, 'the records');
+    assert.equal((await run(cluster, `restore orders --from ${folder}`)).code, 1);
+  }));

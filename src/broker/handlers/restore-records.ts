@@ -33,6 +33,11 @@ export function restoreRecordsHandler(
         return refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, `${partition.topic} is written by the broker only`);
       if (partition.settings.isLinked)
         return refusal(ErrorCode.POLICY_VIOLATION, `${partition.topic} is the copy of a link, which is read-only`);
+      if (partition.settings.remoteSource !== '')
+        return refusal(
+          ErrorCode.POLICY_VIOLATION,
+          `${partition.topic} is attached or being restored, and is read-only`,
+        );
       return restore(services, partition, request);
     },
   };
