@@ -49,7 +49,7 @@ export { isPlacedByHand } from './placed-by-hand.ts';
 export type { PlacementNode } from './placement.ts';
 export { PrivateResource } from './private-resources.ts';
 export { PrivateStore, type PrivateStoreServices } from './private-store.ts';
-export { RESTORING } from './restoring.ts';
+export { isDeletedRestore, RESTORING } from './restoring.ts';
 export { MetadataState } from './state.ts';
 export {
   GENERATIONS_SKIPPED,

@@ -27,5 +27,7 @@ export const PrivateResource = {
   FormerFactor: 1022,
   /** By table id; the pointer to the table's current metadata. */
   IcebergTable: 1023,
+  /** By topic id; marks a restored topic that was deleted, so that no restore uses its id again. */
+  DeletedRestore: 1024,
 } as const;
 export type PrivateResource = (typeof PrivateResource)[keyof typeof PrivateResource];

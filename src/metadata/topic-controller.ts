@@ -8,7 +8,7 @@ import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
 import { placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
-import { RESTORING } from './restoring.ts';
+import { deletedRestore, RESTORING } from './restoring.ts';
 import { METADATA_TOPIC } from './topic-names.ts';
 import { planPartitions, planTopic } from './topic-plan.ts';
 import {
@@ -140,6 +140,7 @@ export class TopicController implements TopicChanges {
       await this.#metadata.propose([
         { kind: 'topic-deleted', id },
         ...(hasObjects ? [{ kind: 'topic-objects-left', id, name } as const] : []),
+        ...(this.#metadata.state.firstHead(id, 0) === undefined ? [] : [deletedRestore(id)]),
       ]);
     });
   }

@@ -1,4 +1,4 @@
-import type { Uuid } from '../../base/index.ts';
+import { type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { ask } from '../runtime/index.ts';
@@ -64,7 +64,11 @@ export function restoreOffsets(runtime: GroupRuntime, { group, offsets }: GroupO
   return ask(runtime, group, fail, (core, reply) => {
     const commitTimestampMs = core.env.wallMs();
     const records = offsets
-      .filter(({ topic, partition }) => core.offsets.get(group, topic, partition) === undefined)
+      .filter(({ topic, topicId, partition }) => {
+        const own = core.offsets.get(group, topic, partition);
+        // An offset for a topic that the restore has replaced is about to be deleted.
+        return own === undefined || (own.topicId !== topicId && ![own.topicId, topicId].includes(ZERO_UUID));
+      })
       .map(({ topic, partition, ...rest }): GroupRecord => {
         const value = { ...rest, commitTimestampMs, expireTimestampMs: -1 };
         return { kind: 'offset-commit', groupId: group, topic, partition, value };

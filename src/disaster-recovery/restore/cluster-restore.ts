@@ -3,7 +3,7 @@ import type { ClusterRestoreRequest, NodeCalls, RestoreStep } from '../../cluste
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import { retentionNotes, type Transaction } from '../../copies/index.ts';
-import { ApiError, type Controller, type Metadata, type NewTopic } from '../../metadata/index.ts';
+import { ApiError, type Controller, isDeletedRestore, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
@@ -16,7 +16,7 @@ import { clusterReport, lossesOf } from './cluster-report.ts';
 import { interrupted } from './fill-log.ts';
 import { clockDifference, watchLiveness } from './liveness.ts';
 import { restoreGroup } from './restore-offsets.ts';
-import { type PlannedTopic, planRestore, type RestorePlan } from './restore-plan.ts';
+import { type PlannedTopic, planRestore, type RestorePlan, withoutTopics } from './restore-plan.ts';
 import { restoreSettings } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
 import { type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
@@ -135,8 +135,15 @@ export class ClusterRestore {
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
-    const plan = planRestore({ source: lost, stored, schemaTopic, defaults });
+    const whole = planRestore({ source: lost, stored, schemaTopic, defaults });
+    const deleted = whole.topics.filter(({ id }) => isDeletedRestore(this.#options.metadata, id));
+    const plan = withoutTopics(whole, new Set(deleted.map(({ name }) => name)));
     const notes = [...lost.problems, ...stored.problems];
+    for (const { name, id } of deleted) {
+      notes.push(
+        `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --generation ${id}" restores it.`,
+      );
+    }
     notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
     const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
     if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);

@@ -9,6 +9,7 @@ import {
   lastCopiedMs,
   ledgerOf,
   type RetentionDefaults,
+  UNKNOWN_EPOCHS,
   UNKNOWN_OFFSETS,
 } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
@@ -55,8 +56,6 @@ export interface RestorePlan {
   readonly groups: readonly GroupOffsets[];
 }
 
-/** Elections that may have followed the last snapshot. Clients that have seen their epochs ignore leaders of lower ones. */
-const UNKNOWN_EPOCHS = 10_000;
 const LATE = 'The last records were not copied yet.';
 
 /** Description of a topic, from the metadata snapshot or, without one, from its manifests. */
@@ -120,6 +119,15 @@ export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptio
     return { name, id, replicationFactor, configs, retention, partitions };
   });
   return { topics, groups };
+}
+
+/** The plan without these topics and their offsets. */
+export function withoutTopics({ topics, groups }: RestorePlan, names: ReadonlySet<string>): RestorePlan {
+  const remaining = groups.map((each) => ({ ...each, offsets: each.offsets.filter(({ topic }) => !names.has(topic)) }));
+  return {
+    topics: topics.filter(({ name }) => !names.has(name)),
+    groups: remaining.filter(({ offsets }) => offsets.length > 0),
+  };
 }
 
 function largestBytes(partitions: readonly StoredPartition[]): number {

@@ -33,6 +33,7 @@ export async function restoreSettings(
     // Restored partitions are placed anew.
     if (PLACEMENTS.has(resourceType)) continue;
     if (resourceType === STORE_TOKEN.resourceType && resourceName === STORE_TOKEN.resourceName) continue;
+    if (resourceType === PrivateResource.DeletedRestore) continue;
     // The user may have signed out after the snapshot.
     if (resourceType === PrivateResource.ConsoleSession) continue;
     const kind = KINDS.get(resourceType) ?? 'settings';

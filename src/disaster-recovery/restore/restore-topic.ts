@@ -32,8 +32,6 @@ export async function restoreTopic(
   const { metadata, controller, attachTopic } = options;
   const { name, id, configs, partitions } = topic;
   if (metadata.topicById(id) === undefined) {
-    // The topic was deleted after an earlier attempt. The clean-up of its objects would remove those transferred now.
-    if (metadata.state.topicsWithObjects.has(id)) await metadata.propose([{ kind: 'topic-objects-deleted', id }]);
     const firstHeads: RemoteHead[] = [];
     for (const partition of partitions) firstHeads.push(await prepareHead(options, partition));
     const wanted = newTopicOf(topic, firstHeads, metadata);

@@ -119,18 +119,10 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     yield { message: `${topic.name} is ready`, done: total, total, report };
   } finally {
     // Remove a partial result, since it would look like a complete one.
-    if (state === 'copying') await store.remove([...keys.begun]).catch(() => {});
-    if (state === 'created') await deleteCopy(options, topic).catch(() => {});
+    // The controller leaves the objects of an incomplete topic alone, since it cannot tell that they are only copies.
+    const deleting = state === 'created' ? controller.deleteTopic(topic.id) : Promise.resolve();
+    if (state !== 'complete') await deleting.then(() => store.remove([...keys.begun])).catch(() => {});
   }
-}
-
-/** The controller leaves the objects of an incomplete topic alone, since it cannot tell that they are only copies. */
-async function deleteCopy(
-  { controller, metadata }: TopicCopyOptions,
-  { id, name }: Pick<TopicImage, 'id' | 'name'>,
-): Promise<void> {
-  await controller.deleteTopic(id);
-  await metadata.propose([{ kind: 'topic-objects-left', id, name }]);
 }
 
 interface FoundSource {

@@ -83,12 +83,9 @@ export class DeletedTopics {
     let count = 0;
     let keys: string[] = [];
     const remove = async (): Promise<void> => {
-      // A restore may have brought the topic back meanwhile.
-      if ([...this.#source.list()].some(({ topicId }) => topicId === topic.topicId)) {
-        await store.remove(keys);
-        metrics.deletions += keys.length;
-        count += keys.length;
-      }
+      await store.remove(keys);
+      metrics.deletions += keys.length;
+      count += keys.length;
       keys = [];
     };
     for await (const { key } of store.list(topicPrefix(topic))) {
