@@ -67,9 +67,11 @@ export class SurvivorRecovery {
   async #mark(isRecovering: boolean): Promise<void> {
     const { survivors, state } = this.#plan;
     const revokedFolders = [...revokedFoldersOf(state), ...this.#lostFolders().keys()];
-    // An old copy is all that is left now, so it must not wait to be rebuilt.
-    const change = { revokedFolders, isRecovering, isOldCopy: false };
-    for (const { store, record } of survivors) await store.save({ ...record, ...change });
+    for (const { store, record } of survivors) {
+      // An old copy is all that is left, so it must not wait to be rebuilt. A repeated recovery still needs the mark.
+      const isOldCopy = isRecovering && record.isOldCopy === true;
+      await store.save({ ...record, revokedFolders, isRecovering, isOldCopy });
+    }
   }
 
   /** A term above all leader epochs that clients can have seen. */
