@@ -237,27 +237,31 @@ export class LogReader {
     return this.#outOfRange(`offset ${offset} is not in [${this.startOffset}, ${this.#entryLog.logEndOffset}]`);
   }
 
-  /** See RecordLog. */
-  offsetForTimestamp(timestamp: TimestampMs, endOffset: Offset): Promise<TimestampOffset | undefined> {
+  /** See RecordLog. `from`: the log start, which may be ahead of that of the segments. */
+  offsetForTimestamp(timestamp: TimestampMs, from: Offset, endOffset: Offset): Promise<TimestampOffset | undefined> {
     return this.#inBothTiers(async () => {
       const to = Math.min(endOffset, this.#copiedTo);
       const older = this.hasOlder
-        ? await this.#remoteSegments().offsetForTimestamp(timestamp, this.startOffset, to)
+        ? await this.#remoteSegments().offsetForTimestamp(timestamp, Math.max(from, this.startOffset), to)
         : undefined;
       return (
-        older ?? (await this.#stable(() => findTimestamp(this.#options.files, this.#searched(), timestamp, endOffset)))
+        older ??
+        (await this.#stable(() => findTimestamp(this.#options.files, this.#searched(from), timestamp, endOffset)))
       );
     });
   }
 
   /** See RecordLog. */
-  maxTimestamp(endOffset: Offset): Promise<TimestampOffset | undefined> {
+  maxTimestamp(from: Offset, endOffset: Offset): Promise<TimestampOffset | undefined> {
     return this.#inBothTiers(async () => {
       const to = Math.min(endOffset, this.#copiedTo);
-      const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(), endOffset));
+      const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(from), endOffset));
       if (!this.hasOlder) return local;
       // If two records have the same timestamp, the earlier one is returned.
-      return (await this.#remoteSegments().maxTimestamp(this.startOffset, to, local?.timestamp ?? 0)) ?? local;
+      return (
+        (await this.#remoteSegments().maxTimestamp(Math.max(from, this.startOffset), to, local?.timestamp ?? 0)) ??
+        local
+      );
     });
   }
 
@@ -323,11 +327,11 @@ export class LogReader {
     throw new LogError('busy', `${this.#entryLog.name}: ${what}, and this node has none in its settings`);
   }
 
-  #searched(): SearchedLog {
+  #searched(from: Offset): SearchedLog {
     return {
       segments: this.#segments.all,
       unflushed: () => this.#entryLog.unflushed(),
-      logStartOffset: this.#segments.startOffset,
+      logStartOffset: Math.max(from, this.#segments.startOffset),
       indexIntervalBytes: this.#segments.settings.indexIntervalBytes,
     };
   }

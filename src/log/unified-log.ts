@@ -300,11 +300,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   offsetForTimestamp(timestamp: TimestampMs, endOffset: Offset): Promise<TimestampOffset | undefined> {
-    return this.reader.offsetForTimestamp(timestamp, endOffset);
+    return this.reader.offsetForTimestamp(timestamp, this.logStartOffset, endOffset);
   }
 
   maxTimestamp(endOffset: Offset): Promise<TimestampOffset | undefined> {
-    return this.reader.maxTimestamp(endOffset);
+    return this.reader.maxTimestamp(this.logStartOffset, endOffset);
   }
 
   abortedTransactions(

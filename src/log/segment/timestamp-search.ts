@@ -6,7 +6,8 @@ import type { TailEntry } from '../tail/tail-entry.ts';
 import type { Offset, TimestampMs } from '../types.ts';
 import type { Segment } from './segment.ts';
 import { completeIndex } from './segment-files.ts';
-import { type WalkedBatch, walkBatches } from './segment-walk.ts';
+import type { IndexedPlace } from './segment-index.ts';
+import { checkBatch, type WalkedBatch, walkBatches } from './segment-walk.ts';
 
 /**
  * Limit for a decompressed batch. Batches were checked against the same limit or a lower one before they were appended.
@@ -51,7 +52,7 @@ export async function findTimestamp(
       if (batch.maxTimestamp >= timestamp) found = firstRecord(batch.bytes, accept);
       return found === undefined;
     };
-    await walkBatches(files, segment, start, segment.sizeBytes, visit, { checkContents: true });
+    await walkReadable(files, log, segment, start, visit);
     if (found !== undefined) return found;
   }
   return inMemory;
@@ -101,7 +102,7 @@ async function maxOfSegment(
     found = firstRecord(batch.bytes, (time, offset) => time === segment.maxTimestamp && inRange(offset));
     return false;
   };
-  await walkBatches(files, segment, known, segment.sizeBytes, visitKnown, { checkContents: true });
+  await walkReadable(files, log, segment, known, visitKnown);
   if (found !== undefined) return found;
   // The record with the segment's largest timestamp is outside the range: check all records inside it.
   const visitAll = (batch: WalkedBatch): boolean => {
@@ -111,8 +112,24 @@ async function maxOfSegment(
     return true;
   };
   const start = index.placeForOffset(log.logStartOffset) ?? first;
-  await walkBatches(files, segment, start, segment.sizeBytes, visitAll, { checkContents: true });
+  await walkReadable(files, log, segment, start, visitAll);
   return found;
+}
+
+/** Visits the batches from the log start on, and checks them. Damage in deleted records must not fail a search. */
+function walkReadable(
+  files: FileCache,
+  { logStartOffset }: SearchedLog,
+  segment: Segment,
+  start: IndexedPlace,
+  visit: (batch: WalkedBatch) => boolean,
+): Promise<void> {
+  const checked = (batch: WalkedBatch): boolean => {
+    if (batch.lastOffset < logStartOffset) return true;
+    checkBatch(segment, batch.bytes, 0, batch.position);
+    return visit(batch);
+  };
+  return walkBatches(files, segment, start, segment.sizeBytes, checked, { whole: true });
 }
 
 function firstRecord(
