@@ -116,7 +116,7 @@ export class DamagedReplicas {
 
   /** If the damage stays: has the replica rebuilt, or leaves its readers to another leader. */
   async #stepAside(replica: RaftPartition, attempts: Attempts): Promise<void> {
-    const { nodeId, metadataTopic, transport, clock } = this.#options;
+    const { metadataTopic, transport, clock } = this.#options;
     const { damage } = replica.log;
     if (damage.ranges.length === 0) return;
     const isWanted = damage.refusedReads > attempts.refusedReads;
@@ -125,10 +125,7 @@ export class DamagedReplicas {
     if (replica.topic === metadataTopic && isWanted && isLate) damage.giveUp();
     else if (attempts.others.length > 0 && (await this.#leaving!.mayLeave(replica))) damage.giveUp();
     else if (isWanted && replica.isLeader) {
-      const successor = replica.isr.find((peer) =>
-        attempts.hasFailed ? peer !== nodeId : attempts.others.includes(peer),
-      );
-      if (successor !== undefined) void replica.transferLeadership(successor);
+      replica.passLeadership((peer) => attempts.hasFailed === true || attempts.others.includes(peer));
     }
   }
 

@@ -321,6 +321,12 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.#transfers.transferTo(to);
   }
 
+  /** On the leader: see ReplicaSet.nextInTurn. */
+  passLeadership(isEligible: (id: NodeId) => boolean): void {
+    const successor = this.#replicas.nextInTurn(isEligible);
+    if (successor !== undefined) void this.transferLeadership(successor);
+  }
+
   confirmLeadership(): Promise<boolean> {
     return this.group.confirmLeadership();
   }

@@ -173,6 +173,17 @@ export class ReplicaSet implements StateListener {
     return this.#voters.find((id) => id !== nodeId && this.#isr.includes(id) && this.#mayLead(id) && !isBehind(id));
   }
 
+  /**
+   * The next replica after this node that is in sync and can take over, preferably one with room. Replicas that cannot
+   * serve their readers thus pass the leadership around, and not back and forth.
+   */
+  nextInTurn(isEligible: (id: NodeId) => boolean): NodeId | undefined {
+    const at = this.#isr.indexOf(this.#context.nodeId);
+    const others = [...this.#isr.slice(at + 1), ...this.#isr.slice(0, Math.max(0, at))];
+    const able = others.filter((id) => this.#mayLead(id) && isEligible(id));
+    return able.find((id) => !this.#context.disks.isFull(id, this.#group.log.id.topic)) ?? able[0];
+  }
+
   /** See Partition.followerState. */
   followerState(): readonly FollowerState[] {
     const tracker = this.#tracker;
