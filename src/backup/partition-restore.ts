@@ -12,6 +12,9 @@ import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
 /** A partition of the cluster into which a backup is restored. */
+/** Offsets before a target's last one that are compared too, since the markers of any two topics look alike. */
+const OFFSETS_COMPARED = 100;
+
 export interface RestoreTarget {
   readonly topic: string;
   readonly partition: number;
@@ -51,21 +54,38 @@ export function nothingAdded(manifest: RemoteManifest, deletedTo: number): Resto
   return { partition, startOffset, endOffset, addedRecords: 0, addedBytes: 0, missing };
 }
 
+/**
+ * 'same': the log has records of the backup. 'later': the backup has none of the partition, so the log's records are
+ * either foreign or newer than a restore.
+ */
+export type TargetState = 'empty' | 'same' | 'later';
+
 /** Throws BackupError if a log has other records than the backup. */
 export async function checkTarget(
   manifest: RemoteManifest,
   log: RawPartition,
   target: RestoreTarget,
   context: RestoreContext,
-): Promise<void> {
+): Promise<TargetState> {
   const check = new TargetCheck(manifest, log, target, context);
-  if (check.isConfirmed) return;
+  if (check.isConfirmed) return target.endOffset > restoredEnd(manifest) ? 'later' : 'empty';
   for await (const bytes of new SavedBatches(manifest, context).from(check.firstNeeded)) {
     context.signal.throwIfAborted();
     await check.compare(bytes);
-    if (check.isConfirmed) return;
+    if (check.isConfirmed) return 'same';
   }
-  check.confirm();
+  throw otherRecords(target);
+}
+
+/** A restore adds a marker for each open transaction. */
+function restoredEnd(manifest: RemoteManifest): number {
+  return manifest.endOffset + ledgerOf(manifest).open.length;
+}
+
+export function otherRecords({ topic, partition }: RestoreTarget): BackupError {
+  return new BackupError(
+    `${topic}-${partition} has other records than the backup. Records can be restored to a topic that has never had any: choose another name with --as`,
+  );
 }
 
 /** Appends the records of a backup to a new log, or to one that has the first of them, and checks each on the way. */
@@ -158,30 +178,29 @@ class TargetCheck {
     const isEmpty = manifest.startOffset === manifest.endOffset;
     this.#target = target;
     this.#reader = new SourceReader(log, target, context);
-    const restoredEnd = manifest.endOffset + ledgerOf(manifest).open.length;
-    const hasNothingElse = target.startOffset === manifest.startOffset && target.endOffset <= restoredEnd;
-    this.#isConfirmed = target.endOffset === 0 || (isEmpty && hasNothingElse);
-    this.#last = Math.min(target.endOffset, restoredEnd) - 1;
+    this.#isConfirmed = target.endOffset === 0 || (isEmpty && target.startOffset === manifest.startOffset);
+    this.#last = Math.min(target.endOffset, restoredEnd(manifest)) - 1;
+    const first = Math.max(target.startOffset, manifest.startOffset);
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
     const comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset;
-    this.firstNeeded = comparesAll ? Math.max(target.startOffset, manifest.startOffset) : this.#last;
+    this.firstNeeded = comparesAll ? first : Math.min(this.#last, Math.max(first, this.#last - OFFSETS_COMPARED));
     this.#next = this.firstNeeded;
   }
 
   /** To be called with the batches of the backup, in order. */
   async compare(saved: Buffer): Promise<void> {
     for (let rest = saved; !this.#isConfirmed; ) {
-      if (this.#next < this.#target.startOffset) throw this.#other();
+      if (this.#next < this.#target.startOffset) throw otherRecords(this.#target);
       rest = batchesFrom(rest, this.#next);
       if (rest.length === 0) return;
       if (this.#fetched.length === 0) this.#fetched = await this.#reader.pending(this.#next);
       const present = this.#fetched;
-      if (present.length === 0) throw this.#other();
+      if (present.length === 0) throw otherRecords(this.#target);
       const presentTo = batchHeader.lastOffset(present, 0) + 1;
       // Compaction may have removed batches or records of the target since, but never its last batch.
       rest = batchesFrom(rest, Math.min(this.#last, batchHeader.baseOffset(present, 0)));
       if (rest.length === 0) return;
-      if (!isSameBatch(rest, present)) throw this.#other();
+      if (!isSameBatch(rest, present)) throw otherRecords(this.#target);
       this.#isConfirmed = presentTo > this.#last;
       this.#next = presentTo;
       this.#fetched = present.subarray(batchHeader.sizeBytes(present, 0));
@@ -194,14 +213,7 @@ class TargetCheck {
 
   /** Throws unless the comparison has reached the end of the target. */
   confirm(): void {
-    if (!this.#isConfirmed) throw this.#other();
-  }
-
-  #other(): BackupError {
-    const { topic, partition } = this.#target;
-    return new BackupError(
-      `${topic}-${partition} has other records than the backup. Records can be restored to a topic that has never had any: choose another name with --as`,
-    );
+    if (!this.#isConfirmed) throw otherRecords(this.#target);
   }
 }
 

@@ -25,10 +25,13 @@ import { BackupError } from './errors.ts';
 import {
   checkTarget,
   nothingAdded,
+  otherRecords,
   type PartitionResult,
+  type RestoreContext,
   type RestoredPartition,
   type RestoreTarget,
   restorePartition,
+  type TargetState,
 } from './partition-restore.ts';
 import { type RestoredGroup, restoreGroups, type TopicWithGroups } from './restore-groups.ts';
 import { prepareTopic } from './restored-topic.ts';
@@ -181,11 +184,7 @@ async function restoreTopic(
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
-    // No partition gets records if another one shows that this is the wrong topic.
-    await inParallel(options.parallel, targets, (target, worker) => {
-      const log = new RawPartition(clients[worker]!, target, topicId);
-      return checkTarget(manifests[target.partition]!, log, target, { store, ...options });
-    });
+    await checkTargets(clients, topicId, manifests, targets, { store, ...options });
     for (const text of saved.notes) options.onNote(text);
     await inParallel(options.parallel, targets, async (target, worker) => {
       options.signal.throwIfAborted();
@@ -215,6 +214,22 @@ async function restoreTopic(
     groups: { name, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
+}
+
+/** Throws BackupError if any partition shows that this is the wrong topic, before another one gets records. */
+async function checkTargets(
+  clients: readonly KafkaClient[],
+  topicId: string,
+  manifests: readonly RemoteManifest[],
+  targets: readonly RestoreTarget[],
+  context: RestoreContext & Pick<RestoreOptions, 'parallel'>,
+): Promise<void> {
+  const states: TargetState[] = [];
+  await inParallel(context.parallel, targets, async (target, worker) => {
+    const log = new RawPartition(clients[worker]!, target, topicId);
+    states[target.partition] = await checkTarget(manifests[target.partition]!, log, target, context);
+  });
+  if (states.includes('later') && !states.includes('same')) throw otherRecords(targets[states.indexOf('later')]!);
 }
 
 /** Infinity if no record has a timestamp. */

@@ -8,7 +8,7 @@ import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
 import { placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
-import { deletedRestore, RESTORING } from './restoring.ts';
+import { deletedRestore, isDeletedRestore, RESTORING } from './restoring.ts';
 import { METADATA_TOPIC } from './topic-names.ts';
 import { planPartitions, planTopic } from './topic-plan.ts';
 import {
@@ -97,6 +97,9 @@ export class TopicController implements TopicChanges {
           `${topic.name} was created, and has been deleted since.`,
         );
       }
+      if (isDeletedRestore(state, id)) {
+        throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic.name} was deleted meanwhile. Repeat the restore.`);
+      }
       const start = state.partitionCount + this.#partitionsProposed;
       const plan = planTopic(topic, options.internal ?? false, state, this.#config, start);
       checkSettingsSupported(Object.entries(plan.configs), this.#metadata.featureLevel);
@@ -132,15 +135,15 @@ export class TopicController implements TopicChanges {
       if (topic.internal) {
         throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic.name} is an internal topic and cannot be deleted.`);
       }
+      const hasStore =
+        this.#config.boolean('remote.log.storage.system.enable') && this.#metadata.featureLevel >= OBJECT_STORE_LEVEL;
       // The objects of a topic that is being restored may be the only copy of a lost cluster's records.
-      const hasObjects =
-        topic.configs.get('remote.source') !== RESTORING &&
-        this.#config.boolean('remote.log.storage.system.enable') &&
-        this.#metadata.featureLevel >= OBJECT_STORE_LEVEL;
+      const hasObjects = hasStore && topic.configs.get('remote.source') !== RESTORING;
+      const mayBeRestored = hasStore && this.#metadata.state.firstHead(id, 0) !== undefined;
       await this.#metadata.propose([
         { kind: 'topic-deleted', id },
         ...(hasObjects ? [{ kind: 'topic-objects-left', id, name } as const] : []),
-        ...(this.#metadata.state.firstHead(id, 0) === undefined ? [] : [deletedRestore(id)]),
+        ...(mayBeRestored ? [deletedRestore(id)] : []),
       ]);
     });
   }

@@ -84,3 +84,27 @@ test('offsets are restored at a coordinator that learns late that their topic re
   await done(cluster, 'consume events');
   assert.equal(await committed(cluster), 1);
 });
+
+test('the id of a topic that is deleted while a second attempt runs is not used again', async (t) => {
+  const store = memoryStore();
+  await loseCluster(t, store);
+  const cluster = await startCluster(t, store);
+  const get = store.get.bind(store);
+  const failing = t.mock.method(store, 'get', async (...args: Parameters<ObjectStore['get']>) => {
+    if (args[0].includes('/segments/')) throw new ObjectStoreError('unreachable', 'no answer');
+    return get(...args);
+  });
+  assert.equal((await run(cluster, 'cluster restore')).code, 1);
+  failing.mock.restore();
+  const server = cluster.servers[0]!;
+  const { id } = server.parts.node.metadata.topic('events')!;
+
+  const request = { from: '', clusterId: '', dryRun: false };
+  const attempt = async (): Promise<void> => {
+    for await (const { message } of server.recovery!.restoreCluster(request, new AbortController().signal)) {
+      if (message.startsWith('restoring topics')) await done(cluster, 'topic delete events');
+    }
+  };
+  await attempt().catch((error: Error) => assert.match(error.message, /was deleted/));
+  assert.equal(server.parts.node.metadata.topicById(id), undefined);
+});

@@ -66,3 +66,20 @@ test('a restore refuses an attached topic, whose records are only in its source'
     await eventually(() => cluster.servers[0]!.partitions.get('orders', 0)?.status.highWatermark === 1, 'the records');
     assert.equal((await run(cluster, `restore orders --from ${folder}`)).code, 1);
   }));
+
+test('a repeated restore brings the offsets of groups after a partition that was saved empty has got records', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 2');
+    await done(cluster, 'produce orders --partition 0', 'saved\n');
+    await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+    await done(cluster, `backup orders --to ${folder} --groups billing`);
+    await done(cluster, `restore orders --from ${folder} --as copy --no-groups`);
+    for (const partition of [0, 1]) await done(cluster, `produce copy --partition ${partition}`, 'new\n');
+
+    await done(cluster, `restore orders --from ${folder} --as copy`);
+    const { offsets }: { offsets: { topic: string; committed: number }[] } = JSON.parse(
+      await done(cluster, 'group describe billing --json'),
+    );
+    assert.ok(offsets.some(({ topic, committed }) => topic === 'copy' && committed === 1));
+  }));

@@ -141,7 +141,7 @@ export class ClusterRestore {
     const notes = [...lost.problems, ...stored.problems];
     for (const { name, id } of deleted) {
       notes.push(
-        `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --generation ${id}" restores it.`,
+        `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --generation ${id}" restores its records, without the offsets of groups.`,
       );
     }
     notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
