@@ -107,12 +107,17 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
       `${path} is not the current data folder of a member of the cluster ${state.clusterId}: recover without it.`,
     );
   }
+  // Only the folder of a node's first event loop gets the mark of an old copy.
+  const isMarked = ({ record }: Survivor): boolean =>
+    survivors.some(
+      (each) => each.record.isOldCopy === true && state.ownerOf(each.record.nodeId) === state.ownerOf(record.nodeId),
+    );
   const partitions: PlannedPartition[] = [];
   for (const { name: topic, id: topicId, partitions: images } of state.topics()) {
     for (const image of images) {
       const id = { topic, topicId, partition: image.partition };
       const formerEpoch = epochBefore(state.firstHead(topicId, image.partition));
-      partitions.push(await planPartition(id, image, formerEpoch, survivors, newest.survivor));
+      partitions.push(await planPartition(id, image, formerEpoch, survivors, newest.survivor, isMarked));
     }
   }
   const isUnknown = ({ topic, topicId, partition }: LogId): boolean =>
@@ -144,6 +149,7 @@ async function planPartition(
   formerEpoch: Term,
   survivors: readonly Survivor[],
   controller: Survivor,
+  isMarked: (survivor: Survivor) => boolean,
 ): Promise<PlannedPartition> {
   const leaderEpoch = Math.max(knownEpoch, formerEpoch);
   const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
@@ -162,8 +168,7 @@ async function planPartition(
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
   // An old copy of a data folder shows by its mark, or by a later leader that none of the logs has heard of.
-  const isOldCopy =
-    survivor.record.isOldCopy === true || candidates.every((each) => each.log.hardState.term < knownEpoch);
+  const isOldCopy = isMarked(survivor) || candidates.every((each) => each.log.hardState.term < knownEpoch);
   if (log.logEndOffset < newest.log.logEndOffset || isOldCopy) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
   const retracked = await retrack(log);
