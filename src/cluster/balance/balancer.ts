@@ -11,14 +11,21 @@ import {
   type Uuid,
 } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
-import { ApiError, type Metadata, sameOrder, type TopicController, without } from '../../metadata/index.ts';
+import {
+  ApiError,
+  addingReplicas,
+  type Metadata,
+  sameOrder,
+  type TopicController,
+  without,
+} from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { PlannedMove } from '../admin/admin-types.ts';
 import type { ControllerTask } from '../controller/controller-election.ts';
 import type { MemberController } from '../controller/member-controller.ts';
 import { blocked, freedomOf, isAdvancing, obstacleOf } from './guards.ts';
-import { planLayout, type Work } from './planner.ts';
+import { isLost, planLayout, type Work } from './planner.ts';
 import { inSteps, type Survey, type SurveyedPartition, type Surveyor } from './survey.ts';
 
 /** Limits for the moves in progress. They are small, so that a pause takes effect soon. */
@@ -261,8 +268,11 @@ export class Balancer implements ControllerTask {
       return;
     }
     for (const [key, { atMs }] of this.#left) if (nowMs - atMs >= NO_RETURN_MS) this.#left.delete(key);
-    const survey = await surveyor.survey(({ id }, partition) => ({
+    const survey = await surveyor.survey(({ id }, partition, assignment) => ({
       freedom: freedomOf(metadata.state, id, partition, isAtReserve),
+      stuck: assignment.replicas.some((member) => gone.has(member))
+        ? addingReplicas(assignment).filter(isAtReserve)
+        : [],
       avoid: this.#left.get(`${id}:${partition}`)?.members ?? [],
     }));
     const { partitions, silent } = survey;
@@ -356,7 +366,7 @@ function* planMoves(
   for (const [at, source] of survey.partitions.entries()) {
     const to = plan.replicas[at]!;
     if (to === source.replicas) continue;
-    const replaced = without(source.replicas, to).filter((member) => gone.has(member));
+    const replaced = without(source.replicas, to).filter((member) => isLost(source, member, gone));
     moves.push({ source, to, bytes: without(to, source.replicas).length * source.sizeBytes, replaced });
     yield;
   }

@@ -58,7 +58,7 @@ function repair(layout: Layout, draft: Draft, { gone, replicationFactor = 0 }: P
   const { replicas, source } = draft;
   const placeFor = (others: readonly NodeId[]): NodeId | undefined =>
     source.freedom === 'none' ? undefined : layout.placeFor(draft, others);
-  for (const from of replicas.filter((member) => gone.has(member))) {
+  for (const from of replicas.filter((member) => isLost(source, member, gone))) {
     const to = placeFor(without(replicas, [from]));
     if (to !== undefined) layout.move(draft, from, to);
   }
@@ -67,7 +67,12 @@ function repair(layout: Layout, draft: Draft, { gone, replicationFactor = 0 }: P
     if (to === undefined) return false;
     layout.add(draft, to);
   }
-  return !replicas.some((member) => gone.has(member));
+  return !replicas.some((member) => isLost(source, member, gone));
+}
+
+/** Whether a repair replaces the replica on this member. */
+export function isLost({ stuck }: PlanPartition, member: NodeId, gone: ReadonlySet<NodeId>): boolean {
+  return gone.has(member) || stuck?.includes(member) === true;
 }
 
 function* balance(layout: Layout): Work {

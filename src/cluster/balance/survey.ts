@@ -41,7 +41,7 @@ export type Restrict = (
   topic: TopicImage,
   partition: number,
   assignment: Assignment,
-) => Pick<PlanPartition, 'freedom' | 'avoid'>;
+) => Pick<PlanPartition, 'freedom' | 'avoid' | 'stuck'>;
 
 export interface SurveyorOptions {
   readonly metadata: Metadata;

@@ -94,7 +94,7 @@ export class ActiveController {
       this.#leaderReports,
       new MetadataGroup(metadata, options.replicas, nodeId),
       new Fencing({ nodeId, transport, metadata, members, config, clock }),
-      new NodeRemoval({ metadata, partition, topics, members, isAtReserve, clock, logger }),
+      new NodeRemoval({ metadata, partition, topics, members, surveyor: options.surveyor, isAtReserve, clock, logger }),
       this.balancer,
       new ClusterCreation({ metadata, newCluster: options.newCluster, clock, random, logger }),
     ]) {

@@ -5,13 +5,17 @@ import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { isAdvancing } from '../balance/guards.ts';
 import { nodeForReplica } from '../balance/layout.ts';
+import type { Surveyor } from '../balance/survey.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { MemberController } from './member-controller.ts';
 import { isIn } from './metadata-voters.ts';
+import { RemovalRoom } from './removal-room.ts';
 
 /** Partitions that are moved at the same time; the next ones follow as these complete. */
 const MOVES_AT_ONCE = 50;
 const CHECK_EVERY_MS = 500;
+/** A survey of sizes asks all nodes about all partitions, so the moves of this long share one. */
+const SURVEY_EVERY_MS = 10_000;
 
 const NO_COUNTS: ReadonlyMap<NodeId, number> = new Map();
 
@@ -21,6 +25,7 @@ export interface NodeRemovalOptions {
   readonly partition: Partition;
   readonly topics: TopicController;
   readonly members: MemberController;
+  readonly surveyor: Pick<Surveyor, 'survey'>;
   readonly isAtReserve: (member: NodeId) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -39,6 +44,7 @@ export class NodeRemoval implements ControllerTask {
   /** Changes whenever this node becomes the controller or stops being it. */
   #epoch = 0;
   #isRunning = false;
+  #surveyed: { readonly room: RemovalRoom; readonly atMs: number } | undefined;
 
   constructor(options: NodeRemovalOptions) {
     this.#options = options;
@@ -75,7 +81,8 @@ export class NodeRemoval implements ControllerTask {
     const epoch = this.#epoch;
     this.#isRunning = true;
     try {
-      for (const nodeId of this.#draining()) if (epoch === this.#epoch) await this.#drain(nodeId);
+      const room = await this.#room();
+      for (const nodeId of this.#draining()) if (epoch === this.#epoch) await this.#drain(nodeId, room);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       this.#options.logger.debug({ err: error }, 'cannot write the next step of the removal of a node; trying again');
@@ -86,9 +93,18 @@ export class NodeRemoval implements ControllerTask {
     if (this.#isActive) this.#schedule(epoch === this.#epoch ? CHECK_EVERY_MS : 0);
   }
 
-  async #drain(nodeId: NodeId): Promise<void> {
+  async #room(): Promise<RemovalRoom> {
+    const { surveyor, clock } = this.#options;
+    if (this.#surveyed === undefined || clock.monotonicMs() - this.#surveyed.atMs >= SURVEY_EVERY_MS) {
+      const survey = await surveyor.survey(() => ({ freedom: 'repair' }));
+      this.#surveyed = { room: new RemovalRoom(survey), atMs: clock.monotonicMs() };
+    }
+    return this.#surveyed.room;
+  }
+
+  async #drain(nodeId: NodeId, room: RemovalRoom): Promise<void> {
     const { metadata, partition, topics, members, logger } = this.#options;
-    const moves = this.#movesAwayFrom(nodeId);
+    const moves = this.#movesAwayFrom(nodeId, room);
     if (moves.length > 0) {
       const outcomes = await topics.reassign(moves, { isPlanned: true });
       for (const { topic, partition: number, errorCode, errorMessage } of outcomes) {
@@ -107,7 +123,7 @@ export class NodeRemoval implements ControllerTask {
     await members.remove(nodeId, () => this.#holdsAny(nodeId));
   }
 
-  #movesAwayFrom(nodeId: NodeId): readonly PartitionMove[] {
+  #movesAwayFrom(nodeId: NodeId, room: RemovalRoom): readonly PartitionMove[] {
     const { metadata, isAtReserve } = this.#options;
     const { state } = metadata;
     const ownerOf = (node: NodeId): NodeId => state.ownerOf(node);
@@ -134,11 +150,17 @@ export class NodeRemoval implements ControllerTask {
     }
     const next = [...toRedirect, ...toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving))];
     return next.flatMap(({ topic, partition, replicas }) => {
-      const substitute = nodeForReplica(nodes, without(replicas, [nodeId]), counts, ownerOf);
+      const kept = without(replicas, [nodeId]);
+      const roomy = nodes.filter(({ nodeId: id }) => kept.includes(id) || room.fits(topic, partition, id));
+      // If the partition fits nowhere, its move waits for room.
+      const substitute = nodeForReplica(roomy, kept, counts, ownerOf) ?? nodeForReplica(nodes, kept, counts, ownerOf);
       // With fewer nodes than replicas left, the partition continues with fewer replicas.
       const others = replicas.flatMap((node) => (node === nodeId ? (substitute ?? []) : node));
       if (others.length === 0) return [];
-      if (substitute !== undefined) count(counts, substitute);
+      if (substitute !== undefined) {
+        count(counts, substitute);
+        room.take(topic, partition, substitute);
+      }
       return [{ topic, partition, replicas: replicas[0] === nodeId ? leastBusyFirst(others, leads) : others }];
     });
   }
