@@ -25,6 +25,8 @@ export interface Rewrite {
   /** How the new segment differs from the first of them, before it is written. */
   readonly changes: Partial<SegmentImage>;
   readonly write: SegmentWrite;
+  /** Awaited when the new segment is complete, before its turn. */
+  readonly whenReady?: () => Promise<void>;
   /** Asked in the step in which the change is decided. */
   readonly isAllowed: () => boolean;
   /** The log is compacted below this offset afterwards. */
@@ -67,6 +69,11 @@ export class SegmentOwner {
 
   get isPinned(): boolean {
     return this.#pinnedFrom !== Number.POSITIVE_INFINITY;
+  }
+
+  /** Resolves when the next pin is released. */
+  nextRelease(): Promise<void> {
+    return this.#pins?.nextRelease() ?? Promise.resolve();
   }
 
   /** Resolves when the changes that were submitted so far have ended. */
@@ -171,6 +178,7 @@ export class SegmentOwner {
       const index = await write(target);
       if (target.sizeBytes > 0) await writeIndexFiles(files, target, index);
       await disk.syncFolder(segments.folder);
+      await rewrite.whenReady?.();
       return await this.#inTurn(async () => {
         if (!this.#holds(read) || !isAllowed()) return false;
         mayBeInLog = target.sizeBytes > 0;

@@ -1,4 +1,4 @@
-import { type Clock, type Random, Steps } from '../../base/index.ts';
+import { type Clock, type Random, Steps, withTimeout } from '../../base/index.ts';
 import { batchHeader, scanRecords } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
@@ -17,6 +17,9 @@ import { OffsetMap } from './offset-map.ts';
 import { SegmentOutput } from './segment-output.ts';
 import { passThrough, StepPace } from './segment-pass.ts';
 
+/** Longest wait of a rewritten segment for readers of the old ones. Other logs are not compacted meanwhile. */
+const READERS_WAIT_MS = 30_000;
+const STOP_CHECK_MS = 100;
 const WHAT = 'compaction';
 /** Logs prepared together, because a checkpoint must follow before any of them is compacted. */
 const LOGS_A_CHECKPOINT = 16;
@@ -170,11 +173,22 @@ export class Compactor {
         count: group.length,
         changes: { ...EMPTY, nextOffset: group[0]!.baseOffset, lastIndex: group.at(-1)!.lastIndex },
         write: (target) => this.#write(log, group, compactor, target),
+        whenReady: () => this.#awaitReaders(log),
         isAllowed,
         cleanOffset: group.length === read.length ? endOffset : segments.cleanOffset,
       });
       if (!isApplied) return;
       read = read.slice(group.length);
+    }
+  }
+
+  /** Waits a while for uploads and snapshots: a pass that one of them ends must begin again at the first segment. */
+  async #awaitReaders({ owner }: UnifiedLog): Promise<void> {
+    const { clock } = this.#options;
+    const untilMs = clock.monotonicMs() + READERS_WAIT_MS;
+    while (owner.isPinned && clock.monotonicMs() < untilMs) {
+      this.#throwIfStopped();
+      await withTimeout(clock, STOP_CHECK_MS, owner.nextRelease(), () => {});
     }
   }
 

@@ -60,8 +60,10 @@ async function isSame(segment: Segment, remains: Remains, range: DamagedRange, b
   // All replicas have appended the same bytes, and nothing has been removed from either batch.
   const offsets = batchHeader.lastOffset(batch, 0) + 1 - range.fromOffset;
   if (!segment.compacted && !segment.hasGaps && batchHeader.recordsCount(batch, 0) === offsets) return true;
-  // Otherwise the damage must have left the CRC, or all that it covers.
+  // Otherwise the damage must have left two of the offset, the CRC, and all that the CRC covers.
   const old = await remains.from(range.fromPosition, batch.length);
   const hasSameCrc = batchHeader.crc(old, 0) === batchHeader.crc(batch, 0);
-  return hasSameCrc || old.subarray(CRC_END, batch.length).equals(batch.subarray(CRC_END));
+  const hasSameBody = old.subarray(CRC_END, batch.length).equals(batch.subarray(CRC_END));
+  const hasSameOffset = batchHeader.baseOffset(old, 0) === batchHeader.baseOffset(batch, 0);
+  return [hasSameOffset, hasSameCrc, hasSameBody].filter(Boolean).length >= 2;
 }

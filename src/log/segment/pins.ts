@@ -16,6 +16,7 @@ export interface Pin {
 export class Pins {
   readonly #clock: Clock;
   #all: readonly { readonly from: Offset; readonly untilMs: number }[] = NO_ITEMS;
+  #released: PromiseWithResolvers<void> | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -27,6 +28,11 @@ export class Pins {
     return Math.min(...this.#all.filter(({ untilMs }) => nowMs < untilMs).map(({ from }) => from));
   }
 
+  nextRelease(): Promise<void> {
+    this.#released ??= Promise.withResolvers();
+    return this.#released.promise;
+  }
+
   add(from: Offset): Pin {
     const pin = { from, untilMs: 0 };
     const progress = (): void => {
@@ -34,6 +40,8 @@ export class Pins {
     };
     const release = (): void => {
       this.#all = this.#all.filter((each) => each !== pin);
+      this.#released?.resolve();
+      this.#released = undefined;
     };
     progress();
     this.#all = [...this.#all, pin];
