@@ -11,10 +11,10 @@ import { readIndex, readSegment } from './segment-reader.ts';
 import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
-/** A partition of the cluster into which a backup is restored. */
 /** Offsets before a target's last one that are compared too, since the markers of any two topics look alike. */
 const OFFSETS_COMPARED = 100;
 
+/** A partition of the cluster into which a backup is restored. */
 export interface RestoreTarget {
   readonly topic: string;
   readonly partition: number;
@@ -55,10 +55,10 @@ export function nothingAdded(manifest: RemoteManifest, deletedTo: number): Resto
 }
 
 /**
- * 'same': the log has records of the backup. 'later': the backup has none of the partition, so the log's records are
- * either foreign or newer than a restore.
+ * 'same': the log has records of the backup. 'unproven': the two share no record, at most markers, so the log's records
+ * are either foreign or newer than a restore.
  */
-export type TargetState = 'empty' | 'same' | 'later';
+export type TargetState = 'empty' | 'same' | 'unproven';
 
 /** Throws BackupError if a log has other records than the backup. */
 export async function checkTarget(
@@ -68,11 +68,11 @@ export async function checkTarget(
   context: RestoreContext,
 ): Promise<TargetState> {
   const check = new TargetCheck(manifest, log, target, context);
-  if (check.isConfirmed) return target.endOffset > restoredEnd(manifest) ? 'later' : 'empty';
+  if (check.isConfirmed) return target.endOffset > restoredEnd(manifest) ? 'unproven' : 'empty';
   for await (const bytes of new SavedBatches(manifest, context).from(check.firstNeeded)) {
     context.signal.throwIfAborted();
     await check.compare(bytes);
-    if (check.isConfirmed) return 'same';
+    if (check.isConfirmed) return check.hasMatchedRecords ? 'same' : 'unproven';
   }
   throw otherRecords(target);
 }
@@ -165,6 +165,7 @@ class SavedBatches {
 class TargetCheck {
   /** Offset of the first batch to compare. */
   readonly firstNeeded: number;
+  hasMatchedRecords = false;
   readonly #target: RestoreTarget;
   readonly #reader: SourceReader;
   /** Offset of the last batch to compare. */
@@ -201,6 +202,7 @@ class TargetCheck {
       rest = batchesFrom(rest, Math.min(this.#last, batchHeader.baseOffset(present, 0)));
       if (rest.length === 0) return;
       if (!isSameBatch(rest, present)) throw otherRecords(this.#target);
+      this.hasMatchedRecords ||= !batchHeader.isControl(present, 0);
       this.#isConfirmed = presentTo > this.#last;
       this.#next = presentTo;
       this.#fetched = present.subarray(batchHeader.sizeBytes(present, 0));

@@ -229,7 +229,7 @@ async function checkTargets(
     const log = new RawPartition(clients[worker]!, target, topicId);
     states[target.partition] = await checkTarget(manifests[target.partition]!, log, target, context);
   });
-  if (states.includes('later') && !states.includes('same')) throw otherRecords(targets[states.indexOf('later')]!);
+  if (states.includes('unproven') && !states.includes('same')) throw otherRecords(targets[states.indexOf('unproven')]!);
 }
 
 /** Infinity if no record has a timestamp. */

@@ -1,10 +1,10 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
-import { type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
+import { epochAt, partitionPrefix, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { interrupted, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
-import { newestManifest } from './manifests.ts';
+import { newestManifest, type PartitionId } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
@@ -71,10 +71,14 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   if (saved.length === 0) throw new BackupError(`there is no backup in ${store.description}`);
   const manifests = saved.flatMap(({ manifests: each }) => each);
   for (const { startOffset, endOffset } of manifests) transfer.expect(endOffset - startOffset);
+  const tiered = new Set(saved.filter(({ note }) => note.savedMs === 0).map(({ note }) => note.topicId));
   const results = new Map<RemoteManifest, Checked>();
   await inParallel(parallel, manifests, async (manifest) => {
-    results.set(manifest, await verifyNewest(store, manifest, options));
+    results.set(manifest, await verifyNewest(store, manifest, tiered.has(manifest.topicId), options));
   });
+  for (const manifest of saved.flatMap(({ manifests: each, missing: some }) => some.map((at) => each[at]!))) {
+    results.set(manifest, { ...results.get(manifest)!, error: await unnamedSegments(store, manifest) });
+  }
   for await (const _ of readGroupNotes(store)) signal.throwIfAborted();
   return saved.flatMap(({ note, manifests: ofTopic }) =>
     ofTopic.map((manifest) => ({ ...results.get(manifest)!, uncopiedOffsets: uncopiedOffsets(note, manifest) })),
@@ -86,10 +90,23 @@ function isAttached({ note, manifests }: SavedTopic): boolean {
   return note.savedMs === 0 && manifests.some(({ topicId }) => topicId !== note.topicId);
 }
 
+/** The problem of a partition without a manifest, unless nothing of it was uploaded. */
+async function unnamedSegments(store: ObjectStore, id: PartitionId): Promise<string | null> {
+  for await (const { key } of store.list(`${partitionPrefix(id)}segments/`)) {
+    return `no manifest names ${store.description}/${key}: the manifest is lost, or the first upload is not complete`;
+  }
+  return null;
+}
+
 /** Begins again after an error if the cluster that owns the store has replaced segments meanwhile. */
-async function verifyNewest(store: ObjectStore, first: RemoteManifest, options: VerifyOptions): Promise<Checked> {
+async function verifyNewest(
+  store: ObjectStore,
+  first: RemoteManifest,
+  isTiered: boolean,
+  options: VerifyOptions,
+): Promise<Checked> {
   for (let manifest = first, attempt = 1; ; attempt++) {
-    const checked = await verifyPartition(store, manifest, options);
+    const checked = await verifyPartition(store, manifest, isTiered, options);
     if (checked.error === null || attempt === ATTEMPTS_MAX) return checked;
     const newest = (await newestManifest(store, manifest, options.signal).catch(() => undefined))?.manifest;
     const named = new Set(newest?.segments.map(({ key }) => key));
@@ -102,6 +119,7 @@ async function verifyNewest(store: ObjectStore, first: RemoteManifest, options: 
 async function verifyPartition(
   store: ObjectStore,
   manifest: RemoteManifest,
+  isTiered: boolean,
   { signal, transfer }: VerifyOptions,
 ): Promise<Checked> {
   const { topic, topicId, partition, startOffset, endOffset, segments, configs } = manifest;
@@ -116,6 +134,13 @@ async function verifyPartition(
         const before = next;
         for (const at of iterateBatches(bytes)) {
           const baseOffset = batchHeader.baseOffset(bytes, at);
+          // A cluster that reads its store refuses such a batch. The CRC does not cover the epoch.
+          const epoch = isTiered ? epochAt(manifest.epochs, baseOffset) : undefined;
+          if (epoch !== undefined && batchHeader.partitionLeaderEpoch(bytes, at) !== epoch) {
+            throw new BackupError(
+              `${store.description}/${segment.key}, byte ${position + at}: the leader epoch is not ${epoch}`,
+            );
+          }
           places.add(position + at, baseOffset, batchHeader.maxTimestamp(bytes, at));
           if (!isCompacted(configs)) missingOffsets += Math.max(0, baseOffset - next);
           next = batchHeader.lastOffset(bytes, at) + 1;

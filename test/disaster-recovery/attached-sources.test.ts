@@ -69,3 +69,23 @@ test('a source without changes costs at most two listings for each partition', a
   await eventually(() => counts.length >= 3, 'two rounds').finally(() => attached.close());
   assert.ok(counts[2]! - counts[1]! <= 2 * partitions.length, `${counts[2]! - counts[1]!} listings`);
 });
+
+test('a topic is not attached from a cluster that has only attached it', (t) =>
+  withFolder(async (folder) => {
+    const [sourceUrl, middleUrl] = [`file://${folder}/source`, `file://${folder}/middle`];
+    const source = await startCluster(t, await openObjectStore(sourceUrl));
+    await done(source, 'topic create orders --partitions 1 --config remote.storage.enable=true');
+    await done(source, 'produce orders', 'one\n');
+    await eventually(
+      () => source.servers[0]!.partitions.get('orders', 0)!.status.remoteHead?.endOffset === 1,
+      'the copy',
+    );
+    await source.stop();
+    const middle = await startCluster(t, await openObjectStore(middleUrl));
+    await done(middle, `topic attach orders --from ${sourceUrl}`);
+    await middle.stop();
+
+    const cluster = await startCluster(t, memoryStore());
+    const { code } = await run(cluster, `topic attach orders --from ${middleUrl}`).finally(cluster.stop);
+    assert.equal(code, 1);
+  }));

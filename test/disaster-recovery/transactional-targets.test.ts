@@ -42,3 +42,20 @@ test('a restore does not delete the records of a topic that shares only a marker
     const { code } = await run(cluster, `restore saved --from ${folder} --as other`);
     assert.deepEqual([code, await done(cluster, 'consume other')], [1, 'first\nsecond\n']);
   }));
+
+test('a restore does not delete the records of a topic that ends with the marker at which the backup begins', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startWith(t, { saved: ['one', 'two', 'three'], other: ['first', 'second'] });
+    await done(cluster, 'topic delete-records saved --before-offset 3 --yes');
+    await done(cluster, `backup saved --to ${folder}`);
+    const { code } = await run(cluster, `restore saved --from ${folder} --as other`);
+    assert.deepEqual([code, await done(cluster, 'consume other')], [1, 'first\nsecond\n']);
+  }));
+
+test('a restore refuses a topic that begins with a marker where the backup ends with one', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startWith(t, { saved: ['one', 'two'], other: ['first', 'second', 'third'] });
+    await done(cluster, 'topic delete-records other --before-offset 3 --yes');
+    await done(cluster, `backup saved --to ${folder}`);
+    assert.equal((await run(cluster, `restore saved --from ${folder} --as other`)).code, 1);
+  }));

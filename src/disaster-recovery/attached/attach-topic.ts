@@ -70,8 +70,13 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
     const found = await newestManifest(await sources.open(url), { ...source, partition });
     if (found === undefined) continue;
     const key = manifestKey({ topic: topic.name, topicId: id, partition }, { term: 0, counter: 0 });
-    await store.put(key, found.bytes);
     const manifest = decodeManifest(found.bytes, found.key);
+    if (manifest.topicId !== source.topicId) {
+      throw refuse(
+        `${source.topic} in ${url} is an attached topic itself. Attach it from the store that has its records.`,
+      );
+    }
+    await store.put(key, found.bytes);
     const head = headOf(manifest, key);
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
