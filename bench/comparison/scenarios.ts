@@ -40,10 +40,10 @@ export interface Scenario {
 /** Seconds for the start of the brokers and their warm-up. Time that one setup leaves goes to the next. */
 export const WARM_UP_SECONDS: Readonly<Record<SetupName, number>> = {
   'new node': 25,
-  'growing cluster': 60,
+  'growing cluster': 100,
   'limited disk': 90,
   'one node': 330,
-  'three nodes': 480,
+  'three nodes': 460,
 };
 
 const THROUGHPUT: Metric = { unit: 'MB/s', digits: 0 };
