@@ -1,4 +1,4 @@
-import { batchHeader } from '../../protocol/index.ts';
+import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import type { Segment } from '../segment/segment.ts';
 import { checkBatch, checkedBatchBytes } from '../segment/segment-walk.ts';
 import { type DamagedRange, type Remains, unlessDamaged } from './damage-survey.ts';
@@ -25,7 +25,11 @@ export async function* sameBatches(
     let at = 0;
     while (at + batchHeader.HEADER_BYTES <= bytes.length && rest.fromPosition < rest.toPosition) {
       const batch = bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at));
-      if (!fits(segment, rest, batch) || !(await isSame(segment, remains, rest, batch))) break;
+      if (
+        !fits(segment, rest, batch) ||
+        !(await isSame(segment, remains, rest, batch, bytes.subarray(at + batch.length)))
+      )
+        break;
       const fromOffset = batchHeader.lastOffset(batch, 0) + 1;
       rest = { ...rest, fromPosition: rest.fromPosition + batch.length, fromOffset };
       at += batch.length;
@@ -56,7 +60,14 @@ function fits(segment: Segment, range: DamagedRange, batch: Buffer): boolean {
   return isIntact === true && batchHeader.lastOffset(batch, 0) < toOffset;
 }
 
-async function isSame(segment: Segment, remains: Remains, range: DamagedRange, batch: Buffer): Promise<boolean> {
+/** `following`: the source's batches behind this one. */
+async function isSame(
+  segment: Segment,
+  remains: Remains,
+  range: DamagedRange,
+  batch: Buffer,
+  following: Buffer,
+): Promise<boolean> {
   // All replicas have appended the same bytes, and nothing has been removed from either batch.
   const offsets = batchHeader.lastOffset(batch, 0) + 1 - range.fromOffset;
   if (!segment.compacted && !segment.hasGaps && batchHeader.recordsCount(batch, 0) === offsets) return true;
@@ -64,6 +75,12 @@ async function isSame(segment: Segment, remains: Remains, range: DamagedRange, b
   const old = await remains.from(range.fromPosition, batch.length);
   const hasSameCrc = batchHeader.crc(old, 0) === batchHeader.crc(batch, 0);
   const hasSameBody = old.subarray(CRC_END, batch.length).equals(batch.subarray(CRC_END));
-  const hasSameOffset = batchHeader.baseOffset(old, 0) === batchHeader.baseOffset(batch, 0);
-  return [hasSameOffset, hasSameCrc, hasSameBody].filter(Boolean).length >= 2;
+  if (batchHeader.baseOffset(old, 0) === batchHeader.baseOffset(batch, 0)) return hasSameCrc || hasSameBody;
+  // Of a batch that a producer has sent twice, compaction has kept the later one.
+  const isRepeated = [...iterateBatches(following)].some(
+    (at) =>
+      batchHeader.baseOffset(following, at) < range.toOffset &&
+      batchHeader.crc(following, at) === batchHeader.crc(batch, 0),
+  );
+  return hasSameCrc && hasSameBody && !isRepeated;
 }
