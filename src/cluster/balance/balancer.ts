@@ -11,20 +11,13 @@ import {
   type Uuid,
 } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
-import {
-  ApiError,
-  addingReplicas,
-  type Metadata,
-  sameOrder,
-  type TopicController,
-  without,
-} from '../../metadata/index.ts';
+import { ApiError, type Metadata, sameOrder, type TopicController, without } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { PlannedMove } from '../admin/admin-types.ts';
 import type { ControllerTask } from '../controller/controller-election.ts';
 import type { MemberController } from '../controller/member-controller.ts';
-import { blocked, freedomOf, isAdvancing, obstacleOf } from './guards.ts';
+import { blocked, freedomOf, isAdvancing, obstacleOf, withStuckRepairs } from './guards.ts';
 import { isLost, planLayout, type Work } from './planner.ts';
 import { inSteps, type Survey, type SurveyedPartition, type Surveyor } from './survey.ts';
 
@@ -268,13 +261,11 @@ export class Balancer implements ControllerTask {
       return;
     }
     for (const [key, { atMs }] of this.#left) if (nowMs - atMs >= NO_RETURN_MS) this.#left.delete(key);
-    const survey = await surveyor.survey(({ id }, partition, assignment) => ({
+    const surveyed = await surveyor.survey(({ id }, partition) => ({
       freedom: freedomOf(metadata.state, id, partition, isAtReserve),
-      stuck: assignment.replicas.some((member) => gone.has(member))
-        ? addingReplicas(assignment).filter(isAtReserve)
-        : [],
       avoid: this.#left.get(`${id}:${partition}`)?.members ?? [],
     }));
+    const survey = withStuckRepairs(surveyed, metadata.state, gone, isAtReserve);
     const { partitions, silent } = survey;
     if (silent.length > 0) {
       const text = `node ${survey.ownerOf(silent[0]!)} does not report its disk use`;
@@ -282,12 +273,15 @@ export class Balancer implements ControllerTask {
       return;
     }
     if (partitions.some(({ freedom }) => freedom === 'none')) unrest ??= 'partitions lack a majority';
-    const lacksReplicas = ({ replicas, replicasMin = 0 }: SurveyedPartition): boolean =>
-      replicas.length < replicasMin || replicas.some((member) => gone.has(member));
+    const lacksReplicas = ({ replicas, replicasMin = 0, stuck }: SurveyedPartition): boolean =>
+      replicas.length < replicasMin || stuck !== undefined || replicas.some((member) => gone.has(member));
     if (partitions.some(lacksReplicas)) unrest ??= 'replicas are lost';
     const { moves, unrepaired } = await inSteps(clock, planMoves(survey, gone, unrest !== undefined));
     if (epoch !== this.#epoch) return;
     this.#unrepaired = unrepaired;
+    // A stuck repair must not take the place of the move that replaces it.
+    const stuck = new Set(partitions.filter((each) => each.stuck !== undefined).map(keyOf));
+    this.#running = this.#running.filter(({ source }) => !stuck.has(keyOf(source)));
     if (unrest === undefined && moves.length > 0) {
       this.#unevenSinceMs ??= nowMs;
       const leftMs = this.#unevenSinceMs + config.number('balancer.delay.ms') - nowMs;
@@ -350,7 +344,7 @@ export class Balancer implements ControllerTask {
     logger.info({ topic, topicId, partition, from, to, replaced }, 'the balancer moves a partition');
     this.#onMove?.({ topic, partition, from, to, isRepair: isRepair(move) });
     if (isRepair(move)) return;
-    const key = `${topicId}:${partition}`;
+    const key = keyOf(source);
     const members = [...(this.#left.get(key)?.members ?? []), ...without(from, to)];
     this.#left.set(key, { members, atMs: clock.monotonicMs() });
   }
@@ -371,6 +365,10 @@ function* planMoves(
     yield;
   }
   return { moves, unrepaired: plan.incomplete.length };
+}
+
+function keyOf({ topicId, partition }: SurveyedPartition): string {
+  return `${topicId}:${partition}`;
 }
 
 function isRepair({ source, to, replaced }: Move): boolean {

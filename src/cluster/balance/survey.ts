@@ -41,7 +41,7 @@ export type Restrict = (
   topic: TopicImage,
   partition: number,
   assignment: Assignment,
-) => Pick<PlanPartition, 'freedom' | 'avoid' | 'stuck'>;
+) => Pick<PlanPartition, 'freedom' | 'avoid'>;
 
 export interface SurveyorOptions {
   readonly metadata: Metadata;

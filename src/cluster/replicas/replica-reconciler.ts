@@ -54,6 +54,8 @@ export class ReplicaReconciler {
   readonly #events: LocalReplicaEvents;
   /** Logs found on disk at startup, by logKey. */
   #logsOnDisk: ReadonlySet<string> = new Set();
+  /** Logs that may exist, but are neither open nor strays: lost replicas, and those whose opening has failed. By logKey. */
+  readonly #unopened = new Map<string, LogId>();
   /** Whether this node has applied all metadata that the controller had when this node started. */
   #isUpToDate = false;
   #closed = false;
@@ -95,8 +97,9 @@ export class ReplicaReconciler {
    */
   async start(logsOnDisk: readonly LogId[]): Promise<void> {
     this.#logsOnDisk = new Set(logsOnDisk.map(logKey));
+    for (const id of logsOnDisk) this.#unopened.set(logKey(id), id);
     await this.#reconcileAll();
-    for (const id of logsOnDisk) if (!this.#isAssigned(id)) this.#strayLogs.add(id);
+    this.#releaseUnopened();
   }
 
   /**
@@ -154,7 +157,10 @@ export class ReplicaReconciler {
         void this.#schedule(change.topic);
         break;
       case 'partition-moved':
-        void this.#schedule(change.topic).then(() => this.#reportIfLeader(change.topic.id, change.partition));
+        void this.#schedule(change.topic).then(() => {
+          this.#releaseUnopened();
+          this.#reportIfLeader(change.topic.id, change.partition);
+        });
         break;
       case 'topic-deleted':
         void this.#inOrder(change.topic.name, () => this.#deleteTopic(change.topic));
@@ -181,6 +187,7 @@ export class ReplicaReconciler {
       if (metadata.topicById(id) !== undefined) continue;
       for (const { partition } of replicas.values()) this.#retire(idOf(partition));
     }
+    this.#releaseUnopened();
     for (const topic of metadata.topics()) {
       void this.#schedule(topic).then(() => {
         for (const { partition } of topic.partitions) this.#reportIfLeader(topic.id, partition);
@@ -317,12 +324,17 @@ export class ReplicaReconciler {
     const { metadata, config, onLed } = this.#options;
     // These logs belong to a deleted topic with the same name, so nothing has to be confirmed.
     await this.#strayLogs.deleteAll((id) => id.topic === topic.name && id.topicId !== topic.id);
-    for (const { partition } of toOpen) this.#strayLogs.remove({ topic: topic.name, topicId: topic.id, partition });
+    for (const { partition } of toOpen) {
+      const id = { topic: topic.name, topicId: topic.id, partition };
+      this.#strayLogs.remove(id);
+      this.#unopened.set(logKey(id), id);
+    }
     const opened = await this.#openings.open(topic, toOpen, config.topicSettings(topic.configs));
     if (this.#closed) return;
     // A change of the topic's or the brokers' settings has not reached replicas that were being opened.
     this.#updateSettings(topic.name);
     for (const [partition, target] of opened) {
+      this.#unopened.delete(logKey(idOf(partition)));
       replicas.set(partition.partition, new LocalReplica(partition, target, this.#events));
     }
     const partitions = opened.map(([partition]) => partition);
@@ -338,6 +350,10 @@ export class ReplicaReconciler {
       this.#strayLogs.add(idOf(replica.partition));
     }
     this.#openings.forget(topic);
+    for (const { partition } of topic.partitions) {
+      const id = { topic: topic.name, topicId: topic.id, partition };
+      if (this.#unopened.delete(logKey(id))) this.#strayLogs.add(id);
+    }
     // Topic ids are never used again, so nothing has to be confirmed.
     await this.#strayLogs.deleteAll((id) => id.topicId === topic.id);
   }
@@ -353,6 +369,16 @@ export class ReplicaReconciler {
     this.#options.metadata.forgetLeader(id.topicId, id.partition);
     this.#strayLogs.add(id);
     void this.#strayLogs.sweep();
+  }
+
+  /** Makes strays of the unopened logs that are not assigned to this node. */
+  #releaseUnopened(): void {
+    const released = [...this.#unopened.values()].filter((id) => !this.#isAssigned(id));
+    for (const id of released) {
+      this.#unopened.delete(logKey(id));
+      this.#strayLogs.add(id);
+    }
+    if (released.length > 0) void this.#strayLogs.sweep();
   }
 
   #forget(id: LogId): void {
