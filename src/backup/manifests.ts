@@ -47,6 +47,14 @@ export async function manifestKeys(store: ObjectStore, id: PartitionId): Promise
   return keys;
 }
 
+/** The problem of a partition without a manifest, unless nothing of it was uploaded. */
+export async function unnamedSegments(store: ObjectStore, id: PartitionId): Promise<string | null> {
+  for await (const { key } of store.list(`${partitionPrefix(id)}segments/`)) {
+    return `no manifest names ${store.description}/${key}: the manifest is lost, or the first upload is not complete`;
+  }
+  return null;
+}
+
 /** Generates unique object names for one run, which sort after those of `before`. */
 export function* objectNames(before: ObjectWriter | undefined, nowMs: number, random: number): Generator<ObjectWriter> {
   const term = Math.max(Math.floor(nowMs / 1_000), (before?.term ?? 0) + 1);

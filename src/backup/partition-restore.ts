@@ -72,7 +72,10 @@ export async function checkTarget(
   for await (const bytes of new SavedBatches(manifest, context).from(check.firstNeeded)) {
     context.signal.throwIfAborted();
     await check.compare(bytes);
-    if (check.isConfirmed) return check.hasMatchedRecords ? 'same' : 'unproven';
+    if (!check.isConfirmed) continue;
+    if (check.hasMatchedRecords) return 'same';
+    const isAllCompared = check.firstNeeded <= target.startOffset && target.endOffset <= restoredEnd(manifest);
+    return isAllCompared ? 'empty' : 'unproven';
   }
   throw otherRecords(target);
 }
@@ -202,7 +205,7 @@ class TargetCheck {
       rest = batchesFrom(rest, Math.min(this.#last, batchHeader.baseOffset(present, 0)));
       if (rest.length === 0) return;
       if (!isSameBatch(rest, present)) throw otherRecords(this.#target);
-      this.hasMatchedRecords ||= !batchHeader.isControl(present, 0);
+      this.hasMatchedRecords ||= !batchHeader.isControl(present, 0) && batchHeader.recordsCount(present, 0) > 0;
       this.#isConfirmed = presentTo > this.#last;
       this.#next = presentTo;
       this.#fetched = present.subarray(batchHeader.sizeBytes(present, 0));

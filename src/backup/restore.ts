@@ -22,6 +22,7 @@ import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
 import type { FindTiered } from './catalog.ts';
 import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
+import { unnamedSegments } from './manifests.ts';
 import {
   checkTarget,
   nothingAdded,
@@ -124,6 +125,7 @@ export async function restore(
       try {
         const result = await restoreTopic(clients, store, saved, newestMs, options);
         results.push(result);
+        if (saved.note.savedMs === 0) await refuseLostManifests(store, saved);
         if (result.incompletePartitions > 0) {
           throw new BackupError(
             `its last backup did not finish, so ${result.incompletePartitions} partitions lack their newest records. Everything that the backup has is restored`,
@@ -214,6 +216,14 @@ async function restoreTopic(
     groups: { name, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
+}
+
+/** Throws BackupError if a cluster's store has segments of a partition that was restored empty. */
+async function refuseLostManifests(store: ObjectStore, { manifests, missing }: ChosenTopic): Promise<void> {
+  for (const partition of missing) {
+    const problem = await unnamedSegments(store, manifests[partition]!);
+    if (problem !== null) throw new BackupError(`${problem}. The other partitions are restored`);
+  }
 }
 
 /** Throws BackupError if any partition shows that this is the wrong topic, before another one gets records. */

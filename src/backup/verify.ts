@@ -1,10 +1,10 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
-import { epochAt, partitionPrefix, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
+import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { interrupted, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
-import { newestManifest, type PartitionId } from './manifests.ts';
+import { newestManifest, unnamedSegments } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
@@ -88,14 +88,6 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
 /** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */
 function isAttached({ note, manifests }: SavedTopic): boolean {
   return note.savedMs === 0 && manifests.some(({ topicId }) => topicId !== note.topicId);
-}
-
-/** The problem of a partition without a manifest, unless nothing of it was uploaded. */
-async function unnamedSegments(store: ObjectStore, id: PartitionId): Promise<string | null> {
-  for await (const { key } of store.list(`${partitionPrefix(id)}segments/`)) {
-    return `no manifest names ${store.description}/${key}: the manifest is lost, or the first upload is not complete`;
-  }
-  return null;
 }
 
 /** Begins again after an error if the cluster that owns the store has replaced segments meanwhile. */
