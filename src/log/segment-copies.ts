@@ -32,6 +32,8 @@ export interface SegmentCopy {
 
 /** The part of a log from an offset on. */
 export interface LogExtent {
+  /** Where its first segment begins, which may be before that offset. */
+  readonly baseOffset: Offset;
   /** Oldest first. */
   readonly closed: readonly ClosedSegment[];
   /** Size of these segments, and of what is in no closed segment yet. */

@@ -133,7 +133,8 @@ export class SegmentSet {
     let sizeBytes = unflushedBytes;
     for (; first > 0 && this.#all[first - 1]!.nextOffset > offset; first--)
       sizeBytes += this.#all[first - 1]!.sizeBytes;
-    return { closed: this.#all.slice(first).filter(({ sealed }) => sealed), sizeBytes };
+    const baseOffset = this.#all[first]?.baseOffset ?? offset;
+    return { baseOffset, closed: this.#all.slice(first).filter(({ sealed }) => sealed), sizeBytes };
   }
 
   /** First index that can be read as an entry. */

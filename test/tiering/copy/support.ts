@@ -138,7 +138,11 @@ export class FakePartition implements CopiedPartition {
           writtenMs: segment.maxTimestamp,
         }));
         const sizeBytes = extent.reduce((sum, segment) => sum + segment.sizeBytes, 0);
-        return { sizeBytes, closed: extent.filter(({ isClosed }) => isClosed) };
+        return {
+          baseOffset: extent[0]?.baseOffset ?? offset,
+          sizeBytes,
+          closed: extent.filter(({ isClosed }) => isClosed),
+        };
       },
       // Only for partitions with transactions.
       read: () => assert.fail('the log is read'),
