@@ -56,6 +56,7 @@ async function skip(partition: Partition, validateOnly: boolean): Promise<SkipDa
   const ranges: { firstOffset: number; lastOffset: number }[] = [];
   const add = (found: readonly OffsetRange[]): void => {
     for (const { fromOffset, toOffset } of found) ranges.push({ firstOffset: fromOffset, lastOffset: toOffset - 1 });
+    ranges.sort((a, b) => a.firstOffset - b.firstOffset);
   };
   const isCompacted = partition.settings.cleanupCompact;
   try {

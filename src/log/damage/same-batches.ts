@@ -21,15 +21,11 @@ export async function* sameBatches(
   sources: readonly BatchSource[],
 ): AsyncGenerator<Buffer> {
   let rest = range;
-  const take = async (bytes: Buffer): Promise<Buffer> => {
+  const take = async (bytes: Buffer, source: BatchSource): Promise<Buffer> => {
     let at = 0;
     while (at + batchHeader.HEADER_BYTES <= bytes.length && rest.fromPosition < rest.toPosition) {
       const batch = bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at));
-      if (
-        !fits(segment, rest, batch) ||
-        !(await isSame(segment, remains, rest, batch, bytes.subarray(at + batch.length)))
-      )
-        break;
+      if (!fits(segment, rest, batch) || !(await isSame(segment, remains, rest, batch, source))) break;
       const fromOffset = batchHeader.lastOffset(batch, 0) + 1;
       rest = { ...rest, fromPosition: rest.fromPosition + batch.length, fromOffset };
       at += batch.length;
@@ -40,7 +36,7 @@ export async function* sameBatches(
     let taken: Buffer = Buffer.alloc(0);
     for (const source of sources) {
       const bytes = rest.fromOffset < rest.toOffset ? await source(rest) : undefined;
-      if (bytes !== undefined) taken = await take(bytes);
+      if (bytes !== undefined) taken = await take(bytes, source);
       if (taken.length > 0) break;
     }
     if (taken.length === 0) throw new NoSourceError();
@@ -60,13 +56,12 @@ function fits(segment: Segment, range: DamagedRange, batch: Buffer): boolean {
   return isIntact === true && batchHeader.lastOffset(batch, 0) < toOffset;
 }
 
-/** `following`: the source's batches behind this one. */
 async function isSame(
   segment: Segment,
   remains: Remains,
   range: DamagedRange,
   batch: Buffer,
-  following: Buffer,
+  source: BatchSource,
 ): Promise<boolean> {
   // All replicas have appended the same bytes, and nothing has been removed from either batch.
   const offsets = batchHeader.lastOffset(batch, 0) + 1 - range.fromOffset;
@@ -76,11 +71,22 @@ async function isSame(
   const hasSameCrc = batchHeader.crc(old, 0) === batchHeader.crc(batch, 0);
   const hasSameBody = old.subarray(CRC_END, batch.length).equals(batch.subarray(CRC_END));
   if (batchHeader.baseOffset(old, 0) === batchHeader.baseOffset(batch, 0)) return hasSameCrc || hasSameBody;
-  // Of a batch that a producer has sent twice, compaction has kept the later one.
-  const isRepeated = [...iterateBatches(following)].some(
-    (at) =>
-      batchHeader.baseOffset(following, at) < range.toOffset &&
-      batchHeader.crc(following, at) === batchHeader.crc(batch, 0),
-  );
-  return hasSameCrc && hasSameBody && !isRepeated;
+  return hasSameCrc && hasSameBody && !(await mayBeRepeated(batch, range.toOffset, source));
+}
+
+/** Whether the source may have the same batch again before `toOffset`. Compaction has kept only the later one then. */
+async function mayBeRepeated(batch: Buffer, toOffset: number, source: BatchSource): Promise<boolean> {
+  for (let fromOffset = batchHeader.lastOffset(batch, 0) + 1; fromOffset < toOffset; ) {
+    const bytes = await source({ fromOffset, toOffset });
+    if (bytes === undefined) return true;
+    const before = fromOffset;
+    for (const at of iterateBatches(bytes)) {
+      const baseOffset = batchHeader.baseOffset(bytes, at);
+      if (baseOffset >= before && baseOffset < toOffset && batchHeader.crc(bytes, at) === batchHeader.crc(batch, 0))
+        return true;
+      fromOffset = Math.max(fromOffset, batchHeader.lastOffset(bytes, at) + 1);
+    }
+    if (fromOffset === before) break;
+  }
+  return false;
 }

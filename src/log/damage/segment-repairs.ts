@@ -79,7 +79,13 @@ export class SegmentRepairs implements LogDamage {
     const { reader } = this.#log;
     return this.#guarded(async () => {
       for (const { segment, cause } of this.#damaged) await reader.damage.survey(segment, cause);
-      if (this.#damaged.length > 0) return this.ranges;
+      if (this.#damaged.length > 0) {
+        // Transactions reach across segments, so their lost markers can only be placed with all damage nearby.
+        const near = new Set(this.#damaged.flatMap(({ segment }) => around(this.#log.segments.all, segment)));
+        for (const each of near)
+          if (reader.damage.of(each) === undefined) await reader.damage.survey(each, `${each.path} is damaged`);
+        return this.ranges;
+      }
       this.#log.segments.markUnchecked();
       const dueBeforeMs = this.#context.clock.wallMs();
       while ((await reader.verifySome(READ_BYTES_MAX, dueBeforeMs).catch(unlessDamagedRecords)) !== 0);
@@ -90,7 +96,8 @@ export class SegmentRepairs implements LogDamage {
   async skip(onSkipped: (ranges: readonly OffsetRange[]) => void): Promise<void> {
     await this.find();
     await this.#guarded(async () => {
-      for (const damaged of this.#damaged) {
+      // Newest first: a commit marker may come later than it did, but not earlier.
+      for (const damaged of this.#damaged.toReversed()) {
         // Unlike a repair, this fails while the object store does not answer: it may have the records.
         if (await this.#repair(damaged, [(range) => this.#log.reader.readElsewhere(range)])) continue;
         const current = await this.#close(damaged);
