@@ -266,6 +266,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.#remoteHeads.proposeStart(offset);
   }
 
+  get lacksRoomForCopy(): boolean {
+    return this.#snapshots?.lacksRoom(this.group) === true;
+  }
+
   get damage(): LogDamage {
     return this.log.damage;
   }

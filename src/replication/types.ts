@@ -179,6 +179,8 @@ export interface Partition {
   readonly status: PartitionStatus;
   /** A part of `status` that is several times cheaper to read, for callers that look at thousands of partitions. */
   readonly leadership: Leadership;
+  /** Whether this replica needs a snapshot that does not fit on its disk. */
+  readonly lacksRoomForCopy?: boolean;
 
   /**
    * Validates one record batch, assigns its offsets and proposes it. May change `records` in place (base offset, leader

@@ -60,3 +60,22 @@ it('a partition regains its replication factor on another node if the disk of th
     'the partition has two replicas',
   );
 });
+
+it('a partition regains its replication factor on another node if its snapshot does not fit on the target', async () => {
+  await nodes.createTopic('t', [1, 4]);
+  await nodes.write('t', 1_024, 16_384);
+  await nodes.leader('t')!.deleteRecordsBefore(100);
+  await nodes.sleep(500);
+  await Promise.all([...nodes.nodes.values()].map((node) => node.kill()));
+  await nodes.recover([1, 2, 3], () => true);
+  await Promise.all([1, 2, 3].map((id) => nodes.restart(id, OPTIONS)));
+  await nodes.until(() => assignment().target?.length === 2, 'the repair has begun');
+  const short = assignment().target!.find((node) => node !== 1)!;
+  // More than the reserve, but too little for 15 MiB.
+  nodes.leaveFree(short, 14 * MB);
+  await nodes.nodes.get(short)!.logs.space.measure();
+  await nodes.until(
+    () => assignment().target === undefined && assignment().replicas.length === 2,
+    'the partition has two replicas',
+  );
+});

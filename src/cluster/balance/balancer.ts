@@ -11,13 +11,20 @@ import {
   type Uuid,
 } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
-import { ApiError, type Metadata, sameOrder, type TopicController, without } from '../../metadata/index.ts';
+import {
+  ApiError,
+  addingReplicas,
+  type Metadata,
+  sameOrder,
+  type TopicController,
+  without,
+} from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { PlannedMove } from '../admin/admin-types.ts';
 import type { ControllerTask } from '../controller/controller-election.ts';
 import type { MemberController } from '../controller/member-controller.ts';
-import { blocked, freedomOf, isAdvancing, obstacleOf, withStuckRepairs } from './guards.ts';
+import { blocked, freedomOf, isAdvancing, isBeingRepaired, obstacleOf } from './guards.ts';
 import { isLost, planLayout, type Work } from './planner.ts';
 import { inSteps, type Survey, type SurveyedPartition, type Surveyor } from './survey.ts';
 
@@ -256,16 +263,21 @@ export class Balancer implements ControllerTask {
     this.#plannedMs = nowMs;
     let unrest = this.#unrest(gone, moving);
     if (gone.size === 0) this.#unrepaired = 0;
-    if (gone.size === 0 && unrest !== undefined) {
+    const isRepairing = [...metadata.state.unsettled()].some(({ topic, partition }) =>
+      isBeingRepaired(metadata.state, topic.id, partition, gone),
+    );
+    if (gone.size === 0 && !isRepairing && unrest !== undefined) {
       this.#dropPlan(waiting(unrest));
       return;
     }
     for (const [key, { atMs }] of this.#left) if (nowMs - atMs >= NO_RETURN_MS) this.#left.delete(key);
-    const surveyed = await surveyor.survey(({ id }, partition) => ({
+    const survey = await surveyor.survey(({ id }, partition, assignment, lacksRoom) => ({
+      stuck: isBeingRepaired(metadata.state, id, partition, gone)
+        ? addingReplicas(assignment).filter((member) => isAtReserve(member) || lacksRoom(member))
+        : [],
       freedom: freedomOf(metadata.state, id, partition, isAtReserve),
       avoid: this.#left.get(`${id}:${partition}`)?.members ?? [],
     }));
-    const survey = withStuckRepairs(surveyed, metadata.state, gone, isAtReserve);
     const { partitions, silent } = survey;
     if (silent.length > 0) {
       const text = `node ${survey.ownerOf(silent[0]!)} does not report its disk use`;
@@ -273,14 +285,14 @@ export class Balancer implements ControllerTask {
       return;
     }
     if (partitions.some(({ freedom }) => freedom === 'none')) unrest ??= 'partitions lack a majority';
-    const lacksReplicas = ({ replicas, replicasMin = 0, stuck }: SurveyedPartition): boolean =>
-      replicas.length < replicasMin || stuck !== undefined || replicas.some((member) => gone.has(member));
+    const lacksReplicas = ({ replicas, replicasMin = 0, stuck = [] }: SurveyedPartition): boolean =>
+      replicas.length < replicasMin || stuck.length > 0 || replicas.some((member) => gone.has(member));
     if (partitions.some(lacksReplicas)) unrest ??= 'replicas are lost';
     const { moves, unrepaired } = await inSteps(clock, planMoves(survey, gone, unrest !== undefined));
     if (epoch !== this.#epoch) return;
     this.#unrepaired = unrepaired;
     // A stuck repair must not take the place of the move that replaces it.
-    const stuck = new Set(partitions.filter((each) => each.stuck !== undefined).map(keyOf));
+    const stuck = new Set(partitions.filter((each) => (each.stuck?.length ?? 0) > 0).map(keyOf));
     this.#running = this.#running.filter(({ source }) => !stuck.has(keyOf(source)));
     if (unrest === undefined && moves.length > 0) {
       this.#unevenSinceMs ??= nowMs;

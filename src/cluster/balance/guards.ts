@@ -2,6 +2,7 @@ import type { BalancerStatus, Uuid } from '../../base/index.ts';
 import {
   addingReplicas,
   countNodes,
+  factorToRegain,
   isMajority,
   isPlacedByHand,
   type Member,
@@ -10,7 +11,6 @@ import {
 } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Freedom } from './layout.ts';
-import type { Survey } from './survey.ts';
 
 type IsAtReserve = (member: NodeId) => boolean;
 
@@ -65,24 +65,15 @@ export function isAdvancing(state: MetadataState, topicId: Uuid, partition: numb
   return hasLeader && addingReplicas(assignment).every((member) => state.brokers.has(member) && !isAtReserve(member));
 }
 
-/** Marks the new replicas of running repairs whose disks are at their reserve, or would be with the rest of their copies. */
-export function withStuckRepairs(
-  survey: Survey,
+/** Whether a partition is moving to replace a replica on a member that is gone, or to regain its replication factor. */
+export function isBeingRepaired(
   state: MetadataState,
+  topicId: Uuid,
+  partition: number,
   gone: ReadonlySet<NodeId>,
-  isAtReserve: IsAtReserve,
-): Survey {
-  const lacksRoom = (member: NodeId): boolean => {
-    const disk = survey.disks.get(survey.ownerOf(member));
-    return isAtReserve(member) || (disk !== undefined && disk.freeBytes < disk.reserveBytes);
-  };
-  const partitions = survey.partitions.map((each) => {
-    const assignment = state.assignment(each.topicId, each.partition);
-    if (assignment?.target === undefined) return each;
-    const { replicas } = assignment;
-    const isRepair = replicas.length < (each.replicasMin ?? 0) || replicas.some((member) => gone.has(member));
-    const stuck = isRepair ? addingReplicas(assignment).filter(lacksRoom) : [];
-    return stuck.length === 0 ? each : { ...each, stuck };
-  });
-  return { ...survey, partitions };
+): boolean {
+  const assignment = state.assignment(topicId, partition);
+  if (assignment?.target === undefined) return false;
+  const { replicas } = assignment;
+  return replicas.length < factorToRegain(state, topicId, partition) || replicas.some((member) => gone.has(member));
 }

@@ -30,7 +30,7 @@ export interface PlanPartition {
   readonly freedom: Freedom;
   /** A repair adds replicas up to this number. */
   readonly replicasMin?: number;
-  /** New replicas of a repair whose disks have filled. They are replaced like those on members that are gone. */
+  /** New replicas of a repair whose disks have no room. They are replaced like those on members that are gone. */
   readonly stuck?: readonly NodeId[];
   /** Members to which balancing must not move a replica. */
   readonly avoid?: readonly NodeId[];

@@ -23,6 +23,8 @@ interface Usage {
   /** Bytes on its disk, by topic and partition; 0 where it has no replica. */
   readonly sizes: readonly (readonly [topicId: Uuid, bytes: readonly number[]])[];
   readonly disk?: PlanDisk | undefined;
+  /** The replicas whose snapshots do not fit, as `topicId:partition`. Release 0.4 does not say. */
+  readonly withoutRoom?: readonly string[];
 }
 
 export interface SurveyedPartition extends PlanPartition, TopicPartition {
@@ -36,12 +38,13 @@ export interface Survey extends Pick<PlanInput, 'members' | 'ownerOf' | 'disks'>
   readonly silent: readonly NodeId[];
 }
 
-/** Decides what a plan may do with a partition. */
+/** Decides what a plan may do with a partition. `lacksRoom`: the member has refused the partition's snapshot. */
 export type Restrict = (
   topic: TopicImage,
   partition: number,
   assignment: Assignment,
-) => Pick<PlanPartition, 'freedom' | 'avoid'>;
+  lacksRoom: (member: NodeId) => boolean,
+) => Pick<PlanPartition, 'freedom' | 'avoid' | 'stuck'>;
 
 export interface SurveyorOptions {
   readonly metadata: Metadata;
@@ -59,7 +62,7 @@ export class Surveyor {
   constructor(options: SurveyorOptions) {
     this.#options = options;
     options.calls.serve('cluster.usage', async (): Promise<Usage> => {
-      return { sizes: await inSteps(options.clock, this.#ownSizes()), disk: options.space.status() };
+      return { ...(await inSteps(options.clock, this.#ownReplicas())), disk: options.space.status() };
     });
   }
 
@@ -91,7 +94,9 @@ export class Surveyor {
           increase(uncopied, ownerOf(member), sizeBytes - sizeOn(member));
         }
         const replicas = assignment.target ?? assignment.replicas;
-        const limits = restrict(topic, partition, assignment);
+        const lacksRoom = (member: NodeId): boolean =>
+          usages.get(member)?.withoutRoom?.includes(`${topic.id}:${partition}`) === true;
+        const limits = restrict(topic, partition, assignment, lacksRoom);
         const replicasMin = factorToRegain(state, topic.id, partition);
         partitions.push({
           topic: topic.name,
@@ -125,18 +130,21 @@ export class Surveyor {
     }
   }
 
-  *#ownSizes(): Work<Usage['sizes']> {
+  *#ownReplicas(): Work<Omit<Usage, 'disk'>> {
     const { metadata, replicaOf } = this.#options;
     const sizes: (readonly [Uuid, readonly number[]])[] = [];
+    const withoutRoom: string[] = [];
     for (const { id, partitions } of metadata.state.topics()) {
       const bytes: number[] = [];
       for (const { partition } of partitions) {
-        bytes.push(replicaOf(id, partition)?.status.sizeBytes ?? 0);
+        const replica = replicaOf(id, partition);
+        bytes.push(replica?.status.sizeBytes ?? 0);
+        if (replica?.lacksRoomForCopy === true) withoutRoom.push(`${id}:${partition}`);
         yield;
       }
       if (bytes.some((size) => size > 0)) sizes.push([id, bytes]);
     }
-    return sizes;
+    return { sizes, withoutRoom };
   }
 }
 

@@ -70,7 +70,10 @@ export class ReplicaReconciler {
       replicas: opener,
       confirm,
       isAssigned: (id) => this.#isAssigned(id),
-      reopen: (id) => this.#schedule(metadata.state.topicById(id.topicId)!),
+      reopen: (id) => {
+        this.#unopened.set(logKey(id), id);
+        return this.#schedule(metadata.state.topicById(id.topicId)!);
+      },
       inOrder: (topic, work) => this.#inOrder(topic, work),
       clock,
       logger,
@@ -238,7 +241,9 @@ export class ReplicaReconciler {
     this.#replicas.set(topic.id, replicas);
     const toOpen: ReplicaToOpen[] = [];
     for (const { partition } of topic.partitions) {
-      const assignment = metadata.state.assignment(topic.id, partition)!;
+      const assignment = metadata.state.assignment(topic.id, partition);
+      // The topic was deleted while a log was being replaced.
+      if (assignment === undefined) return;
       const replica = replicas.get(partition);
       if (replica !== undefined && !(await this.#closedToReopen(replica, assignment, topic))) {
         if (assignment.holders.includes(nodeId)) replica.retarget(assignment, opener);
@@ -367,6 +372,7 @@ export class ReplicaReconciler {
     this.#forget(id);
     this.#options.opener.retire(id);
     this.#options.metadata.forgetLeader(id.topicId, id.partition);
+    this.#unopened.delete(logKey(id));
     this.#strayLogs.add(id);
     void this.#strayLogs.sweep();
   }
@@ -385,6 +391,7 @@ export class ReplicaReconciler {
     const replicas = this.#replicas.get(id.topicId);
     replicas?.get(id.partition)?.close();
     replicas?.delete(id.partition);
+    this.#unopened.set(logKey(id), id);
   }
 
   #isAssigned(id: LogId): boolean {

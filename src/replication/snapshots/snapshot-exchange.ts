@@ -32,6 +32,10 @@ export class SnapshotExchange implements SnapshotSource {
     this.#fetches.fetch(group, message);
   }
 
+  lacksRoom(group: SnapshotGroup): boolean {
+    return this.#fetches.lacksRoom(group);
+  }
+
   forget(group: SnapshotGroup): void {
     this.#offers.forget(group);
     this.#catchUps.forget(group);

@@ -68,6 +68,7 @@ export class SnapshotFetches {
     others: new Limiter(FETCHES_AT_ONCE),
   };
   readonly #pace: Pace;
+  readonly #refused = new WeakSet<SnapshotGroup>();
 
   constructor(options: SnapshotFetchesOptions) {
     this.#options = options;
@@ -89,6 +90,11 @@ export class SnapshotFetches {
     this.#fetches.set(group, fetch);
     const kind = move === undefined ? 'others' : moves.isThrottled(move) ? 'throttled' : 'moves';
     void this.#running[kind].run(() => this.#run(group, message, fetch, manifestBytes));
+  }
+
+  /** See SnapshotSource.lacksRoom. */
+  lacksRoom(group: SnapshotGroup): boolean {
+    return this.#refused.has(group);
   }
 
   forget(group: SnapshotGroup): void {
@@ -120,6 +126,7 @@ export class SnapshotFetches {
       install = await group.log.installSnapshot(Buffer.concat(manifest));
       const received = install;
       needRoom(Math.max(0, totalBytes(received) - received.keptBytes));
+      this.#refused.delete(group);
       for (const [at, { sizeBytes }] of received.segments.entries()) {
         const write: TakePiece = (position, bytes) => {
           needRoom(bytes.length);
@@ -152,6 +159,7 @@ export class SnapshotFetches {
       const end = (): void => {
         if (this.#fetches.get(group) === fetch) this.#fetches.delete(group);
       };
+      if (lacksRoom) this.#refused.add(group);
       if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);
       else end();
       await (lacksRoom ? install?.abort() : install?.suspend())?.catch(() => {});

@@ -33,6 +33,8 @@ export interface SnapshotSource {
   entriesLeft(group: SnapshotGroup, peer: NodeId, lagEntries: number): number;
   /** Fetches the snapshot that a leader has offered, then calls `group.install`. */
   fetch(group: SnapshotGroup, message: SnapshotMessage): void;
+  /** Whether the last snapshot for the group did not fit on this node's disk. */
+  lacksRoom(group: SnapshotGroup): boolean;
   /** Stops the transfers of a group that is closed on this node. */
   forget(group: SnapshotGroup): void;
 }
