@@ -39,7 +39,9 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     const present = [...found.keys()].sort().slice(0, NAMED_MAX).join(', ');
     throw new BackupError(`${store.description} has no topic ${missing.join(', ')}; it has ${present}`);
   }
-  const groups = choice.groups ? await groupsByTopicId(store, found) : new Map<string, Map<string, GroupNote>>();
+  const groups = choice.groups
+    ? await groupsByTopicId(store, found).catch(adviseNoGroups)
+    : new Map<string, Map<string, GroupNote>>();
   const chosen: ChosenTopic[] = [];
   for (const name of names) {
     const generation = generationOf(store, found.get(name)!, choice);
@@ -101,6 +103,12 @@ async function groupsByTopicId(
     }
   }
   return found;
+}
+
+function adviseNoGroups(error: unknown): never {
+  throw error instanceof BackupError
+    ? new BackupError(`${error.message}. --no-groups restores the topics without offsets`)
+    : error;
 }
 
 function withoutDeleted(saved: SavedTopic): SavedTopic {

@@ -74,10 +74,22 @@ export async function checkTarget(
     await check.compare(bytes);
     if (!check.isConfirmed) continue;
     if (check.hasMatchedRecords) return 'same';
-    const isAllCompared = check.firstNeeded <= target.startOffset && target.endOffset <= restoredEnd(manifest);
+    const isAllCompared =
+      check.firstNeeded <= target.startOffset &&
+      target.startOffset <= manifest.startOffset &&
+      target.endOffset <= restoredEnd(manifest);
     return isAllCompared ? 'empty' : 'unproven';
   }
   throw otherRecords(target);
+}
+
+/** An offset from which on the backup has records up to `last`, and not only markers and gaps. */
+function lastRecordsFrom({ segments }: RemoteManifest, last: number): number {
+  const segment = segments.findLast(({ baseOffset, recordsCount }) => baseOffset <= last && recordsCount > 0);
+  if (segment === undefined) return last;
+  const { baseOffset, nextOffset, recordsCount } = segment;
+  const from = Math.min(last, nextOffset - 1) - OFFSETS_COMPARED;
+  return nextOffset - baseOffset > recordsCount ? Math.min(from, baseOffset) : from;
 }
 
 /** A restore adds a marker for each open transaction. */
@@ -187,7 +199,9 @@ class TargetCheck {
     const first = Math.max(target.startOffset, manifest.startOffset);
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
     const comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset;
-    this.firstNeeded = comparesAll ? first : Math.min(this.#last, Math.max(first, this.#last - OFFSETS_COMPARED));
+    this.firstNeeded = comparesAll
+      ? first
+      : Math.min(this.#last, Math.max(first, lastRecordsFrom(manifest, this.#last)));
     this.#next = this.firstNeeded;
   }
 

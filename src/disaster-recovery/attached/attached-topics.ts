@@ -9,7 +9,7 @@ import type { OwnedStore } from '../copies/owned-store.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
-import { hasObjects, newestManifest } from './source-topic.ts';
+import { isDeleted, newestManifest } from './source-topic.ts';
 
 /** A partition whose leader can update its remote head. */
 export interface HeadedPartition extends Partition {
@@ -80,7 +80,7 @@ export class AttachedTopics {
     const sourceStore = await sources.open(source.url);
     const found = await newestManifest(sourceStore, id, known);
     if (found === undefined) {
-      if (!(await hasObjects(sourceStore, id))) await this.#dropRecords(partition);
+      if (await isDeleted(sourceStore, id)) await this.#dropRecords(partition);
       return;
     }
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };

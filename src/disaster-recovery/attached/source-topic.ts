@@ -24,6 +24,11 @@ export async function hasObjects(store: ObjectStore, topic: Pick<LogId, 'topic' 
   return (await firstKey(store, topicPrefix(topic), '')) !== undefined;
 }
 
+/** Whether the store has nothing of a topic. A store without any object proves nothing: its disk may not be mounted. */
+export async function isDeleted(store: ObjectStore, topic: Pick<LogId, 'topic' | 'topicId'>): Promise<boolean> {
+  return !(await hasObjects(store, topic)) && (await firstKey(store, '', '')) !== undefined;
+}
+
 /** The names between `prefix` and the next `/`. Makes one request for each, instead of listing all their objects. */
 async function foldersIn(store: ObjectStore, prefix: string): Promise<readonly string[]> {
   const folders: string[] = [];
