@@ -32,12 +32,12 @@ export interface SegmentCopy {
 
 /** The part of a log from an offset on. */
 export interface LogExtent {
-  /** Where its first segment begins, which may be before that offset. */
-  readonly baseOffset: Offset;
   /** Oldest first. */
   readonly closed: readonly ClosedSegment[];
   /** Size of these segments, and of what is in no closed segment yet. */
   readonly sizeBytes: number;
+  /** As `sizeBytes`, without a segment or unflushed batches that begin before the offset. Never too much, as retention needs. */
+  readonly sizeBytesMin: number;
 }
 
 /** The fields that decide whether a segment is uploaded or deleted. */

@@ -133,8 +133,10 @@ export class SegmentSet {
     let sizeBytes = unflushedBytes;
     for (; first > 0 && this.#all[first - 1]!.nextOffset > offset; first--)
       sizeBytes += this.#all[first - 1]!.sizeBytes;
-    const baseOffset = this.#all[first]?.baseOffset ?? offset;
-    return { baseOffset, closed: this.#all.slice(first).filter(({ sealed }) => sealed), sizeBytes };
+    const cut = this.#all[first];
+    const cutBytes = cut !== undefined && cut.baseOffset < offset ? cut.sizeBytes : 0;
+    const sizeBytesMin = this.#tail.flushed.nextOffset < offset ? 0 : sizeBytes - cutBytes;
+    return { closed: this.#all.slice(first).filter(({ sealed }) => sealed), sizeBytes, sizeBytesMin };
   }
 
   /** First index that can be read as an entry. */

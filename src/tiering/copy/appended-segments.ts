@@ -1,6 +1,6 @@
 import type { SegmentCopies, SegmentCopy, TimestampMs } from '../../log/index.ts';
 import { dueSegments, endOfInterval, mergeStart, objectLength } from './copy-plan.ts';
-import { bytesBehind, expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
+import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
 import type { Uploads } from './uploads.ts';
 
@@ -35,13 +35,13 @@ export async function copyAppended(
     try {
       const { segments } = copies;
       const retained = [...current.segments.map(ofRemote), ...segments.map(ofLocal)];
-      const behind = bytesBehind(log, retained, current.endOffset);
-      const expiry = expiryOf(retained, behind, settings, mayExpire ? nowMs : undefined);
+      const behind = log.extentFrom(segments.at(-1)?.nextOffset ?? current.endOffset);
+      const expiry = expiryOf(retained, behind.sizeBytesMin, settings, mayExpire ? nowMs : undefined);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
       const due = isOverdue
         ? { count: wanted.length, nextMs: Number.POSITIVE_INFINITY }
-        : dueSegments(wanted, behind, settings, nowMs);
+        : dueSegments(wanted, behind.sizeBytes, settings, nowMs);
       const nextMs = Math.min(expiry.nextMs, due.nextMs, nextCopyMs(partition, current, nowMs));
       const hasMore = due.count > 0;
       if (!hasMore || uploads.isEnough) return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };

@@ -2,7 +2,7 @@ import type { Offset, SegmentCopy, TimestampMs } from '../../log/index.ts';
 import { indexBytesFor, type RemoteSegment } from '../format/index.ts';
 import { from, nextCopyMs, type Round } from './appended-segments.ts';
 import { mergeStart } from './copy-plan.ts';
-import { bytesBehind, expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
+import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
 import type { Uploads } from './uploads.ts';
 
@@ -61,12 +61,8 @@ export class CompactedSegments {
         // Compaction may have removed the last records. The end stays, because other nodes continue from there.
         const endOffset = Math.max(present.at(-1)?.nextOffset ?? copiedTo, contents.endOffset);
         const retained = [...older.map(ofRemote), ...segments.map(ofLocal)];
-        const expiry = expiryOf(
-          retained,
-          bytesBehind(log, retained, endOffset),
-          settings,
-          mayExpire ? nowMs : undefined,
-        );
+        const behind = log.extentFrom(retained.at(-1)?.nextOffset ?? endOffset);
+        const expiry = expiryOf(retained, behind.sizeBytesMin, settings, mayExpire ? nowMs : undefined);
         const expiryMs = expiry.nextMs;
         const startOffset = Math.max(log.logStartOffset, expiry.startOffset);
         if (missing === undefined) {

@@ -33,7 +33,7 @@ export class IdleCheck {
       return undefined;
     const { retentionBytes, cleanupDelete, remoteCopyIntervalMs } = settings;
     const behind = log.extentFrom(head.endOffset);
-    const excessBytes = head.sizeBytes + behind.sizeBytes - retentionBytes;
+    const excessBytes = head.sizeBytes + behind.sizeBytesMin - retentionBytes;
     const isTooLarge = cleanupDelete && retentionBytes >= 0 && excessBytes >= this.#oldestBytes;
     if (isTooLarge || log.logStartOffset > head.startOffset) return undefined;
     let nextMs = this.#expiryMs;

@@ -1,5 +1,5 @@
 import type { TopicSettings } from '../../config/index.ts';
-import type { ClosedSegment, Offset, PartitionLog, TimestampMs } from '../../log/index.ts';
+import type { ClosedSegment, Offset, TimestampMs } from '../../log/index.ts';
 import type { RemoteSegment } from '../format/index.ts';
 import { timestampOf } from './copy-plan.ts';
 
@@ -43,20 +43,6 @@ export function expiryOf(
     startOffset = nextOffset;
   }
   return { startOffset, nextMs: Number.POSITIVE_INFINITY };
-}
-
-/**
- * The bytes of a log behind `retained`, or behind `endOffset` if that is empty. The segment in which they begin may be
- * uploaded in part, and that part must not count twice.
- */
-export function bytesBehind(
-  log: Pick<PartitionLog, 'extentFrom'>,
-  retained: readonly RetainedSegment[],
-  endOffset: Offset,
-): number {
-  const { baseOffset, sizeBytes } = log.extentFrom(retained.at(-1)?.nextOffset ?? endOffset);
-  const overlapping = retained.slice(retained.findLastIndex(({ nextOffset }) => nextOffset <= baseOffset) + 1);
-  return Math.max(0, sizeBytes - overlapping.reduce((sum, segment) => sum + segment.sizeBytes, 0));
 }
 
 export function ofRemote({ nextOffset, recordsBytes, maxTimestamp, copiedMs }: RemoteSegment): RetainedSegment {

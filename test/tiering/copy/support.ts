@@ -139,7 +139,7 @@ export class FakePartition implements CopiedPartition {
         }));
         const sizeBytes = extent.reduce((sum, segment) => sum + segment.sizeBytes, 0);
         return {
-          baseOffset: extent[0]?.baseOffset ?? offset,
+          sizeBytesMin: sizeBytes - ((extent[0]?.baseOffset ?? offset) < offset ? extent[0]!.sizeBytes : 0),
           sizeBytes,
           closed: extent.filter(({ isClosed }) => isClosed),
         };
