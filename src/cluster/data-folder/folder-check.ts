@@ -1,4 +1,4 @@
-import type { Clock, Timer, Uuid } from '../../base/index.ts';
+import { type Clock, type Timer, type Uuid, withTimeout } from '../../base/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { ApiError, ClusterError } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
@@ -10,6 +10,8 @@ const REPORT_EVERY_MS = 1_000;
 const REPORT_TIMEOUT_MS = 2_000;
 /** A copy and its running node take each other's connections, which breaks the calls on them. */
 const FIRST_REPORTS_MAX = 20;
+/** How long a start waits for the other peers after one has found the folder current. */
+const OTHER_VERDICTS_MS = 500;
 const CALL_BACK_TIMEOUT_MS = 1_000;
 /** With fewer nodes, the others are no majority and cannot rebuild one. */
 const NODES_MIN = 3;
@@ -76,13 +78,18 @@ export class FolderCheck {
   async isOldCopy(): Promise<boolean> {
     const { node } = this.#options;
     if (node.record.clusterId === '') return false;
-    const current = Promise.withResolvers<readonly Verdict[]>();
-    const asked = this.#peers().map(async (peer) => {
-      const verdict = await this.#firstReport(peer);
-      if (verdict.kind === 'current') current.resolve([verdict]);
-      return verdict;
-    });
-    const verdicts = await Promise.race([Promise.all(asked), current.promise]);
+    const verdicts: Verdict[] = [];
+    const current = Promise.withResolvers<void>();
+    const asked = Promise.all(
+      this.#peers().map(async (peer) => {
+        const verdict = await this.#firstReport(peer);
+        verdicts.push(verdict);
+        if (verdict.kind === 'current') current.resolve();
+      }),
+    );
+    await Promise.race([asked, current.promise]);
+    // The peer that has answered may have missed the latest writes.
+    await withTimeout(this.#options.clock, OTHER_VERDICTS_MS, asked, () => []);
     if (verdicts.some(({ kind }) => kind === 'duplicate')) throw this.#duplicateError();
     return node.record.isOldCopy === true || verdicts.some(({ kind }) => kind === 'old');
   }

@@ -92,12 +92,13 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   const survivors: Survivor[] = [];
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
-  const [newest] = newestFirst(nodes, METADATA_ID);
-  if (newest === undefined) {
+  const copies = newestFirst(nodes, METADATA_ID);
+  if (copies.length === 0) {
     throw new ClusterError(
       'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
     );
   }
+  const newest = await replicaToKeep(copies);
   const { state, changedMs } = await readStoredMetadata(newest.log);
   const ids = survivors.map(({ record }) => record.nodeId);
   for (const [at, { path, record }] of survivors.entries()) {
