@@ -81,9 +81,12 @@ export class SegmentRepairs implements LogDamage {
       for (const { segment, cause } of this.#damaged) await reader.damage.survey(segment, cause);
       if (this.#damaged.length > 0) {
         // Transactions reach across segments, so their lost markers can only be placed with all damage nearby.
-        const near = new Set(this.#damaged.flatMap(({ segment }) => around(this.#log.segments.all, segment)));
-        for (const each of near)
+        const near = new Set(this.#damaged.map(({ segment }) => segment));
+        for (const each of near) {
           if (reader.damage.of(each) === undefined) await reader.damage.survey(each, `${each.path} is damaged`);
+          if (reader.damage.of(each) !== undefined)
+            for (const other of around(this.#log.segments.all, each)) near.add(other);
+        }
         return this.ranges;
       }
       this.#log.segments.markUnchecked();
