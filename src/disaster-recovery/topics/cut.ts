@@ -81,8 +81,13 @@ function atEnd(manifest: RemoteManifest, startOffset: Offset, point: RestorePoin
   // The markers of the open transactions are at or after the end of the stored log.
   const wereOpen = offsetOf(point) <= manifest.endOffset;
   const committed = wereOpen ? 'partial' : 'whole';
+  // The time of a marker that the store lacks is unknown.
+  const mayBeOpen = ({ nextOffset }: Ledger['open'][number]): boolean =>
+    wereOpen || (point !== 'end' && ('offset' in point ? point.offset <= nextOffset : true));
   const open = [
-    ...stored.open.map((each) => (each.outcome === 'whole' ? ({ ...each, outcome: committed } as const) : each)),
+    ...stored.open.map((each) =>
+      each.outcome === 'whole' && mayBeOpen(each) ? ({ ...each, outcome: 'partial' } as const) : each,
+    ),
     ...unknown.map((each) => (each.outcome === 'aborted' ? each : ({ ...each, outcome: committed } as const))),
   ];
   return {
