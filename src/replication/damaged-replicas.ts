@@ -122,7 +122,9 @@ export class DamagedReplicas {
     const isWanted = damage.refusedReads > attempts.refusedReads;
     attempts.refusedReads = damage.refusedReads;
     const isLate = transport === undefined || clock.monotonicMs() - attempts.sinceMs >= METADATA_PATIENCE_MS;
-    if (replica.topic === metadataTopic && isWanted && isLate) damage.giveUp();
+    // Deleted events are read only for the snapshot of another node.
+    const isNeeded = damage.ranges.some(({ toOffset }) => toOffset > replica.log.logStartOffset);
+    if (replica.topic === metadataTopic && isWanted && isLate && isNeeded) damage.giveUp();
     else if (attempts.others.length > 0 && (await this.#leaving!.mayLeave(replica))) damage.giveUp();
     else if (isWanted && replica.isLeader) {
       replica.passLeadership((peer) => attempts.hasFailed === true || attempts.others.includes(peer));

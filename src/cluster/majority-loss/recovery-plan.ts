@@ -6,6 +6,7 @@ import {
   type LogSettings,
   logKey,
   type Offset,
+  type OffsetRange,
   type PartitionLog,
   type Retracking,
   type TimestampMs,
@@ -92,13 +93,13 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   const survivors: Survivor[] = [];
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
-  const copies = newestFirst(nodes, METADATA_ID);
-  if (copies.length === 0) {
+  const [newest, ...older] = newestFirst(nodes, METADATA_ID);
+  if (newest === undefined) {
     throw new ClusterError(
       'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
     );
   }
-  const newest = await replicaToKeep(copies);
+  await repairFrom(newest.log, older);
   const { state, changedMs } = await readStoredMetadata(newest.log);
   const ids = survivors.map(({ record }) => record.nodeId);
   for (const [at, { path, record }] of survivors.entries()) {
@@ -132,6 +133,14 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
     partitions,
     unknownLogs: survivors.flatMap(({ logs }) => logs.found.filter(isUnknown)),
   };
+}
+
+/** Repairs damaged batches with those of other replicas. An older replica of the metadata would lack topics and settings. */
+async function repairFrom({ damage }: PartitionLog, others: readonly Replica[]): Promise<void> {
+  if (others.length === 0 || (await damage.find()).length === 0) return;
+  const committed = (range: OffsetRange, { log }: Replica): Promise<Buffer | undefined> =>
+    log.committedOffset < range.toOffset ? Promise.resolve(undefined) : log.damage.supply(range).catch(() => undefined);
+  await damage.repair(others.map((other) => (range) => committed(range, other)));
 }
 
 async function openSurvivor(folder: SurvivingFolder, settings: LogSettings): Promise<Survivor> {
