@@ -62,6 +62,8 @@ async function* inflateChunks(codec: number, bytes: Buffer, bytesMax: number): A
       const reason = (error as Error).message;
       throw new RecordsError('undecodable', `records cannot be decompressed: ${reason}`, { cause: error });
     }
+    // Gunzip has read all members, and ignores zeros behind them.
+    if (codec === Compression.Gzip) return;
     if (stream.bytesWritten === 0) throw new RecordsError('undecodable', `compressed records that stop at ${at}`);
     at += stream.bytesWritten;
   }
