@@ -1,7 +1,7 @@
 import type { Ledger, Transaction } from './ledger.ts';
 
 /** Allowed difference between the clocks of producers and nodes. */
-const CLOCK_SKEW_MS = 1_000;
+export const CLOCK_SKEW_MS = 1_000;
 
 /**
  * Why a report names a committed transaction:

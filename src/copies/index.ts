@@ -2,6 +2,7 @@ export { adoptBatch } from './adopt-batch.ts';
 export {
   type AffectedTransaction,
   affectedTransactions,
+  CLOCK_SKEW_MS,
   lastWriteMs,
   type RestoredTransactions,
 } from './affected-transactions.ts';

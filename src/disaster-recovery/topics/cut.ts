@@ -1,5 +1,6 @@
 import type { RestorePoint } from '../../cluster/index.ts';
 import {
+  CLOCK_SKEW_MS,
   EMPTY_LEDGER,
   hasTransactions,
   type Ledger,
@@ -81,9 +82,10 @@ function atEnd(manifest: RemoteManifest, startOffset: Offset, point: RestorePoin
   // The markers of the open transactions are at or after the end of the stored log.
   const wereOpen = offsetOf(point) <= manifest.endOffset;
   const committed = wereOpen ? 'partial' : 'whole';
-  // The time of a marker that the store lacks is unknown.
+  // Only decided transactions are uploaded, so a marker that the store lacks was written before the last upload.
+  const decidedMs = (manifest.segments.at(-1)?.copiedMs ?? 0) + CLOCK_SKEW_MS;
   const mayBeOpen = ({ nextOffset }: Ledger['open'][number]): boolean =>
-    wereOpen || (point !== 'end' && ('offset' in point ? point.offset <= nextOffset : true));
+    wereOpen || (point !== 'end' && ('offset' in point ? point.offset <= nextOffset : point.timestampMs <= decidedMs));
   const open = [
     ...stored.open.map((each) =>
       each.outcome === 'whole' && mayBeOpen(each) ? ({ ...each, outcome: 'partial' } as const) : each,

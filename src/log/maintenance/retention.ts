@@ -224,22 +224,19 @@ function startAfterRetention(log: UnifiedLog, basis: Basis, dropsCopied: boolean
   const { nowMs, committedOffset } = basis;
   const { retentionMs, retentionBytes, removableTo } = limitsOf(log);
   let excessBytes = retentionBytes < 0 ? 0 : Math.min(basis.sizeBytes, log.sizeBytes) - retentionBytes;
-  // The log start must not pass records in the store, which may be newer than the local ones. They expire there first.
-  const agedTo = log.hasStore && log.beginsInStore ? log.remoteHead!.endOffset : Number.POSITIVE_INFINITY;
+  const storedTo = log.hasStore && log.beginsInStore ? log.remoteHead!.endOffset : Number.POSITIVE_INFINITY;
   let start = log.segments.startOffset;
   for (const [at, segment] of log.segments.all.entries()) {
     if (!segment.sealed || segment.nextOffset > Math.min(removableTo, committedOffset)) break;
     const tooMuch = dropsCopied || (retentionBytes >= 0 && excessBytes >= segment.sizeBytes);
-    const next = log.segments.all[at + 1];
-    const isOld = segment.nextOffset <= agedTo && isExpired(retentionMs, agesFrom(log, segment, nowMs), nowMs);
+    // A start beyond the store's copy deletes that too. Old timestamps say nothing about it, but it was written earlier.
+    const endMax =
+      tooMuch || isExpired(retentionMs, segment.writtenMs, nowMs) ? removableTo : Math.min(removableTo, storedTo);
+    const isOld = segment.nextOffset <= endMax && isExpired(retentionMs, agesFrom(log, segment, nowMs), nowMs);
     if (!tooMuch && !isOld) break;
     excessBytes -= segment.sizeBytes;
     // After a jump of the offsets, the next segment begins beyond the end of the object store's copy.
-    start = Math.min(
-      removableTo,
-      tooMuch ? Number.POSITIVE_INFINITY : agedTo,
-      next?.baseOffset ?? log.entryLog.flushedOffset,
-    );
+    start = Math.min(endMax, log.segments.all[at + 1]?.baseOffset ?? log.entryLog.flushedOffset);
   }
   return start;
 }
