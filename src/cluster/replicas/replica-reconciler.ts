@@ -161,7 +161,7 @@ export class ReplicaReconciler {
         break;
       case 'partition-moved':
         void this.#schedule(change.topic).then(() => {
-          this.#releaseUnopened();
+          if (this.#releaseUnopened()) void this.#strayLogs.sweep();
           this.#reportIfLeader(change.topic.id, change.partition);
         });
         break;
@@ -190,7 +190,7 @@ export class ReplicaReconciler {
       if (metadata.topicById(id) !== undefined) continue;
       for (const { partition } of replicas.values()) this.#retire(idOf(partition));
     }
-    this.#releaseUnopened();
+    if (this.#releaseUnopened()) void this.#strayLogs.sweep();
     for (const topic of metadata.topics()) {
       void this.#schedule(topic).then(() => {
         for (const { partition } of topic.partitions) this.#reportIfLeader(topic.id, partition);
@@ -377,14 +377,14 @@ export class ReplicaReconciler {
     void this.#strayLogs.sweep();
   }
 
-  /** Makes strays of the unopened logs that are not assigned to this node. */
-  #releaseUnopened(): void {
+  /** Makes strays of the unopened logs that are not assigned to this node. Returns whether there were any. */
+  #releaseUnopened(): boolean {
     const released = [...this.#unopened.values()].filter((id) => !this.#isAssigned(id));
     for (const id of released) {
       this.#unopened.delete(logKey(id));
       this.#strayLogs.add(id);
     }
-    if (released.length > 0) void this.#strayLogs.sweep();
+    return released.length > 0;
   }
 
   #forget(id: LogId): void {

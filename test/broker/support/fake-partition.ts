@@ -33,7 +33,7 @@ export class FakePartition implements Partition {
   readonly topic: string;
   readonly topicId: string;
   readonly partition: number;
-  settings = { cleanupDelete: true } as PartitionSettings;
+  settings = { cleanupDelete: true, remoteSource: '' } as PartitionSettings;
   leaderId = 1;
   leaderEpoch = 1;
   isLeader = true;
