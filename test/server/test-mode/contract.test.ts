@@ -90,3 +90,24 @@ test('running clients get the records of each test once, from three nodes', asyn
   await using kafka = await startTestCluster({ topics, settings });
   await check(kafka);
 });
+
+test('a reader whose search for a position fails once does not go on at its offset of the last test', async () => {
+  await using kafka = await startTestServer({ topics });
+  const reader = new AssignedReader(kafka, 0);
+  using stack = new DisposableStack();
+  stack.defer(() => reader.close());
+  await kafka.produce('orders', [{ value: '0.0', partition: 0 }]);
+  assert.deepEqual(await reader.read(), ['0.0']);
+  await kafka.reset();
+
+  await kafka.produce('orders', [{ value: '1.0', partition: 0 }]);
+  const fault = {
+    api: 'ListOffsets',
+    clientId: 'assigned',
+    action: 'error',
+    error: 'NOT_LEADER_OR_FOLLOWER',
+    times: 1,
+  } as const;
+  await kafka.addFault(fault);
+  assert.deepEqual(await reader.read(), ['1.0']);
+});

@@ -181,8 +181,9 @@ export class Positions {
       const partitions = (topic['partitions'] as readonly Message[]).map((item) => {
         const partition = partitionName(topicOf(topic, metadata()), partitionOf(item));
         const query = queries.get(partition);
-        this.#readers.forget(context.clientId, partition, connection);
+        // Without an answer, the client still has its old position.
         if (item['errorCode'] || query === undefined) return item;
+        this.#readers.forget(context.clientId, partition, connection);
         const [timestamp, offset] = [Number(query['timestamp']), Number(item['offset'])];
         const question = { timestamp, isCommitted, mayRepeat: hasFailed };
         return { ...item, offset: this.#starts.answer(connection, partition, question, offset) };
