@@ -8,6 +8,7 @@ const CLOSE_MS_MAX = 30_000;
 // The runner loads this file too; there it has nothing to do.
 if (process.env['NODE_TEST_CONTEXT'] !== undefined) {
   followOnlyTests();
+  waitForConsoles();
   if (process.env['TEST_BUNDLED_WORKERS'] === 'true') useBundledWorkers();
   const { after } = await import('node:test');
   // A test that failed half-way leaves handles open, and its process would keep the whole run waiting.
@@ -39,4 +40,20 @@ function followOnlyTests(): void {
   };
   Object.assign(hooks, { createHook: createHookForTests });
   for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, (error) => console.error(error));
+}
+
+/**
+ * Makes `fetch` repeat a request that a console has refused unread because it is still starting, as the response asks.
+ * The console's process has a low priority, so beside other tests its start can take longer than a request waits.
+ */
+function waitForConsoles(): void {
+  const { fetch } = globalThis;
+  globalThis.fetch = async (...request) => {
+    for (;;) {
+      const response = await fetch(...request);
+      const isRefusal = response.status === 503 && response.headers.has('retry-after');
+      if (!isRefusal || !(await response.clone().text()).includes('still starting: the machine is busy'))
+        return response;
+    }
+  };
 }
