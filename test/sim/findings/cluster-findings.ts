@@ -76,7 +76,7 @@ export const clusterFindings: readonly Finding[] = [
     name: 'a refused snapshot stays pinned (453)',
     bug: 'one full disk stops the retention of its leader',
     layer: 'cluster',
-    firstSeed: 111,
+    firstSeed: 85,
     edits: [
       edit(
         'replication/snapshots/snapshot-fetches.ts',
