@@ -60,7 +60,7 @@ export interface RaftConfig {
   readonly quiesceAfterTicks?: number;
   /**
    * Whether the caller knows that a peer is dead or silent. A group that has a quorum without it need not wait for its
-   * response before it quiesces. Default: nobody is.
+   * response before it quiesces, and the caller wakes the group when the peer is back. Default: nobody is.
    */
   readonly isGone?: (peer: NodeId) => boolean;
   /** A leader steps down if its storage has work but completes nothing for this long. 0: never. Default 0. */

@@ -43,12 +43,18 @@ function isIdle(core: Core): boolean {
     if (peer.id === core.id) continue;
     const hasAnswered = hasAnsweredWhileIdle(core, peer);
     if (!hasAnswered && !isLongIdle && !(core.settings.isGone(peer.id) && hasQuorumWhileIdle(core))) return false;
-    // A dead voter does not keep the group active: when it is back, it finds no leader, and its pre-vote wakes the
-    // others. A learner never requests votes.
-    if (!hasAnswered && !peer.isLearner) continue;
+    if (!hasAnswered && wakesOnReturn(core, peer)) continue;
     if (peer.match !== lastIndex || peer.state !== 'replicate') return false;
   }
   return true;
+}
+
+/**
+ * A voter that is back finds no leader, and its pre-vote wakes the others, unless it has missed membership changes and
+ * asks only former voters. The caller wakes the group for a peer that it knew to be gone. A learner requests no votes.
+ */
+function wakesOnReturn(core: Core, peer: Progress): boolean {
+  return !peer.isLearner && (peer.match >= core.pendingConfIndex || core.settings.isGone(peer.id));
 }
 
 /** Whether the peer has acknowledged a heartbeat since the group became idle. The leader itself always has. */

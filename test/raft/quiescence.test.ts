@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ConfChangeOp } from '../../src/raft/index.ts';
 import { appliedData, bytes, Cluster } from './cluster.ts';
 
 const OPTIONS = { quiesceAfterTicks: 5 };
@@ -85,6 +86,32 @@ test('a dead follower does not keep the group active, and ends its quiescence wh
   cluster.tick(40);
   assert.deepEqual(appliedData(cluster.member(3)), ['a']);
   assert.deepEqual(quiesced(cluster), [1, 2, 3]);
+});
+
+test('a voter that misses the replacement of all others keeps the group active, since it would ask only them', () => {
+  const cluster = new Cluster(3, OPTIONS);
+  const change = (leader: number, op: ConfChangeOp, id: number) => {
+    cluster.node(leader).proposeConfChange({ transition: 0, changes: [{ op, id }], context: Buffer.alloc(0) });
+    cluster.settle();
+    cluster.tick(2);
+  };
+  cluster.elect(1);
+  cluster.isolate(3);
+  for (const id of [4, 5]) {
+    cluster.add(id, cluster.node(1).membership, OPTIONS);
+    change(1, ConfChangeOp.AddVoter, id);
+  }
+  cluster.node(1).transferLeader(4);
+  cluster.settle();
+  for (const id of [1, 2]) change(4, ConfChangeOp.Remove, id);
+  assert.deepEqual(cluster.node(4).membership.voters, [3, 4, 5]);
+  cluster.node(4).propose(bytes('a'));
+  cluster.settle();
+  cluster.tick(60, [4, 5]);
+  cluster.heal();
+  cluster.isolate(1, 2);
+  cluster.tick(40, [3, 4, 5]);
+  assert.deepEqual(appliedData(cluster.member(3)), ['a']);
 });
 
 test('a leader that is cut off steps down instead of quiescing, even if its followers have the whole log', () => {
