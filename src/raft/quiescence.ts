@@ -73,6 +73,8 @@ function hasQuorumWhileIdle(core: Core): boolean {
 export function quiesceAsFollower(core: Core, leaderCommit: Index): boolean {
   const { log } = core;
   if (core.settings.quiesceAfterTicks === 0 || isUncertain(core)) return false;
+  // A late heartbeat: the caller has reported this leader's end already, and would not do so again.
+  if (core.settings.isGone(core.leader)) return false;
   if (log.lastIndex !== leaderCommit || log.applied !== leaderCommit || log.hasUnstableEntries) return false;
   quiesce(core);
   return true;

@@ -164,6 +164,9 @@ export class ReplicaManager implements PartitionDirectory {
     });
     transport?.onMessage((group, message, release) => this.#receive(group, message, release));
     this.#stopPeerEvents = transport?.onPeer((event) => this.#peerChanged(event));
+    transport?.onMute((peer) => {
+      for (const { group } of this.all()) if (group.leaderId === peer) group.wake();
+    });
     this.#taskTimer = new TaskTimer(
       clock,
       () => this.#replication().preferredLeaderDelayMs,

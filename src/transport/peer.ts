@@ -28,6 +28,8 @@ export class Peer implements LinkOwner {
   #reason: string | undefined;
   #identity: NodeIdentity | undefined;
   #lastHeardMs = 0;
+  /** When the peer last sent on one of its own connections. Undefined before that, and once it has become mute. */
+  #sentMs: number | undefined;
   #ticks = 0;
   #isStopped = false;
 
@@ -128,6 +130,19 @@ export class Peer implements LinkOwner {
   heard(): void {
     this.#lastHeardMs = this.#context.nowMs();
     if (this.#state === 'silent' && this.#isConnected()) this.#setState('up', undefined);
+  }
+
+  heardOnItsConnection(): void {
+    this.heard();
+    this.#sentMs = this.#lastHeardMs;
+  }
+
+  /** True once when the peer still answers pings, but its own connections have stopped. See `tick`. */
+  becomesMute(nowMs: number, sinceMs: number): boolean {
+    if (this.#sentMs === undefined) return false;
+    if (nowMs - Math.max(this.#sentMs, sinceMs) <= this.#context.limits.abandonAfterMs) return false;
+    this.#sentMs = undefined;
+    return this.#state === 'up';
   }
 
   opened(link: Link, identity: NodeIdentity): void {

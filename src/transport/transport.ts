@@ -39,6 +39,7 @@ class NodeTransport implements Transport {
   readonly #peers = new Map<NodeId, Peer>();
   readonly #listeners = new Set<(event: PeerEvent) => void>();
   #handler: MessageHandler | undefined;
+  #muteHandler: ((peer: NodeId) => void) | undefined;
   #listener: NetworkListener | undefined;
   #timer: Timer | undefined;
   #lastTickMs = 0;
@@ -142,6 +143,10 @@ class NodeTransport implements Transport {
     return () => this.#listeners.delete(listener);
   }
 
+  onMute(handler: (peer: NodeId) => void): void {
+    this.#muteHandler = handler;
+  }
+
   #deliver(group: GroupId, message: Message, release: (() => void) | undefined): void {
     this.metrics.counters(rpcTypeOf[message.type]!).received++;
     this.#peers.get(message.from)?.roundTrips.received(group, message);
@@ -152,7 +157,7 @@ class NodeTransport implements Transport {
   #onHeard(id: NodeId, isNew: boolean): void {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
-    peer.heard();
+    peer.heardOnItsConnection();
     // The peer has just started or is reachable again, so connect without waiting for the backoff.
     if (isNew) peer.peerConnected();
   }
@@ -165,6 +170,15 @@ class NodeTransport implements Transport {
     else if (lastHeardMs === 0 && state === 'dead') logger.info(fields, `Waiting for node ${peer.id}: ${reason}.`);
     else if (state === 'dead' || state === 'silent') logger.warn(fields, `Node ${peer.id} is ${state}: ${reason}.`);
     for (const listener of [...this.#listeners]) listener({ peer: peer.id, state, reason });
+  }
+
+  #notifyMute(peer: NodeId): void {
+    const { logger, nodeId } = this.#options;
+    logger.warn(
+      { nodeId, peer },
+      `Node ${peer} answers, but cannot connect to this node. Check the firewalls between them.`,
+    );
+    this.#muteHandler?.(peer);
   }
 
   /**
@@ -187,6 +201,7 @@ class NodeTransport implements Transport {
     let queueBytes = 0;
     for (const peer of this.#peers.values()) {
       peer.tick(nowMs, this.#awakeSinceMs);
+      if (peer.becomesMute(nowMs, this.#awakeSinceMs)) this.#notifyMute(peer.id);
       peer.roundTrips.tick(nowMs);
       queueBytes += peer.queueBytes;
     }

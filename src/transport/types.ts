@@ -98,6 +98,8 @@ export interface Transport {
   peer(id: NodeId): PeerStatus;
   /** Reports every change of a peer's state. Returns a function that unsubscribes. */
   onPeer(listener: (event: PeerEvent) => void): () => void;
+  /** Sets the handler for a peer that stays `up`, but whose own connections, which carry its messages, have stopped. */
+  onMute(handler: (peer: NodeId) => void): void;
 }
 
 export interface TransportOptions {

@@ -197,6 +197,8 @@ export class FakeTransport implements Transport {
     return { state, lastHeardMs: this.#heardMs.get(id) ?? 0, identity: node?.identified.identity(), reason };
   }
 
+  onMute(): void {}
+
   onPeer(listener: (event: PeerEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
