@@ -36,6 +36,8 @@ interface Fetch {
   /** Bytes that producers have added since the snapshot, when the leader was last asked, and those fetched in exchange. */
   readonly growth: { bytes: number; askedMs: number; usedBytes: number };
   reusedBytes: number;
+  /** Room on the disk that the fetch still needs, once it has begun to write. */
+  neededBytes: number;
   isCancelled: boolean;
 }
 
@@ -86,7 +88,7 @@ export class SnapshotFetches {
     const isMove = !isVoter && moves.appliesTo(group.log.id.topic);
     const move = isMove ? { ...group.log.id, leader: message.from, follower: message.to } : undefined;
     const growth = { bytes: 0, askedMs: Number.NEGATIVE_INFINITY, usedBytes: 0 };
-    const fetch: Fetch = { leader: message.from, id, move, growth, reusedBytes: 0, isCancelled: false };
+    const fetch: Fetch = { leader: message.from, id, move, growth, reusedBytes: 0, neededBytes: 0, isCancelled: false };
     this.#fetches.set(group, fetch);
     const kind = move === undefined ? 'others' : moves.isThrottled(move) ? 'throttled' : 'moves';
     void this.#running[kind].run(() => this.#run(group, message, fetch, manifestBytes));
@@ -125,11 +127,17 @@ export class SnapshotFetches {
       if (fetch.isCancelled) return;
       install = await group.log.installSnapshot(Buffer.concat(manifest));
       const received = install;
-      needRoom(Math.max(0, totalBytes(received) - received.keptBytes));
+      const neededBytes = Math.max(0, totalBytes(received) - received.keptBytes);
+      needRoom(neededBytes);
       this.#refused.delete(group);
+      // Snapshots that fit only one after the other would fill the disk together, and all fail.
+      if (!disks.hasRoomFor(topic, neededBytes + this.#neededBefore(fetch)))
+        throw new Error('other snapshots need the room on the disk first');
+      fetch.neededBytes = neededBytes;
       for (const [at, { sizeBytes }] of received.segments.entries()) {
         const write: TakePiece = (position, bytes) => {
           needRoom(bytes.length);
+          fetch.neededBytes = Math.max(0, fetch.neededBytes - bytes.length);
           return received.write(at, position, bytes);
         };
         const from = await this.#reuse(fetch, at, sizeBytes, received.kept(at), write);
@@ -156,6 +164,7 @@ export class SnapshotFetches {
         logger.warn({ topic, partition, index, leader: fetch.leader }, `a snapshot could not be fetched: ${reason}`);
       }
     } finally {
+      fetch.neededBytes = 0;
       const end = (): void => {
         if (this.#fetches.get(group) === fetch) this.#fetches.delete(group);
       };
@@ -168,6 +177,12 @@ export class SnapshotFetches {
         await deleteExpired(group, install).catch(() => {});
       await this.#tell(fetch, succeeded);
     }
+  }
+
+  /** The room that running fetches still need. A voter does not wait for moves, which can take hours. */
+  #neededBefore({ move }: Fetch): number {
+    const earlier = [...this.#fetches.values()].filter((other) => move !== undefined || other.move === undefined);
+    return earlier.reduce((sum, { neededBytes }) => sum + neededBytes, 0);
   }
 
   /**

@@ -37,6 +37,8 @@ export interface ClusterOptions {
   readonly tailBytesMax?: number;
   /** In eight files. By default so small that checkpoints are frequent. */
   readonly walBytesMax?: number;
+  /** `disk.reserve.bytes`; by default none. */
+  readonly reserveBytes?: number;
   /** `wal.sync.enable`; default true. */
   readonly sync?: boolean;
   /** See LogManagerOptions. */
@@ -210,6 +212,7 @@ export class TestCluster {
         walBytesMax,
         walSlotBytes: walBytesMax / 8,
         tailBytesMax: this.#options.tailBytesMax ?? 1 << 24,
+        reserveBytes: () => this.#options.reserveBytes ?? 0,
         sync: this.#options.sync ?? true,
         commitsLogStart: this.#options.commitsLogStart ?? (() => false),
         onFatal: (error) => {
