@@ -86,8 +86,8 @@ export interface RecoveryPlan {
 }
 
 /**
- * Plans how a cluster continues with these folders alone. Changes no log. `settings` must not delete or compact records.
- * Rejects with ClusterError, LogError or DiskError.
+ * Plans how a cluster continues with these folders alone. Changes no log, except to repair damaged metadata. `settings`
+ * must not delete or compact records. Rejects with ClusterError, LogError or DiskError.
  */
 export async function planRecovery(folders: readonly SurvivingFolder[], settings: LogSettings): Promise<RecoveryPlan> {
   const survivors: Survivor[] = [];

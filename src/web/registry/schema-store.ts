@@ -54,7 +54,9 @@ export class SchemaStore implements SchemaSource {
         this.#stored.clear();
         this.#parsed.clear();
       },
+      reach: (offset) => this.#state.reach(offset),
       apply: (key, value, origin) => {
+        this.#state.reach(origin.offset);
         const change = decodeChange(key, value, origin);
         if (change !== undefined) this.#state.apply(change);
       },

@@ -21,6 +21,11 @@ export interface SchemaVersion {
 /** Key of the settings of the default context. */
 const GLOBAL = '';
 
+/** Offsets that a partition skips when it may have lost its newest records, as after a restore. */
+const SKIPPED_OFFSETS = 1_000_000_000;
+/** Ids skipped with them: records and clients may still use those of the lost schemas. */
+const SKIPPED_IDS = 10_000;
+
 /** What the topic _schemas says, record by record. */
 export class SchemaState {
   /** By version. A subject without any is not here. */
@@ -35,6 +40,7 @@ export class SchemaState {
   readonly #highestIds = new Map<string, number>();
   /** A context stays when its subjects go, until it is deleted. */
   readonly #contexts = new Set<string>();
+  #skips = 0;
   #sortedSubjects: readonly string[] | undefined;
   #sortedContexts: readonly string[] | undefined;
 
@@ -42,8 +48,17 @@ export class SchemaState {
     for (const map of [this.#subjects, this.#byId, this.#byGuid, this.#referrers]) map.clear();
     for (const map of [this.#configs, this.#modes, this.#highestIds, this.#contexts]) map.clear();
     Object.assign(this.#isShared, { CONFIG: false, MODE: false });
+    this.#skips = 0;
     this.#sortedSubjects = undefined;
     this.#sortedContexts = undefined;
+  }
+
+  /** Called with the offset of each change before it is applied, and with the end of the topic. */
+  reach(offset: number): void {
+    const skips = Math.round(offset / SKIPPED_OFFSETS) - this.#skips;
+    if (skips <= 0) return;
+    this.#skips += skips;
+    for (const [context, id] of this.#highestIds) this.#highestIds.set(context, id + skips * SKIPPED_IDS);
   }
 
   apply(change: Change): void {
@@ -128,7 +143,7 @@ export class SchemaState {
   }
 
   highestId(context: string): number {
-    return this.#highestIds.get(context) ?? 0;
+    return this.#highestIds.get(context) ?? this.#skips * SKIPPED_IDS;
   }
 
   highestIds(): Readonly<Record<string, number>> {

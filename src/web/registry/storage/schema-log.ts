@@ -42,6 +42,8 @@ export interface LogReader {
   /** Called when the topic was deleted or replaced. */
   reset(): void;
   apply(key: Buffer | null, value: Buffer | null, origin: Origin): void;
+  /** Called when all records before `offset` were applied. */
+  reach(offset: number): void;
 }
 
 /**
@@ -239,6 +241,7 @@ export class SchemaLog {
       }
     }
     this.#nextOffset = fetched.nextOffset;
+    this.#reader.reach(this.#nextOffset);
   }
 
   #count(bytes: Buffer, at: number, records: readonly KafkaRecord[]): void {
