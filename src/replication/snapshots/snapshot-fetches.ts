@@ -127,17 +127,21 @@ export class SnapshotFetches {
       if (fetch.isCancelled) return;
       install = await group.log.installSnapshot(Buffer.concat(manifest));
       const received = install;
-      const neededBytes = Math.max(0, totalBytes(received) - received.keptBytes);
-      needRoom(neededBytes);
+      const isMove = fetch.move !== undefined;
+      let leftBytes = totalBytes(received);
+      const neededBytes = Math.max(0, leftBytes - received.keptBytes);
+      needRoom(neededBytes + (isMove ? this.#neededBy('all') : 0));
       this.#refused.delete(group);
-      // Snapshots that fit only one after the other would fill the disk together, and all fail.
-      if (!disks.hasRoomFor(topic, neededBytes + this.#neededBefore(fetch)))
+      // Each snapshot of a voter frees its old log, so they may fit one after the other.
+      if (!disks.hasRoomFor(topic, neededBytes + this.#neededBy('voters')))
         throw new Error('other snapshots need the room on the disk first');
       fetch.neededBytes = neededBytes;
       for (const [at, { sizeBytes }] of received.segments.entries()) {
         const write: TakePiece = (position, bytes) => {
-          needRoom(bytes.length);
-          fetch.neededBytes = Math.max(0, fetch.neededBytes - bytes.length);
+          const votersBytes = isMove ? this.#neededBy('voters') : 0;
+          needRoom(votersBytes === 0 ? bytes.length : votersBytes + fetch.neededBytes);
+          leftBytes -= bytes.length;
+          fetch.neededBytes = Math.min(neededBytes, leftBytes);
           return received.write(at, position, bytes);
         };
         const from = await this.#reuse(fetch, at, sizeBytes, received.kept(at), write);
@@ -179,10 +183,10 @@ export class SnapshotFetches {
     }
   }
 
-  /** The room that running fetches still need. A voter does not wait for moves, which can take hours. */
-  #neededBefore({ move }: Fetch): number {
-    const earlier = [...this.#fetches.values()].filter((other) => move !== undefined || other.move === undefined);
-    return earlier.reduce((sum, { neededBytes }) => sum + neededBytes, 0);
+  /** The room that running fetches still need. Moves give way to voters. */
+  #neededBy(which: 'voters' | 'all'): number {
+    const running = [...this.#fetches.values()].filter(({ move }) => which === 'all' || move === undefined);
+    return running.reduce((sum, { neededBytes }) => sum + neededBytes, 0);
   }
 
   /**
