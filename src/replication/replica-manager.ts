@@ -89,7 +89,9 @@ export class ReplicaManager implements PartitionDirectory {
     const stopping = transport && new StoppingPeers(transport);
     this.#stopping = stopping;
     const isGone = (peer: NodeId): boolean => GONE.has(transport?.peer(peer).state);
-    const newNode = groupNodeFactory(nodeId, random, settings, isGone);
+    // A machine that was off when this node started is never reported as dead or silent.
+    const isAway = (peer: NodeId): boolean => isGone(peer) || transport?.peer(peer).lastHeardMs === 0;
+    const newNode = groupNodeFactory(nodeId, random, settings, isAway);
     const { isInternal = () => false } = options;
     this.#metadataTopic = options.metadataTopic;
     const peers = (): Iterable<NodeId> => new Set([...this.all()].flatMap(({ replicas }) => replicas));
