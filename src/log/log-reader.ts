@@ -67,6 +67,7 @@ export class LogReader {
   #remote: RemoteSegments | undefined;
   /** The local start when `#remote` was opened. */
   #remoteTo: Offset = 0;
+  #attachedManifest: string | undefined;
 
   constructor(
     options: LogReaderOptions,
@@ -314,8 +315,12 @@ export class LogReader {
     const { remote } = this.#entryLog.state;
     // Otherwise the remote reader would combine the manifest that it knows with a newer one, which may lack the
     // tombstones for its values.
-    if (this.#remoteTo !== this.#segments.startOffset) this.#remote = undefined;
-    this.#remoteTo = this.#segments.startOffset;
+    const { startOffset } = this.#segments;
+    // The source of an attached topic compacts the stored records without adding any.
+    const attached = remote.head?.endOffset === remote.head?.beginAt ? remote.head?.manifest : undefined;
+    if (this.#remoteTo !== startOffset || this.#attachedManifest !== attached) this.#remote = undefined;
+    this.#remoteTo = startOffset;
+    this.#attachedManifest = attached;
     this.#remote ??= this.#options.openRemote?.(this.#entryLog.id, () => remote.head!);
     return this.#remote;
   }

@@ -13,7 +13,7 @@ import {
 } from '../../../src/tiering/index.ts';
 import { batch } from '../../log/batches.ts';
 
-export const ID: LogId = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
+export const ID: LogId = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAABw', partition: 0 };
 
 /** An aborted transaction as the index of a segment has it. */
 export interface Aborted {
