@@ -183,9 +183,7 @@ export class MemberController {
       const { metadata, logger } = this.#options;
       const member = metadata.state.members.get(nodeId);
       if (member === undefined || !member.draining) return;
-      // Write a no-op as a barrier: it is applied after any assignment to this node proposed before it started
-      // draining.
-      await metadata.propose([{ kind: 'broker-draining', nodeId, draining: true }]);
+      await this.#awaitAssignments(nodeId);
       if (holdsAny()) return;
       logger.info({ nodeId }, `node ${nodeId} was removed from the cluster`);
       await metadata.propose([{ kind: 'broker-removed', nodeId }]);
@@ -193,8 +191,16 @@ export class MemberController {
     });
   }
 
-  /** Removes a draining node from the group of `__meta`. A learner may become a voter in its place. */
-  leaveMetadata(nodeId: NodeId): Promise<void> {
+  /** Writes a no-op, which is applied after any assignment to a draining node that was proposed before it drained. */
+  async #awaitAssignments(nodeId: NodeId): Promise<void> {
+    await this.#options.metadata.propose([{ kind: 'broker-draining', nodeId, draining: true }]);
+  }
+
+  /**
+   * Removes a draining node from the group of `__meta`, unless `holdsAny` finds a replica on it, whose move it would
+   * never learn of. A learner may become a voter in its place.
+   */
+  leaveMetadata(nodeId: NodeId, holdsAny: () => boolean): Promise<void> {
     return this.#queue.run('members', async () => {
       const { metadata } = this.#options;
       const { voters, learners } = metadata.state.metadataMembers;
@@ -209,6 +215,8 @@ export class MemberController {
       );
       const promoted = waiting.slice(0, METADATA_VOTERS_MAX - remaining.length);
       if (remaining.length + promoted.length === 0) return;
+      await this.#awaitAssignments(nodeId);
+      if (holdsAny()) return;
       await metadata.propose([
         {
           kind: 'metadata-members',

@@ -117,7 +117,7 @@ export class NodeRemoval implements ControllerTask {
     const { state } = metadata;
     const ofSameNode = this.#draining().filter((member) => state.ownerOf(member) === state.ownerOf(nodeId));
     if ([nodeId, ...ofSameNode].some((member) => this.#holdsAny(member))) return;
-    await members.leaveMetadata(nodeId);
+    await members.leaveMetadata(nodeId, () => this.#holdsAny(nodeId));
     const { voters, learners } = metadata.state.metadataMembers;
     if (voters.includes(nodeId) || learners.includes(nodeId) || isIn(partition, nodeId)) return;
     await members.remove(nodeId, () => this.#holdsAny(nodeId));

@@ -163,7 +163,7 @@ export const clusterMutants: readonly ClusterMutant[] = [
       patch(MemberController.prototype, 'setDraining', ({ value: setDraining }) => ({
         async value(this: MemberController, nodeId: number, draining: boolean) {
           await setDraining.call(this, nodeId, draining);
-          await this.leaveMetadata(nodeId);
+          await this.leaveMetadata(nodeId, () => false);
           return this.remove(nodeId, () => false);
         },
       })),
