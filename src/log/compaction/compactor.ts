@@ -21,6 +21,7 @@ import { passThrough, StepPace } from './segment-pass.ts';
 const READERS_WAIT_MS = 30_000;
 const STOP_CHECK_MS = 100;
 const WHAT = 'compaction';
+const NO_ROOM = 'the disk has no room for the compacted copy of a segment; add space, or move partitions away';
 /** Logs prepared together, because a checkpoint must follow before any of them is compacted. */
 const LOGS_A_CHECKPOINT = 16;
 
@@ -246,7 +247,7 @@ export class Compactor {
           const isEnd = batchHeader.lastOffset(batch, 0) + 1 === log.committedOffset;
           const compacted = (await compactor.compact(batch)) ?? (isEnd ? asIs(batch) : undefined);
           if (compacted === undefined) return;
-          if (!space.claim(compacted.bytes.length)) throw new DiskError('ENOSPC', 'only the disk reserve is left');
+          if (!space.claim(compacted.bytes.length)) throw new DiskError('ENOSPC', NO_ROOM);
           await output.add(file, compacted);
         });
       }
