@@ -31,6 +31,30 @@ const REPLAYED_WAL_FILES = 2;
 /** Logs with at most this many unflushed bytes in older files write them to the newest one when the node stops. */
 const CLOSING_CARRY_BYTES_MAX = 1_024;
 
+/**
+ * Logs with cached entries that get a new segment at the same time. Each takes a dozen turns of the event loop, and is
+ * written twice until then.
+ */
+const STARTING_AT_ONCE = 16;
+/** Limits the search for them, which precedes each job. */
+const STARTING_LOOKED_AT = 256;
+
+function awaitingSegment(logs: Iterable<MaintainedLog>): readonly MaintainedLog[] {
+  const found: MaintainedLog[] = [];
+  let count = 0;
+  for (const log of logs) {
+    const { open, settings } = log.segments;
+    if (settings.writeCaching !== undefined && open?.isNameDurable !== true) found.push(log);
+    if (found.length === STARTING_AT_ONCE || ++count === STARTING_LOOKED_AT) break;
+  }
+  return found;
+}
+
+/** Waits for all flushes before it reports a failure, since the next job must not meet one. */
+async function allEnded(flushes: readonly Promise<void>[]): Promise<void> {
+  for (const flush of await Promise.allSettled(flushes)) if (flush.status === 'rejected') throw flush.reason;
+}
+
 export interface FlusherOptions {
   readonly disk: Disk;
   readonly clock: Clock;
@@ -179,6 +203,8 @@ export class Flusher {
   #nextJob(): (() => Promise<void>) | undefined {
     if (this.#diskFull !== undefined) return undefined;
     if (this.#checkpoint !== 'none') return () => this.#makeCheckpoint(this.#checkpoint === 'urgent');
+    const starting = awaitingSegment(this.#flushSoon);
+    if (starting.length > 1) return () => allEnded(starting.map((log) => this.#flushOne(log)));
     if (this.#isMemoryShort) return () => this.#freeMemory();
     const [log] = this.#flushSoon;
     return log && (() => this.#flushOne(log));
@@ -260,9 +286,7 @@ export class Flusher {
           await writer.unsynced.syncFolder(log.segments.folder);
         }
       };
-      // Wait for all of them before reporting a failure, because files are closed then.
-      const flushes = await Promise.allSettled(Array.from({ length: CLOSING_AT_ONCE }, flushSome));
-      for (const flush of flushes) if (flush.status === 'rejected') throw flush.reason;
+      await allEnded(Array.from({ length: CLOSING_AT_ONCE }, flushSome));
       await this.writeCheckpoint('closing');
     });
   }
