@@ -65,7 +65,8 @@ async function isSame(
 ): Promise<boolean> {
   // All replicas have appended the same bytes, and nothing has been removed from either batch.
   const offsets = batchHeader.lastOffset(batch, 0) + 1 - range.fromOffset;
-  if (!segment.compacted && !segment.hasGaps && batchHeader.recordsCount(batch, 0) === offsets) return true;
+  const isAsAppended = batchHeader.recordsCount(batch, 0) === offsets && !batchHeader.hasDeleteHorizon(batch, 0);
+  if (!segment.compacted && !segment.hasGaps && isAsAppended) return true;
   // Otherwise the damage must have left two of the offset, the CRC, and all that the CRC covers.
   const old = await remains.from(range.fromPosition, batch.length);
   const hasSameCrc = batchHeader.crc(old, 0) === batchHeader.crc(batch, 0);
