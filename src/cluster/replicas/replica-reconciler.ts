@@ -329,6 +329,8 @@ export class ReplicaReconciler {
     const { metadata, config, onLed } = this.#options;
     // These logs belong to a deleted topic with the same name, so nothing has to be confirmed.
     await this.#strayLogs.deleteAll((id) => id.topic === topic.name && id.topicId !== topic.id);
+    // A snapshot of the metadata may have deleted this one too, and no event follows that would close its replicas.
+    if (metadata.topicById(topic.id) === undefined) return;
     for (const { partition } of toOpen) {
       const id = { topic: topic.name, topicId: topic.id, partition };
       this.#strayLogs.remove(id);
