@@ -16,7 +16,7 @@ export interface StoreToken {
   readonly generation: number;
   /** Differs between copies that reach the same generation. */
   readonly id: string;
-  /** Only of a token that has skipped generations: that of the token before it, which may still reach the store. */
+  /** The generation before the latest skip. Its token may still reach the store, or be the newest in the right store. */
   readonly skippedFrom?: number;
 }
 

@@ -108,7 +108,7 @@ export class StoreTokens {
       // The operator has deleted the tokens to give the store to this cluster. The other one may start again.
       const isGiven = token.generation > 0 && older.length === 0;
       const id = newUuid(random);
-      token = isGiven ? skipGenerations(token, id) : { generation: token.generation + 1, id };
+      token = isGiven ? skipGenerations(token, id) : { ...token, generation: token.generation + 1, id };
       const { resourceType, resourceName } = STORE_TOKEN;
       const changed = controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options);
       if (!(await this.#unlessStopping(changed))) return [];
