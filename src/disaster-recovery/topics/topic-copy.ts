@@ -117,6 +117,10 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       ...{ groups: [], users: 0, acls: 0, quotas: 0, settings: 0 },
     };
     yield { message: `${topic.name} is ready`, done: total, total, report };
+    if (found.problems.length > 0 || report.partitions.some(({ lostAtStart }) => lostAtStart > 0)) {
+      const message = `${topic.name} lacks records, because objects of ${source.name} are missing or damaged: see the report.`;
+      throw new ApiError(ErrorCode.INVALID_REQUEST, message);
+    }
   } finally {
     // Remove a partial result, since it would look like a complete one.
     // The controller leaves the objects of an incomplete topic alone, since it cannot tell that they are only copies.
