@@ -68,6 +68,7 @@ export class LogReader {
   /** The local start when `#remote` was opened. */
   #remoteTo: Offset = 0;
   #attachedManifest: string | undefined;
+  #isInStore = false;
 
   constructor(
     options: LogReaderOptions,
@@ -299,6 +300,17 @@ export class LogReader {
     return this.#remoteSegments()
       .abortedTransactions(from, to)
       .then((older) => joinAborted(older, local));
+  }
+
+  /** Throws LogError if this node's object store lacks the partition, as with a folder that the nodes do not share. */
+  async checkStore(): Promise<void> {
+    const manifest = this.#entryLog.state.remote.head?.manifest ?? '';
+    if (this.#isInStore || manifest === '') return;
+    const isPresent = await this.#openRemote()?.isPresent?.(manifest);
+    this.#isInStore = isPresent === true;
+    if (isPresent !== false) return;
+    const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';
+    throw new LogError('busy', `the object store of this node lacks the uploads of ${this.#entryLog.name}. ${advice}`);
   }
 
   /** Whether there are records that only the object store has. */

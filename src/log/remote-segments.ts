@@ -18,6 +18,8 @@ export interface RemoteSegments {
    * missing. Else resolves when `read` has a result: records or an error.
    */
   prepare(offset: Offset, bytesMax: number): Promise<void> | undefined;
+  /** Whether this node's store has the manifest, or a newer one. Undefined if the store does not answer soon. */
+  isPresent?(manifest: string): Promise<boolean | undefined>;
   /** First record in [from, to) with a timestamp at or after `timestamp`; undefined if there is none. */
   offsetForTimestamp(timestamp: TimestampMs, from: Offset, to: Offset): Promise<TimestampOffset | undefined>;
   /** First record in [from, to) with the largest timestamp; undefined if there is none, or if that is below `least`. */

@@ -83,6 +83,7 @@ export class Retention {
     // Under load, each turn in the queue waits for a flush or a checkpoint, which adds up over all logs.
     if (mayHaveToClose(log, basis.nowMs))
       await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
+    if (reliesOnStore(log, decideStart(log, basis, space.isShort).start)) await log.reader.checkStore();
     const view = log.owner.view();
     const { start, isFinal } = decideStart(log, basis, space.isShort);
     if (start <= log.segments.startOffset) return;
@@ -136,6 +137,12 @@ function hasDeletedEnd({ segments, flushedOffset }: UnifiedLog): boolean {
 async function closeDeleted(log: UnifiedLog, writer: SegmentWriter): Promise<void> {
   await writer.flush(log);
   if (hasDeletedEnd(log)) await writer.roll(log);
+}
+
+/** Whether this local start leaves records to the object store alone. */
+function reliesOnStore({ segments, remoteHead }: UnifiedLog, start: Offset): boolean {
+  if (remoteHead === undefined || !movesToStore(segments.settings)) return false;
+  return start <= remoteHead.endOffset && start > Math.max(segments.startOffset, remoteHead.startOffset);
 }
 
 /** Removing local segments up to this offset does not move the log start. */

@@ -22,6 +22,7 @@ import type { RequestQueue } from './request-queue.ts';
 import type { Chunk } from './segment-chunks.ts';
 import { segmentsIn } from './segment-search.ts';
 import type { RemoteReadSettings } from './settings.ts';
+import type { StorePresence } from './store-presence.ts';
 import { findMaxTimestamp, findTimestamp, type SearchedObjects } from './timestamp-search.ts';
 
 /** After a failure, reads at the same offset fail at once for this long: clients try again immediately. */
@@ -33,6 +34,7 @@ export interface SharedReads {
   readonly indexes: IndexCache;
   readonly chunks: ChunkCache;
   readonly queue: RequestQueue;
+  readonly presence: StorePresence;
   readonly clock: Clock;
   readonly metrics: RemoteReadMetrics;
   readonly settings: () => RemoteReadSettings;
@@ -60,6 +62,11 @@ export class RemoteLog implements RemoteSegments {
     this.#shared.metrics.topic(this.#id.topic).requests++;
     const read = this.#take(request, localStartOffset);
     return typeof read === 'number' ? this.#readLater(request, localStartOffset, read) : read;
+  }
+
+  /** See RemoteSegments. */
+  isPresent(manifest: string): Promise<boolean | undefined> {
+    return this.#shared.presence.has(manifest);
   }
 
   /** See RemoteSegments. */

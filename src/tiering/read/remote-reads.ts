@@ -11,6 +11,7 @@ import { ObjectReader } from './object-reader.ts';
 import { RemoteLog, type SharedReads } from './remote-log.ts';
 import { RequestQueue } from './request-queue.ts';
 import { DEFAULT_REMOTE_READ_SETTINGS, type RemoteReadSettings } from './settings.ts';
+import { StorePresence } from './store-presence.ts';
 
 export interface RemoteReadsOptions {
   readonly store: ObjectStore;
@@ -44,6 +45,7 @@ export class RemoteReads {
       indexes,
       chunks,
       queue,
+      presence: new StorePresence(store, clock),
       clock,
       metrics,
       settings,

@@ -1,0 +1,33 @@
+import { type Clock, withTimeout } from '../../base/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+
+const ANSWER_MS_MAX = 1_000;
+/** Without an answer, nothing is asked for this long: retention goes through the logs one after the other. */
+const PAUSE_MS = 60_000;
+
+/** Finds out whether this node's store is the one to which a partition was uploaded, perhaps by another node. */
+export class StorePresence {
+  readonly #store: ObjectStore;
+  readonly #clock: Clock;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(store: ObjectStore, clock: Clock) {
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  /** Whether the store has this manifest or one that has replaced it. Undefined if it does not answer. */
+  async has(manifest: string): Promise<boolean | undefined> {
+    const clock = this.#clock;
+    if (clock.monotonicMs() < this.#pausedUntilMs) return undefined;
+    const listing = this.#hasAny(manifest.slice(0, manifest.lastIndexOf('/') + 1)).catch(() => undefined);
+    const answer = await withTimeout(clock, ANSWER_MS_MAX, listing, () => undefined);
+    if (answer === undefined) this.#pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
+    return answer;
+  }
+
+  async #hasAny(prefix: string): Promise<boolean> {
+    for await (const _object of this.#store.list(prefix)) return true;
+    return false;
+  }
+}
