@@ -50,9 +50,17 @@ function awaitingSegment(logs: Iterable<MaintainedLog>): readonly MaintainedLog[
   return found;
 }
 
+function isNoRoom(error: unknown): error is DiskError {
+  return error instanceof DiskError && error.code === 'ENOSPC';
+}
+
 /** Waits for all flushes before it reports a failure, since the next job must not meet one. */
 async function allEnded(flushes: readonly Promise<void>[]): Promise<void> {
-  for (const flush of await Promise.allSettled(flushes)) if (flush.status === 'rejected') throw flush.reason;
+  const errors = (await Promise.allSettled(flushes)).flatMap((each) =>
+    each.status === 'rejected' ? [each.reason] : [],
+  );
+  // A full disk must not hide a failed sync, which has to stop the node.
+  if (errors.length > 0) throw errors.find((error) => !isNoRoom(error)) ?? errors[0];
 }
 
 export interface FlusherOptions {
@@ -367,7 +375,7 @@ export class Flusher {
   // --- errors ---
 
   #onError(error: unknown): void {
-    if (error instanceof DiskError && error.code === 'ENOSPC') {
+    if (isNoRoom(error)) {
       this.#beginDiskFull(error);
       return;
     }
