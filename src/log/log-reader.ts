@@ -68,7 +68,9 @@ export class LogReader {
   /** The local start when `#remote` was opened. */
   #remoteTo: Offset = 0;
   #attachedManifest: string | undefined;
-  #isInStore = false;
+  /** The end of the uploads that were found in this node's store. */
+  #foundTo: Offset = 0;
+  #storeLacks = false;
 
   constructor(
     options: LogReaderOptions,
@@ -302,15 +304,17 @@ export class LogReader {
       .then((older) => joinAborted(older, local));
   }
 
-  /** Throws LogError if this node's object store lacks the partition, as with a folder that the nodes do not share. */
-  async checkStore(): Promise<void> {
-    const manifest = this.#entryLog.state.remote.head?.manifest ?? '';
-    if (this.#isInStore || manifest === '') return;
-    const isPresent = await this.#openRemote()?.isPresent?.(manifest);
-    this.#isInStore = isPresent === true;
-    if (isPresent !== false) return;
-    const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';
-    throw new LogError('busy', `the object store of this node lacks the uploads of ${this.#entryLog.name}. ${advice}`);
+  /**
+   * Whether this node's object store lacks the uploads before `offset`, as with a folder that the nodes do not share.
+   * While the store does not answer, its last answer holds, so that a full disk can still be freed.
+   */
+  async storeLacks(offset: Offset): Promise<boolean> {
+    const { head } = this.#entryLog.state.remote;
+    if (head === undefined || head.manifest === '' || offset <= this.#foundTo) return false;
+    const isPresent = await this.#openRemote()?.isPresent?.(head.manifest);
+    if (isPresent === true) this.#foundTo = head.endOffset;
+    if (isPresent !== undefined) this.#storeLacks = !isPresent;
+    return this.#storeLacks;
   }
 
   /** Whether there are records that only the object store has. */

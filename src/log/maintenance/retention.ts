@@ -5,7 +5,7 @@ import type { DiskSpace } from '../disk-space.ts';
 import { draftNumber, isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { isCopied, movesToStore } from '../segment/tiered-settings.ts';
-import type { LogSettings, Offset, TimestampMs } from '../types.ts';
+import { LogError, type LogSettings, type Offset, type TimestampMs } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 import type { Basis } from './basis.ts';
 import type { DelayedRemovals } from './delayed-removals.ts';
@@ -83,9 +83,20 @@ export class Retention {
     // Under load, each turn in the queue waits for a flush or a checkpoint, which adds up over all logs.
     if (mayHaveToClose(log, basis.nowMs))
       await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
-    if (reliesOnStore(log, decideStart(log, basis, space.isShort).start)) await log.reader.checkStore();
-    const view = log.owner.view();
+    const wanted = decideStart(log, basis, space.isShort).start;
+    const isMissing = reliesOnStore(log, wanted) && (await log.reader.storeLacks(wanted));
+    // Settings and segments may have changed meanwhile.
     const { start, isFinal } = decideStart(log, basis, space.isShort);
+    const startMax = isMissing ? startWithoutExpired(log) : wanted;
+    await this.#raiseStart(log, { start: Math.min(start, startMax), isFinal }, isAlone);
+    if (!isMissing) return;
+    const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';
+    throw new LogError('busy', `the object store of this node lacks the uploads of ${log.entryLog.name}. ${advice}`);
+  }
+
+  async #raiseStart(log: UnifiedLog, { start, isFinal }: Start, isAlone: boolean): Promise<void> {
+    const { space } = this.#options;
+    const view = log.owner.view();
     if (start <= log.segments.startOffset) return;
     if (log.commitsStart && (isFinal || start > servedByStoreTo(log))) {
       if (start > log.logStartOffset && !log.isDiskFull) log.proposeStart?.(start);

@@ -20,14 +20,15 @@ export class StorePresence {
   async has(manifest: string): Promise<boolean | undefined> {
     const clock = this.#clock;
     if (clock.monotonicMs() < this.#pausedUntilMs) return undefined;
-    const listing = this.#hasAny(manifest.slice(0, manifest.lastIndexOf('/') + 1)).catch(() => undefined);
+    const listing = this.#lists(manifest).catch(() => undefined);
     const answer = await withTimeout(clock, ANSWER_MS_MAX, listing, () => undefined);
     if (answer === undefined) this.#pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
     return answer;
   }
 
-  async #hasAny(prefix: string): Promise<boolean> {
-    for await (const _object of this.#store.list(prefix)) return true;
+  async #lists(manifest: string): Promise<boolean> {
+    const prefix = manifest.slice(0, manifest.lastIndexOf('/') + 1);
+    for await (const { key } of this.#store.list(prefix)) if (key >= manifest) return true;
     return false;
   }
 }
