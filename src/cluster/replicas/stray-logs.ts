@@ -53,7 +53,7 @@ export class StrayLogs {
   async deleteAll(isObsolete: (id: LogId) => boolean): Promise<void> {
     const obsolete = [...this.#logs.values()].filter(isObsolete);
     for (const id of obsolete) this.remove(id);
-    await Promise.all(obsolete.map((id) => this.#options.replicas.delete(id)));
+    await Promise.all(obsolete.map((id) => this.#deleteOrRetry(id)));
   }
 
   /** Allows deletions from now on, since this node has current metadata. */
@@ -66,9 +66,7 @@ export class StrayLogs {
     if (this.#logs.size === 0 || !this.#isStarted) return Promise.resolve();
     this.#deleting ??= this.#deleteConfirmed().finally(() => {
       this.#deleting = undefined;
-      if (this.#logs.size === 0 || this.#closed) return;
-      this.#retry?.cancel();
-      this.#retry = this.#options.clock.setTimer(CONFIRM_AGAIN_MS, () => void this.sweep());
+      this.#sweepLater();
     });
     return this.#deleting;
   }
@@ -76,6 +74,24 @@ export class StrayLogs {
   close(): void {
     this.#closed = true;
     this.#retry?.cancel();
+  }
+
+  #sweepLater(): void {
+    if (this.#logs.size === 0 || this.#closed) return;
+    this.#retry?.cancel();
+    this.#retry = this.#options.clock.setTimer(CONFIRM_AGAIN_MS, () => void this.sweep());
+  }
+
+  /** A deletion is a write, which a full disk can refuse. */
+  async #deleteOrRetry(id: LogId): Promise<void> {
+    try {
+      await this.#options.replicas.delete(id);
+    } catch (error) {
+      const { topic, partition } = id;
+      this.#options.logger.warn({ topic, partition, err: error }, `cannot delete ${topic}-${partition}; trying again`);
+      this.add(id);
+      this.#sweepLater();
+    }
   }
 
   async #deleteConfirmed(): Promise<void> {
@@ -96,12 +112,12 @@ export class StrayLogs {
   }
 
   async #delete(id: LogId): Promise<void> {
-    const { metadata, replicas, isAssigned, logger } = this.#options;
+    const { metadata, isAssigned, logger } = this.#options;
     // The partition may have been assigned to this node again, and opened, while this was queued.
     if (isAssigned(id)) return;
     const { topic, topicId, partition } = id;
     const reason = metadata.state.topicById(topicId) === undefined ? 'its topic was deleted' : 'the replica moved away';
     logger.info({ topic, topicId, partition }, `deleting the log of ${topic}-${partition}: ${reason}`);
-    await replicas.delete(id);
+    await this.#deleteOrRetry(id);
   }
 }
