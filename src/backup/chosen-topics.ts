@@ -62,7 +62,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
   return chosen;
 }
 
-export function interrupted(store: ObjectStore, { note, missing }: SavedTopic): BackupError {
+function interrupted(store: ObjectStore, { note, missing }: SavedTopic): BackupError {
   return new BackupError(
     `${store.description} has nothing of ${note.topic}-${missing[0]}: its backup was interrupted; repeat it`,
   );

@@ -2,7 +2,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
-import { interrupted, uncopiedOffsets } from './chosen-topics.ts';
+import { uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
@@ -64,8 +64,6 @@ export async function listBackup(
 export async function verifyBackup(store: ObjectStore, options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { topics, parallel, signal, transfer } = options;
   const saved = (await listBackup(store, topics, signal)).filter((topic) => !isAttached(topic));
-  const incomplete = saved.find(({ note, missing }) => missing.length > 0 && note.savedMs !== 0);
-  if (incomplete !== undefined) throw interrupted(store, incomplete);
   const missing = topics?.find((topic) => !saved.some(({ note }) => note.topic === topic));
   if (missing !== undefined) throw new BackupError(`${store.description} has no topic ${missing}`);
   if (saved.length === 0) throw new BackupError(`there is no backup in ${store.description}`);
@@ -77,12 +75,17 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
     results.set(manifest, await verifyNewest(store, manifest, tiered.has(manifest.topicId), options));
   });
   for (const manifest of saved.flatMap(({ manifests: each, missing: some }) => some.map((at) => each[at]!))) {
-    results.set(manifest, { ...results.get(manifest)!, error: await unnamedSegments(store, manifest) });
+    const error = tiered.has(manifest.topicId) ? await unnamedSegments(store, manifest) : interrupted(store, manifest);
+    results.set(manifest, { ...results.get(manifest)!, error });
   }
   for await (const _ of readGroupNotes(store)) signal.throwIfAborted();
   return saved.flatMap(({ note, manifests: ofTopic }) =>
     ofTopic.map((manifest) => ({ ...results.get(manifest)!, uncopiedOffsets: uncopiedOffsets(note, manifest) })),
   );
+}
+
+function interrupted(store: ObjectStore, { topic, topicId, partition }: RemoteManifest): string {
+  return `${store.description} has nothing of ${topic}-${partition}: its backup was interrupted; repeat it, or remove topics/${topic}/${topicId} if the topic is gone`;
 }
 
 /** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */
