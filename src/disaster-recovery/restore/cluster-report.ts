@@ -35,9 +35,14 @@ export function lossesOf(
     ),
   );
   const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
-  const partitions = topics.flatMap(
-    ({ name, partitions }): Losses['partitions'] => (present.has(name) && before.get(name)) || partitions,
-  );
+  const partitions = topics.flatMap(({ name, id, partitions }): Losses['partitions'] => {
+    const known = present.has(name) ? before.get(name) : undefined;
+    // This attempt has completed the topic, perhaps without objects that the earlier one still found.
+    const isFinishedNow = (unverified.get(id)?.length ?? 0) > 0;
+    const hasLostMore = ({ partition, lostAtStart }: PlannedPartition): boolean =>
+      isFinishedNow && lostAtStart > (known?.[partition]?.lostAtStart ?? 0);
+    return partitions.map((each) => (hasLostMore(each) ? each : (known?.[each.partition] ?? each)));
+  });
   const isNew = ({ topic, state }: AffectedTransaction): boolean =>
     earlier === undefined || !present.has(topic) || state === 'unverified';
   const all = [...(earlier?.transactions ?? []), ...transactions.filter(isNew)];
