@@ -24,7 +24,7 @@ const usage = `npm run bench -- [options] compares Chronik with Apache Kafka, in
   --sides NAME,...     only these of ${SIDE_NAMES.join(', ')}
   --rounds N           measured rounds of each side (default 3)
   --warm-up-rounds N   most rounds of each load in a warm-up (default: no limit)
-  --patience FACTOR    multiplies the time limits of the warm-ups (default 1)
+  --patience FACTOR    multiplies the limits of the warm-ups (default 1)
   --scale FACTOR       multiplies the records or the duration of every round (default 1)
   --quick              a 20th of the load, one round, no warm-up: shows that it works, not how fast it is
   --results FILE       save all rounds there after each scenario; its other scenarios are kept

@@ -24,7 +24,7 @@ export interface RunOptions {
   readonly profiles: string | undefined;
 }
 
-/** V8 has compiled the hot code within seconds, so Chronik's warm-up leaves most of the time to Kafka's. */
+/** V8 compiles the hot code sooner than a JVM, so Chronik's warm-up leaves most of the time to Kafka's. */
 const CHRONIK_WARM_UP = { roundsMax: 10, length: 0.4 };
 /** Length of the round that precedes the measured ones of a side: its broker has been idle, or had other settings. */
 const LEAD_IN_LENGTH = 0.3;
@@ -111,7 +111,8 @@ export class Run {
     }
     const exercises = [...this.#subjects.keys()].flatMap((broker) => {
       const warmed = group.filter((scenario) => scenario.warmUp !== undefined && uses(scenario, broker));
-      const { roundsMax, length } = broker === 'kafka' ? { roundsMax: warmUpRoundsMax, length: 1 } : CHRONIK_WARM_UP;
+      const own = { ...CHRONIK_WARM_UP, roundsMax: Math.ceil(CHRONIK_WARM_UP.roundsMax * patience) };
+      const { roundsMax, length } = broker === 'kafka' ? { roundsMax: warmUpRoundsMax, length: 1 } : own;
       return [...Map.groupBy(warmed, (scenario) => scenario.warmUp!)].map(([load, [first]]) => ({
         load,
         broker,
