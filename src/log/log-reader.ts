@@ -311,7 +311,9 @@ export class LogReader {
   async storeLacks(offset: Offset): Promise<boolean> {
     const { head } = this.#entryLog.state.remote;
     if (head === undefined || head.manifest === '' || offset <= this.#foundTo) return false;
-    const isPresent = await this.#openRemote()?.isPresent?.(head.manifest);
+    const remote = this.#openRemote();
+    if (remote === undefined) return true;
+    const isPresent = await remote.isPresent?.(head.manifest);
     if (isPresent === true) this.#foundTo = head.endOffset;
     if (isPresent !== undefined) this.#storeLacks = !isPresent;
     return this.#storeLacks;
@@ -494,8 +496,12 @@ export class LogReader {
     const failure = isMissing(error) ? new LogError('damaged', error.message) : toLogError(error, name);
     if (failure.reason !== 'damaged' || failure instanceof DamagedRecordsError) return failure;
     const segment = this.#segments.namedIn(failure);
-    const start = segment && this.#startWithout(segment);
-    if (start !== undefined) return this.#leaveToStore(start, failure);
+    if (segment !== undefined && this.#startWithout(segment) !== undefined) {
+      const isMissingThere = await this.storeLacks(segment.nextOffset);
+      if (!this.#segments.all.includes(segment)) return new LogError('busy', failure.message);
+      const start = this.#startWithout(segment);
+      if (!isMissingThere && start !== undefined) return this.#leaveToStore(start, failure);
+    }
     const known = segment && this.#damage?.of(segment);
     const isSurveyed = segment !== undefined && surveyed.has(segment);
     if (known !== undefined && (isSurveyed || purpose !== 'records')) return new DamagedRecordsError(known.message);
