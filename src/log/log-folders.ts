@@ -77,8 +77,14 @@ export class LogFolders {
     if (reason === undefined) {
       // The target folder can exist already: a crash may have brought the log back after its folder was renamed once.
       await disk.removeFolder(aside);
-      await disk.rename(folder, aside);
-      removals.add(aside, settings.fileDeleteDelayMs, () => disk.removeFolder(aside));
+      try {
+        await disk.rename(folder, aside);
+        removals.add(aside, settings.fileDeleteDelayMs, () => disk.removeFolder(aside));
+      } catch (error) {
+        // A full disk may have no room for the longer name.
+        if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+        await disk.removeFolder(folder);
+      }
     } else await kept.keep(folder, reason);
     await files.forgetFolder(folder);
     await disk.syncFolder('');

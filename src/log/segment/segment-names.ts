@@ -64,21 +64,21 @@ export async function setSegmentAside(disk: Disk, files: FileCache, segment: Seg
   for (const suffix of SEGMENT_SUFFIXES) {
     const path = segment.filePath(suffix);
     // A segment from compaction or a snapshot may have taken the name, and been removed since.
-    if (suffix === '.log' && (await exists(disk, path))) {
-      await disk.rename(path, path + REMOVED_SUFFIX);
-      aside.push(path + REMOVED_SUFFIX);
-    } else await disk.remove(path);
+    if (suffix === '.log' && (await renamePresent(disk, path))) aside.push(path + REMOVED_SUFFIX);
+    else await disk.remove(path);
     await files.forget(path);
   }
   return aside;
 }
 
-async function exists(disk: Disk, path: string): Promise<boolean> {
+/** False if there is no such file, or a full disk has no room for its longer name. */
+async function renamePresent(disk: Disk, path: string): Promise<boolean> {
   try {
     await (await disk.open(path, {})).close();
+    await disk.rename(path, path + REMOVED_SUFFIX);
     return true;
   } catch (error) {
-    if (error instanceof DiskError && error.code === 'ENOENT') return false;
+    if (error instanceof DiskError && (error.code === 'ENOENT' || error.code === 'ENOSPC')) return false;
     throw error;
   }
 }
