@@ -31,6 +31,8 @@ export interface StrayLogsOptions {
 export class StrayLogs {
   readonly #options: StrayLogsOptions;
   readonly #logs = new Map<string, LogId>();
+  /** Those of `#logs` that need no confirmation, which a node with a full disk could not get. */
+  readonly #obsolete = new WeakSet<LogId>();
   #isStarted = false;
   #deleting: Promise<void> | undefined;
   #retry: Timer | undefined;
@@ -52,7 +54,10 @@ export class StrayLogs {
   /** Deletes the logs that can never be needed again, without asking the controller. */
   async deleteAll(isObsolete: (id: LogId) => boolean): Promise<void> {
     const obsolete = [...this.#logs.values()].filter(isObsolete);
-    for (const id of obsolete) this.remove(id);
+    for (const id of obsolete) {
+      this.remove(id);
+      this.#obsolete.add(id);
+    }
     await Promise.all(obsolete.map((id) => this.#deleteOrRetry(id)));
   }
 
@@ -96,8 +101,12 @@ export class StrayLogs {
 
   async #deleteConfirmed(): Promise<void> {
     const { confirm, isAssigned, reopen, inOrder, logger } = this.#options;
+    for (const id of [...this.#logs.values()].filter((each) => this.#obsolete.has(each))) {
+      if (!this.#closed && this.#logs.delete(logKey(id))) await inOrder(id.topic, () => this.#deleteOrRetry(id));
+    }
     // Logs that are added while this waits for the confirmation need a later one.
-    const logs = [...this.#logs.values()];
+    const logs = [...this.#logs.values()].filter((id) => !this.#obsolete.has(id));
+    if (logs.length === 0) return;
     try {
       await confirm?.();
     } catch (error) {
