@@ -5,7 +5,6 @@ import {
   EARLIEST,
   existingTopics,
   type KafkaClient,
-  KafkaError,
   LATEST,
   offsetsAt,
   partitionKey,
@@ -16,9 +15,10 @@ import {
 } from '../client/index.ts';
 import { RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
+import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { BackupError } from './errors.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
+import { copyRemaining, startRaiser } from './moving-start.ts';
 import {
   type GroupNote,
   readTopicNote,
@@ -27,7 +27,7 @@ import {
   writeGroupNote,
   writeTopicNote,
 } from './notes.ts';
-import { type CopiedPartition, type CopyContext, copyPartition } from './partition-copy.ts';
+import type { CopiedPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
 import { portable } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
@@ -79,12 +79,13 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const saved = await continuedCopies(clients, store, notes, sources, options);
     for (const note of notes) await writeTopicNote(store, note);
+    const context = { store, ...options, raiseStart: startRaiser(store, notes) };
     const copied = new Map<PartitionSource, CopiedPartition>();
     // The largest first, so that the last one does not keep the others waiting.
     const largestFirst = sources.toSorted((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));
     await inParallel(options.parallel, largestFirst, async (source, worker) => {
       options.signal.throwIfAborted();
-      copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), { store, ...options }));
+      copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), context));
     });
     for (const note of groups.flat()) await writeGroupNote(store, note);
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
@@ -102,24 +103,6 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     };
   } finally {
     for (const each of clients) each.close();
-  }
-}
-
-/** Retention may delete records while their partition is copied or waits for its turn. Continues behind them. */
-async function copyRemaining(
-  client: KafkaClient,
-  source: PartitionSource,
-  found: StoredManifest | undefined,
-  context: CopyContext,
-): Promise<CopiedPartition> {
-  try {
-    return await copyPartition(source, found, new RawPartition(client, source, source.topicId), context);
-  } catch (error) {
-    if (!(error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE))) throw error;
-    const startOffset = (await offsets(client, [source], EARLIEST, false)).get(partitionKey(source))!;
-    if (startOffset <= source.startOffset) throw error;
-    const rest = { ...source, startOffset, endOffset: Math.max(startOffset, source.endOffset) };
-    return await copyRemaining(client, rest, await newestManifest(context.store, source, context.signal), context);
   }
 }
 

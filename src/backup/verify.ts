@@ -85,7 +85,7 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
 }
 
 function interrupted(store: ObjectStore, { topic, topicId, partition }: RemoteManifest): string {
-  return `${store.description} has nothing of ${topic}-${partition}: its backup was interrupted; repeat it, or remove topics/${topic}/${topicId} if the topic is gone`;
+  return `${store.description} has nothing of ${topic}-${partition}: its backup was interrupted; repeat it, or remove topics/${topic}/${topicId} if you need none of its partitions`;
 }
 
 /** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */
