@@ -39,9 +39,10 @@ export function lossesOf(
     const known = present.has(name) ? before.get(name) : undefined;
     // This attempt has completed the topic, perhaps without objects that the earlier one still found.
     const isFinishedNow = (unverified.get(id)?.length ?? 0) > 0;
-    const hasLostMore = ({ partition, lostAtStart }: PlannedPartition): boolean =>
-      isFinishedNow && lostAtStart > (known?.[partition]?.lostAtStart ?? 0);
-    return partitions.map((each) => (hasLostMore(each) ? each : (known?.[each.partition] ?? each)));
+    return partitions.map((now) => {
+      const then = known?.[now.partition] ?? now;
+      return isFinishedNow && (now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset) ? now : then;
+    });
   });
   const isNew = ({ topic, state }: AffectedTransaction): boolean =>
     earlier === undefined || !present.has(topic) || state === 'unverified';

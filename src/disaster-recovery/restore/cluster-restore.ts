@@ -96,6 +96,7 @@ export class ClusterRestore {
     const notes = [...planNotes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
     const report = clusterReport(lost, plan, losses(), counts, notes);
     if (this.#failures.length > 0) {
+      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses() });
       yield { ...this.#step('not everything is restored'), report };
       throw this.#incomplete();
     }
