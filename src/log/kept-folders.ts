@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import type { Disk } from './disk/disk.ts';
+import { type Disk, DiskError } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import type { LogRegistry } from './log-registry.ts';
 import type { TimestampMs } from './types.ts';
@@ -49,7 +49,13 @@ export class KeptFolders {
     let sinceMs = Math.floor(clock.wallMs());
     while (this.#since.has(nameAt(sinceMs))) sinceMs++;
     const name = nameAt(sinceMs);
-    await disk.rename(folder, name);
+    try {
+      await disk.rename(folder, name);
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+      logger.warn({ folder }, `${folder} is no longer used: ${reason}. It is removed, because the disk is full`);
+      return await disk.removeFolder(folder);
+    }
     this.#since.set(name, sinceMs);
     logger.warn(
       { folder: name },

@@ -260,6 +260,7 @@ export class SegmentOwner {
         await removeReplaced(disk, files, segments, old);
       });
     } catch (error) {
+      segments.mayHaveStrays = true;
       const { topic, partition } = this.#entryLog.id;
       logger.warn(
         { topic, partition, err: error },

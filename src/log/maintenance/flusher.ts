@@ -1,5 +1,6 @@
 import type { Clock, Logger, Timer } from '../../base/index.ts';
 import type { CheckpointWriter } from '../checkpoint/checkpoint-writer.ts';
+import { allEnded } from '../disk/all-ended.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import { toLogError } from '../errors.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -48,19 +49,6 @@ function awaitingSegment(logs: Iterable<MaintainedLog>): readonly MaintainedLog[
     if (found.length === STARTING_AT_ONCE || ++count === STARTING_LOOKED_AT) break;
   }
   return found;
-}
-
-function isNoRoom(error: unknown): error is DiskError {
-  return error instanceof DiskError && error.code === 'ENOSPC';
-}
-
-/** Waits for all flushes before it reports a failure, since the next job must not meet one. */
-async function allEnded(flushes: readonly Promise<void>[]): Promise<void> {
-  const errors = (await Promise.allSettled(flushes)).flatMap((each) =>
-    each.status === 'rejected' ? [each.reason] : [],
-  );
-  // A full disk must not hide a failed sync, which has to stop the node.
-  if (errors.length > 0) throw errors.find((error) => !isNoRoom(error)) ?? errors[0];
 }
 
 export interface FlusherOptions {
@@ -375,7 +363,7 @@ export class Flusher {
   // --- errors ---
 
   #onError(error: unknown): void {
-    if (isNoRoom(error)) {
+    if (error instanceof DiskError && error.code === 'ENOSPC') {
       this.#beginDiskFull(error);
       return;
     }

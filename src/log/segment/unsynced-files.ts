@@ -1,3 +1,4 @@
+import { allEnded } from '../disk/all-ended.ts';
 import type { Disk } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -54,13 +55,13 @@ export class UnsyncedFiles {
     const syncFiles = async (): Promise<void> => {
       for (const path of paths) await this.#syncFile(path);
     };
-    await Promise.all(Array.from({ length: atOnce }, syncFiles));
+    await allEnded(Array.from({ length: atOnce }, syncFiles));
     this.#paths.clear();
     const folders = [...this.#folders].values();
     const syncFolders = async (): Promise<void> => {
       for (const folder of folders) await this.#syncName(folder);
     };
-    await Promise.all(Array.from({ length: atOnce }, syncFolders));
+    await allEnded(Array.from({ length: atOnce }, syncFolders));
   }
 
   /** Like `sync`, for one folder. */
