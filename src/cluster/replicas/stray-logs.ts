@@ -31,8 +31,9 @@ export interface StrayLogsOptions {
 export class StrayLogs {
   readonly #options: StrayLogsOptions;
   readonly #logs = new Map<string, LogId>();
-  /** Those of `#logs` that need no confirmation, which a node with a full disk could not get. */
-  readonly #obsolete = new WeakSet<LogId>();
+  /** Deletions that the disk has refused. They are repeated without a confirmation, which is a write too. */
+  readonly #refused: LogId[] = [];
+  #refusedTimer: Timer | undefined;
   #isStarted = false;
   #deleting: Promise<void> | undefined;
   #retry: Timer | undefined;
@@ -54,10 +55,7 @@ export class StrayLogs {
   /** Deletes the logs that can never be needed again, without asking the controller. */
   async deleteAll(isObsolete: (id: LogId) => boolean): Promise<void> {
     const obsolete = [...this.#logs.values()].filter(isObsolete);
-    for (const id of obsolete) {
-      this.remove(id);
-      this.#obsolete.add(id);
-    }
+    for (const id of obsolete) this.remove(id);
     await Promise.all(obsolete.map((id) => this.#deleteOrRetry(id)));
   }
 
@@ -71,20 +69,17 @@ export class StrayLogs {
     if (this.#logs.size === 0 || !this.#isStarted) return Promise.resolve();
     this.#deleting ??= this.#deleteConfirmed().finally(() => {
       this.#deleting = undefined;
-      this.#sweepLater();
+      if (this.#logs.size === 0 || this.#closed) return;
+      this.#retry?.cancel();
+      this.#retry = this.#options.clock.setTimer(CONFIRM_AGAIN_MS, () => void this.sweep());
     });
     return this.#deleting;
   }
 
   close(): void {
     this.#closed = true;
+    this.#refusedTimer?.cancel();
     this.#retry?.cancel();
-  }
-
-  #sweepLater(): void {
-    if (this.#logs.size === 0 || this.#closed) return;
-    this.#retry?.cancel();
-    this.#retry = this.#options.clock.setTimer(CONFIRM_AGAIN_MS, () => void this.sweep());
   }
 
   /** A deletion is a write, which a full disk can refuse. */
@@ -94,19 +89,30 @@ export class StrayLogs {
     } catch (error) {
       const { topic, partition } = id;
       this.#options.logger.warn({ topic, partition, err: error }, `cannot delete ${topic}-${partition}; trying again`);
-      this.add(id);
-      this.#sweepLater();
+      if (this.#closed) return;
+      const refused = { ...id };
+      this.add(refused);
+      this.#refused.push(refused);
+      this.#refusedTimer ??= this.#options.clock.setTimer(CONFIRM_AGAIN_MS, () => this.#repeatRefused());
+    }
+  }
+
+  #repeatRefused(): void {
+    this.#refusedTimer = undefined;
+    for (const id of this.#refused.splice(0)) {
+      void this.#options.inOrder(id.topic, async () => {
+        // A log that was opened and retired meanwhile has another entry, and needs a confirmation again.
+        if (this.#closed || this.#logs.get(logKey(id)) !== id || this.#options.isAssigned(id)) return;
+        this.remove(id);
+        await this.#deleteOrRetry(id);
+      });
     }
   }
 
   async #deleteConfirmed(): Promise<void> {
     const { confirm, isAssigned, reopen, inOrder, logger } = this.#options;
-    for (const id of [...this.#logs.values()].filter((each) => this.#obsolete.has(each))) {
-      if (!this.#closed && this.#logs.delete(logKey(id))) await inOrder(id.topic, () => this.#deleteOrRetry(id));
-    }
     // Logs that are added while this waits for the confirmation need a later one.
-    const logs = [...this.#logs.values()].filter((id) => !this.#obsolete.has(id));
-    if (logs.length === 0) return;
+    const logs = [...this.#logs.values()];
     try {
       await confirm?.();
     } catch (error) {
