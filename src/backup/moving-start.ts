@@ -1,8 +1,9 @@
 import { EARLIEST, type KafkaClient, KafkaError, offsetsAt, partitionKey, RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
+import { BackupError } from './errors.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
-import { type TopicNote, writeTopicNote } from './notes.ts';
+import { readTopicNote, type TopicNote, writeTopicNote } from './notes.ts';
 import { type CopiedPartition, type CopyContext, copyPartition } from './partition-copy.ts';
 import type { PartitionSource } from './source-reader.ts';
 
@@ -17,7 +18,12 @@ export function startRaiser(store: ObjectStore, notes: readonly TopicNote[]): Ra
     const ranges = before.ranges!.map((range, at) => (at === partition ? { ...range, startOffset, endOffset } : range));
     const note = { ...before, ranges };
     byId.set(topicId, note);
-    writing = writing.then(() => writeTopicNote(store, note));
+    writing = writing.then(async () => {
+      if ((await readTopicNote(store, note))?.savedMs === note.savedMs) return await writeTopicNote(store, note);
+      throw new BackupError(
+        `another backup has written ${note.topic} to the same place meanwhile: let it end, then repeat this one`,
+      );
+    });
     return writing;
   };
 }
