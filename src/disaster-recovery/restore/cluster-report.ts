@@ -14,12 +14,14 @@ import type { Losses } from './succession.ts';
 
 /**
  * Computes the losses of a restore. `unverified`: the results of restoreTopic, by topic id and partition. `present`:
- * topics created by an earlier attempt, whose losses are taken from `earlier`.
+ * topics created by an earlier attempt, whose losses are taken from `earlier`. This attempt completes the
+ * `unfinished` ones among them, perhaps without objects that the earlier one still found.
  */
 export function lossesOf(
   { topics }: RestorePlan,
   unverified: ReadonlyMap<Uuid, readonly (readonly Transaction[])[]>,
   present: ReadonlySet<string>,
+  unfinished: ReadonlySet<string>,
   earlier: Losses | undefined,
 ): Losses {
   const transactions = affectedTransactions(
@@ -35,13 +37,12 @@ export function lossesOf(
     ),
   );
   const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
-  const partitions = topics.flatMap(({ name, id, partitions }): Losses['partitions'] => {
+  const partitions = topics.flatMap(({ name, partitions }): Losses['partitions'] => {
     const known = present.has(name) ? before.get(name) : undefined;
-    // This attempt has completed the topic, perhaps without objects that the earlier one still found.
-    const isFinishedNow = (unverified.get(id)?.length ?? 0) > 0;
     return partitions.map((now) => {
       const then = known?.[now.partition] ?? now;
-      return isFinishedNow && (now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset) ? now : then;
+      const hasLostMore = now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset;
+      return unfinished.has(name) && hasLostMore ? now : then;
     });
   });
   const isNew = ({ topic, state }: AffectedTransaction): boolean =>

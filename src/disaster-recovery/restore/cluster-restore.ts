@@ -3,7 +3,14 @@ import type { ClusterRestoreRequest, NodeCalls, RestoreStep } from '../../cluste
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import { retentionNotes, type Transaction } from '../../copies/index.ts';
-import { ApiError, type Controller, isDeletedRestore, type Metadata, type NewTopic } from '../../metadata/index.ts';
+import {
+  ApiError,
+  type Controller,
+  isDeletedRestore,
+  type Metadata,
+  type NewTopic,
+  RESTORING,
+} from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
@@ -77,7 +84,10 @@ export class ClusterRestore {
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
-    const losses = (): Losses => lossesOf(plan, this.#unverified, present, earlier?.losses);
+    const isUnfinished = ({ id }: PlannedTopic): boolean =>
+      metadata.topicById(id)?.configs.get('remote.source') === RESTORING;
+    const unfinished = new Set(plan.topics.filter(isUnfinished).map(({ name }) => name));
+    const losses = (): Losses => lossesOf(plan, this.#unverified, present, unfinished, earlier?.losses);
     if (!request.dryRun) {
       this.#total = plan.topics.length + plan.groups.length + 1;
       await this.#mark(cluster.clusterId, { state: 'begun', losses: losses() });
@@ -96,7 +106,6 @@ export class ClusterRestore {
     const notes = [...planNotes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
     const report = clusterReport(lost, plan, losses(), counts, notes);
     if (this.#failures.length > 0) {
-      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses() });
       yield { ...this.#step('not everything is restored'), report };
       throw this.#incomplete();
     }

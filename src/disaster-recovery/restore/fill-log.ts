@@ -49,7 +49,7 @@ export async function fillLog(
     }
   }
   await send(log.end(endOffset, continueAt));
-  await finishLog(options, topic, partition, startOffset);
+  await finishLog(options, topic, partition, plan);
   return log.unverified;
 }
 

@@ -2,7 +2,7 @@ import { type Clock, Steps, type Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import { LogError, type Offset } from '../../log/index.ts';
 import { ApiError, type MetadataView, nextEvent } from '../../metadata/index.ts';
-import { batchHeader, ErrorCode } from '../../protocol/index.ts';
+import { batchHeader, buildEmptyBatch, buildTransactionMarker, ErrorCode } from '../../protocol/index.ts';
 import type { AppendResult, Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';
 
@@ -26,6 +26,8 @@ interface AppendRequest extends PartitionRequest {
 
 interface FinishRequest extends PartitionRequest {
   readonly startOffset: Offset;
+  /** Absent from release 0.4. */
+  readonly continueAt?: Offset;
 }
 
 export interface RefilledPartitions {
@@ -66,6 +68,7 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
   calls.serve(FINISH, async (request: FinishRequest): Promise<void> => {
     const partition = led(request);
     try {
+      await endEarlierAttempt(partition, request.continueAt ?? 0, clock);
       const { logStartOffset, highWatermark } = partition.status;
       const startOffset = Math.min(request.startOffset, highWatermark);
       if (startOffset > logStartOffset) await partition.deleteRecordsBefore(startOffset);
@@ -77,6 +80,30 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
       throw new ApiError(ErrorCode.KAFKA_STORAGE_ERROR, error.message);
     }
   });
+}
+
+/**
+ * An earlier attempt may have appended records that the store no longer has, so that this one knows nothing of them.
+ * Aborts their open transactions, and skips the lost offsets behind them.
+ */
+async function endEarlierAttempt(partition: Partition, continueAt: Offset, clock: Clock): Promise<void> {
+  const open = (await partition.activeProducers()).filter(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
+  const appends: Promise<AppendResult>[] = [];
+  let end = partition.status.logEndOffset;
+  for (const { producerId, producerEpoch } of open) {
+    const timestampMs = clock.wallMs();
+    const marker = buildTransactionMarker({
+      producerId: Number(producerId),
+      producerEpoch,
+      coordinatorEpoch: 0,
+      committed: false,
+      timestampMs,
+    });
+    batchHeader.setBaseOffset(marker, 0, end);
+    appends.push(append(partition, marker, end++));
+  }
+  if (end < continueAt) appends.push(append(partition, buildEmptyBatch(end, continueAt), end));
+  checkAppended(partition, await Promise.all(appends));
 }
 
 function append(partition: Partition, batch: Buffer, copiedTo: Offset): Promise<AppendResult> {
@@ -119,9 +146,9 @@ export function finishLog(
   options: RefillOptions,
   topic: TopicToFill,
   partition: number,
-  startOffset: Offset,
+  { startOffset, continueAt }: Required<Omit<FinishRequest, keyof PartitionRequest>>,
 ): Promise<void> {
-  return askLeader(options, FINISH, topic, partition, { startOffset });
+  return askLeader(options, FINISH, topic, partition, { startOffset, continueAt });
 }
 
 async function askLeader<Result>(

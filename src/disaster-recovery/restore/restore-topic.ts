@@ -80,7 +80,7 @@ async function fillWithoutSegments(
   }
   const end = new RestoredLog(ledgerOfSchemas(schemas), endOffset, options.clock.wallMs()).end(endOffset, continueAt);
   await sendBatches(options, topic, partition, end);
-  await finishLog(options, topic, partition, startOffset);
+  await finishLog(options, topic, partition, { startOffset, continueAt });
 }
 
 /** The schema snapshot ends at the high watermark, so a transaction without a marker was still undecided. */
