@@ -44,7 +44,8 @@ export class StrayLogs {
   }
 
   add(id: LogId): void {
-    this.#logs.set(logKey(id), id);
+    // A copy, so that a confirmation applies only to the entries that were there before it.
+    this.#logs.set(logKey(id), { ...id });
   }
 
   /** Keeps a log that is used again. */
@@ -90,9 +91,8 @@ export class StrayLogs {
       const { topic, partition } = id;
       this.#options.logger.warn({ topic, partition, err: error }, `cannot delete ${topic}-${partition}; trying again`);
       if (this.#closed) return;
-      const refused = { ...id };
-      this.add(refused);
-      this.#refused.push(refused);
+      this.add(id);
+      this.#refused.push(this.#logs.get(logKey(id))!);
       this.#refusedTimer ??= this.#options.clock.setTimer(CONFIRM_AGAIN_MS, () => this.#repeatRefused());
     }
   }
@@ -120,7 +120,8 @@ export class StrayLogs {
       return;
     }
     for (const id of logs) {
-      if (this.#closed || !this.#logs.delete(logKey(id))) continue;
+      if (this.#closed || this.#logs.get(logKey(id)) !== id) continue;
+      this.remove(id);
       if (isAssigned(id)) await reopen(id);
       else await inOrder(id.topic, () => this.#delete(id));
     }
