@@ -300,7 +300,11 @@ export class SegmentOwner {
     const end = (): void => {
       if (this.#changing === ended) this.#changing = undefined;
     };
-    const ended: Promise<void> = result.then(end, end);
+    const ended: Promise<void> = result.then(end, () => {
+      // Files of segments that have left the log may remain.
+      this.#segments.mayHaveStrays = true;
+      end();
+    });
     this.#changing = ended;
     return result;
   }

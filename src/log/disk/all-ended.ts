@@ -1,13 +1,15 @@
+import { isFatal } from '../errors.ts';
 import { DiskError } from './disk.ts';
 
 /**
- * Waits for all concurrent writes before it reports a failure, so that none outlasts its caller. A full disk does not
- * hide another error, such as a failed sync, which has to stop the node.
+ * Waits for all concurrent writes before it reports a failure, so that none outlasts its caller. Reports the worst
+ * error: a failed sync has to stop the node, and a full disk passes.
  */
 export async function allEnded(writes: readonly Promise<void>[]): Promise<void> {
   const errors = (await Promise.allSettled(writes)).flatMap((each) =>
     each.status === 'rejected' ? [each.reason] : [],
   );
   if (errors.length === 0) return;
-  throw errors.find((error) => !(error instanceof DiskError && error.code === 'ENOSPC')) ?? errors[0];
+  const isNoRoom = (error: unknown): boolean => error instanceof DiskError && error.code === 'ENOSPC';
+  throw errors.find(isFatal) ?? errors.find((error) => !isNoRoom(error)) ?? errors[0];
 }

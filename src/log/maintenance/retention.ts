@@ -38,7 +38,12 @@ export class Retention {
     const { segments } = log;
     if (segments.mayHaveStrays) {
       segments.mayHaveStrays = false;
-      await queue.run(() => removeStrays(this.#options, log));
+      await queue
+        .run(() => removeStrays(this.#options, log))
+        .catch((error: unknown) => {
+          segments.mayHaveStrays = true;
+          throw error;
+        });
     }
     await log.snapshots.removeDoubtful();
     await log.snapshots.expireKeptFiles(space.lacksRoomFor(0));

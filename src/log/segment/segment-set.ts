@@ -49,7 +49,7 @@ export class SegmentSet {
   settings: LogSettings;
   /** Whether the folder exists, or may exist: a segment may have been created without becoming part of the log. */
   hasFolder: boolean;
-  /** Whether the folder may have files that a crash has left. */
+  /** Whether the folder may have files that a crash or a failed change has left. */
   mayHaveStrays = true;
   /** See RecordLog. */
   deletedOffset: Offset;
