@@ -22,10 +22,10 @@ import { copyRemaining, startRaiser } from './moving-start.ts';
 import {
   type GroupNote,
   readTopicNote,
+  replaceTopicNote,
   type SavedRange,
   type TopicNote,
   writeGroupNote,
-  writeTopicNote,
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
@@ -78,8 +78,8 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const saved = await continuedCopies(clients, store, notes, sources, options);
-    for (const note of notes) await writeTopicNote(store, note);
-    const context = { store, ...options, raiseStart: startRaiser(store, notes) };
+    for (const note of notes) await replaceTopicNote(store, note, options.clock);
+    const context = { store, ...options, raiseStart: startRaiser(store, notes, options.clock) };
     const copied = new Map<PartitionSource, CopiedPartition>();
     // The largest first, so that the last one does not keep the others waiting.
     const largestFirst = sources.toSorted((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));

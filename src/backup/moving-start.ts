@@ -1,16 +1,16 @@
+import type { Clock } from '../base/index.ts';
 import { EARLIEST, type KafkaClient, KafkaError, offsetsAt, partitionKey, RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import { BackupError } from './errors.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
-import { readTopicNote, type TopicNote, writeTopicNote } from './notes.ts';
+import { replaceTopicNote, type TopicNote } from './notes.ts';
 import { type CopiedPartition, type CopyContext, copyPartition } from './partition-copy.ts';
 import type { PartitionSource } from './source-reader.ts';
 
 type RaiseStart = (source: PartitionSource) => Promise<void>;
 
 /** Returns what stores a new log start in the note of its topic. A restore must not bring back what lies before it. */
-export function startRaiser(store: ObjectStore, notes: readonly TopicNote[]): RaiseStart {
+export function startRaiser(store: ObjectStore, notes: readonly TopicNote[], clock: Clock): RaiseStart {
   const byId = new Map(notes.map((note) => [note.topicId, note]));
   let writing = Promise.resolve();
   return ({ topicId, partition, startOffset, endOffset }) => {
@@ -18,12 +18,7 @@ export function startRaiser(store: ObjectStore, notes: readonly TopicNote[]): Ra
     const ranges = before.ranges!.map((range, at) => (at === partition ? { ...range, startOffset, endOffset } : range));
     const note = { ...before, ranges };
     byId.set(topicId, note);
-    writing = writing.then(async () => {
-      if ((await readTopicNote(store, note))?.savedMs === note.savedMs) return await writeTopicNote(store, note);
-      throw new BackupError(
-        `another backup has written ${note.topic} to the same place meanwhile: let it end, then repeat this one`,
-      );
-    });
+    writing = writing.then(() => replaceTopicNote(store, note, clock));
     return writing;
   };
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
+import type { Clock } from '../base/index.ts';
 import type { CommittedOffset } from '../client/index.ts';
 import type { RetentionDefaults } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
@@ -48,6 +49,20 @@ export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<voi
 }
 
 /** Returns undefined for a tiered topic of a cluster, which has no note. */
+/** Throws BackupError if a run that began after this one has written its note. A damaged note is replaced. */
+export async function replaceTopicNote(store: ObjectStore, note: TopicNote, clock: Clock): Promise<void> {
+  const stored = await readTopicNote(store, note).catch((error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+  });
+  // A time in the future comes from a wrong clock, and must not block all further backups.
+  if (stored !== undefined && stored.savedMs > note.savedMs && stored.savedMs <= clock.wallMs()) {
+    throw new BackupError(
+      `another backup has written ${note.topic} to the same place meanwhile: let it end, then repeat this one`,
+    );
+  }
+  await writeTopicNote(store, note);
+}
+
 export function readTopicNote(
   store: ObjectStore,
   id: { readonly topic: string; readonly topicId: string },
