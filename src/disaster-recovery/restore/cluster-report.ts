@@ -37,16 +37,19 @@ export function lossesOf(
     ),
   );
   const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
+  let hasNewLosses = false;
   const partitions = topics.flatMap(({ name, partitions }): Losses['partitions'] => {
     const known = present.has(name) ? before.get(name) : undefined;
     return partitions.map((now) => {
       const then = known?.[now.partition] ?? now;
       const hasLostMore = now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset;
-      return unfinished.has(name) && hasLostMore ? now : then;
+      if (!unfinished.has(name) || !hasLostMore) return then;
+      hasNewLosses = true;
+      return now;
     });
   });
   const isNew = ({ topic, state }: AffectedTransaction): boolean =>
-    earlier === undefined || !present.has(topic) || state === 'unverified';
+    earlier === undefined || hasNewLosses || !present.has(topic) || state === 'unverified';
   const all = [...(earlier?.transactions ?? []), ...transactions.filter(isNew)];
   return {
     partitions: partitions.map(({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem }) => {

@@ -1,7 +1,7 @@
 import { type Clock, Steps, type Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import { LogError, type Offset } from '../../log/index.ts';
-import { ApiError, type MetadataView, nextEvent } from '../../metadata/index.ts';
+import { ApiError, type MetadataView, nextEvent, RESTORING } from '../../metadata/index.ts';
 import { batchHeader, buildEmptyBatch, buildTransactionMarker, ErrorCode } from '../../protocol/index.ts';
 import type { AppendResult, Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';
@@ -88,6 +88,8 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
  */
 async function endEarlierAttempt(partition: Partition, continueAt: Offset, clock: Clock): Promise<void> {
   const open = (await partition.activeProducers()).filter(({ currentTxnStartOffset }) => currentTxnStartOffset !== -1);
+  // The request may be a late one, after which clients have begun transactions.
+  if (partition.settings.remoteSource !== RESTORING) return;
   const appends: Promise<AppendResult>[] = [];
   let end = partition.status.logEndOffset;
   for (const { producerId, producerEpoch } of open) {
