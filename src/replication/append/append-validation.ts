@@ -190,6 +190,7 @@ function recompress(records: Buffer, compression: Compression, appendTimeMs: Tim
     logAppendTimeMs: appendTimeMs >= 0 ? appendTimeMs : undefined,
     producerEpoch: batchHeader.producerEpoch(records, 0),
     baseSequence: batchHeader.baseSequence(records, 0),
+    transactional: batchHeader.isTransactional(records, 0),
     baseTimestamp: batchHeader.baseTimestamp(records, 0),
   });
   batchHeader.copyProducerId(records, batch);
