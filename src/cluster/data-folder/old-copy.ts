@@ -42,10 +42,12 @@ export async function distrustOldReplicas(
   }
   for (const { name, id: topicId, partitions } of metadata.topics()) {
     for (const { partition } of partitions) {
-      const assignment = metadata.state.assignment(topicId, partition)!;
-      if (!assignment.holders.includes(nodeId)) continue;
+      // The topic may have been deleted meanwhile.
+      const assignment = metadata.state.assignment(topicId, partition);
+      if (assignment?.holders.includes(nodeId) !== true) continue;
       const log = await openPresentLog(options, { topic: name, topicId, partition }, metadata.state);
       const holders = (await isMoveUnbegun(log.id, assignment, calls)) ? assignment.replicas : assignment.holders;
+      if (metadata.topicById(topicId) === undefined) continue;
       const isSole = sameSet(holders, [nodeId]);
       if (isSole) single.push(`${name}-${partition}`);
       const isUsable = isSole
