@@ -512,7 +512,7 @@ class NodeLogManager implements LogManager {
       disk,
       clock,
       logger,
-      retention: new Retention({ disk, files, writer, flusher, removals, space }),
+      retention: new Retention({ disk, files, writer, flusher, removals, space, syncWal: this.#context.syncWal }),
       removals,
       kept: this.#kept,
       space,

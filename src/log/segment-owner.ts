@@ -10,7 +10,7 @@ import type { SegmentIndex } from './segment/segment-index.ts';
 import { finishSwaps, removeFiles, removeReplaced, setSegmentAside } from './segment/segment-names.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
 import type { SegmentImage } from './state/segment-image.ts';
-import type { Offset } from './types.ts';
+import { LogError, type Offset } from './types.ts';
 import { FLAG_REQUESTED } from './wal/wal-format.ts';
 
 /** Creates and syncs the `.log` file of `target`, sets its fields to match, and returns its index. */
@@ -48,6 +48,7 @@ export class SegmentOwner {
   #pins: Pins | undefined;
   /** Resolves when the submitted changes have ended; undefined if there are none. */
   #changing: Promise<unknown> | undefined;
+  #failedDrafts: readonly number[] = NO_ITEMS;
   #rewrites: readonly Promise<unknown>[] = NO_ITEMS;
 
   constructor(context: LogContext, entryLog: EntryLog, segments: SegmentSet) {
@@ -172,6 +173,7 @@ export class SegmentOwner {
     const target = new Segment(segments.folder, { ...read[0]!.image(), ...changes, swapNumber }, read[0]!.epochAt);
     // Even a frame that failed may be on disk. The files belong to the log after the next start then.
     let mayBeInLog = false;
+    let isSwapped = false;
     try {
       // A crash may have left files of this name.
       await removeFiles(disk, files, target);
@@ -182,16 +184,35 @@ export class SegmentOwner {
       return await this.#inTurn(async () => {
         if (!this.#holds(read) || !isAllowed()) return false;
         mayBeInLog = target.sizeBytes > 0;
-        await this.#swap(rewrite, target);
+        await this.#swap(rewrite, target, () => {
+          isSwapped = true;
+        });
         return true;
       });
     } finally {
       if (!mayBeInLog) await removeFiles(disk, files, target);
-      if (!mayBeInLog || segments.cleanCount >= swapNumber) segments.endDraft(swapNumber);
+      if (!mayBeInLog || isSwapped) segments.endDraft(swapNumber);
+      else this.#failedDrafts = [...this.#failedDrafts, swapNumber];
     }
   }
 
-  async #swap({ read, count, cleanOffset }: Rewrite, target: Segment): Promise<void> {
+  /** Turns the files of swaps whose frame has failed into strays, unless the write-ahead log has no room at all. */
+  async endFailedDrafts(): Promise<void> {
+    const failed = this.#failedDrafts;
+    if (failed.length === 0) return;
+    try {
+      // Any later commit takes the place of a failed one. This frame changes nothing, and may use the reserved room.
+      await this.raiseStart(0, false, 0);
+    } catch (error) {
+      if (error instanceof LogError && error.reason === 'disk-full') return;
+      throw error;
+    }
+    this.#failedDrafts = this.#failedDrafts.filter((each) => !failed.includes(each));
+    for (const number of failed) this.#segments.endDraft(number);
+    this.#segments.mayHaveStrays = true;
+  }
+
+  async #swap({ read, count, cleanOffset }: Rewrite, target: Segment, onSwapped: () => void): Promise<void> {
     const { disk, files, maintain, syncWal, writer } = this.#context;
     const [entryLog, segments] = [this.#entryLog, this.#segments];
     const group = read.slice(0, count);
@@ -215,6 +236,7 @@ export class SegmentOwner {
     } finally {
       segments.isSwapping = false;
     }
+    onSwapped();
     await maintain(async () => {
       // The frame must not be lost once files are renamed.
       await syncWal();

@@ -2,6 +2,7 @@ import { EntryKind } from '../../raft/index.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
+import { isFatal } from '../errors.ts';
 import { draftNumber, isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { isCopied, movesToStore } from '../segment/tiered-settings.ts';
@@ -18,6 +19,7 @@ export interface RetentionOptions {
   readonly flusher: Flusher;
   readonly removals: DelayedRemovals;
   readonly space: DiskSpace;
+  readonly syncWal: () => Promise<void>;
 }
 
 /** Removes the oldest segments of a log when they are too old or too large (Kafka's retention.ms, retention.bytes). */
@@ -35,16 +37,8 @@ export class Retention {
   async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
     const { writer, flusher, space } = this.#options;
     const { queue } = flusher;
-    const { segments } = log;
-    if (segments.mayHaveStrays) {
-      segments.mayHaveStrays = false;
-      await queue
-        .run(() => removeStrays(this.#options, log))
-        .catch((error: unknown) => {
-          segments.mayHaveStrays = true;
-          throw error;
-        });
-    }
+    await log.owner.endFailedDrafts();
+    const strayError = await this.#removeStrays(log);
     await log.snapshots.removeDoubtful();
     await log.snapshots.expireKeptFiles(space.lacksRoomFor(0));
     try {
@@ -55,6 +49,21 @@ export class Retention {
     } finally {
       // Even the frame of a new start may find no room until this is done.
       await this.#removeDead(log);
+    }
+    if (strayError !== undefined) throw strayError;
+  }
+
+  /** Returns an error instead of rejecting with it: one file that cannot be removed must not stop retention. */
+  async #removeStrays(log: UnifiedLog): Promise<unknown> {
+    const { segments } = log;
+    if (!segments.mayHaveStrays) return undefined;
+    segments.mayHaveStrays = false;
+    try {
+      return await this.#options.flusher.queue.run(() => removeStrays(this.#options, log));
+    } catch (error) {
+      segments.mayHaveStrays = true;
+      if (isFatal(error)) throw error;
+      return error;
     }
   }
 
@@ -300,7 +309,7 @@ function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | und
  * Removes the files in a log's folder that belong to none of its segments, which a crash left of retention and
  * compaction.
  */
-async function removeStrays({ disk, files, writer }: RetentionOptions, log: UnifiedLog): Promise<void> {
+async function removeStrays({ disk, files, writer, syncWal }: RetentionOptions, log: UnifiedLog): Promise<void> {
   const { entryLog, segments, snapshots } = log;
   const names = await disk.list(segments.folder);
   const known = new Set(
@@ -317,11 +326,17 @@ async function removeStrays({ disk, files, writer }: RetentionOptions, log: Unif
     /^\d{20}\./.test(name) && !known.has(name) && !isUnfinished(name, unfinished);
   const strays = names.filter(isStray);
   for (const name of strays) segments.skipDraft(draftNumber(name));
+  // The frame that has replaced them must not be lost.
+  if (strays.length > 0) await syncWal();
+  let failure: unknown;
   for (const name of strays) {
     const path = `${segments.folder}/${name}`;
     writer.forget(path);
-    await disk.remove(path);
+    await disk.remove(path).catch((error: unknown) => {
+      failure ??= error;
+    });
     // A later segment of this name would be written to the removed file.
     await files.forget(path);
   }
+  if (failure !== undefined) throw failure;
 }
