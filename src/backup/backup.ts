@@ -87,7 +87,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
       options.signal.throwIfAborted();
       copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), context));
     });
-    for (const note of groups.flat()) await writeGroupNote(store, note);
+    for (const note of groups.flat()) await writeGroupNote(store, note, options.clock);
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
     return {
       topics: notes.map(({ topic, topicId }) => ({

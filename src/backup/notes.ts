@@ -49,18 +49,28 @@ export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<voi
 }
 
 /** Returns undefined for a tiered topic of a cluster, which has no note. */
-/** Throws BackupError if a run that began after this one has written its note. A damaged note is replaced. */
+/** Throws BackupError if a run that began after this one has written its note. */
 export async function replaceTopicNote(store: ObjectStore, note: TopicNote, clock: Clock): Promise<void> {
-  const stored = await readTopicNote(store, note).catch((error: unknown) => {
-    if (!(error instanceof BackupError)) throw error;
-  });
-  // A time in the future comes from a wrong clock, and must not block all further backups.
-  if (stored !== undefined && stored.savedMs > note.savedMs && stored.savedMs <= clock.wallMs()) {
+  if (await isOvertaken(readTopicNote(store, note), note.savedMs, clock)) {
     throw new BackupError(
       `another backup has written ${note.topic} to the same place meanwhile: let it end, then repeat this one`,
     );
   }
   await writeTopicNote(store, note);
+}
+
+/** Whether the stored note is of a run that began after `savedMs`. A damaged one is not. */
+async function isOvertaken(
+  reading: Promise<{ readonly savedMs?: number } | undefined>,
+  savedMs: number,
+  clock: Clock,
+): Promise<boolean> {
+  const stored = await reading.catch((error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+  });
+  const storedMs = stored?.savedMs ?? 0;
+  // A time in the future comes from a wrong clock, and must not block all further backups.
+  return storedMs > savedMs && storedMs <= clock.wallMs();
 }
 
 export function readTopicNote(
@@ -70,10 +80,12 @@ export function readTopicNote(
   return read<TopicNote>(store, topicPrefix(id) + TOPIC);
 }
 
-export function writeGroupNote(store: ObjectStore, note: Required<GroupNote>): Promise<void> {
+/** Keeps the offsets of a run that began after this one. */
+export async function writeGroupNote(store: ObjectStore, note: Required<GroupNote>, clock: Clock): Promise<void> {
   // Hash the group name, which can have any characters and length.
   const name = createHash('sha256').update(note.group).digest('hex').slice(0, 32);
-  return write(store, `${GROUPS}${name}-${note.topicId}.json`, note);
+  const key = `${GROUPS}${name}-${note.topicId}.json`;
+  if (!(await isOvertaken(read<GroupNote>(store, key), note.savedMs, clock))) await write(store, key, note);
 }
 
 export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote> {
