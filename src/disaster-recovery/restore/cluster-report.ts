@@ -39,11 +39,11 @@ export function lossesOf(
   const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
   let hasNewLosses = false;
   const partitions = topics.flatMap(({ name, partitions }): Losses['partitions'] => {
-    const known = present.has(name) ? before.get(name) : undefined;
+    const isFinished = present.has(name) && !unfinished.has(name);
     return partitions.map((now) => {
-      const then = known?.[now.partition] ?? now;
+      const then = before.get(name)?.[now.partition] ?? now;
       const hasLostMore = now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset;
-      if (!unfinished.has(name) || !hasLostMore) return then;
+      if (isFinished || !hasLostMore) return present.has(name) ? then : now;
       hasNewLosses = true;
       return now;
     });
