@@ -173,7 +173,6 @@ export class SegmentOwner {
     const target = new Segment(segments.folder, { ...read[0]!.image(), ...changes, swapNumber }, read[0]!.epochAt);
     // Even a frame that failed may be on disk. The files belong to the log after the next start then.
     let mayBeInLog = false;
-    let isSwapped = false;
     try {
       // A crash may have left files of this name.
       await removeFiles(disk, files, target);
@@ -184,14 +183,12 @@ export class SegmentOwner {
       return await this.#inTurn(async () => {
         if (!this.#holds(read) || !isAllowed()) return false;
         mayBeInLog = target.sizeBytes > 0;
-        await this.#swap(rewrite, target, () => {
-          isSwapped = true;
-        });
+        await this.#swap(rewrite, target);
         return true;
       });
     } finally {
       if (!mayBeInLog) await removeFiles(disk, files, target);
-      if (!mayBeInLog || isSwapped) segments.endDraft(swapNumber);
+      if (!mayBeInLog || !segments.holds(read)) segments.endDraft(swapNumber);
       else this.#failedDrafts = [...this.#failedDrafts, swapNumber];
     }
   }
@@ -212,7 +209,7 @@ export class SegmentOwner {
     this.#segments.mayHaveStrays = true;
   }
 
-  async #swap({ read, count, cleanOffset }: Rewrite, target: Segment, onSwapped: () => void): Promise<void> {
+  async #swap({ read, count, cleanOffset }: Rewrite, target: Segment): Promise<void> {
     const { disk, files, maintain, syncWal, writer } = this.#context;
     const [entryLog, segments] = [this.#entryLog, this.#segments];
     const group = read.slice(0, count);
@@ -236,7 +233,6 @@ export class SegmentOwner {
     } finally {
       segments.isSwapping = false;
     }
-    onSwapped();
     await maintain(async () => {
       // The frame must not be lost once files are renamed.
       await syncWal();
