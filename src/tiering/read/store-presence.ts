@@ -1,9 +1,9 @@
 import { type Clock, withTimeout } from '../../base/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 
 const ANSWER_MS_MAX = 1_000;
 /** Without an answer, nothing is asked for this long: retention goes through the logs one after the other. */
-const PAUSE_MS = 60_000;
+const PAUSE_MS = 10_000;
 
 /** Finds out whether this node's store is the one to which a partition was uploaded, perhaps by another node. */
 export class StorePresence {
@@ -20,13 +20,20 @@ export class StorePresence {
   async has(manifest: string): Promise<boolean | undefined> {
     const clock = this.#clock;
     if (clock.monotonicMs() < this.#pausedUntilMs) return undefined;
-    const listing = this.#lists(manifest).catch(() => undefined);
-    const answer = await withTimeout(clock, ANSWER_MS_MAX, listing, () => undefined);
+    const asking = this.#finds(manifest).catch(() => undefined);
+    const answer = await withTimeout(clock, ANSWER_MS_MAX, asking, () => undefined);
     if (answer === undefined) this.#pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
     return answer;
   }
 
-  async #lists(manifest: string): Promise<boolean> {
+  async #finds(manifest: string): Promise<boolean> {
+    try {
+      // First, because listings may lag.
+      await this.#store.get(manifest, { from: 0, to: 1 });
+      return true;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError && error.reason === 'missing')) throw error;
+    }
     const prefix = manifest.slice(0, manifest.lastIndexOf('/') + 1);
     for await (const { key } of this.#store.list(prefix)) if (key >= manifest) return true;
     return false;
