@@ -187,7 +187,7 @@ export class SegmentOwner {
         return true;
       });
     } finally {
-      if (!mayBeInLog) await removeFiles(disk, files, target);
+      if (!mayBeInLog) await removeFiles(disk, files, target).catch(() => this.#noteStrays());
       if (!mayBeInLog || !segments.holds(read)) segments.endDraft(swapNumber);
       else this.#failedDrafts = [...this.#failedDrafts, swapNumber];
     }
@@ -206,7 +206,7 @@ export class SegmentOwner {
     }
     this.#failedDrafts = this.#failedDrafts.filter((each) => !failed.includes(each));
     for (const number of failed) this.#segments.endDraft(number);
-    this.#segments.mayHaveStrays = true;
+    this.#noteStrays();
   }
 
   async #swap({ read, count, cleanOffset }: Rewrite, target: Segment): Promise<void> {
@@ -278,7 +278,7 @@ export class SegmentOwner {
         await removeReplaced(disk, files, segments, old);
       });
     } catch (error) {
-      segments.mayHaveStrays = true;
+      this.#noteStrays();
       const { topic, partition } = this.#entryLog.id;
       logger.warn(
         { topic, partition, err: error },
@@ -301,8 +301,13 @@ export class SegmentOwner {
         return await setSegmentAside(disk, files, segment);
       });
       const delayMs = refusal() === undefined ? segments.settings.fileDeleteDelayMs : 0;
-      for (const path of paths) removals.add(path, delayMs, () => disk.remove(path));
+      for (const path of paths) removals.add(path, delayMs, () => disk.remove(path).catch(() => this.#noteStrays()));
     }
+  }
+
+  /** Files that are not in the log may remain. Retention removes them, and reports it if that fails too. */
+  #noteStrays(): void {
+    this.#segments.mayHaveStrays = true;
   }
 
   get #pinnedFrom(): Offset {
@@ -319,8 +324,7 @@ export class SegmentOwner {
       if (this.#changing === ended) this.#changing = undefined;
     };
     const ended: Promise<void> = result.then(end, () => {
-      // Files of segments that have left the log may remain.
-      this.#segments.mayHaveStrays = true;
+      this.#noteStrays();
       end();
     });
     this.#changing = ended;

@@ -35,12 +35,13 @@ export class Retention {
    * start to the leader. Errors: DiskError, LogError.
    */
   async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
-    const { writer, flusher, space } = this.#options;
+    const { writer, flusher } = this.#options;
     const { queue } = flusher;
-    await log.owner.endFailedDrafts();
-    const strayError = await this.#removeStrays(log);
-    await log.snapshots.removeDoubtful();
-    await log.snapshots.expireKeptFiles(space.lacksRoomFor(0));
+    // One file that cannot be removed must not stop retention.
+    const cleanupError = await this.#removeLeftovers(log).catch((error: unknown) => {
+      if (isFatal(error)) throw error;
+      return error;
+    });
     try {
       await log.applyCommittedStart();
       if (basis !== undefined) await this.#expire(log, basis, isAlone);
@@ -50,20 +51,19 @@ export class Retention {
       // Even the frame of a new start may find no room until this is done.
       await this.#removeDead(log);
     }
-    if (strayError !== undefined) throw strayError;
+    if (cleanupError !== undefined) throw cleanupError;
   }
 
-  /** Returns an error instead of rejecting with it: one file that cannot be removed must not stop retention. */
-  async #removeStrays(log: UnifiedLog): Promise<unknown> {
-    const { segments } = log;
-    if (!segments.mayHaveStrays) return undefined;
-    segments.mayHaveStrays = false;
+  /** Removes the files of failed and interrupted changes. */
+  async #removeLeftovers(log: UnifiedLog): Promise<void> {
+    const { flusher, space } = this.#options;
+    const { segments, owner, snapshots } = log;
+    await owner.endFailedDrafts();
     try {
-      return await this.#options.flusher.queue.run(() => removeStrays(this.#options, log));
-    } catch (error) {
-      segments.mayHaveStrays = true;
-      if (isFatal(error)) throw error;
-      return error;
+      await snapshots.removeDoubtful();
+      await snapshots.expireKeptFiles(space.lacksRoomFor(0));
+    } finally {
+      if (segments.mayHaveStrays) await flusher.queue.run(() => sweep(this.#options, log));
     }
   }
 
@@ -303,6 +303,16 @@ function newestTimestamp(log: UnifiedLog, nowMs: TimestampMs): TimestampMs | und
     newest = Math.max(newest ?? -1, maxTimestamp < 0 ? Number.POSITIVE_INFINITY : maxTimestamp);
   }
   return newest;
+}
+
+async function sweep(options: RetentionOptions, log: UnifiedLog): Promise<void> {
+  log.segments.mayHaveStrays = false;
+  try {
+    await removeStrays(options, log);
+  } catch (error) {
+    log.segments.mayHaveStrays = true;
+    throw error;
+  }
 }
 
 /**

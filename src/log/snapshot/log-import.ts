@@ -173,6 +173,7 @@ export class LogImport implements SnapshotInstall {
       }
     } finally {
       this.#events.onEnded(isKept);
+      if (!isKept) this.#log.segments.mayHaveStrays = true;
     }
   }
 
