@@ -1,17 +1,20 @@
 import { LogError, type Offset } from '../../../log/index.ts';
 import {
+  batchHeader,
   iterateBatches,
   type KafkaRecord,
   RecordBatchBuilder,
   type RecordInput,
   RecordsError,
-  readRecords,
+  readRecordChunks,
+  UNCOMPRESSED_BYTES_MAX,
 } from '../../../protocol/index.ts';
 import type { Partition } from '../../../replication/index.ts';
 import type { DeadLetters } from '../state/deliveries.ts';
 
 /** Source records that are read for one batch. Usually, single records are given up. */
 const SOURCE_BYTES_MAX = 1_048_576;
+const RECORDS_AT_ONCE = 1_000;
 /** Building more records at once would take milliseconds. */
 const RECORDS_MAX = 1_000;
 
@@ -92,15 +95,10 @@ async function readOriginals({
   try {
     const read = await source.read(letters.first, SOURCE_BYTES_MAX, true, false);
     try {
-      for (const buffer of read.buffers) {
-        for (const at of iterateBatches(buffer)) {
-          for (const record of readRecords(buffer, at, { uncompressedBytesMax: 8 * SOURCE_BYTES_MAX })) {
-            if (record.offset < letters.first || record.offset > letters.last) continue;
-            // The memory of the log is released below.
-            const key = record.key && Buffer.from(record.key);
-            records.set(record.offset, { ...record, key, value: record.value && Buffer.from(record.value) });
-          }
-        }
+      for (const record of recordsOf(read.buffers, letters)) {
+        // The memory of the log is released below.
+        const key = record.key && Buffer.from(record.key);
+        records.set(record.offset, { ...record, key, value: record.value && Buffer.from(record.value) });
       }
       return { records, last: Math.max(letters.first, read.nextOffset - 1) };
     } finally {
@@ -109,5 +107,16 @@ async function readOriginals({
   } catch (error) {
     if (!(error instanceof LogError || error instanceof RecordsError)) throw error;
     return { records, last: letters.last };
+  }
+}
+
+function* recordsOf(buffers: readonly Buffer[], { first, last }: DeadLetters): Generator<KafkaRecord> {
+  const options = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX };
+  for (const buffer of buffers) {
+    for (const at of iterateBatches(buffer)) {
+      if (batchHeader.baseOffset(buffer, at) > last) return;
+      for (const chunk of readRecordChunks(buffer, at, options, RECORDS_AT_ONCE))
+        yield* chunk.filter(({ offset }) => offset >= first && offset <= last);
+    }
   }
 }
