@@ -85,7 +85,7 @@ export const groupFindings: readonly Finding[] = [
     bug: 'compaction overwrites a received snapshot, and the replica lacks records',
     isCritical: true,
     layer: 'log',
-    firstSeed: 18,
+    firstSeed: 25,
     edits: [
       {
         file: 'src/log/segment/segment-set.ts',

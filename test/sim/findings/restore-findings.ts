@@ -37,7 +37,7 @@ export const restoreFindings: readonly Finding[] = [
     name: 'a replaced cluster trusts a look from before its pause (512)',
     bug: 'A paused cluster deletes objects of its successor when it continues.',
     layer: 'restore',
-    firstSeed: 1,
+    firstSeed: 2,
     edits: [{ file: OWNED_STORE, from: 'found === undefined && this.#isLookOld', to: 'false' }],
   },
   {
