@@ -121,7 +121,9 @@ export class DataFaults {
     const disk = this.options.world.disk(node.id);
     // The files would return to a folder that the write-ahead log has left meanwhile.
     if (this.options.plan.movesWal === true) return;
-    if (segmentsOf(disk).length > 0) this.withhold(node, forMs, () => [disk.setAside(CHECKPOINT_OR_WAL)]);
+    // Only segments show that files are missing, and the loss of power takes those that are not synced.
+    const take = (): (() => void)[] => (segmentsOf(disk).length > 0 ? [disk.setAside(CHECKPOINT_OR_WAL)] : []);
+    if (segmentsOf(disk).length > 0) this.withhold(node, forMs, take);
   }
 
   /** Restarts the node without what `take` takes, and later with it. `take` returns the functions that give it back. */
