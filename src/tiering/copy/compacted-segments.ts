@@ -25,6 +25,7 @@ export class CompactedSegments {
   /** Uploaded segments by base offset, committed or not. */
   readonly #stored = new Map<Offset, RemoteSegment>();
   #restUntilMs: TimestampMs = 0;
+  #restFromMs: TimestampMs = 0;
 
   constructor(partition: CopiedPartition) {
     this.#partition = partition;
@@ -42,6 +43,8 @@ export class CompactedSegments {
     hiddenFrom: Offset,
   ): Promise<Round> {
     const { log, settings } = this.#partition;
+    // The clock was set back, which would prolong the rest by as much.
+    if (nowMs < this.#restFromMs) this.#restUntilMs = 0;
     for (const segment of contents.segments) {
       if (!this.#stored.has(segment.baseOffset)) this.#stored.set(segment.baseOffset, segment);
     }
@@ -93,6 +96,7 @@ export class CompactedSegments {
     const known = new Set(previous.segments.map(({ key }) => key));
     const rewritten = next.segments.filter(({ key, baseOffset }) => !known.has(key) && baseOffset < previous.endOffset);
     const rewrittenBytes = rewritten.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
+    this.#restFromMs = nowMs;
     this.#restUntilMs = nowMs + (rewrittenBytes * 1_000) / REWRITTEN_BYTES_PER_SECOND;
   }
 
