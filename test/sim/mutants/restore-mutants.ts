@@ -1,5 +1,6 @@
 import type { RestorePlan } from '../../../sim/restore/index.ts';
 import { PartitionWriter } from '../../../src/backup/partition-writer.ts';
+import { NodeCalls } from '../../../src/cluster/node-calls.ts';
 import { RestoredLog, TransactionTracker } from '../../../src/copies/index.ts';
 import { Watermarks } from '../../../src/disaster-recovery/format/watermarks-copy.ts';
 import { patch } from './cluster-mutant.ts';
@@ -52,14 +53,35 @@ export const restoreMutants: readonly RestoreMutant[] = [
   {
     name: 'continue where the copy ends',
     invariant: 'lost offsets are not used again',
-    sabotage: method(
-      RestoredLog.prototype,
-      'end',
-      (end) =>
-        function (this: RestoredLog, endOffset: number) {
-          return end.call(this, endOffset);
-        },
-    ),
+    sabotage() {
+      const undoEnd = method(
+        RestoredLog.prototype,
+        'end',
+        (end) =>
+          function (this: RestoredLog, endOffset: number) {
+            return end.call(this, endOffset);
+          },
+      )();
+      // The leader would skip the offsets too when it finishes the log.
+      const undoCall = method(
+        NodeCalls.prototype,
+        'call',
+        (call) =>
+          function (this: NodeCalls, node: number, name: string, request: object, ...rest: unknown[]) {
+            return call.call(
+              this,
+              node,
+              name,
+              name === 'recovery.finish' ? { ...request, continueAt: 0 } : request,
+              ...rest,
+            );
+          },
+      )();
+      return () => {
+        undoCall();
+        undoEnd();
+      };
+    },
   },
   {
     name: 'forget the last commits',
