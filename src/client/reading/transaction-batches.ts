@@ -12,8 +12,8 @@ export class TransactionBatches {
   readonly #positions: number[] = [];
   /** Offset of each producer's last marker. */
   readonly #lastMarkers = new Map<number, number>();
-  /** Producers with records after their last marker. */
-  readonly #open = new Set<number>();
+  /** Offset of the last batch of each producer with records after its last marker. */
+  readonly #open = new Map<number, number>();
 
   constructor(batches: Buffer) {
     this.#batches = batches;
@@ -24,13 +24,13 @@ export class TransactionBatches {
       if (batchHeader.isControl(batches, at)) {
         this.#lastMarkers.set(producerId, batchHeader.baseOffset(batches, at));
         this.#open.delete(producerId);
-      } else this.#open.add(producerId);
+      } else this.#open.set(producerId, batchHeader.baseOffset(batches, at));
     }
   }
 
-  /** Whether a transaction continues past these batches, so that only the leader knows its outcome. */
-  get isOpen(): boolean {
-    return this.#open.size > 0;
+  /** The offset of the last batch of each transaction that continues past these batches. */
+  get openOffsets(): readonly number[] {
+    return [...this.#open.values()];
   }
 
   /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { existsSync, globSync } from 'node:fs';
+import { cpSync, existsSync, globSync } from 'node:fs';
 import { test } from 'node:test';
-import { deleteTopics, sendRecords } from '../../../src/client/index.ts';
+import { changeSettings, deleteTopics, Fetcher, sendRecords } from '../../../src/client/index.ts';
 import { resolveRange, type ScanHit, Scanner, type ScanRange } from '../../../src/web/scan/index.ts';
 import { eventually } from '../../support/patience.ts';
 import { withFolder } from '../../support/process.ts';
@@ -95,6 +95,39 @@ test('a scan during compaction finds the newest record of each key, and none of 
     }
     assert.ok(isCompacted, 'the topic was compacted');
     producer.close();
+  });
+});
+
+test('a scan of files that are compacted less than the leader finds no aborted records', async () => {
+  await withFolder(async (folder) => {
+    const topic = 'prices';
+    await using disk = await startDiskServer(`${folder}/leader`, {
+      settings,
+      topics: [{ name: topic, partitions: 1 }],
+    });
+    const { services } = disk;
+    const writer = new Writer(disk, topic);
+    const producer = await TransactionalClient.start(disk.server.kafka.port, 'aborts', 2);
+    for (const key of names('first', 100)) await writer.write([key]);
+    // The transaction goes on in the next segment.
+    for (const key of names('aborted', 12))
+      assert.equal(await producer.produce(topic, 0, PADDING.repeat(50), { key }), 0);
+    assert.equal(await producer.end(false), 0);
+    producer.close();
+    for (let round = 0; round < 5; round++) await writer.write(names(`later${round}-`, 250));
+    await eventually(() => globSync(`${folder}/leader/${topic}-0/*.log`).length > 2, 'three segments');
+    cpSync(`${folder}/leader/${topic}-0`, `${folder}/follower/${topic}-0`, { recursive: true });
+    await changeSettings(services.kafka, { resourceType: 2, resourceName: topic }, [['cleanup.policy', 'compact']], []);
+    const fetcher = new Fetcher(services.kafka, { readUncommitted: false });
+    const isForgotten = async (): Promise<boolean> => {
+      await writer.write(names(`more${writer.written.size}-`, 100));
+      return !(await fetcher.read({ topic, partition: 0, offset: 100 }, { maxBytes: 1 })).aborted?.length;
+    };
+    await eventually(isForgotten, 'the compaction');
+    const facts = { ...services.node.facts, dataDir: `${folder}/follower` };
+    const hits = await scanAll(new Scanner({ ...services, node: { ...services.node, facts } }), disk, topic, false);
+    writer.check(hits, false);
+    assert.equal(hits.length, writer.written.size);
   });
 });
 

@@ -9,7 +9,7 @@ import { SegmentFolder } from './segment-folder.ts';
 
 /** Size of a file read; small enough for the bytes to stay in the processor's cache. */
 const PIECE_BYTES = 512 * 1024;
-/** Larger read size for transactional data, since each piece costs a request to the leader. */
+/** Larger read size for transactional data, since each piece costs requests to the leader. */
 const TRANSACTIONS_PIECE_BYTES = 8 * 1024 * 1024;
 /**
  * Size of the first read from the leader, whose last batch is then located in the files. Larger without local files.
@@ -22,10 +22,12 @@ const RECORD_BYTES = 1_000;
 const LEADER_READ_BYTES_MAX = 1024 * 1024;
 /** Larger batches are read from the leader, which has its own limits. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024;
-/** After this many files in which a batch of the leader is not found, everything comes from the leader. */
+/** After this many files that differ from the leader's log, everything comes from the leader. */
 const MISSES_MAX = 8;
 /** Maximum number of consecutive empty reads; each waits half a second. */
 const EMPTY_READS_MAX = 30;
+
+type Aborted = readonly AbortedTransaction[] | undefined;
 
 /** Consecutive batches, without those that a consumer would not receive. */
 export interface Piece {
@@ -130,11 +132,10 @@ export class PartitionReader {
         this.#position += span.sizeBytes;
         if (!this.#reusesBuffers) this.#buffer = undefined;
         this.#offset = span.nextOffset;
-        const lastOffset = batchHeader.baseOffset(batches, span.lastAt);
-        const piece = await this.#piece(batches, span.attributes, () => this.#abortedAt(lastOffset));
-        // When compaction has replaced the file, the leader may have forgotten transactions whose records were removed.
-        if ((span.attributes & TRANSACTION_BITS) === 0 || file.isCurrent) return piece;
+        const piece = await this.#piece(batches, span.attributes, (offsets) => this.#abortedAt(offsets));
+        if (piece !== undefined) return piece;
         this.#offset = from;
+        this.#misses++;
         break;
       }
       if (span.end === 'offset' && to === this.#toOffset) this.#offset = to;
@@ -194,11 +195,12 @@ export class PartitionReader {
     this.#leaderBytes = FIRST_READ_BYTES;
   }
 
+  /** Undefined if the outcome of a transaction is unknown. */
   async #piece(
     batches: Buffer,
     attributes: number,
-    findAborted: () => readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]>,
-  ): Promise<Piece> {
+    findAborted: (openOffsets: readonly number[]) => Aborted | Promise<Aborted>,
+  ): Promise<Piece | undefined> {
     const common = { attributes, sizeBytes: batches.length, nextOffset: this.#offset };
     if ((attributes & TRANSACTION_BITS) === 0) return { ...common, views: [batches] };
     if (this.#pieceBytes < TRANSACTIONS_PIECE_BYTES) {
@@ -208,13 +210,23 @@ export class PartitionReader {
     }
     const found = new TransactionBatches(batches);
     if (this.#readUncommitted) return { ...common, views: found.visible(undefined) };
-    return { ...common, views: found.visible(found.isOpen ? await findAborted() : []) };
+    const aborted = await findAborted(found.openOffsets);
+    return aborted && { ...common, views: found.visible(aborted) };
   }
 
-  /** The aborted transactions that were open at this offset. */
-  async #abortedAt(offset: number): Promise<readonly AbortedTransaction[]> {
-    const { aborted = [], logStartOffset } = await this.#leader.read(offset, 1);
-    this.#logStartOffset = Math.max(this.#logStartOffset, logStartOffset);
-    return aborted;
+  /**
+   * The aborted transactions with a batch at one of these offsets. Undefined if the leader lacks the records of one:
+   * it forgets an aborted transaction when its compaction removes them.
+   */
+  async #abortedAt(offsets: readonly number[]): Promise<Aborted> {
+    const all: AbortedTransaction[] = [];
+    for (const offset of offsets) {
+      const { bytes, aborted = [], logStartOffset } = await this.#leader.read(offset, 1);
+      this.#logStartOffset = Math.max(this.#logStartOffset, logStartOffset);
+      const isThere = bytes.length > 0 && batchHeader.baseOffset(bytes, 0) === offset;
+      if (!isThere || batchHeader.recordsCount(bytes, 0) === 0) return undefined;
+      for (const transaction of aborted) all.push(transaction);
+    }
+    return all;
   }
 }

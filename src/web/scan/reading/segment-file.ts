@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, openSync, read, readSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, read, readSync } from 'node:fs';
 
 const INDEX_ENTRY_BYTES = 8;
 
@@ -40,7 +40,6 @@ export class SegmentFile {
   readonly endOffset: number;
   readonly sizeBytes: number;
   readonly #path: string;
-  readonly #inode: number;
   readonly #descriptor: number;
   readonly #read: ReadFile;
 
@@ -51,14 +50,7 @@ export class SegmentFile {
     this.#read = read;
     this.#path = path;
     this.#descriptor = openSync(path, 'r');
-    const { size, ino } = fstatSync(this.#descriptor);
-    this.sizeBytes = size;
-    this.#inode = ino;
-  }
-
-  /** Whether the server has neither removed nor replaced the file. */
-  get isCurrent(): boolean {
-    return statSync(this.#path, { throwIfNoEntry: false })?.ino === this.#inode;
+    this.sizeBytes = fstatSync(this.#descriptor).size;
   }
 
   /**
