@@ -249,7 +249,8 @@ export class SimulatedDisk {
   }
 
   rename(from: string, to: string): void {
-    assert(this.#seen.has(from) || this.names(from).length > 0, `only what is there is renamed: ${from}`);
+    const isThere = this.#folders.has(from) || this.#seen.has(from) || this.names(from).length > 0;
+    assert(isThere, `only what is there is renamed: ${from}`);
     if (this.#folders.delete(from)) this.#folders.add(to);
     this.#change(parentOf(to), { kind: 'rename', from, to });
   }
