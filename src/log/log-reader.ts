@@ -1,55 +1,36 @@
-import { assert, type Clock, type Logger } from '../base/index.ts';
+import { assert, type Clock } from '../base/index.ts';
 import { batchHeader, buildEmptyBatch } from '../protocol/index.ts';
 import type { Index, Term } from '../raft/index.ts';
-import { isStillDamaged } from './damage/damage-survey.ts';
-import { KnownDamage } from './damage/known-damage.ts';
-import { DamagedRecordsError, type OffsetRange } from './damage/types.ts';
-import type { DamageReports } from './damage-reports.ts';
-import { DiskError } from './disk/disk.ts';
+import type { OffsetRange } from './damage/types.ts';
 import { READ_BYTES_MAX } from './disk/read-buffers.ts';
 import type { EntryLog } from './entries/entry-log.ts';
-import { toLogError } from './errors.ts';
-import type { LogManagerOptions } from './options.ts';
 import type { EntriesRead } from './raft-log-storage.ts';
 import type { AbortedTransaction, EpochEnd, LogRead, LogReadRequest, TimestampOffset } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
-import type { RemoteSegments } from './remote-segments.ts';
 import { EntryReader, type EntryReaderOptions } from './segment/entry-reader.ts';
-import type { Segment } from './segment/segment.ts';
-import { verifySegment } from './segment/segment-check.ts';
-import type { Chunk } from './segment/segment-chunk.ts';
-import { completeIndex } from './segment/segment-files.ts';
-import { type IntactPart, SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
+import type { SegmentReaderOptions } from './segment/segment-reader.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
-import { walkBatches } from './segment/segment-walk.ts';
-import { movesToStore } from './segment/tiered-settings.ts';
 import { findMaxTimestamp, findTimestamp, type SearchedLog } from './segment/timestamp-search.ts';
+import type { SegmentAccess } from './segment-access.ts';
+import type { StoredRecords } from './stored-records.ts';
 import { holdEntries } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type Offset, type TimestampMs } from './types.ts';
 
-/** Each check reads up to a megabyte more than it covers, so copies are checked in larger steps. */
-const VERIFY_BYTES_MIN = 16 << 20;
-
-/** Only reads of `records` avoid known damage. */
-type Purpose = 'records' | 'scrub' | 'other';
-
-/** The start of a batch in a segment. */
-export interface BatchPlace {
-  readonly position: number;
-  readonly offset: Offset;
-}
-
 export interface LogReaderOptions extends EntryReaderOptions, SegmentReaderOptions {
   readonly clock: Clock;
-  readonly logger: Logger;
-  readonly damage: DamageReports;
-  /** See LogManagerOptions. */
-  readonly openRemote: LogManagerOptions['openRemote'];
+}
+
+/** The parts of the log that is read. */
+interface ReadLog {
+  readonly entryLog: EntryLog;
+  readonly segments: SegmentSet;
+  readonly access: SegmentAccess;
+  readonly stored: StoredRecords;
 }
 
 /**
  * Reads a log: from the memory tail if the entries are there, else from segments, and what is older than these from
- * remote segments. Every batch from a segment is checked. Damage fails only the reads that need the damaged batches.
+ * remote segments.
  */
 export class LogReader {
   /** Duration of the newest read that was not served from memory; -1 if there was none. */
@@ -57,57 +38,25 @@ export class LogReader {
   readonly #options: LogReaderOptions;
   readonly #entryLog: EntryLog;
   readonly #segments: SegmentSet;
-  readonly #expireBefore: (offset: Offset) => Promise<void>;
-  /** These two remember positions of sequential readers. Most logs are only read from memory. */
-  #segmentReader: SegmentReader | undefined;
+  readonly #access: SegmentAccess;
+  readonly #stored: StoredRecords;
+  /** Remembers the positions of sequential readers. Most logs are only read from memory. */
   #entryReader: EntryReader | undefined;
-  #damage: KnownDamage | undefined;
-  /** The end of the last damaged segment that was left to the object store. */
-  #leftTo: Offset = 0;
-  #remote: RemoteSegments | undefined;
-  /** The local start when `#remote` was opened. */
-  #remoteTo: Offset = 0;
-  #attachedManifest: string | undefined;
-  /** The end of the uploads that were found in this node's store. */
-  #foundTo: Offset = 0;
-  #storeLacks = false;
 
-  constructor(
-    options: LogReaderOptions,
-    entryLog: EntryLog,
-    segments: SegmentSet,
-    expireBefore: (offset: Offset) => Promise<void>,
-  ) {
+  constructor(options: LogReaderOptions, { entryLog, segments, access, stored }: ReadLog) {
     this.#options = options;
-    this.#expireBefore = expireBefore;
     this.#entryLog = entryLog;
     this.#segments = segments;
-  }
-
-  get damage(): KnownDamage {
-    this.#damage ??= new KnownDamage(this.#options, this.#entryLog, this.#segments);
-    return this.#damage;
+    this.#access = access;
+    this.#stored = stored;
   }
 
   // --- records by offset ---
 
-  /**
-   * First offset that can be read. The same on all replicas of a tiered partition, even if they keep different
-   * segments.
-   */
-  get startOffset(): Offset {
-    const { startOffset, deletedOffset } = this.#segments;
-    const { head, beginAt } = this.#entryLog.state.remote;
-    if (head === undefined) return startOffset;
-    // Records between the copies and the local ones are missing, and not because the log never had them.
-    if (startOffset > head.endOffset && startOffset > beginAt) return startOffset;
-    return Math.max(head.startOffset, deletedOffset);
-  }
-
   /** See PartitionLog.prepareRead. */
   prepare(offset: Offset, bytesMax: number): Promise<void> | undefined {
-    if (offset >= this.#copiedTo || offset < this.startOffset) return undefined;
-    return this.#openRemote()?.prepare(offset, bytesMax);
+    if (offset >= this.#stored.endOffset || offset < this.#stored.logStartOffset) return undefined;
+    return this.#stored.open()?.prepare(offset, bytesMax);
   }
 
   /** See RecordLog. */
@@ -130,39 +79,23 @@ export class LogReader {
   }
 
   async #readDisk(request: LogReadRequest): Promise<LogRead> {
-    const read = await this.#stable(() => this.#readSegments(request), 'records');
+    const read = await this.#access.guard(() => this.#readSegments(request), 'records');
     // The log start has moved since the read was requested.
     return read ?? (await this.#readRemote(request));
   }
 
   /** Undefined if the offset is below the local start. */
   async #readSegments(request: LogReadRequest, startOffset = this.#segments.startOffset): Promise<LogRead | undefined> {
-    const { all, settings } = this.#segments;
+    const { all } = this.#segments;
     if (request.offset < startOffset) return undefined;
     // Behind a gap, the next segment may have only Raft's own entries.
     const segment = all.find(({ nextOffset, sizeBytes }) => nextOffset > request.offset && sizeBytes > 0);
     if (segment === undefined) return this.#readTail(request);
     const { clock } = this.#options;
     const startedMs = clock.monotonicMs();
-    this.#segmentReader ??= new SegmentReader(this.#options);
-    const part = this.#damage?.of(segment) && (await this.#intactPart(segment, request.offset));
-    const read = await this.#segmentReader.read(segment, request, settings.indexIntervalBytes, part);
+    const read = await this.#access.readRecords(segment, request);
     this.lastReadMs = clock.monotonicMs() - startedMs;
     return orGap(request, read);
-  }
-
-  /** Throws DamagedRecordsError if the offset is in a damaged range. */
-  async #intactPart(segment: Segment, offset: Offset): Promise<IntactPart | undefined> {
-    const { ranges, cause, message } = this.damage.of(segment)!;
-    const next = ranges.find(({ toOffset }) => toOffset > offset);
-    if (next === undefined || next.fromOffset > offset) {
-      const from = ranges.findLast(({ toOffset }) => toOffset <= offset)?.toPosition ?? 0;
-      return { from, to: next?.fromPosition ?? Number.POSITIVE_INFINITY };
-    }
-    if (await isStillDamaged(this.#options.files, segment, next)) throw new DamagedRecordsError(message);
-    await this.damage.survey(segment, cause);
-    this.#throwIfGone(segment);
-    return this.damage.of(segment) && (await this.#intactPart(segment, offset));
   }
 
   /** See LogDamage.supply. A segment is repaired as a whole, so this includes its batches below the log start. */
@@ -171,8 +104,8 @@ export class LogReader {
     const request = { offset, endOffset, bytesMax: READ_BYTES_MAX, atLeastOneBatch: true };
     const segments = this.#segments;
     const readFiles = () => this.#readSegments(request, segments.all[0]?.baseOffset ?? segments.startOffset);
-    let read = offset < this.#entryLog.flushedOffset ? await this.#stable(readFiles, 'records') : undefined;
-    if (read === undefined && offset >= this.startOffset) {
+    let read = offset < this.#entryLog.flushedOffset ? await this.#access.guard(readFiles, 'records') : undefined;
+    if (read === undefined && offset >= this.#stored.logStartOffset) {
       await this.prepare(offset, READ_BYTES_MAX);
       read = await this.read(request);
     }
@@ -189,8 +122,8 @@ export class LogReader {
     let read: LogRead | undefined;
     if (tail.first !== undefined && tail.first.baseOffset <= offset) read = tail.read(request);
     else if (head !== undefined && head.startOffset <= offset && offset < head.endOffset) {
-      await this.#remoteSegments().prepare(offset, READ_BYTES_MAX);
-      read = await this.#remoteSegments().read(request, head.endOffset);
+      await this.#stored.segments.prepare(offset, READ_BYTES_MAX);
+      read = await this.#stored.segments.read(request, head.endOffset);
       if (read.nextOffset <= offset) {
         read.release();
         throw new LogError('busy', `${this.#entryLog.name}: the object store is slow; try again`);
@@ -203,14 +136,14 @@ export class LogReader {
 
   #readRemote(request: LogReadRequest): LogRead | Promise<LogRead> {
     const { offset, endOffset } = request;
-    if (offset < this.startOffset || offset >= this.#segments.startOffset) throw this.#outside(offset);
+    if (offset < this.#stored.logStartOffset || offset >= this.#segments.startOffset) throw this.#outside(offset);
     if (offset >= endOffset) return emptyRead(offset);
-    if (offset >= this.#copiedTo) {
+    if (offset >= this.#stored.endOffset) {
       // The offsets from there to the local records were lost with an earlier log.
       const next = this.#segments.startOffset;
       return next >= endOffset ? gapRead(offset, endOffset) : this.read({ ...request, offset: next });
     }
-    const read = this.#remoteSegments().read(request, this.#copiedTo);
+    const read = this.#stored.segments.read(request, this.#stored.endOffset);
     return read instanceof Promise ? read.then((found) => this.#orNext(request, found)) : this.#orNext(request, read);
   }
 
@@ -238,19 +171,21 @@ export class LogReader {
   }
 
   #outside(offset: Offset): LogError {
-    return this.#outOfRange(`offset ${offset} is not in [${this.startOffset}, ${this.#entryLog.logEndOffset}]`);
+    return this.#outOfRange(
+      `offset ${offset} is not in [${this.#stored.logStartOffset}, ${this.#entryLog.logEndOffset}]`,
+    );
   }
 
   /** See RecordLog. `from`: the log start, which may be ahead of that of the segments. */
   offsetForTimestamp(timestamp: TimestampMs, from: Offset, endOffset: Offset): Promise<TimestampOffset | undefined> {
     return this.#inBothTiers(async () => {
-      const to = Math.min(endOffset, this.#copiedTo);
-      const older = this.hasOlder
-        ? await this.#remoteSegments().offsetForTimestamp(timestamp, Math.max(from, this.startOffset), to)
+      const to = Math.min(endOffset, this.#stored.endOffset);
+      const older = this.#stored.hasOlder
+        ? await this.#stored.segments.offsetForTimestamp(timestamp, Math.max(from, this.#stored.logStartOffset), to)
         : undefined;
       return (
         older ??
-        (await this.#stable(() => findTimestamp(this.#options.files, this.#searched(from), timestamp, endOffset)))
+        (await this.#access.guard(() => findTimestamp(this.#options.files, this.#searched(from), timestamp, endOffset)))
       );
     });
   }
@@ -258,13 +193,18 @@ export class LogReader {
   /** See RecordLog. */
   maxTimestamp(from: Offset, endOffset: Offset): Promise<TimestampOffset | undefined> {
     return this.#inBothTiers(async () => {
-      const to = Math.min(endOffset, this.#copiedTo);
-      const local = await this.#stable(() => findMaxTimestamp(this.#options.files, this.#searched(from), endOffset));
-      if (!this.hasOlder) return local;
+      const to = Math.min(endOffset, this.#stored.endOffset);
+      const local = await this.#access.guard(() =>
+        findMaxTimestamp(this.#options.files, this.#searched(from), endOffset),
+      );
+      if (!this.#stored.hasOlder) return local;
       // If two records have the same timestamp, the earlier one is returned.
       return (
-        (await this.#remoteSegments().maxTimestamp(Math.max(from, this.startOffset), to, local?.timestamp ?? 0)) ??
-        local
+        (await this.#stored.segments.maxTimestamp(
+          Math.max(from, this.#stored.logStartOffset),
+          to,
+          local?.timestamp ?? 0,
+        )) ?? local
       );
     });
   }
@@ -273,9 +213,9 @@ export class LogReader {
   async #inBothTiers<Found>(search: () => Promise<Found>): Promise<Found> {
     for (;;) {
       this.#entryLog.throwIfFailed();
-      const copiedTo = this.#copiedTo;
+      const copiedTo = this.#stored.endOffset;
       const found = await search();
-      if (this.#copiedTo === copiedTo) return found;
+      if (this.#stored.endOffset === copiedTo) return found;
     }
   }
 
@@ -289,7 +229,7 @@ export class LogReader {
     // Records that were deleted before their upload lie between the copies and the first local epoch.
     const end = endOfRemoteEpoch(head, leaderEpoch, Math.max(head.endOffset, terms.starts[0]!.startOffset));
     // Their epochs are unknown. An older one in the answer would tell a consumer that has read them that its log diverges.
-    return end.leaderEpoch < leaderEpoch && end.endOffset <= this.startOffset ? known : end;
+    return end.leaderEpoch < leaderEpoch && end.endOffset <= this.#stored.logStartOffset ? known : end;
   }
 
   /** See RecordLog. */
@@ -298,56 +238,8 @@ export class LogReader {
     to: Offset,
   ): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]> {
     const local = this.#entryLog.state.transactions.abortedIn(from, to);
-    if (!this.hasOlder || from >= this.#segments.startOffset) return local;
-    return this.#remoteSegments()
-      .abortedTransactions(from, to)
-      .then((older) => joinAborted(older, local));
-  }
-
-  /**
-   * Whether this node's object store lacks the uploads before `offset`, as with a folder that the nodes do not share.
-   * While the store does not answer, its last answer holds, so that a full disk can still be freed.
-   */
-  async storeLacks(offset: Offset): Promise<boolean> {
-    const { head } = this.#entryLog.state.remote;
-    if (head === undefined || head.manifest === '' || offset <= this.#foundTo) return false;
-    const remote = this.#openRemote();
-    if (remote === undefined) return true;
-    const isPresent = await remote.isPresent?.(head.manifest);
-    if (isPresent === true) this.#foundTo = head.endOffset;
-    if (isPresent !== undefined) this.#storeLacks = !isPresent;
-    return this.#storeLacks;
-  }
-
-  /** Whether there are records that only the object store has. */
-  get hasOlder(): boolean {
-    return this.startOffset < this.#copiedTo;
-  }
-
-  /** End of the records that must be read from the object store. */
-  get #copiedTo(): Offset {
-    return Math.min(this.#entryLog.state.remote.head?.endOffset ?? 0, this.#segments.startOffset);
-  }
-
-  #openRemote(): RemoteSegments | undefined {
-    const { remote } = this.#entryLog.state;
-    // Otherwise the remote reader would combine the manifest that it knows with a newer one, which may lack the
-    // tombstones for its values.
-    const { startOffset } = this.#segments;
-    // The source of an attached topic compacts the stored records without adding any.
-    const attached = remote.head?.endOffset === remote.head?.beginAt ? remote.head?.manifest : undefined;
-    if (this.#remoteTo !== startOffset || this.#attachedManifest !== attached) this.#remote = undefined;
-    this.#remoteTo = startOffset;
-    this.#attachedManifest = attached;
-    this.#remote ??= this.#options.openRemote?.(this.#entryLog.id, () => remote.head!);
-    return this.#remote;
-  }
-
-  #remoteSegments(): RemoteSegments {
-    const opened = this.#openRemote();
-    if (opened !== undefined) return opened;
-    const what = `records before offset ${this.#segments.startOffset} are in an object store`;
-    throw new LogError('busy', `${this.#entryLog.name}: ${what}, and this node has none in its settings`);
+    if (!this.#stored.hasOlder || from >= this.#segments.startOffset) return local;
+    return this.#stored.segments.abortedTransactions(from, to).then((older) => joinAborted(older, local));
   }
 
   #searched(from: Offset): SearchedLog {
@@ -372,7 +264,7 @@ export class LogReader {
       const entries = tail.entries(from, end, bytesMax);
       return { entries, release: holdEntries(entries) ?? releaseNothing };
     }
-    return this.#stable(() => this.#segmentEntries(from, end, bytesMax));
+    return this.#access.guard(() => this.#segmentEntries(from, end, bytesMax));
   }
 
   async #segmentEntries(from: Index, to: Index, bytesMax: number): Promise<EntriesRead> {
@@ -386,166 +278,6 @@ export class LogReader {
     return await this.#entryReader.read(segment, { from, to, bytesMax, termAt, indexIntervalBytes });
   }
 
-  // --- segments as files ---
-
-  /**
-   * For copies of [from, to) of a segment, which are read in pieces that ignore batches: returns a function that checks
-   * the batches up to a position, each of them once. Errors: LogError.
-   */
-  verifier(segment: Segment, from: number, to: number): (position: number) => Promise<unknown> {
-    let checked = Promise.resolve(from);
-    return (position) => {
-      checked = checked.then((at) =>
-        at >= position ? at : this.#verify(segment, at, to, Math.max(VERIFY_BYTES_MIN, position - at), 'other'),
-      );
-      return checked;
-    };
-  }
-
-  /** See PartitionLog. */
-  async verifySome(bytesMax: number, dueBeforeMs: TimestampMs): Promise<number> {
-    this.#entryLog.throwIfFailed();
-    const { all, startOffset } = this.#segments;
-    const segment = all.find(
-      (each) => each.checkedMs < dueBeforeMs && each.sizeBytes > 0 && each.nextOffset > startOffset,
-    );
-    if (segment === undefined) return 0;
-    const { checkedTo: from, sizeBytes } = segment;
-    const finish = (): void => {
-      segment.checkedTo = 0;
-      segment.checkedMs = Math.max(dueBeforeMs, this.#options.clock.wallMs());
-    };
-    try {
-      const to = await this.#verify(segment, from, sizeBytes, bytesMax, 'scrub');
-      segment.checkedTo = to;
-      if (to < sizeBytes) return to - from;
-      finish();
-      const known = this.#damage?.of(segment);
-      if (known !== undefined) await this.#stable(() => this.damage.survey(segment, known.cause));
-      return to - from;
-    } catch (error) {
-      // The survey has read all of it.
-      if (error instanceof DamagedRecordsError) finish();
-      // Due again in the next round, so that it does not hide the segments behind it.
-      else if (error instanceof LogError && error.reason === 'io-error') segment.checkedMs = dueBeforeMs;
-      throw error;
-    }
-  }
-
-  #verify(segment: Segment, from: number, to: number, bytesMax: number, purpose: Purpose): Promise<number> {
-    return this.#stable(async () => {
-      this.#throwIfGone(segment);
-      return await verifySegment(this.#options.files, segment, from, to, bytesMax);
-    }, purpose);
-  }
-
-  /** The first batch of a segment that ends at or behind `offset`. Errors: LogError. */
-  placeOf(segment: Segment, offset: Offset): Promise<BatchPlace> {
-    if (offset <= segment.baseOffset) return Promise.resolve({ position: 0, offset: segment.baseOffset });
-    return this.#stable(async () => {
-      this.#throwIfGone(segment);
-      const { files } = this.#options;
-      const index = await completeIndex(files, segment, this.#segments.settings.indexIntervalBytes);
-      const start = index.placeForOffset(offset) ?? { position: 0, index: segment.firstIndex };
-      let found = { position: segment.sizeBytes, offset: segment.nextOffset };
-      await walkBatches(files, segment, start, segment.sizeBytes, ({ lastOffset, position, baseOffset }) => {
-        if (lastOffset < offset) return true;
-        found = { position, offset: baseOffset };
-        return false;
-      });
-      return found;
-    });
-  }
-
-  /** Reads up to READ_BYTES_MAX of a segment's file. Errors: LogError. */
-  readPiece(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
-    return this.#stable(async () => {
-      this.#throwIfGone(segment);
-      this.#segmentReader ??= new SegmentReader(this.#options);
-      return await this.#segmentReader.piece(segment, position, sizeBytes);
-    });
-  }
-
-  /**
-   * Throws if the segment is no longer in the log: a snapshot replaced the log, or the export was released, and
-   * compaction or retention removed the segment.
-   */
-  #throwIfGone(segment: Segment): void {
-    this.#entryLog.throwIfFailed();
-    if (!this.#segments.all.includes(segment)) throw new LogError('closed', `${segment.path} left the log`);
-  }
-
-  /** Runs a read of segments, again if they were replaced meanwhile, or once it is known where they are damaged. */
-  async #stable<T>(read: () => Promise<T>, purpose: Purpose = 'other'): Promise<T> {
-    const surveyed = new Set<Segment>();
-    for (;;) {
-      try {
-        return await this.#segments.reads.run(read);
-      } catch (error) {
-        this.#entryLog.throwIfRemoved();
-        const refusal = await this.#onError(error, purpose, surveyed);
-        if (refusal instanceof DamagedRecordsError && purpose !== 'scrub') this.damage.refusedReads++;
-        if (refusal !== undefined) throw refusal;
-      }
-    }
-  }
-
-  /** Returns the error for the reader; undefined if it is to read again. `surveyed`: for this read, so far. */
-  async #onError(error: unknown, purpose: Purpose, surveyed: Set<Segment>): Promise<LogError | undefined> {
-    const { name } = this.#entryLog;
-    const failure = isMissing(error) ? new LogError('damaged', error.message) : toLogError(error, name);
-    if (failure.reason !== 'damaged' || failure instanceof DamagedRecordsError) return failure;
-    const segment = this.#segments.namedIn(failure);
-    if (segment !== undefined && this.#startWithout(segment) !== undefined) {
-      const isMissingThere = await this.storeLacks(segment.nextOffset);
-      if (!this.#segments.all.includes(segment)) return new LogError('busy', failure.message);
-      const start = this.#startWithout(segment);
-      if (!isMissingThere && start !== undefined) return this.#leaveToStore(start, failure);
-    }
-    const known = segment && this.#damage?.of(segment);
-    const isSurveyed = segment !== undefined && surveyed.has(segment);
-    if (known !== undefined && (isSurveyed || purpose !== 'records')) return new DamagedRecordsError(known.message);
-    // The damage cannot be located, or the log cannot be continued.
-    if (segment === undefined || isSurveyed || (isMissing(error) && !segment.sealed)) {
-      this.#entryLog.fail(failure);
-      return failure;
-    }
-    surveyed.add(segment);
-    return await this.damage.survey(segment, failure.message).then(
-      () => undefined,
-      (cause: unknown) => toLogError(cause, name),
-    );
-  }
-
-  /** Lets the local log begin behind a damaged segment. Returns the error for the reader. */
-  #leaveToStore(start: Offset, { message }: LogError): LogError {
-    const { damage, logger } = this.#options;
-    const { id } = this.#entryLog;
-    const isOver = (): boolean => this.#entryLog.removed || start <= this.#segments.startOffset;
-    if (!isOver() && this.#leftTo !== start) {
-      this.#leftTo = start;
-      damage.found(id, 'unrepaired', message, () => isOver() && this.damage.list().length === 0);
-      logger.error({ topic: id.topic, partition: id.partition }, `${message}. The object store replaces it`);
-    }
-    // If the new start cannot be written, the next read tries again.
-    this.#expireBefore(start).then(
-      () => this.damage.list().length === 0 && damage.repaired(id, message),
-      () => {},
-    );
-    return new LogError('busy', `${message}; the object store replaces it`);
-  }
-
-  /** The local start at which the object store serves the records of the segment; undefined if it cannot. */
-  #startWithout(segment: Segment): Offset | undefined {
-    const { all, settings, compactedTo } = this.#segments;
-    const copiedTo = this.#entryLog.state.remote.head?.endOffset ?? 0;
-    if (this.#options.openRemote === undefined || !movesToStore(settings)) return undefined;
-    if (!segment.sealed || segment.nextOffset > copiedTo) return undefined;
-    const start = Math.min(copiedTo, all[all.indexOf(segment) + 1]?.baseOffset ?? this.#entryLog.flushedOffset);
-    // As for retention, the store must not replace only some of the compacted segments.
-    return start < compactedTo ? undefined : start;
-  }
-
   #outOfRange(what: string): LogError {
     return new LogError('offset-out-of-range', `${this.#entryLog.name}: ${what}`);
   }
@@ -556,11 +288,6 @@ function endOfRemoteEpoch({ epochs }: RemoteHead, leaderEpoch: LeaderEpoch, endO
   const at = epochs.findLastIndex(([epoch]) => epoch <= leaderEpoch);
   if (at === -1) return { leaderEpoch: -1, endOffset: -1 };
   return { leaderEpoch: epochs[at]![0], endOffset: epochs[at + 1]?.[1] ?? endOffset };
-}
-
-/** The file of a segment is missing, although the checkpoint says that it was written and synced. */
-function isMissing(error: unknown): error is DiskError {
-  return error instanceof DiskError && error.code === 'ENOENT';
 }
 
 /** `read` without the batches from `offset` on. */

@@ -21,6 +21,7 @@ import type {
 } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
 import { SegmentSet } from './segment/segment-set.ts';
+import { SegmentAccess } from './segment-access.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
 import { SegmentOwner } from './segment-owner.ts';
 import { LogSnapshots } from './snapshot/log-snapshots.ts';
@@ -28,19 +29,22 @@ import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
 import type { ProducerChanges } from './state/producer-table.ts';
 import { Retracking } from './state/retracking.ts';
+import { StoredRecords } from './stored-records.ts';
 import { MemoryTail } from './tail/memory-tail.ts';
 import { holdEntries, type TailEntry } from './tail/tail-entry.ts';
 import { type LeaderEpoch, LogError, type LogId, type LogSettings, type Offset, type TimestampMs } from './types.ts';
 
 /**
  * The log of a partition, on disk or in memory only (Kafka's UnifiedLog). Its parts do the work: `entryLog` appends and
- * commits, `segments` are the files, `owner` removes and replaces them, `reader` reads entries and files, `snapshots`
- * copies the log between nodes.
+ * commits, `segments` lists the files, `owner` removes and replaces them, `access` reads them, `stored` is the part in an
+ * object store, `reader` finds entries and records in all of these, and `snapshots` copies the log between nodes.
  */
 export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
   readonly owner: SegmentOwner;
+  readonly stored: StoredRecords;
+  readonly access: SegmentAccess;
   readonly reader: LogReader;
   readonly snapshots: LogSnapshots;
   lastCompactionMs = -1;
@@ -61,7 +65,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.#context = context;
     this.entryLog = new EntryLog(context, image, tail, state, this);
     this.owner = new SegmentOwner(context, this.entryLog, this.segments);
-    this.reader = new LogReader(context, this.entryLog, this.segments, (offset) => this.expireBefore(offset));
+    this.stored = new StoredRecords(context.openRemote, this.entryLog, this.segments);
+    this.access = new SegmentAccess(context, this);
+    this.reader = new LogReader(context, this);
     this.snapshots = new LogSnapshots(context, this);
   }
 
@@ -217,7 +223,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   // --- Kafka: records by offset ---
 
   get logStartOffset(): Offset {
-    return Math.max(this.reader.startOffset, this.committedStart?.offset ?? 0);
+    return Math.max(this.stored.logStartOffset, this.committedStart?.offset ?? 0);
   }
   get committedStart(): LogStart | undefined {
     const { state, commitIndex, committedOffset } = this.entryLog;
@@ -315,7 +321,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   verifySome(bytesMax: number, dueBeforeMs = 0): Promise<number> {
-    return this.reader.verifySome(bytesMax, dueBeforeMs);
+    return this.access.verifySome(bytesMax, dueBeforeMs);
   }
 
   get trackedEnd(): PartitionLog['trackedEnd'] {
@@ -391,7 +397,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   /** Whether the log begins with records that this node does not have. */
   get beginsInStore(): boolean {
-    return this.reader.hasOlder;
+    return this.stored.hasOlder;
   }
 
   closeDueSegments(): Promise<TimestampMs> {
@@ -409,7 +415,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   // --- changes that are durable before they take effect ---
 
   deleteRecordsBefore(offset: Offset): Promise<void> {
-    return this.#raiseStart(offset, this.reader.startOffset, true);
+    return this.#raiseStart(offset, this.stored.logStartOffset, true);
   }
 
   /** As `deleteRecordsBefore`, for retention, which applies to the segments of this node. */

@@ -135,8 +135,8 @@ describe('a log with copies in an object store', () => {
     await writer.append({ ...producer, baseSequence: 0, attributes: 0x10 });
     await writer.appendBatch(marker({ ...producer, baseOffset: 2 }, false));
     await log.closeSegment();
-    const placeOf = log.reader.placeOf.bind(log.reader);
-    t.mock.method(log.reader, 'placeOf', (...args: Parameters<typeof placeOf>) =>
+    const placeOf = log.access.placeOf.bind(log.access);
+    t.mock.method(log.access, 'placeOf', (...args: Parameters<typeof placeOf>) =>
       placeOf(...args).finally(() => log.expireBefore(3)),
     );
     const { segments, release } = await log.copySegments(1);

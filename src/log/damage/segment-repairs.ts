@@ -9,6 +9,7 @@ import type { Segment } from '../segment/segment.ts';
 import { checkReceivedSegment } from '../segment/segment-check.ts';
 import type { SegmentSet } from '../segment/segment-set.ts';
 import { type WalkedBatch, walkBatches } from '../segment/segment-walk.ts';
+import type { SegmentAccess } from '../segment-access.ts';
 import type { SegmentOwner } from '../segment-owner.ts';
 import { LogError } from '../types.ts';
 import { type DamagedRange, Remains } from './damage-survey.ts';
@@ -25,6 +26,7 @@ interface RepairedLog {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
   readonly owner: SegmentOwner;
+  readonly access: SegmentAccess;
   readonly reader: LogReader;
   closeSegment(): Promise<void>;
 }
@@ -51,11 +53,11 @@ export class SegmentRepairs implements LogDamage {
   }
 
   get refusedReads(): number {
-    return this.#log.reader.damage.refusedReads;
+    return this.#log.access.damage.refusedReads;
   }
 
   get #damaged(): readonly DamagedSegment[] {
-    return this.#log.reader.damage.list();
+    return this.#log.access.damage.list();
   }
 
   giveUp(): void {
@@ -76,22 +78,22 @@ export class SegmentRepairs implements LogDamage {
   }
 
   find(): Promise<readonly OffsetRange[]> {
-    const { reader } = this.#log;
+    const { access } = this.#log;
     return this.#guarded(async () => {
-      for (const { segment, cause } of this.#damaged) await reader.damage.survey(segment, cause);
+      for (const { segment, cause } of this.#damaged) await access.damage.survey(segment, cause);
       if (this.#damaged.length > 0) {
         // Transactions reach across segments, so their lost markers can only be placed with all damage nearby.
         const near = new Set(this.#damaged.map(({ segment }) => segment));
         for (const each of near) {
-          if (reader.damage.of(each) === undefined) await reader.damage.survey(each, `${each.path} is damaged`);
-          if (reader.damage.of(each) !== undefined)
+          if (access.damage.of(each) === undefined) await access.damage.survey(each, `${each.path} is damaged`);
+          if (access.damage.of(each) !== undefined)
             for (const other of around(this.#log.segments.all, each)) near.add(other);
         }
         return this.ranges;
       }
       this.#log.segments.markUnchecked();
       const dueBeforeMs = this.#context.clock.wallMs();
-      while ((await reader.verifySome(READ_BYTES_MAX, dueBeforeMs).catch(unlessDamagedRecords)) !== 0);
+      while ((await access.verifySome(READ_BYTES_MAX, dueBeforeMs).catch(unlessDamagedRecords)) !== 0);
       return this.ranges;
     });
   }
@@ -108,7 +110,7 @@ export class SegmentRepairs implements LogDamage {
         const placeholders = await this.#placeholdersFor(current);
         await this.#replace(current, (_range, at) => placeholders.of(at), placeholders.hasGaps);
         onSkipped(current.ranges.map(({ fromOffset, toOffset }) => ({ fromOffset, toOffset })));
-        this.#log.reader.damage.noteEnded(`${current.cause}. Skipped ${describeOffsets(current.ranges)} on request`);
+        this.#log.access.damage.noteEnded(`${current.cause}. Skipped ${describeOffsets(current.ranges)} on request`);
       }
     });
   }
@@ -124,7 +126,7 @@ export class SegmentRepairs implements LogDamage {
       const current = await this.#close(damaged);
       if (current === undefined) return true;
       await this.#replace(current, patch);
-      this.#log.reader.damage.noteEnded(`${current.cause}. Restored ${describeOffsets(current.ranges)} from a copy`);
+      this.#log.access.damage.noteEnded(`${current.cause}. Restored ${describeOffsets(current.ranges)} from a copy`);
       return true;
     } catch (error) {
       if (error instanceof NoSourceError) return false;
@@ -134,9 +136,9 @@ export class SegmentRepairs implements LogDamage {
 
   /** Closes the segment, and returns its damage as of now; undefined if it has none, or has left the log. */
   async #close({ segment, cause }: DamagedSegment): Promise<DamagedSegment | undefined> {
-    const { reader, segments } = this.#log;
+    const { access, segments } = this.#log;
     if (segments.open === segment) await this.#log.closeSegment();
-    await reader.damage.survey(segment, cause);
+    await access.damage.survey(segment, cause);
     return this.#damaged.find((each) => each.segment === segment);
   }
 
@@ -189,7 +191,7 @@ export class SegmentRepairs implements LogDamage {
   }
 
   async #placeholdersFor({ segment, ranges }: DamagedSegment): Promise<Placeholders> {
-    const { entryLog, segments, reader } = this.#log;
+    const { entryLog, segments, access } = this.#log;
     const markers = new LostMarkers(entryLog.state.transactions, ranges);
     const intact = new Map<Term, number>();
     const note = (isOwn: boolean, { bytes, baseOffset }: WalkedBatch): boolean => {
@@ -203,10 +205,10 @@ export class SegmentRepairs implements LogDamage {
     for (const each of around(segments.all, segment)) {
       // A neighbour may have damage that nobody has met yet.
       if (each !== segment)
-        await reader.damage.survey(each, reader.damage.of(each)?.cause ?? `${each.path} is damaged`);
+        await access.damage.survey(each, access.damage.of(each)?.cause ?? `${each.path} is damaged`);
       for (const { from, to } of intactParts(
         each,
-        each === segment ? ranges : (reader.damage.of(each)?.ranges ?? []),
+        each === segment ? ranges : (access.damage.of(each)?.ranges ?? []),
       )) {
         if (from === to) continue;
         const visit = (batch: WalkedBatch): boolean => note(each === segment, batch);

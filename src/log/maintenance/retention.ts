@@ -98,7 +98,7 @@ export class Retention {
     if (mayHaveToClose(log, basis.nowMs))
       await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
     const wanted = decideStart(log, basis, space.isShort).start;
-    const isMissing = reliesOnStore(log, wanted) && (await log.reader.storeLacks(wanted));
+    const isMissing = reliesOnStore(log, wanted) && (await log.stored.areMissing(wanted));
     // Settings and segments may have changed meanwhile.
     const { start, isFinal } = decideStart(log, basis, space.isShort);
     const startMax = isMissing ? startWithoutExpired(log) : wanted;

@@ -1,8 +1,8 @@
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
-import type { BatchPlace, LogReader } from '../log-reader.ts';
 import type { Pin } from '../segment/pins.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { Chunk } from '../segment/segment-chunk.ts';
+import type { BatchPlace, SegmentAccess } from '../segment-access.ts';
 import type { SegmentCopy } from '../segment-copies.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { Offset, TimestampMs } from '../types.ts';
@@ -16,7 +16,7 @@ export class CopiedSegment implements SegmentCopy {
   readonly maxTimestampOffset: Offset;
   readonly writtenMs: TimestampMs;
   readonly abortedTransactions: readonly AbortedRange[];
-  readonly #reader: LogReader;
+  readonly #access: SegmentAccess;
   readonly #pin: Pin;
   readonly #segment: Segment;
   readonly #start: number;
@@ -25,7 +25,7 @@ export class CopiedSegment implements SegmentCopy {
 
   /** Copies the batches from `start` to `end`. */
   constructor(
-    reader: LogReader,
+    access: SegmentAccess,
     pin: Pin,
     segment: Segment,
     start: BatchPlace,
@@ -39,24 +39,24 @@ export class CopiedSegment implements SegmentCopy {
     this.maxTimestampOffset = segment.maxTimestampOffset;
     this.writtenMs = segment.writtenMs;
     this.abortedTransactions = abortedTransactions;
-    this.#reader = reader;
+    this.#access = access;
     this.#pin = pin;
     this.#segment = segment;
     this.#start = start.position;
     this.#end = end;
-    this.#verifyTo = reader.verifier(segment, start.position, end.position);
+    this.#verifyTo = access.verifier(segment, start.position, end.position);
   }
 
   async from(offset: Offset): Promise<SegmentCopy> {
-    const start = await this.#reader.placeOf(this.#segment, offset);
+    const start = await this.#access.placeOf(this.#segment, offset);
     const aborted = this.abortedTransactions.filter(({ lastOffset }) => lastOffset >= start.offset);
-    return new CopiedSegment(this.#reader, this.#pin, this.#segment, start, this.#end, aborted);
+    return new CopiedSegment(this.#access, this.#pin, this.#segment, start, this.#end, aborted);
   }
 
   async read(position: number): Promise<Chunk> {
     const length = Math.min(READ_BYTES_MAX, this.sizeBytes - position);
     await this.#verifyTo(this.#start + position + length);
     this.#pin.progress();
-    return this.#reader.readPiece(this.#segment, this.#start + position, length);
+    return this.#access.readPiece(this.#segment, this.#start + position, length);
   }
 }

@@ -3,16 +3,17 @@ import type { HardState, Index } from '../../raft/index.ts';
 import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { toLogError } from '../errors.ts';
-import type { BatchPlace, LogReader } from '../log-reader.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
 import { removeFiles } from '../segment/segment-names.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
+import type { BatchPlace, SegmentAccess } from '../segment-access.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
 import type { SegmentOwner } from '../segment-owner.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
+import type { StoredRecords } from '../stored-records.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { CopiedSegment } from './copied-segment.ts';
 import { KeptFiles } from './kept-files.ts';
@@ -36,7 +37,8 @@ export interface SnapshottedLog {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
   readonly owner: SegmentOwner;
-  readonly reader: LogReader;
+  readonly access: SegmentAccess;
+  readonly stored: StoredRecords;
   facts(): LogFacts;
 }
 
@@ -70,7 +72,7 @@ export class LogSnapshots {
 
   /** See RaftLogStorage.exportSnapshot. */
   async export(): Promise<LogSnapshot> {
-    const { entryLog, owner, reader } = this.#log;
+    const { entryLog, owner, access } = this.#log;
     entryLog.throwIfFailed();
     const whole = owner.pin();
     try {
@@ -79,7 +81,7 @@ export class LogSnapshots {
       const encoded = await encodeManifest(manifest, this.#newSteps());
       // Otherwise one snapshot after another would keep expired segments for good.
       const pin = owner.pin(files[0]?.baseOffset ?? manifest.endOffset);
-      return new LogExport(reader, pin, manifest, files, encoded);
+      return new LogExport(access, pin, manifest, files, encoded);
     } catch (error) {
       throw toLogError(error, entryLog.name);
     } finally {
@@ -124,7 +126,7 @@ export class LogSnapshots {
 
   /** See PartitionLog.copySegments. */
   async copySegments(from: Offset, withOpen = false): Promise<SegmentCopies> {
-    const { entryLog, segments, owner, reader } = this.#log;
+    const { entryLog, segments, owner, access } = this.#log;
     entryLog.throwIfFailed();
     const pin = owner.pin(from);
     try {
@@ -134,10 +136,10 @@ export class LogSnapshots {
       if (withOpen || mayClose) await maintain(() => writer.flush(this.#log));
       const copies: SegmentCopy[] = [];
       for (const { segment, fromOffset, toOffset, whole, aborted } of this.#partsToCopy(from, withOpen)) {
-        const end = toOffset === whole.offset ? whole : await reader.placeOf(segment, toOffset);
-        const start = await reader.placeOf(segment, fromOffset);
+        const end = toOffset === whole.offset ? whole : await access.placeOf(segment, toOffset);
+        const start = await access.placeOf(segment, fromOffset);
         if (start.position >= end.position) break;
-        copies.push(new CopiedSegment(reader, pin, segment, start, end, aborted));
+        copies.push(new CopiedSegment(access, pin, segment, start, end, aborted));
       }
       return { segments: copies, release: pin.release };
     } catch (error) {
@@ -296,14 +298,14 @@ export class LogSnapshots {
     received: readonly Segment[],
     hardState: HardState | undefined,
   ): Promise<void> {
-    const { entryLog, segments, reader } = this.#log;
+    const { entryLog, segments, stored } = this.#log;
     entryLog.throwIfFailed();
     entryLog.isBeingReplaced = true;
     const own = {
       hardState: hardState ?? entryLog.hardState,
       logStartOffset: Math.min(
         segments.startOffset,
-        isNeededWhole(manifest) ? reader.startOffset : Number.POSITIVE_INFINITY,
+        isNeededWhole(manifest) ? stored.logStartOffset : Number.POSITIVE_INFINITY,
       ),
       installCount: number,
     };

@@ -76,8 +76,8 @@ export const restoreFindings: readonly Finding[] = [
     edits: [
       {
         file: 'src/log/snapshot/log-snapshots.ts',
-        from: 'new CopiedSegment(reader, pin, segment, start, end, aborted)',
-        to: 'new CopiedSegment(reader, pin, segment, start, end, entryLog.state.transactions.abortedRanges(start.offset, end.offset))',
+        from: 'new CopiedSegment(access, pin, segment, start, end, aborted)',
+        to: 'new CopiedSegment(access, pin, segment, start, end, entryLog.state.transactions.abortedRanges(start.offset, end.offset))',
       },
     ],
   },

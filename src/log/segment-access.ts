@@ -1,0 +1,258 @@
+import type { Clock, Logger } from '../base/index.ts';
+import { isStillDamaged } from './damage/damage-survey.ts';
+import { KnownDamage } from './damage/known-damage.ts';
+import { DamagedRecordsError } from './damage/types.ts';
+import type { DamageReports } from './damage-reports.ts';
+import { DiskError } from './disk/disk.ts';
+import type { EntryLog } from './entries/entry-log.ts';
+import { toLogError } from './errors.ts';
+import type { LogManagerOptions } from './options.ts';
+import type { LogRead, LogReadRequest } from './record-log.ts';
+import type { Segment } from './segment/segment.ts';
+import { verifySegment } from './segment/segment-check.ts';
+import type { Chunk } from './segment/segment-chunk.ts';
+import { completeIndex } from './segment/segment-files.ts';
+import { type IntactPart, SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
+import type { SegmentSet } from './segment/segment-set.ts';
+import { walkBatches } from './segment/segment-walk.ts';
+import { movesToStore } from './segment/tiered-settings.ts';
+import type { StoredRecords } from './stored-records.ts';
+import { LogError, type Offset, type TimestampMs } from './types.ts';
+
+/** Each check reads up to a megabyte more than it covers, so copies are checked in larger steps. */
+const VERIFY_BYTES_MIN = 16 << 20;
+
+/** Only reads of `records` avoid known damage. */
+type Purpose = 'records' | 'scrub' | 'other';
+
+/** The start of a batch in a segment. */
+export interface BatchPlace {
+  readonly position: number;
+  readonly offset: Offset;
+}
+
+export interface SegmentAccessOptions extends SegmentReaderOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly damage: DamageReports;
+  /** See LogManagerOptions. */
+  readonly openRemote: LogManagerOptions['openRemote'];
+}
+
+/** The parts of the log whose segments are read. */
+interface AccessedLog {
+  readonly entryLog: EntryLog;
+  readonly segments: SegmentSet;
+  readonly stored: StoredRecords;
+  expireBefore(offset: Offset): Promise<void>;
+}
+
+/** Reads the segment files of a log. Every batch is checked, and damage fails only the reads that need these batches. */
+export class SegmentAccess {
+  readonly #options: SegmentAccessOptions;
+  readonly #log: AccessedLog;
+  readonly #entryLog: EntryLog;
+  readonly #segments: SegmentSet;
+  /** Remembers the positions of sequential readers. Most logs are only read from memory. */
+  #segmentReader: SegmentReader | undefined;
+  #damage: KnownDamage | undefined;
+  /** The end of the last damaged segment that was left to the object store. */
+  #leftTo: Offset = 0;
+
+  constructor(options: SegmentAccessOptions, log: AccessedLog) {
+    this.#options = options;
+    this.#log = log;
+    this.#entryLog = log.entryLog;
+    this.#segments = log.segments;
+  }
+
+  get damage(): KnownDamage {
+    this.#damage ??= new KnownDamage(this.#options, this.#entryLog, this.#segments);
+    return this.#damage;
+  }
+
+  /** Reads within `guard`, and avoids known damage. */
+  async readRecords(segment: Segment, request: LogReadRequest): Promise<LogRead> {
+    const { indexIntervalBytes } = this.#segments.settings;
+    this.#segmentReader ??= new SegmentReader(this.#options);
+    const part = this.#damage?.of(segment) && (await this.#intactPart(segment, request.offset));
+    return await this.#segmentReader.read(segment, request, indexIntervalBytes, part);
+  }
+
+  /** Throws DamagedRecordsError if the offset is in a damaged range. */
+  async #intactPart(segment: Segment, offset: Offset): Promise<IntactPart | undefined> {
+    const { ranges, cause, message } = this.damage.of(segment)!;
+    const next = ranges.find(({ toOffset }) => toOffset > offset);
+    if (next === undefined || next.fromOffset > offset) {
+      const from = ranges.findLast(({ toOffset }) => toOffset <= offset)?.toPosition ?? 0;
+      return { from, to: next?.fromPosition ?? Number.POSITIVE_INFINITY };
+    }
+    if (await isStillDamaged(this.#options.files, segment, next)) throw new DamagedRecordsError(message);
+    await this.damage.survey(segment, cause);
+    this.#throwIfGone(segment);
+    return this.damage.of(segment) && (await this.#intactPart(segment, offset));
+  }
+
+  /**
+   * For copies of [from, to) of a segment, which are read in pieces that ignore batches: returns a function that checks
+   * the batches up to a position, each of them once. Errors: LogError.
+   */
+  verifier(segment: Segment, from: number, to: number): (position: number) => Promise<unknown> {
+    let checked = Promise.resolve(from);
+    return (position) => {
+      checked = checked.then((at) =>
+        at >= position ? at : this.#verify(segment, at, to, Math.max(VERIFY_BYTES_MIN, position - at), 'other'),
+      );
+      return checked;
+    };
+  }
+
+  /** See PartitionLog. */
+  async verifySome(bytesMax: number, dueBeforeMs: TimestampMs): Promise<number> {
+    this.#entryLog.throwIfFailed();
+    const { all, startOffset } = this.#segments;
+    const segment = all.find(
+      (each) => each.checkedMs < dueBeforeMs && each.sizeBytes > 0 && each.nextOffset > startOffset,
+    );
+    if (segment === undefined) return 0;
+    const { checkedTo: from, sizeBytes } = segment;
+    const finish = (): void => {
+      segment.checkedTo = 0;
+      segment.checkedMs = Math.max(dueBeforeMs, this.#options.clock.wallMs());
+    };
+    try {
+      const to = await this.#verify(segment, from, sizeBytes, bytesMax, 'scrub');
+      segment.checkedTo = to;
+      if (to < sizeBytes) return to - from;
+      finish();
+      const known = this.#damage?.of(segment);
+      if (known !== undefined) await this.guard(() => this.damage.survey(segment, known.cause));
+      return to - from;
+    } catch (error) {
+      // The survey has read all of it.
+      if (error instanceof DamagedRecordsError) finish();
+      // Due again in the next round, so that it does not hide the segments behind it.
+      else if (error instanceof LogError && error.reason === 'io-error') segment.checkedMs = dueBeforeMs;
+      throw error;
+    }
+  }
+
+  #verify(segment: Segment, from: number, to: number, bytesMax: number, purpose: Purpose): Promise<number> {
+    return this.guard(async () => {
+      this.#throwIfGone(segment);
+      return await verifySegment(this.#options.files, segment, from, to, bytesMax);
+    }, purpose);
+  }
+
+  /** The first batch of a segment that ends at or behind `offset`. Errors: LogError. */
+  placeOf(segment: Segment, offset: Offset): Promise<BatchPlace> {
+    if (offset <= segment.baseOffset) return Promise.resolve({ position: 0, offset: segment.baseOffset });
+    return this.guard(async () => {
+      this.#throwIfGone(segment);
+      const { files } = this.#options;
+      const index = await completeIndex(files, segment, this.#segments.settings.indexIntervalBytes);
+      const start = index.placeForOffset(offset) ?? { position: 0, index: segment.firstIndex };
+      let found = { position: segment.sizeBytes, offset: segment.nextOffset };
+      await walkBatches(files, segment, start, segment.sizeBytes, ({ lastOffset, position, baseOffset }) => {
+        if (lastOffset < offset) return true;
+        found = { position, offset: baseOffset };
+        return false;
+      });
+      return found;
+    });
+  }
+
+  /** Reads up to READ_BYTES_MAX of a segment's file. Errors: LogError. */
+  readPiece(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
+    return this.guard(async () => {
+      this.#throwIfGone(segment);
+      this.#segmentReader ??= new SegmentReader(this.#options);
+      return await this.#segmentReader.piece(segment, position, sizeBytes);
+    });
+  }
+
+  /**
+   * Throws if the segment is no longer in the log: a snapshot replaced the log, or the export was released, and
+   * compaction or retention removed the segment.
+   */
+  #throwIfGone(segment: Segment): void {
+    this.#entryLog.throwIfFailed();
+    if (!this.#segments.all.includes(segment)) throw new LogError('closed', `${segment.path} left the log`);
+  }
+
+  /** Runs a read of segments, again if they were replaced meanwhile, or once it is known where they are damaged. */
+  async guard<T>(read: () => Promise<T>, purpose: Purpose = 'other'): Promise<T> {
+    const surveyed = new Set<Segment>();
+    for (;;) {
+      try {
+        return await this.#segments.reads.run(read);
+      } catch (error) {
+        this.#entryLog.throwIfRemoved();
+        const refusal = await this.#onError(error, purpose, surveyed);
+        if (refusal instanceof DamagedRecordsError && purpose !== 'scrub') this.damage.refusedReads++;
+        if (refusal !== undefined) throw refusal;
+      }
+    }
+  }
+
+  /** Returns the error for the reader; undefined if it is to read again. `surveyed`: for this read, so far. */
+  async #onError(error: unknown, purpose: Purpose, surveyed: Set<Segment>): Promise<LogError | undefined> {
+    const { name } = this.#entryLog;
+    const failure = isMissing(error) ? new LogError('damaged', error.message) : toLogError(error, name);
+    if (failure.reason !== 'damaged' || failure instanceof DamagedRecordsError) return failure;
+    const segment = this.#segments.namedIn(failure);
+    if (segment !== undefined && this.#startWithout(segment) !== undefined) {
+      const isMissingThere = await this.#log.stored.areMissing(segment.nextOffset);
+      if (!this.#segments.all.includes(segment)) return new LogError('busy', failure.message);
+      const start = this.#startWithout(segment);
+      if (!isMissingThere && start !== undefined) return this.#leaveToStore(start, failure);
+    }
+    const known = segment && this.#damage?.of(segment);
+    const isSurveyed = segment !== undefined && surveyed.has(segment);
+    if (known !== undefined && (isSurveyed || purpose !== 'records')) return new DamagedRecordsError(known.message);
+    // The damage cannot be located, or the log cannot be continued.
+    if (segment === undefined || isSurveyed || (isMissing(error) && !segment.sealed)) {
+      this.#entryLog.fail(failure);
+      return failure;
+    }
+    surveyed.add(segment);
+    return await this.damage.survey(segment, failure.message).then(
+      () => undefined,
+      (cause: unknown) => toLogError(cause, name),
+    );
+  }
+
+  /** Lets the local log begin behind a damaged segment. Returns the error for the reader. */
+  #leaveToStore(start: Offset, { message }: LogError): LogError {
+    const { damage, logger } = this.#options;
+    const { id } = this.#entryLog;
+    const isOver = (): boolean => this.#entryLog.removed || start <= this.#segments.startOffset;
+    if (!isOver() && this.#leftTo !== start) {
+      this.#leftTo = start;
+      damage.found(id, 'unrepaired', message, () => isOver() && this.damage.list().length === 0);
+      logger.error({ topic: id.topic, partition: id.partition }, `${message}. The object store replaces it`);
+    }
+    // If the new start cannot be written, the next read tries again.
+    this.#log.expireBefore(start).then(
+      () => this.damage.list().length === 0 && damage.repaired(id, message),
+      () => {},
+    );
+    return new LogError('busy', `${message}; the object store replaces it`);
+  }
+
+  /** The local start at which the object store serves the records of the segment; undefined if it cannot. */
+  #startWithout(segment: Segment): Offset | undefined {
+    const { all, settings, compactedTo } = this.#segments;
+    const copiedTo = this.#entryLog.state.remote.head?.endOffset ?? 0;
+    if (this.#options.openRemote === undefined || !movesToStore(settings)) return undefined;
+    if (!segment.sealed || segment.nextOffset > copiedTo) return undefined;
+    const start = Math.min(copiedTo, all[all.indexOf(segment) + 1]?.baseOffset ?? this.#entryLog.flushedOffset);
+    // As for retention, the store must not replace only some of the compacted segments.
+    return start < compactedTo ? undefined : start;
+  }
+}
+
+/** The file of a segment is missing, although the checkpoint says that it was written and synced. */
+function isMissing(error: unknown): error is DiskError {
+  return error instanceof DiskError && error.code === 'ENOENT';
+}
