@@ -4,7 +4,7 @@ import type { FileCache } from './disk/file-cache.ts';
 import type { KeptFolders } from './kept-folders.ts';
 import type { LogRegistry } from './log-registry.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
-import { segmentPath } from './segment/segment.ts';
+import { segmentPath, UNFLUSHED_SUFFIX } from './segment/segment.ts';
 import { PARTITION_FOLDER, SEGMENT_FILE } from './segment/segment-folders.ts';
 import type { SegmentWriter } from './segment/segment-writer.ts';
 import { logKey } from './types.ts';
@@ -39,10 +39,12 @@ export class LogFolders {
     const batches = [...entryLog.unflushed()].filter(({ kind }) => kind === EntryKind.Data);
     if (batches.length === 0) return;
     const bytes = Buffer.concat(batches.map(({ data }) => data));
-    const path = segmentPath(segments.folder, batches[0]!.baseOffset).replace(/\.log$/, '.unflushed.log');
+    const path = segmentPath(segments.folder, batches[0]!.baseOffset).replace(/\.log$/, UNFLUSHED_SUFFIX);
     segments.hasFolder = true;
     try {
       await disk.makeFolder(segments.folder);
+      // An interrupted attempt may have left a longer file.
+      await disk.remove(path);
       const file = await disk.open(path, { create: true, write: true });
       try {
         await file.write(bytes, 0, bytes.length, 0);

@@ -48,7 +48,7 @@ export class SegmentOwner {
   #pins: Pins | undefined;
   /** Resolves when the submitted changes have ended; undefined if there are none. */
   #changing: Promise<unknown> | undefined;
-  #failedDrafts: readonly number[] = NO_ITEMS;
+  #doubtful: readonly Segment[] = NO_ITEMS;
   #rewrites: readonly Promise<unknown>[] = NO_ITEMS;
 
   constructor(context: LogContext, entryLog: EntryLog, segments: SegmentSet) {
@@ -188,15 +188,20 @@ export class SegmentOwner {
       });
     } finally {
       if (!mayBeInLog) await removeFiles(disk, files, target).catch(() => this.#noteStrays());
-      if (!mayBeInLog || !segments.holds(read)) segments.endDraft(swapNumber);
-      else this.#failedDrafts = [...this.#failedDrafts, swapNumber];
+      else if (segments.holds(read)) this.#doubtful = [...this.#doubtful, target];
+      segments.endDraft(swapNumber);
     }
   }
 
-  /** Turns the files of swaps whose frame has failed into strays, unless the write-ahead log has no room at all. */
-  async endFailedDrafts(): Promise<void> {
-    const failed = this.#failedDrafts;
-    if (failed.length === 0) return;
+  /** The segments of swaps and snapshots whose frame has failed. It may be on disk, and then counts at the next start. */
+  get doubtful(): readonly Segment[] {
+    return this.#doubtful;
+  }
+
+  /** Turns their files into strays, unless the write-ahead log has no room at all. Errors: LogError. */
+  async endDoubts(): Promise<void> {
+    const doubtful = this.#doubtful;
+    if (doubtful.length === 0) return;
     try {
       // Any later commit takes the place of a failed one. This frame changes nothing, and may use the reserved room.
       await this.raiseStart(0, false, 0);
@@ -204,8 +209,7 @@ export class SegmentOwner {
       if (error instanceof LogError && error.reason === 'disk-full') return;
       throw error;
     }
-    this.#failedDrafts = this.#failedDrafts.filter((each) => !failed.includes(each));
-    for (const number of failed) this.#segments.endDraft(number);
+    this.#doubtful = this.#doubtful.filter((segment) => !doubtful.includes(segment));
     this.#noteStrays();
   }
 
@@ -244,10 +248,10 @@ export class SegmentOwner {
   }
 
   /**
-   * Replaces all segments by those of a snapshot: writes `payload`, and calls `apply` in the step in which that is
-   * durable. Files are renamed afterwards. Errors: LogError; the log is unchanged then.
+   * Replaces all segments by those `received` with a snapshot: writes `payload`, and calls `apply` in the step in which
+   * that is durable. Files are renamed afterwards. Errors: LogError; the log is unchanged then.
    */
-  install(payload: Buffer, apply: () => void): Promise<void> {
+  install(received: readonly Segment[], payload: Buffer, apply: () => void): Promise<void> {
     const entryLog = this.#entryLog;
     let old: readonly Segment[] | undefined;
     const installed = this.#inTurn(async () => {
@@ -261,7 +265,10 @@ export class SegmentOwner {
       );
     });
     void this.#inTurn(async () => old && (await this.#takeNames(old)));
-    return installed;
+    return installed.catch((error: unknown) => {
+      this.#doubtful = [...this.#doubtful, ...received];
+      throw error;
+    });
   }
 
   /** Gives the files of installed segments their final names, and removes those of `old` that were not replaced. */

@@ -67,6 +67,23 @@ test('a log that is given up is kept for a day, also across starts, and its name
   assert.deepEqual(fixture.folders, ['orders-0']);
 });
 
+test('the unflushed batches of a log are kept, even if retention runs while it is given up', async () => {
+  const fixture = new Fixture();
+  const mounted = fixture.disk.mount();
+  let isGivingUp = false;
+  const syncFolder: Disk['syncFolder'] = async (folder) => {
+    await mounted.syncFolder(folder);
+    if (!isGivingUp) return;
+    isGivingUp = false;
+    await fixture.manager.runPeriodicTasks();
+  };
+  await fixture.open(overridden(mounted, { syncFolder }));
+  await (await Writer.open(fixture.manager, ID, { retentionMs: -1 })).append({ values: ['only in the WAL'] });
+  isGivingUp = true;
+  await fixture.manager.giveUp(ID, 'it is outdated');
+  assert.equal(fixture.disk.paths().filter((path) => /kept.*unflushed/.test(path)).length, 1);
+});
+
 test('a log that is given up is kept until a day after its successor got its first entry', async () => {
   const fixture = await new Fixture().open();
   await fixture.fill();

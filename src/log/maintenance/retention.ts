@@ -3,7 +3,14 @@ import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
 import { isFatal } from '../errors.ts';
-import { draftNumber, isUnfinished, SEGMENT_SUFFIXES, type Segment, segmentPath } from '../segment/segment.ts';
+import {
+  draftNumber,
+  isUnfinished,
+  SEGMENT_SUFFIXES,
+  type Segment,
+  segmentPath,
+  UNFLUSHED_SUFFIX,
+} from '../segment/segment.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { isCopied, movesToStore } from '../segment/tiered-settings.ts';
 import { LogError, type LogSettings, type Offset, type TimestampMs } from '../types.ts';
@@ -58,9 +65,8 @@ export class Retention {
   async #removeLeftovers(log: UnifiedLog): Promise<void> {
     const { flusher, space } = this.#options;
     const { segments, owner, snapshots } = log;
-    await owner.endFailedDrafts();
     try {
-      await snapshots.removeDoubtful();
+      await owner.endDoubts();
       await snapshots.expireKeptFiles(space.lacksRoomFor(0));
     } finally {
       if (segments.mayHaveStrays) await flusher.queue.run(() => sweep(this.#options, log));
@@ -320,10 +326,10 @@ async function sweep(options: RetentionOptions, log: UnifiedLog): Promise<void> 
  * compaction.
  */
 async function removeStrays({ disk, files, writer, syncWal }: RetentionOptions, log: UnifiedLog): Promise<void> {
-  const { entryLog, segments, snapshots } = log;
+  const { entryLog, segments, owner } = log;
   const names = await disk.list(segments.folder);
   const known = new Set(
-    [...segments.all, ...snapshots.doubtful].flatMap((segment) =>
+    [...segments.all, ...owner.doubtful].flatMap((segment) =>
       SEGMENT_SUFFIXES.map((suffix) => segment.filePath(suffix).split('/').at(-1)!),
     ),
   );
@@ -333,7 +339,7 @@ async function removeStrays({ disk, files, writer, syncWal }: RetentionOptions, 
   }
   const { unfinished } = segments;
   const isStray = (name: string): boolean =>
-    /^\d{20}\./.test(name) && !known.has(name) && !isUnfinished(name, unfinished);
+    /^\d{20}\./.test(name) && !known.has(name) && !isUnfinished(name, unfinished) && !name.endsWith(UNFLUSHED_SUFFIX);
   const strays = names.filter(isStray);
   for (const name of strays) segments.skipDraft(draftNumber(name));
   // The frame that has replaced them must not be lost.

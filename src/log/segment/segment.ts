@@ -10,6 +10,8 @@ const CLEANED = '.cleaned';
 const RECEIVED = '.received';
 
 export const SEGMENT_SUFFIXES = ['.log', '.index', '.timeindex', '.raft'] as const;
+/** Ends the name of the file with the batches that were in no segment when their log was given up. */
+export const UNFLUSHED_SUFFIX = '.unflushed.log';
 export type SegmentSuffix = (typeof SEGMENT_SUFFIXES)[number];
 
 /** Kafka's file name of a segment: its base offset in twenty digits. */

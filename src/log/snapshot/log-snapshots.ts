@@ -1,11 +1,10 @@
-import { NO_ITEMS, Steps } from '../../base/index.ts';
+import { Steps } from '../../base/index.ts';
 import type { HardState, Index } from '../../raft/index.ts';
 import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { toLogError } from '../errors.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import type { Segment } from '../segment/segment.ts';
-import { removeFiles } from '../segment/segment-names.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { BatchPlace, SegmentAccess } from '../segment-access.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
@@ -60,7 +59,6 @@ export class LogSnapshots {
   #isListing = false;
   /** Since when the folder may have files of an interrupted copy, as it may after a start. */
   #keptSinceMs: number | undefined;
-  #doubtful: readonly Segment[] = NO_ITEMS;
 
   constructor(context: LogContext, log: SnapshottedLog) {
     this.#context = context;
@@ -250,28 +248,6 @@ export class LogSnapshots {
     });
   }
 
-  /** The segments of snapshots whose frame has failed. It may be on disk, and then counts at the next start. */
-  get doubtful(): readonly Segment[] {
-    return this.#doubtful;
-  }
-
-  /** Removes their files, unless the write-ahead log has no room at all. Errors: DiskError, LogError. */
-  async removeDoubtful(): Promise<void> {
-    const { disk, files, maintain, syncWal } = this.#context;
-    const doubtful = this.#doubtful;
-    if (doubtful.length === 0) return;
-    try {
-      // Any later commit takes the place of a failed one. This frame changes nothing, and may use the reserved room.
-      await this.#log.owner.raiseStart(0, false, 0);
-    } catch (error) {
-      if (error instanceof LogError && error.reason === 'disk-full') return;
-      throw error;
-    }
-    await maintain(syncWal);
-    for (const segment of doubtful) await removeFiles(disk, files, segment);
-    this.#doubtful = this.#doubtful.slice(doubtful.length);
-  }
-
   /** Resolves with undefined if the files are in use. Errors: LogError. */
   async #withKeptFiles<Result>(use: (kept: KeptFiles) => Result | Promise<Result>): Promise<Result | undefined> {
     const { entryLog, segments } = this.#log;
@@ -313,9 +289,9 @@ export class LogSnapshots {
     const { producers, ...state } = image;
     try {
       const payload = await encodeWithProducers(state, producers, this.#newSteps());
-      await this.#log.owner.install(payload, () => this.apply(image, received));
+      await this.#log.owner.install(received, payload, () => this.apply(image, received));
     } catch (error) {
-      this.#doubtful = [...this.#doubtful, ...received];
+      segments.mayHaveStrays = true;
       this.#context.onDeleted(entryLog.number);
       throw error;
     } finally {
