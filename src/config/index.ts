@@ -43,4 +43,4 @@ export {
   invalidTopicConfigs,
   isListConfig,
 } from './validate.ts';
-export { splitList, unquoted } from './values.ts';
+export { isTrue, splitList, unquoted } from './values.ts';

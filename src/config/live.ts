@@ -4,7 +4,7 @@ import { brokerSchema, brokerSynonyms, groupBound, groupSchema, topicSchema, top
 import { schemaRulesOf } from './schema-rules.ts';
 import { fileKey } from './secret-file.ts';
 import { ConfigSource, type LiveConfig, type Overrides, type SourcedValue, type TopicSettings } from './types.ts';
-import { splitList } from './values.ts';
+import { isTrue, splitList } from './values.ts';
 import { writeCachingOf } from './write-caching.ts';
 
 const NONE: Overrides = new Map();
@@ -52,7 +52,7 @@ export class ServerConfig implements LiveConfig {
   }
 
   boolean(name: string): boolean {
-    return this.#text(name)?.toLowerCase() === 'true';
+    return isTrue(this.#text(name));
   }
 
   string(name: string): string {
@@ -108,7 +108,7 @@ export class ServerConfig implements LiveConfig {
 
   groupText(overrides: Overrides, name: string): string {
     const own = overrides.get(name);
-    if (own !== undefined) return own;
+    if (own !== undefined) return own.trim();
     const fallback = `group.${name}`;
     return brokerSchema.has(fallback) ? this.string(fallback) : (groupSchema.get(name)?.defaultValue ?? '');
   }
@@ -139,7 +139,8 @@ export class ServerConfig implements LiveConfig {
   #text(name: string): string | null {
     const setting = brokerSchema.get(name);
     assert(setting !== undefined, `the setting ${name} exists`);
-    return this.#given(name) ?? setting.defaultValue;
+    const given = this.#given(name);
+    return (setting.type === 'password' ? given : given?.trim()) ?? setting.defaultValue;
   }
 
   #given(name: string): string | undefined {
@@ -169,9 +170,8 @@ export class ServerConfig implements LiveConfig {
       const synonym = topicSynonyms.get(name);
       return synonym === undefined ? Number(topicSchema.get(name)!.defaultValue) : this.number(synonym);
     };
-    const text = (name: string): string => (overrides.get(name) ?? this.string(topicSynonyms.get(name)!)).trim();
-    const flag = (name: string): boolean =>
-      (overrides.get(name) ?? topicSchema.get(name)!.defaultValue)?.toLowerCase() === 'true';
+    const text = (name: string): string => overrides.get(name)?.trim() ?? this.string(topicSynonyms.get(name)!);
+    const flag = (name: string): boolean => isTrue(overrides.get(name) ?? topicSchema.get(name)!.defaultValue);
     /** -2 stands for the other setting. */
     const orElse = (name: string, other: string): number => (number(name) === -2 ? number(other) : number(name));
     const cleanup = splitList(text('cleanup.policy'));
@@ -213,7 +213,7 @@ export class ServerConfig implements LiveConfig {
         ? {
             commitIntervalMs: number('iceberg.commit.interval.ms'),
             partitionBy:
-              overrides.get('iceberg.partition.by') ?? topicSchema.get('iceberg.partition.by')!.defaultValue!,
+              overrides.get('iceberg.partition.by')?.trim() ?? topicSchema.get('iceberg.partition.by')!.defaultValue!,
             snapshotRetentionMs: number('iceberg.snapshot.retention.ms'),
           }
         : undefined,

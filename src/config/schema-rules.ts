@@ -1,9 +1,10 @@
 import type { SchemaRule, SchemaRules } from '../api/index.ts';
 import { STRATEGIES } from './schema/schema-validation.ts';
+import { isTrue } from './values.ts';
 
 /** Undefined for a topic that validates nothing. */
 export function schemaRulesOf(settings: ReadonlyMap<string, string>): SchemaRules | undefined {
-  const isOn = (name: string): boolean => settings.get(name)?.trim().toLowerCase() === 'true';
+  const isOn = (name: string): boolean => isTrue(settings.get(name));
   const ruleOf = (idsName: string, payloadName: string, strategyName: string): SchemaRule | undefined => {
     const checksPayload = isOn(payloadName);
     if (!checksPayload && !isOn(idsName)) return undefined;

@@ -11,6 +11,11 @@ export function splitList(value: string): readonly string[] {
   return value === '' ? [] : value.split(',').map((item) => item.trim());
 }
 
+/** Whether the value of a boolean setting is true. Dynamic settings are stored as they were spelled. */
+export function isTrue(value: string | null | undefined): boolean {
+  return value?.trim().toLowerCase() === 'true';
+}
+
 /** Removes blanks and one pair of quotes around a text. */
 export function unquoted(text: string): string {
   const value = text.trim();

@@ -26,6 +26,16 @@ describe('live settings', () => {
     assert.equal(config.string('broker.rack'), '');
   });
 
+  it('blanks around a dynamic value, which validation accepts, do not change its meaning', () => {
+    const config = new ServerConfig();
+    config.setDynamic(map({ 'auto.create.topics.enable': ' True ', 'compression.type': 'lz4 ' }), map({}));
+    assert.equal(config.boolean('auto.create.topics.enable'), true);
+    assert.equal(config.string('compression.type'), 'lz4');
+    assert.equal(config.topicSettings(map({ 'remote.storage.enable': 'true ' })).remoteEnabled, true);
+    const name = 'share.isolation.level';
+    assert.equal(config.groupText(map({ [name]: 'read_committed ' }), name), 'read_committed');
+  });
+
   it('reading an unknown setting fails an assertion', () => {
     assert.throws(() => new ServerConfig().number('no.such.name'), /AssertionError/);
     assert.throws(() => new ServerConfig().string('no.such.name'), /AssertionError/);

@@ -1,4 +1,4 @@
-import { type LiveConfig, type OffsetReset, parseOffsetReset, ResourceType } from '../../config/index.ts';
+import { isTrue, type LiveConfig, type OffsetReset, parseOffsetReset, ResourceType } from '../../config/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 
 /** The settings of a share group for the delivery of records. */
@@ -32,7 +32,7 @@ export function shareGroupSettings(
   groupId: string,
 ): ShareGroupSettings {
   const own = metadata.dynamicConfigs(ResourceType.Group, groupId);
-  const isOn = (name: string): boolean => config.groupText(own, name).toLowerCase() === 'true';
+  const isOn = (name: string): boolean => isTrue(config.groupText(own, name));
   return {
     offsetReset: parseOffsetReset(config.groupText(own, 'share.auto.offset.reset')) ?? 'latest',
     isReadCommitted: config.groupText(own, 'share.isolation.level') === 'read_committed',

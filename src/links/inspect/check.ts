@@ -11,6 +11,7 @@ import {
   partitionSizes,
   ResourceType,
 } from '../../client/index.ts';
+import { isTrue } from '../../config/index.ts';
 import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import { type AclRule, PatternType } from '../../security/index.ts';
@@ -198,7 +199,7 @@ class LinkCheck {
     for (const [topic, settings] of found) {
       if (settings instanceof KafkaError) this.#add('error', [unreadableSettings(topic, settings)]);
       else {
-        if (settings.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true'))
+        if (settings.some(({ name, value }) => name === 'remote.storage.enable' && isTrue(value)))
           this.#tiered.add(topic);
         const { configs, findings } = copiedSettings(topic, settings, new Map());
         this.#add('warning', [...findings, ...schemasLeftOut(topic, configs, this.#options.scope)]);

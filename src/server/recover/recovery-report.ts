@@ -1,5 +1,6 @@
 import { counted } from '../../base/index.ts';
 import type { PlannedPartition, RecoveryPlan, ReplicaCondition } from '../../cluster/index.ts';
+import { isTrue } from '../../config/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { coordinatorTopics, TRANSACTION_STATE } from '../../metadata/index.ts';
 import type { LogEndings } from './log-endings.ts';
@@ -63,7 +64,7 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
   );
   section(
     'These topics are tiered. Uploads beyond the end of a partition are deleted, so copy them first if you need them:',
-    state.topics().flatMap(({ name, configs }) => (configs.get('remote.storage.enable') === 'true' ? [name] : [])),
+    state.topics().flatMap(({ name, configs }) => (isTrue(configs.get('remote.storage.enable')) ? [name] : [])),
   );
   section('The metadata does not know these logs. They are deleted:', unknownLogs.map(nameOf));
   return lines.join('\n');

@@ -1,4 +1,5 @@
 import { type KafkaClient, ResourceType } from '../../../client/index.ts';
+import { isTrue } from '../../../config/index.ts';
 import { describeConfigsApi } from '../../../protocol/generated/describe-configs.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 
@@ -55,7 +56,7 @@ export class Retentions {
           retentionMs: limit(values.get('retention.ms')),
           retentionBytes: limit(values.get('retention.bytes')),
           cleanupPolicy: values.get('cleanup.policy') ?? 'delete',
-          isTiered: values.get('remote.storage.enable')?.trim().toLowerCase() === 'true',
+          isTiered: isTrue(values.get('remote.storage.enable')),
         };
         this.#known.set(resourceName, { atMs: nowMs, retention });
       }
