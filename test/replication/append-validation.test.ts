@@ -183,6 +183,7 @@ describe('keys and timestamps', () => {
       ErrorCode.INVALID_TIMESTAMP,
     );
     assert.equal(refusal(judge(batch({}, [-1, -1]))), 'accepted');
+    assert.deepEqual(blamed(judge(batch({}, [5, -1, NOW, -5]), { timestampBeforeMsMax: 5_000 })), [0, 3]);
   });
 
   test("with LogAppendTime the broker's time stands for all, whatever was sent", () => {

@@ -10,6 +10,7 @@ export interface RecordsSummary {
   readonly maxTimestamp: number;
   /** Offset delta of the first record with this timestamp; -1 without records. */
   readonly maxTimestampOffsetDelta: number;
+  /** Smallest timestamp of the records that have one, or -1. */
   readonly minTimestamp: number;
   /** Index of the first record without a key, which a compacted topic must reject; -1 if every record has one. */
   readonly nullKeyIndex: number;
@@ -106,7 +107,7 @@ function walk(
       maxTimestamp = timestamp;
       maxTimestampOffsetDelta = delta;
     }
-    if (index === 0 || timestamp < minTimestamp) minTimestamp = timestamp;
+    if (timestamp !== -1 && (minTimestamp === -1 || timestamp < minTimestamp)) minTimestamp = timestamp;
   }
   if (cursor.position !== end) {
     throw new RecordsError('invalid', `${end - cursor.position} bytes left over after ${count} records`);

@@ -62,6 +62,6 @@ export function faultyRecords(
 }
 
 function isUntimely(timestamp: TimestampMs, settings: Window, nowMs: TimestampMs): boolean {
-  if (settings.timestampType === 'LogAppendTime' || timestamp < 0) return false;
+  if (settings.timestampType === 'LogAppendTime' || timestamp === -1) return false;
   return timestamp - nowMs > settings.timestampAfterMsMax || nowMs - timestamp > settings.timestampBeforeMsMax;
 }
