@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import {
   commitOffsets,
@@ -135,4 +136,16 @@ test('letters are not skipped because the clock of the command is wrong', async 
   wrong.mock.restore();
   await redrive('timely.dead');
   assert.deepEqual(await values('timely'), ['job']);
+});
+
+test('records are sent back in batches that their topic takes, and only one that is too large is skipped', async () => {
+  await create('large.dead');
+  const settings = [['max.message.bytes', '1000']] as const;
+  await createTopics(kafka, [{ name: 'small', partitions: 1, replicationFactor: 1, settings }]);
+  const fitting = [...'abcdefg'].map((letter) => letter.repeat(letter === 'c' ? 5_000 : 400));
+  for (const value of fitting.toSpliced(4, 0, randomBytes(2_000).toString('base64')))
+    await send('large.dead', value, letterOf('small', 99, 'gone'));
+  await assert.rejects(redrive('large.dead'), /sent 7 records back, and skipped 1 dead letter .* offset 4 /);
+  assert.deepEqual(await redrive('large.dead'), []);
+  assert.deepEqual(await values('small'), fitting);
 });

@@ -1,5 +1,5 @@
 import { produceApi } from '../../protocol/generated/produce.ts';
-import { buildBatch, ErrorCode, type KafkaRecord, type RecordInput } from '../../protocol/index.ts';
+import { buildBatch, Compression, ErrorCode, type KafkaRecord, type RecordInput } from '../../protocol/index.ts';
 import type { KafkaConnection } from '../connection/broker-connection.ts';
 import { KafkaError, RefusedRecordsError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
@@ -14,7 +14,7 @@ const FETCHES_MAX = 16;
 const PRODUCE_VERSION_MAX = 12;
 const ACKS_ALL = -1;
 const PRODUCE_TIMEOUT_MS = 30_000;
-/** A batch is closed once its keys and values reach this size. */
+/** Maximum size of the keys, values and headers in a batch of several records. */
 const SENT_BYTES = 512 * 1024;
 
 /**
@@ -46,10 +46,10 @@ export async function sendRecords(
   records: readonly RecordInput[],
 ): Promise<number[]> {
   const offsets: number[] = [];
-  for (const batch of inBatches(records)) {
-    const baseOffset = await sendBatch(client, to, buildBatch(batch));
+  await sendInBatches(records, async (batch) => {
+    const baseOffset = await sendFitting(client, to, batch);
     for (const index of batch.keys()) offsets.push(baseOffset + index);
-  }
+  });
   return offsets;
 }
 
@@ -60,32 +60,65 @@ export async function sendValidRecords<Input extends RecordInput>(
   records: readonly Input[],
 ): Promise<Map<Input, string>> {
   const refused = new Map<Input, string>();
-  for (let batch of inBatches(records))
-    while (batch.length > 0) {
-      try {
-        await sendBatch(client, to, buildBatch(batch));
-        break;
-      } catch (error) {
-        // INVALID_TIMESTAMP names records too, but its cause is the clock of this machine.
-        if (!(error instanceof RefusedRecordsError && error.is(ErrorCode.INVALID_RECORD))) throw error;
-        const rest = batch.filter((_, index) => !error.faults.has(index));
-        if (rest.length === batch.length) throw error;
-        for (const [index, record] of batch.entries())
-          if (error.faults.has(index)) refused.set(record, error.faults.get(index)!);
-        batch = rest;
-      }
+  const send = async (given: readonly Input[]): Promise<void> => {
+    const batch = given.filter((record) => !refused.has(record));
+    if (batch.length === 0) return;
+    try {
+      await sendFitting(client, to, batch);
+    } catch (error) {
+      // INVALID_TIMESTAMP names records too, but its cause is the clock of this machine.
+      const faults = error instanceof RefusedRecordsError && error.is(ErrorCode.INVALID_RECORD) ? error.faults : [];
+      const before = refused.size;
+      for (const [index, reason] of faults) if (index in batch) refused.set(batch[index]!, reason);
+      if (isTooLarge(error) && batch.length === 1) refused.set(batch[0]!, error.message);
+      if (refused.size === before) throw error;
+      await send(batch);
     }
+  };
+  await sendInBatches(records, send);
   return refused;
 }
 
-function* inBatches<Input extends RecordInput>(records: readonly Input[]): Generator<Input[]> {
-  for (let next = 0; next < records.length; ) {
-    const first = next;
-    for (let bytes = 0; next < records.length && (next === first || bytes < SENT_BYTES); next++) {
-      bytes += (records[next]!.key?.length ?? 0) + (records[next]!.value?.length ?? 0);
+/** Halves a batch that is too large for its topic, whose limit the user may not be allowed to look up. */
+async function sendInBatches<Input extends RecordInput>(
+  records: readonly Input[],
+  send: (batch: readonly Input[]) => Promise<void>,
+): Promise<void> {
+  let countMax = records.length;
+  for (let first = 0; first < records.length; ) {
+    let end = first + 1;
+    for (let bytes = sizeOf(records[first]!); end < Math.min(records.length, first + countMax); end++) {
+      bytes += sizeOf(records[end]!);
+      if (bytes > SENT_BYTES) break;
     }
-    yield records.slice(first, next);
+    try {
+      await send(records.slice(first, end));
+      countMax = Math.max(countMax, 2 * (end - first));
+      first = end;
+    } catch (error) {
+      if (!isTooLarge(error) || end - first === 1) throw error;
+      countMax = (end - first) >> 1;
+    }
   }
+}
+
+/** A single record may fit only in compressed form, as its producer sent it. */
+async function sendFitting(client: KafkaClient, to: TopicPartition, batch: readonly RecordInput[]): Promise<number> {
+  try {
+    return await sendBatch(client, to, buildBatch(batch));
+  } catch (error) {
+    if (!isTooLarge(error) || batch.length > 1) throw error;
+    return await sendBatch(client, to, buildBatch(batch, { compression: Compression.Gzip }));
+  }
+}
+
+function sizeOf({ key, value, headers = [] }: RecordInput): number {
+  const own = (key?.length ?? 0) + (value?.length ?? 0);
+  return headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), own);
+}
+
+function isTooLarge(error: unknown): error is KafkaError {
+  return error instanceof KafkaError && error.is(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE);
 }
 
 /** Appends a batch and returns its first offset. A retry may write a duplicate. */

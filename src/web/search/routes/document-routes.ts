@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits } from '../../../base/index.ts';
-import { sendRecords } from '../../../client/index.ts';
-import { partitionForKey } from '../../../protocol/index.ts';
+import { sendBatch } from '../../../client/index.ts';
+import { buildBatch, partitionForKey } from '../../../protocol/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
@@ -86,7 +86,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
       const count = topic!.partitions.length;
       const partition = key === null ? randomInt(count) : partitionForKey(key, count);
       const record = { key, value: Buffer.from(text), timestamp: Date.now() };
-      const offset = (await sendRecords(kafka, { topic: topic!.name!, partition }, [record]))[0]!;
+      const offset = await sendBatch(kafka, { topic: topic!.name!, partition }, buildBatch([record]));
       const id = idOf({ topic: topic!.name!, partition, offset });
       return reply.code(201).send({
         _index: topic!.name,
