@@ -12,6 +12,7 @@ for (const codec of ['None', 'Zstd'] as const) {
     const batch = buildBatch(records, { compression: Compression[codec] });
     const read = () => ({ buffers: [batch], sizeBytes: batch.length, nextOffset: records.length, release() {} });
     const built = await deadLetterBatch({
+      mayWait: false,
       groupId: 'workers',
       source: { topic: 'jobs', topicId: 'id', partition: 0, read } as unknown as Partition,
       letters: { first: 5, last: 5, deliveryCount: 1 } as DeadLetters,
@@ -19,7 +20,7 @@ for (const codec of ['None', 'Zstd'] as const) {
       bytesMax: 1 << 20,
       timestampMs: 1,
     });
-    const [letter] = readRecords(built.records, 0, { uncompressedBytesMax: 1 << 20 });
+    const [letter] = readRecords(built!.records, 0, { uncompressedBytesMax: 1 << 20 });
     assert.deepEqual([String(letter!.key), letter!.value?.length], ['5', value.length]);
   });
 }

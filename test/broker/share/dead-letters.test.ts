@@ -6,6 +6,7 @@ import { DeadLetterSender } from '../../../src/broker/share/dead-letters/dead-le
 import { ShareMetrics } from '../../../src/broker/share/metrics.ts';
 import type { LiveConfig } from '../../../src/config/index.ts';
 import type { ShareGroupSettings } from '../../../src/coordinator/index.ts';
+import { LogError } from '../../../src/log/index.ts';
 import type { Controller, MetadataView, NewTopic, TopicImage } from '../../../src/metadata/index.ts';
 import { ErrorCode, type ProduceRequest } from '../../../src/protocol/index.ts';
 import { VirtualClock } from '../../coordinator/support/virtual-clock.ts';
@@ -28,6 +29,10 @@ class Queue {
   /** Error codes of the next answers. */
   errors: number[] = [];
   bytesMax = 1_000_000;
+
+  get values(): string[] {
+    return this.produced.flatMap(({ records }) => recordsIn(records).map(({ value }) => String(value)));
+  }
 
   async send(first: number, last: number): Promise<void> {
     const sender = new DeadLetterSender({
@@ -143,4 +148,26 @@ test('the topic is created only if the settings allow that', async () => {
   await queue.send(0, 0);
   assert.equal(queue.created[0]!.configs.get('errors.deadletterqueue.group.enable'), 'true');
   assert.equal(queue.produced.length, 1);
+});
+
+test('a letter that is too large loses its copy, and one that is refused does not take others with it', async () => {
+  const queue = new Queue();
+  queue.settings = { ...queue.settings, copiesDeadLetters: true };
+  queue.bytesMax = 2_000;
+  queue.source.replicate(batchOf('a', 'refused', 'x'.repeat(1_900), 'b'));
+  queue.errors = [ErrorCode.INVALID_RECORD, ErrorCode.NONE, ErrorCode.INVALID_RECORD];
+  await queue.send(0, 3);
+  assert.deepEqual(queue.values, ['a', 'null', 'b']);
+  assert.deepEqual([queue.metrics.deadLetters, queue.metrics.deadLettersLost], [3, 1]);
+});
+
+test('a letter waits for an original that cannot be read at the moment, but is not lost for it', async (t) => {
+  const queue = new Queue();
+  queue.settings = { ...queue.settings, copiesDeadLetters: true };
+  queue.source.replicate(batchOf('a'));
+  for (const times of [4, 5]) {
+    t.mock.method(queue.source, 'read', () => Promise.reject(new LogError('busy', 'the store fails')), { times });
+    await queue.send(0, 0);
+  }
+  assert.deepEqual(queue.values, ['a', 'null']);
 });

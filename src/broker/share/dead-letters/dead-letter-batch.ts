@@ -24,9 +24,17 @@ interface BatchOptions {
   readonly letters: DeadLetters;
   /** Includes key and value of the original records. */
   readonly copies: boolean;
-  /** Limit for the batch; the first record may exceed it. */
+  /** Whether originals that cannot be read at the moment are worth another attempt. */
+  readonly mayWait: boolean;
+  /** Limit for the batch; the headers of the first record may exceed it. */
   readonly bytesMax: number;
   readonly timestampMs: number;
+}
+
+interface Originals {
+  readonly records: ReadonlyMap<Offset, KafkaRecord>;
+  /** The last offset that was read. */
+  readonly last: Offset;
 }
 
 export interface DeadLetterBatch {
@@ -38,22 +46,21 @@ export interface DeadLetterBatch {
 
 /**
  * Builds the next batch for the dead-letter queue. Its headers, whose names are Kafka's, tell where a record comes
- * from. Records that the log does not have any more are represented by their headers.
+ * from. Records that the log does not have any more, or that are too large, are represented by their headers. Undefined
+ * if the caller is to wait.
  */
-export async function deadLetterBatch(options: BatchOptions): Promise<DeadLetterBatch> {
-  const { letters, copies, bytesMax, timestampMs } = options;
+export async function deadLetterBatch(options: BatchOptions): Promise<DeadLetterBatch | undefined> {
+  const { letters, copies, mayWait, bytesMax, timestampMs } = options;
   const originals = copies ? await readOriginals(options) : undefined;
+  if (copies && originals === undefined && mayWait) return undefined;
   const builder = new RecordBatchBuilder();
   const last = Math.min(letters.last, letters.first + RECORDS_MAX - 1, originals?.last ?? letters.last);
   let offset = letters.first;
   do {
     const original = originals?.records.get(offset);
-    const record: RecordInput = {
-      key: original?.key ?? null,
-      value: original?.value ?? null,
-      timestamp: timestampMs,
-      headers: headersOf(options, offset),
-    };
+    const bare = { key: null, value: null, timestamp: timestampMs, headers: headersOf(options, offset) };
+    const copy = { ...bare, key: original?.key ?? null, value: original?.value ?? null };
+    const record = batchHeader.HEADER_BYTES + sizeOf(copy) > bytesMax ? bare : copy;
     if (builder.recordsCount > 0 && builder.sizeBytes + sizeOf(record) > bytesMax) break;
     builder.append(record);
     offset++;
@@ -86,11 +93,8 @@ function sizeOf({ key, value, headers = [] }: RecordInput): number {
   return bytes;
 }
 
-/** Reads the original records, or the first ones of many. `last` is the last offset that was read. */
-async function readOriginals({
-  source,
-  letters,
-}: BatchOptions): Promise<{ readonly records: ReadonlyMap<Offset, KafkaRecord>; readonly last: Offset }> {
+/** Reads the original records, or the first ones of many. Undefined if an object store is slow or fails. */
+async function readOriginals({ source, letters }: BatchOptions): Promise<Originals | undefined> {
   const records = new Map<Offset, KafkaRecord>();
   try {
     const read = await source.read(letters.first, SOURCE_BYTES_MAX, true, false);
@@ -100,13 +104,16 @@ async function readOriginals({
         const key = record.key && Buffer.from(record.key);
         records.set(record.offset, { ...record, key, value: record.value && Buffer.from(record.value) });
       }
-      return { records, last: Math.max(letters.first, read.nextOffset - 1) };
+      return read.nextOffset > letters.first ? { records, last: read.nextOffset - 1 } : undefined;
     } finally {
       read.release();
     }
   } catch (error) {
     if (!(error instanceof LogError || error instanceof RecordsError)) throw error;
-    return { records, last: letters.last };
+    if (error instanceof LogError && error.reason === 'busy') return undefined;
+    // The records from the log start on are still there.
+    const { logStartOffset } = source.status;
+    return { records, last: logStartOffset > letters.first ? logStartOffset - 1 : letters.last };
   }
 }
 

@@ -19,6 +19,11 @@ const RETRY_DELAY_MS = 1_000;
 const PRODUCE_TIMEOUT_MS = 30_000;
 const PRODUCE_VERSION = 13;
 const ALL_REPLICAS = -1;
+const LETTER_ERRORS: readonly number[] = [
+  ErrorCode.INVALID_RECORD,
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+];
 
 interface SenderOptions {
   readonly clock: Clock;
@@ -48,27 +53,36 @@ export class DeadLetterSender implements DeadLetterQueue {
     const { clock, metrics } = this.#options;
     let first = letters.first;
     let failures = 0;
+    /** Once the queue has refused a letter, they are sent one at a time, so that it takes the others. */
+    let isSingly = false;
     while (first <= letters.last && !isCancelled()) {
-      const sent = await this.#sendSome(groupId, source, { ...letters, first });
+      const last = isSingly ? first : letters.last;
+      const sent = await this.#sendSome(groupId, source, { ...letters, first, last }, failures < ATTEMPTS_MAX - 1);
       if ('nextOffset' in sent) {
         metrics.deadLetters += sent.recordCount;
         first = sent.nextOffset;
         failures = 0;
-        continue;
-      }
-      failures++;
-      if (!sent.isPassing || failures === ATTEMPTS_MAX) {
-        const { topic, partition } = source;
-        metrics.deadLettersLost += letters.last - first + 1;
-        this.#log.warn(
-          { group: groupId, topic, partition, offset: first, lastOffset: letters.last },
-          `records that the share group gave up are not in its dead-letter queue: ${sent.message}`,
-        );
-        return;
-      }
-      const delayMs = backoffMs(failures, RETRY_DELAY_MS);
-      await sleep(clock, delayMs);
+      } else if (sent.isOfLetter === true) {
+        isSingly = true;
+        if (first < last) continue;
+        this.#giveUp(groupId, source, { first, last }, sent);
+        first++;
+      } else if (sent.isPassing && ++failures < ATTEMPTS_MAX) await sleep(clock, backoffMs(failures, RETRY_DELAY_MS));
+      else return this.#giveUp(groupId, source, { ...letters, first }, sent);
     }
+  }
+
+  #giveUp(
+    group: string,
+    { topic, partition }: Partition,
+    { first, last }: Pick<DeadLetters, 'first' | 'last'>,
+    { message }: DeadLetterFault,
+  ): void {
+    this.#options.metrics.deadLettersLost += last - first + 1;
+    this.#log.warn(
+      { group, topic, partition, offset: first, lastOffset: last },
+      `records that the share group gave up are not in its dead-letter queue: ${message}`,
+    );
   }
 
   /** Writes the first records, as many as fit into one batch. */
@@ -76,6 +90,7 @@ export class DeadLetterSender implements DeadLetterQueue {
     groupId: string,
     source: Partition,
     letters: DeadLetters,
+    mayWait: boolean,
   ): Promise<DeadLetterBatch | DeadLetterFault> {
     const { clock, config, metadata, controller, settingsOf } = this.#options;
     const settings = settingsOf(groupId);
@@ -86,13 +101,19 @@ export class DeadLetterSender implements DeadLetterQueue {
       source,
       letters,
       copies: settings.copiesDeadLetters,
+      mayWait,
       bytesMax: config.topicSettings(topic.configs).maxMessageBytes,
       timestampMs: clock.wallMs(),
     });
+    if (batch === undefined) return { message: `${source.topic} cannot be read at the moment`, isPassing: true };
     const errorCode = await this.#produce(topic, source.partition % topic.partitions.length, batch.records);
     if (errorCode === ErrorCode.NONE) return batch;
     const { name, retriable } = errorInfo.get(errorCode)!;
-    return { message: `${topic.name} answers ${name}`, isPassing: retriable };
+    return {
+      message: `${topic.name} answers ${name}`,
+      isPassing: retriable,
+      isOfLetter: LETTER_ERRORS.includes(errorCode),
+    };
   }
 
   async #produce({ id, partitions }: TopicImage, index: number, records: Buffer): Promise<number> {

@@ -1,3 +1,4 @@
+import { isTrue } from '../../../config/index.ts';
 import type { ShareGroupSettings } from '../../../coordinator/index.ts';
 import { ApiError, type Controller, type MetadataView, type TopicImage } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
@@ -10,6 +11,8 @@ export interface DeadLetterFault {
   readonly message: string;
   /** Another attempt may succeed. */
   readonly isPassing: boolean;
+  /** The topic refuses one of the letters, and may take the others. */
+  readonly isOfLetter?: boolean;
 }
 
 /**
@@ -31,7 +34,7 @@ export async function deadLetterTopic(
   }
   const topic = metadata.topic(name);
   if (topic !== undefined) {
-    if (topic.configs.get(AGREEMENT)?.toLowerCase() === 'true') return topic;
+    if (isTrue(topic.configs.get(AGREEMENT))) return topic;
     return lasting(`the topic ${name} takes no dead letters: set its ${AGREEMENT} to true`);
   }
   if (createsDeadLetterTopic) return create(name, controller);
