@@ -3,6 +3,7 @@ import type { ClusterRestoreRequest, NodeCalls, RestoreStep } from '../../cluste
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import { retentionNotes, type Transaction } from '../../copies/index.ts';
+import type { LogId } from '../../log/index.ts';
 import {
   ApiError,
   type Controller,
@@ -20,13 +21,14 @@ import { asApiError } from '../source/stored-batches.ts';
 import { findStoredPartitions } from '../source/stored-partitions.ts';
 import { chooseCluster } from './choose-cluster.ts';
 import { clusterReport, lossesOf } from './cluster-report.ts';
+import { continued, sourceOf } from './continuation.ts';
 import { interrupted } from './fill-log.ts';
 import { clockDifference, watchLiveness } from './liveness.ts';
 import { restoreGroup } from './restore-offsets.ts';
 import { type PlannedTopic, planRestore, type RestorePlan, withoutTopics } from './restore-plan.ts';
 import { restoreSettings } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
-import { type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
+import { type Attempt, type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
 import { surveyClusters } from './survey.ts';
 import { deleteReplaced, topicsToReplace } from './target-check.ts';
 
@@ -35,6 +37,8 @@ const AT_ONCE = 8;
 const NAMED_MAX = 10;
 const UNKNOWN_POLICY =
   'The former default of cleanup.policy is not known. If it was compact, set that before producers continue, or topics without a policy of their own are not compacted, and lose records when they grow beyond retention.bytes.';
+
+type Sources = NonNullable<Attempt['sources']>;
 
 export interface ClusterRestoreOptions {
   /** This cluster's store. */
@@ -80,17 +84,21 @@ export class ClusterRestore {
     if (!request.dryRun) yield* this.#refuseLive(owners);
     yield this.#step('reading the copies');
     if (!request.dryRun && earlier === undefined) await this.#takeOver(cluster.clusterId, owners);
-    const { lost, plan, notes: planNotes } = await this.#plan(cluster.clusterId);
+    const begun = Object.fromEntries(Object.entries(earlier?.sources ?? {}).filter(([id]) => this.#isUnfinished(id)));
+    const { lost, plan, notes: planNotes } = await this.#plan(cluster.clusterId, begun);
+    const topics = await this.#continuable(plan, begun);
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
-    const isUnfinished = ({ id }: PlannedTopic): boolean =>
-      metadata.topicById(id)?.configs.get('remote.source') === RESTORING;
-    const unfinished = new Set(plan.topics.filter(isUnfinished).map(({ name }) => name));
+    const unfinished = new Set(topics.filter(({ id }) => this.#isUnfinished(id)).map(({ name }) => name));
     const losses = (): Losses => lossesOf(plan, this.#unverified, present, unfinished, earlier?.losses);
     if (!request.dryRun) {
-      this.#total = plan.topics.length + plan.groups.length + 1;
-      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses() });
+      this.#total = topics.length + plan.groups.length + 1;
+      const sources = {
+        ...begun,
+        ...Object.fromEntries(topics.map(({ id, partitions }) => [id, partitions.map(sourceOf)])),
+      };
+      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses(), sources });
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
     if (!request.dryRun) {
@@ -101,7 +109,7 @@ export class ClusterRestore {
       await deleteReplaced(this.#options, await topicsToReplace(this.#options, plan, earlier !== undefined));
       // Restore groups before topics, so that no consumer finds a topic without its offsets.
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
-      yield* this.#each('topics', plan.topics, (topic) => this.#restoreTopic(topic));
+      yield* this.#each('topics', topics, (topic) => this.#restoreTopic(topic));
     }
     const notes = [...planNotes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
     const report = clusterReport(lost, plan, losses(), counts, notes);
@@ -125,7 +133,26 @@ export class ClusterRestore {
     for (const id of [...others, clusterId]) await this.#mark(id, { state: 'begun' });
   }
 
-  async #plan(clusterId: Uuid): Promise<{ lost: ClusterSource; plan: RestorePlan; notes: readonly string[] }> {
+  #isUnfinished(topicId: Uuid): boolean {
+    return this.#options.metadata.topicById(topicId)?.configs.get('remote.source') === RESTORING;
+  }
+
+  /** The topics of the plan, fitted to the logs that are begun. Those that do not fit are failures. */
+  async #continuable({ topics }: RestorePlan, begun: Sources): Promise<PlannedTopic[]> {
+    const fitted: PlannedTopic[] = [];
+    for (const topic of topics) {
+      await continued(this.#options, topic, begun[topic.id] ?? []).then(
+        (each) => fitted.push(each),
+        (error: unknown) => this.#fail(`the topic ${topic.name}`, error),
+      );
+    }
+    return fitted;
+  }
+
+  async #plan(
+    clusterId: Uuid,
+    begun: Sources = {},
+  ): Promise<{ lost: ClusterSource; plan: RestorePlan; notes: readonly string[] }> {
     const { source, config, calls } = this.#options;
     const schemaTopic = config.string('kafkastore.topic');
     const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
@@ -136,12 +163,15 @@ export class ClusterRestore {
     );
     const { metadata } = lost;
     const unknown = new Set<string>();
-    const stored = await findStoredPartitions(source, ({ topic, topicId }) => {
+    const isWanted = ({ topic, topicId }: Pick<LogId, 'topic' | 'topicId'>): boolean => {
       if (metadata === undefined || metadata.topicById(topicId) !== undefined) return true;
       const isOwn = this.#options.metadata.topicById(topicId) !== undefined;
       if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
       return false;
-    });
+    };
+    // A newer manifest may lack the markers and tombstones for records that are appended already.
+    const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
+    const stored = await findStoredPartitions(source, isWanted, { lastManifest });
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
@@ -235,15 +265,19 @@ export class ClusterRestore {
           try {
             await work(item);
           } catch (error) {
-            const reason = asApiError(error)?.message;
-            if (reason === undefined || this.#options.signal.aborted) throw error;
-            const name = 'name' in item ? `the topic ${item.name}` : `the group ${item.group}`;
-            this.#failures.push({ name, reason });
+            this.#fail('name' in item ? `the topic ${item.name}` : `the group ${item.group}`, error);
           }
           this.#done++;
         }),
       );
     }
+  }
+
+  /** Throws an error that does not concern this topic or group alone. */
+  #fail(name: string, error: unknown): void {
+    const reason = asApiError(error)?.message;
+    if (reason === undefined || this.#options.signal.aborted) throw error;
+    this.#failures.push({ name, reason });
   }
 
   #missingMetadataNote({ topics }: RestorePlan): string {

@@ -3,6 +3,7 @@ import type { RestoreReport } from '../../cluster/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { successorKey } from '../format/keys.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
+import type { LogSource } from './continuation.ts';
 
 /** Placeholder id for a lost cluster of which only topics remain. */
 const UNKNOWN = 'unknown';
@@ -10,14 +11,22 @@ const UNKNOWN = 'unknown';
 /** The losses that an attempt found. Saved because the store no longer shows them once restored topics are uploaded. */
 export type Losses = Pick<RestoreReport, 'partitions' | 'transactions'>;
 
-/** Content of a restore's marker object: the state in the first line, followed by the losses as JSON. */
-export type Succession = { readonly state: 'done' } | { readonly state: 'begun'; readonly losses?: Losses };
+/** What an attempt leaves for the next one. */
+export interface Attempt {
+  readonly losses?: Losses;
+  /** By topic id and partition. Absent from release 0.4. */
+  readonly sources?: Readonly<Record<Uuid, readonly LogSource[]>>;
+}
+
+/** Content of a restore's marker object: the state in the first line, followed by the attempt as JSON. */
+export type Succession = { readonly state: 'done' } | ({ readonly state: 'begun' } & Attempt);
 
 /** Records in the store that a cluster owns the topics of a lost one, which leaves them alone if it comes back. */
 export function markSuccessor(store: ObjectStore, lost: Uuid, successor: Uuid, succession: Succession): Promise<void> {
-  const losses =
-    succession.state === 'begun' && succession.losses !== undefined ? JSON.stringify(succession.losses) : '';
-  return store.put(successorKey(lost || UNKNOWN, successor), Buffer.from(`${succession.state}\n${losses}`));
+  const { state, losses, ...rest }: Pick<Succession, 'state'> & Attempt = succession;
+  // Release 0.4 reads the second line as the losses, and ignores the third.
+  const lines = losses === undefined ? '' : `${JSON.stringify(losses)}\n${JSON.stringify(rest)}`;
+  return store.put(successorKey(lost || UNKNOWN, successor), Buffer.from(`${state}\n${lines}`));
 }
 
 /** A lost cluster and all that were restored from it, directly or not. They have the same topic ids, and so objects. */
@@ -30,9 +39,13 @@ export function ownersOf(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid)
 /** How far `successor` was restored from `lost`; undefined: not at all. Rejects with ObjectStoreError. */
 export async function readSuccession(store: ObjectStore, lost: Uuid, successor: Uuid): Promise<Succession | undefined> {
   try {
-    const [state, losses = ''] = String(await store.get(successorKey(lost || UNKNOWN, successor))).split('\n');
+    const [state, losses = '', rest = '{}'] = String(await store.get(successorKey(lost || UNKNOWN, successor))).split(
+      '\n',
+    );
     if (state === 'done') return { state };
-    return losses === '' ? { state: 'begun' } : { state: 'begun', losses: JSON.parse(losses) as Losses };
+    return losses === ''
+      ? { state: 'begun' }
+      : { ...(JSON.parse(rest) as Attempt), state: 'begun', losses: JSON.parse(losses) as Losses };
   } catch (error) {
     if (error instanceof ObjectStoreError && error.reason === 'missing') return undefined;
     throw error;

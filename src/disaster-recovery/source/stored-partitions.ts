@@ -35,14 +35,19 @@ export interface StoredTopics {
   readonly problems: readonly string[];
 }
 
+interface Selection {
+  readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
+  readonly lastManifest?: (id: LogId) => string | undefined;
+}
+
 /**
  * Finds the partitions of the topics that `isWanted`, or only those of `topic`. Uses the newest manifest whose objects
- * all exist. Rejects with ObjectStoreError.
+ * all exist, but none after the key that `lastManifest` returns. Rejects with ObjectStoreError.
  */
 export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
-  topic?: Pick<LogId, 'topic' | 'topicId'>,
+  { topic, lastManifest }: Selection = {},
 ): Promise<StoredTopics> {
   const reads = new Limiter(READS_AT_ONCE);
   const problems: string[] = [];
@@ -50,7 +55,7 @@ export async function findStoredPartitions(
   const read = async (listing: Listing): Promise<void> => {
     // Waits before more is listed, so that only a few listings are in memory.
     await reads.enter();
-    found.push(newestUsable(store, listing, problems).finally(() => reads.leave()));
+    found.push(newestUsable(store, listing, lastManifest?.(listing.id), problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
   for await (const listing of listPartitions(store, topic === undefined ? TOPICS_PREFIX : topicPrefix(topic))) {
@@ -94,11 +99,13 @@ export function startOf(
 async function newestUsable(
   store: ObjectStore,
   { id, manifests, segments }: Listing,
+  lastKey: string | undefined,
   problems: string[],
 ): Promise<StoredPartition | undefined> {
   const name = `${id.topic}-${id.partition}`;
   let partial: StoredPartition | undefined;
   for (const manifestKey of manifests.reverse()) {
+    if (lastKey !== undefined && manifestKey > lastKey) continue;
     try {
       const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
       const startOffset = completeFrom(manifest, segments);

@@ -137,7 +137,9 @@ interface FoundSource {
 
 async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): Promise<FoundSource> {
   const watermarks = await currentWatermarks(options);
-  const { partitions, problems } = await findStoredPartitions(options.store, () => true, { topic: name, topicId: id });
+  const { partitions, problems } = await findStoredPartitions(options.store, () => true, {
+    topic: { topic: name, topicId: id },
+  });
   return { watermarks, stored: new Map(partitions.map((each) => [each.id.partition, each])), problems };
 }
 
