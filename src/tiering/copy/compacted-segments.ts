@@ -24,6 +24,8 @@ export class CompactedSegments {
   readonly #partition: CopiedPartition;
   /** Uploaded segments by base offset, committed or not. */
   readonly #stored = new Map<Offset, RemoteSegment>();
+  /** Keys of objects that have the size of their segment, but other records. */
+  readonly #outdated = new Set<string>();
   #restUntilMs: TimestampMs = 0;
   #restFromMs: TimestampMs = 0;
 
@@ -70,6 +72,8 @@ export class CompactedSegments {
         const startOffset = Math.max(log.logStartOffset, expiry.startOffset);
         if (missing === undefined) {
           const next = from({ ...contents, segments: [...older, ...present], endOffset }, startOffset);
+          const mayBeMixed = differBefore(log.compactedTo, from(contents, startOffset), next);
+          if (mayBeMixed && (await this.#findOutdated(segments, uploads))) continue;
           const nextMs = Math.min(expiryMs, nextCopyMs(this.#partition, next, nowMs));
           return { contents: next, hasMore: false, nextMs, expiryMs };
         }
@@ -93,6 +97,7 @@ export class CompactedSegments {
   /** Call this when `next` has been committed and replaces `previous`. */
   agreed(previous: RemoteContents, next: RemoteContents, nowMs: TimestampMs): void {
     this.#stored.clear();
+    this.#outdated.clear();
     const known = new Set(previous.segments.map(({ key }) => key));
     const rewritten = next.segments.filter(({ key, baseOffset }) => !known.has(key) && baseOffset < previous.endOffset);
     const rewrittenBytes = rewritten.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
@@ -134,7 +139,22 @@ export class CompactedSegments {
     return { present };
   }
 
-  /** The objects with the beginning of a segment. None if compaction has changed it, which always makes it smaller. */
+  /**
+   * A rebuilt batch can grow by its new compression or delete horizon, so a segment can lose records and keep its size.
+   * Reads the compacted segments, and returns whether there is such a one.
+   */
+  async #findOutdated(segments: readonly SegmentCopy[], uploads: Uploads): Promise<boolean> {
+    const { compactedTo } = this.#partition.log;
+    const before = this.#outdated.size;
+    for (const copy of segments.filter(({ nextOffset }) => nextOffset <= compactedTo)) {
+      const stored = await this.#storedOf(copy);
+      const storedCount = stored.reduce((sum, { recordsCount }) => sum + recordsCount, 0);
+      if (storedCount !== (await uploads.countRecords(copy))) for (const { key } of stored) this.#outdated.add(key);
+    }
+    return this.#outdated.size > before;
+  }
+
+  /** The objects with the beginning of a segment. None if compaction is known to have changed it. */
   async #storedOf(copy: SegmentCopy): Promise<readonly RemoteSegment[]> {
     const found: RemoteSegment[] = [];
     let sizeBytes = 0;
@@ -150,7 +170,8 @@ export class CompactedSegments {
       end = next.nextOffset;
       sizeBytes += next.recordsBytes;
     }
-    return sizeBytes === copy.sizeBytes && !found.some((each) => hasForgottenAborts(each, copy)) ? found : [];
+    const isChanged = found.some((each) => this.#outdated.has(each.key) || hasForgottenAborts(each, copy));
+    return sizeBytes === copy.sizeBytes && !isChanged ? found : [];
   }
 
   /** Uploads the rest of a segment, together with small objects before it. */
@@ -161,6 +182,13 @@ export class CompactedSegments {
     this.#stored.set(added.baseOffset, added);
     return added;
   }
+}
+
+/** Whether two copies have different objects before an offset. */
+function differBefore(offset: Offset, one: RemoteContents, other: RemoteContents): boolean {
+  const keysOf = ({ segments }: RemoteContents): string =>
+    segments.flatMap(({ key, baseOffset }) => (baseOffset < offset ? [key] : [])).join();
+  return keysOf(one) !== keysOf(other);
 }
 
 /**

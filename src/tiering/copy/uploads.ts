@@ -1,4 +1,5 @@
-import type { ObjectWriter, RemoteSegment } from '../format/index.ts';
+import { type ObjectWriter, type RemoteSegment, SegmentIndexBuilder } from '../format/index.ts';
+import { BatchWalk } from './batch-walk.ts';
 import { uploadSegments } from './segment-upload.ts';
 import type { CopiedPartition, CopyServices, UploadedRecords } from './types.ts';
 
@@ -35,6 +36,23 @@ export class Uploads {
   get isEnough(): boolean {
     const durationMs = this.#services.clock.monotonicMs() - this.#beganMs;
     return this.#sizeBytes >= BYTES_MAX || this.#done.length >= OBJECTS_MAX || durationMs >= DURATION_MS_MAX;
+  }
+
+  /** Reads a segment, and returns the `recordsCount` of an upload. Rejects with LogError or the signal's reason. */
+  async countRecords(copy: UploadedRecords): Promise<number> {
+    const { topic, partition } = this.#partition;
+    const walk = new BatchWalk(new SegmentIndexBuilder(), `${topic}-${partition}`);
+    for (let position = 0; position < copy.sizeBytes; ) {
+      this.#signal.throwIfAborted();
+      const chunk = await copy.read(position);
+      try {
+        walk.add(chunk.bytes);
+        position += chunk.bytes.length;
+      } finally {
+        chunk.release();
+      }
+    }
+    return walk.recordsCount;
   }
 
   /** See uploadSegments. */

@@ -42,6 +42,7 @@ export class FakePartition implements CopiedPartition {
   remoteHead: RemoteHead | undefined;
   segments: FakeSegment[] = [];
   deletedOffset = 0;
+  compactedTo = 0;
   pins = 0;
   /** Called when copies are asked for. */
   onCopy: (() => void) | undefined;
@@ -127,7 +128,7 @@ export class FakePartition implements CopiedPartition {
       deletedOffset,
       highWatermark: this.end,
       lastStableOffset: this.end,
-      compactedTo: 0,
+      compactedTo: this.compactedTo,
       closeDueSegments: async () => Number.POSITIVE_INFINITY,
       sizeBytes: segments.reduce((sum, { bytes }) => sum + bytes.length, 0),
       copySegments: async (from, withOpen = false) => this.#copies(from, withOpen),
