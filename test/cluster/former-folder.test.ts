@@ -187,3 +187,28 @@ it('a former folder that starts before all other nodes elects no leader that lac
     [false, false],
   );
 });
+
+it('an old copy of a former folder is recognized, although the node has run with an empty one since', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(OPTIONS.members, OPTIONS);
+  await nodes.createTopic('t', [3]);
+  await nodes.write('t', 5, 10);
+  await nodes.nodes.get(3)!.stop();
+  const putBack = nodes.snapshot(3);
+  await nodes.restart(3, OPTIONS);
+  await nodes.write('t', 20, 10);
+  await nodes.sleep(3_000);
+  await nodes.nodes.get(3)!.kill();
+  nodes.lendFolder(6, 3);
+  await nodes.restart(3, OPTIONS);
+  await nodes.sleep(3_000);
+  await nodes.nodes.get(3)!.kill();
+  nodes.lendFolder(3, 3);
+  putBack();
+  await nodes.restart(3, OPTIONS);
+  const status = () => nodes.nodes.get(3)!.partition('t', 0)?.status;
+  await nodes.until(() => status()?.isLeader === true, 'it leads');
+  await nodes.write('t', 1, 10);
+  assert.ok(status()!.highWatermark > 25, 'no offset is used twice');
+});

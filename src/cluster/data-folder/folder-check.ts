@@ -53,8 +53,8 @@ export interface FolderCheckOptions {
 export class FolderCheck {
   readonly #options: FolderCheckOptions;
   readonly #found: number;
-  /** The positions of other nodes. */
-  readonly #known = new Map<NodeId, Position>();
+  /** The positions of other nodes' folders, also former ones: a copy of one may return after an empty folder. */
+  readonly #known = new Map<Uuid, Position>();
   /** The position of this node that each peer has, or is being sent. */
   readonly #reported = new Map<NodeId, number>();
   /** The incarnation of each node's latest duplicate, whose next report is answered without a call back. */
@@ -170,17 +170,16 @@ export class FolderCheck {
   }
 
   async #judge(peer: NodeId, position: Position): Promise<Verdict> {
-    const isNew = this.#known.get(peer)?.incarnation !== position.incarnation;
+    const isNew = this.#known.get(position.directoryId)?.incarnation !== position.incarnation;
     const isKnownDuplicate = this.#duplicates.get(peer) === position.incarnation;
     if (isKnownDuplicate || (isNew && (await this.#isDuplicate(peer, position)))) {
       this.#duplicates.set(peer, position.incarnation);
       return { kind: 'duplicate' };
     }
-    const known = this.#known.get(peer);
-    const isSameFolder = known?.directoryId === position.directoryId;
-    if (isSameFolder && isBehind(position, known)) return { kind: 'old', rollbacks: known.rollbacks };
-    this.#known.set(peer, position);
-    return { kind: isSameFolder ? 'current' : 'unknown' };
+    const known = this.#known.get(position.directoryId);
+    if (known !== undefined && isBehind(position, known)) return { kind: 'old', rollbacks: known.rollbacks };
+    this.#known.set(position.directoryId, position);
+    return { kind: known === undefined ? 'unknown' : 'current' };
   }
 
   /** Whether another process with the same folder answers at the address of the node. */
