@@ -19,6 +19,7 @@ import { serveOffsets } from './restore/restore-offsets.ts';
 import { serveLogEnds } from './restore/target-check.ts';
 import { asApiError } from './source/stored-batches.ts';
 import { copyTopic } from './topics/topic-copy.ts';
+import { serveUploadedEnds } from './topics/uploaded-ends.ts';
 
 export interface RestoresOptions {
   readonly store: ObjectStore;
@@ -51,6 +52,7 @@ export class Restores implements ClusterRecovery {
     serveRefill(calls, partitions, clock);
     serveOffsets(calls, groups);
     serveLogEnds(calls, partitions, clock);
+    serveUploadedEnds(calls, partitions);
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {

@@ -61,7 +61,7 @@ test('a repeated cluster restore ends a transaction whose marker is no longer in
   });
   const cluster = await partlyRestored(t, store);
 
-  await done(cluster, 'cluster restore');
+  assert.match((await run(cluster, 'cluster restore')).stderr, /The rest is restored/);
   const { lastStableOffset, highWatermark } = orders(cluster).status;
   assert.equal(lastStableOffset, highWatermark);
 });
@@ -69,7 +69,7 @@ test('a repeated cluster restore ends a transaction whose marker is no longer in
 test('a repeated cluster restore skips the lost offsets if the log is longer than an older manifest', async (t) => {
   const cluster = await partlyRestored(t, await lostStore(t, [1, 3], uploads(['a', 'b', 'c'])));
 
-  await done(cluster, 'cluster restore');
+  assert.match((await run(cluster, 'cluster restore')).stderr, /The rest is restored/);
   const { logEndOffset } = orders(cluster).status;
   assert.ok(logEndOffset >= 3, `the next record gets offset ${logEndOffset}`);
 });

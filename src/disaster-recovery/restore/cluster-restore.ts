@@ -18,7 +18,7 @@ import { askForRetentionDefaults, commonDefaults } from '../copies/retention-def
 import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
 import { asApiError } from '../source/stored-batches.ts';
-import { findStoredPartitions } from '../source/stored-partitions.ts';
+import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
 import { chooseCluster } from './choose-cluster.ts';
 import { clusterReport, lossesOf } from './cluster-report.ts';
 import { continued, sourceOf } from './continuation.ts';
@@ -85,8 +85,9 @@ export class ClusterRestore {
     yield this.#step('reading the copies');
     if (!request.dryRun && earlier === undefined) await this.#takeOver(cluster.clusterId, owners);
     const begun = Object.fromEntries(Object.entries(earlier?.sources ?? {}).filter(([id]) => this.#isUnfinished(id)));
-    const { lost, plan, notes: planNotes } = await this.#plan(cluster.clusterId, begun);
+    const { lost, plan, problems, notes: planNotes } = await this.#plan(cluster.clusterId, begun);
     const topics = await this.#continuable(plan, begun);
+    const damage = this.#damageOf(topics, problems, earlier?.damage ?? []);
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
@@ -98,7 +99,7 @@ export class ClusterRestore {
         ...begun,
         ...Object.fromEntries(topics.map(({ id, partitions }) => [id, partitions.map(sourceOf)])),
       };
-      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses(), sources });
+      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses(), sources, damage });
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
     if (!request.dryRun) {
@@ -111,14 +112,22 @@ export class ClusterRestore {
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
       yield* this.#each('topics', topics, (topic) => this.#restoreTopic(topic));
     }
-    const notes = [...planNotes, ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`)];
+    const unusable = [...lost.problems, ...damage.map(({ text }) => text)];
+    const notes = [
+      ...unusable,
+      ...planNotes,
+      ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`),
+    ];
     const report = clusterReport(lost, plan, losses(), counts, notes);
     if (this.#failures.length > 0) {
       yield { ...this.#step('not everything is restored'), report };
       throw this.#incomplete();
     }
-    if (!request.dryRun) await this.#mark(cluster.clusterId, { state: 'done' });
-    yield { message: request.dryRun ? 'nothing was changed' : 'restored', done: 1, total: 1, report };
+    if (request.dryRun) return yield { message: 'nothing was changed', done: 1, total: 1, report };
+    await this.#mark(cluster.clusterId, { state: 'done' });
+    // No error, since another attempt cannot help: the step tells that something is left undone.
+    const isPartial = unusable.length > 0 || report.partitions.some(({ lostAtStart }) => lostAtStart > 0);
+    yield { message: isPartial ? 'restored what is usable' : 'restored', done: 1, total: isPartial ? 2 : 1, report };
   }
 
   /**
@@ -149,10 +158,20 @@ export class ClusterRestore {
     return fitted;
   }
 
+  /** The damage that this attempt meets, and that which earlier ones have met in the topics that they have created. */
+  #damageOf(topics: readonly PlannedTopic[], found: readonly Damage[], earlier: readonly Damage[]): Damage[] {
+    const { metadata } = this.#options;
+    const exists = ({ topicId }: Damage): boolean => metadata.topicById(topicId) !== undefined;
+    const continuing = new Set(topics.map(({ id }) => id).filter((id) => this.#isUnfinished(id)));
+    const isMet = (each: Damage): boolean =>
+      exists(each) ? continuing.has(each.topicId) : !isDeletedRestore(metadata, each.topicId);
+    return [...new Map([...earlier.filter(exists), ...found.filter(isMet)].map((each) => [each.text, each])).values()];
+  }
+
   async #plan(
     clusterId: Uuid,
     begun: Sources = {},
-  ): Promise<{ lost: ClusterSource; plan: RestorePlan; notes: readonly string[] }> {
+  ): Promise<{ lost: ClusterSource; plan: RestorePlan; problems: readonly Damage[]; notes: readonly string[] }> {
     const { source, config, calls } = this.#options;
     const schemaTopic = config.string('kafkastore.topic');
     const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
@@ -178,7 +197,7 @@ export class ClusterRestore {
     const whole = planRestore({ source: lost, stored, schemaTopic, defaults });
     const deleted = whole.topics.filter(({ id }) => isDeletedRestore(this.#options.metadata, id));
     const plan = withoutTopics(whole, new Set(deleted.map(({ name }) => name)));
-    const notes = [...lost.problems, ...stored.problems];
+    const notes: string[] = [];
     for (const { name, id } of deleted) {
       notes.push(
         `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --generation ${id}" restores its records, without the offsets of groups.`,
@@ -194,7 +213,7 @@ export class ClusterRestore {
         `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
       );
     }
-    return { lost, plan, notes };
+    return { lost, plan, problems: stored.problems, notes };
   }
 
   #incomplete(): ApiError {

@@ -3,6 +3,7 @@ import type { RestoreReport } from '../../cluster/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { successorKey } from '../format/keys.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
+import type { Damage } from '../source/stored-partitions.ts';
 import type { LogSource } from './continuation.ts';
 
 /** Placeholder id for a lost cluster of which only topics remain. */
@@ -16,6 +17,8 @@ export interface Attempt {
   readonly losses?: Losses;
   /** By topic id and partition. Absent from release 0.4. */
   readonly sources?: Readonly<Record<Uuid, readonly LogSource[]>>;
+  /** The store no longer shows it once restored topics are uploaded. Absent from release 0.4. */
+  readonly damage?: readonly Damage[];
 }
 
 /** Content of a restore's marker object: the state in the first line, followed by the attempt as JSON. */

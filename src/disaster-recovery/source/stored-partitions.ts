@@ -1,4 +1,4 @@
-import { Limiter } from '../../base/index.ts';
+import { Limiter, type Uuid } from '../../base/index.ts';
 import type { LogId, Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import {
@@ -29,10 +29,15 @@ interface Listing {
   readonly segments: Map<string, number>;
 }
 
+/** A sentence about objects of a topic that are missing or damaged. */
+export interface Damage {
+  readonly topicId: Uuid;
+  readonly text: string;
+}
+
 export interface StoredTopics {
   readonly partitions: readonly StoredPartition[];
-  /** One sentence for each unusable object. */
-  readonly problems: readonly string[];
+  readonly problems: readonly Damage[];
 }
 
 interface Selection {
@@ -50,7 +55,7 @@ export async function findStoredPartitions(
   { topic, lastManifest }: Selection = {},
 ): Promise<StoredTopics> {
   const reads = new Limiter(READS_AT_ONCE);
-  const problems: string[] = [];
+  const problems: Damage[] = [];
   const found: Promise<StoredPartition | undefined>[] = [];
   const read = async (listing: Listing): Promise<void> => {
     // Waits before more is listed, so that only a few listings are in memory.
@@ -100,9 +105,9 @@ async function newestUsable(
   store: ObjectStore,
   { id, manifests, segments }: Listing,
   lastKey: string | undefined,
-  problems: string[],
+  problems: Damage[],
 ): Promise<StoredPartition | undefined> {
-  const name = `${id.topic}-${id.partition}`;
+  const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
   let partial: StoredPartition | undefined;
   for (const manifestKey of manifests.reverse()) {
     if (lastKey !== undefined && manifestKey > lastKey) continue;
@@ -110,15 +115,22 @@ async function newestUsable(
       const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
       const startOffset = completeFrom(manifest, segments);
       const usable = { id, manifestKey, manifest, startOffset };
-      if (startOffset === manifest.startOffset) return usable;
-      partial ??= usable;
+      if (startOffset !== manifest.startOffset) {
+        partial ??= usable;
+        continue;
+      }
+      if (partial !== undefined && partial.manifest.endOffset > manifest.endOffset) {
+        const lost = `offsets ${manifest.endOffset} to ${partial.manifest.endOffset - 1} are lost`;
+        report(`objects of ${partial.manifestKey} are missing, so an older manifest is used: ${lost}.`);
+      }
+      return usable;
     } catch (error) {
       if (!(error instanceof RemoteFormatError)) throw error;
-      problems.push(`${name}: ${error.message}`);
+      report(error.message);
     }
   }
   if (manifests.length === 0 && segments.size > 0) {
-    problems.push(`${name}: the store has ${segments.size} segments and no manifest, so they cannot be used.`);
+    report(`the store has ${segments.size} segments and no manifest, so they cannot be used.`);
   }
   return partial;
 }

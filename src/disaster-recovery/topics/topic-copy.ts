@@ -21,6 +21,7 @@ import { openTopic } from '../restore/restore-topic.ts';
 import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
 import { type CopiedKeys, copySegments, withEndedSequences } from './copied-partition.ts';
 import { findCut, offsetOf } from './cut.ts';
+import { uploadedEnds } from './uploaded-ends.ts';
 
 /** Retention is disabled for the restored topic, since its records may be older than the source's retention. */
 const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
@@ -136,11 +137,22 @@ interface FoundSource {
 }
 
 async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): Promise<FoundSource> {
+  const { store, calls, metadata } = options;
+  // Before the listing, which then has at least these uploads.
+  const uploaded = await uploadedEnds(calls, [...metadata.brokers.keys()], id);
   const watermarks = await currentWatermarks(options);
-  const { partitions, problems } = await findStoredPartitions(options.store, () => true, {
-    topic: { topic: name, topicId: id },
-  });
-  return { watermarks, stored: new Map(partitions.map((each) => [each.id.partition, each])), problems };
+  const found = await findStoredPartitions(store, () => true, { topic: { topic: name, topicId: id } });
+  const stored = new Map(found.partitions.map((each) => [each.id.partition, each]));
+  const problems = found.problems.map(({ text }) => text);
+  for (const [partition, endOffset] of uploaded) {
+    const storedTo = stored.get(partition)?.manifest.endOffset ?? 0;
+    const from = Math.max(storedTo, watermarks.get(id, partition)?.startOffset ?? 0);
+    if (from >= endOffset) continue;
+    problems.push(
+      `${name}-${partition}: offsets ${from} to ${endOffset - 1} were uploaded, but the store has lost them.`,
+    );
+  }
+  return { watermarks, stored, problems };
 }
 
 async function planCopy(

@@ -14,17 +14,17 @@ export async function followRestore(
   const abort = new AbortController();
   const interrupt = (): void => abort.abort();
   const progress = new StepProgress();
-  let hasBegun = false;
+  let last: RestoreStep | undefined;
   let report: RestoreReport | undefined;
   process.once('SIGINT', interrupt);
   try {
     for await (const step of begin(abort.signal)) {
-      hasBegun = true;
+      last = step;
       progress.step(step);
       report = step.report ?? report;
     }
   } catch (error) {
-    const isBroken = hasBegun && error instanceof AdminError && error.kafkaErrorCode === undefined;
+    const isBroken = last !== undefined && error instanceof AdminError && error.kafkaErrorCode === undefined;
     throw isBroken ? new CommandError(`${error.message}: repeat the command when the cluster is there again`) : error;
   } finally {
     process.off('SIGINT', interrupt);
@@ -33,6 +33,11 @@ export async function followRestore(
   }
   if (abort.signal.aborted) throw new InterruptedError(interrupted);
   if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
+  if (last!.done < last!.total) {
+    throw new CommandError(
+      'objects in the store are missing or damaged: the report says what is lost. The rest is restored and ready',
+    );
+  }
 }
 
 /** Number of records that the partition has lost; null if unknown. */
