@@ -20,6 +20,7 @@ import { BackupError } from './errors.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { copyRemaining, startRaiser } from './moving-start.ts';
 import {
+  confirmTopicNote,
   type GroupNote,
   readTopicNote,
   replaceTopicNote,
@@ -88,6 +89,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
       copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), context));
     });
     for (const note of groups.flat()) await writeGroupNote(store, note, options.clock);
+    await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
     return {
       topics: notes.map(({ topic, topicId }) => ({

@@ -7,3 +7,10 @@ export class BackupError extends Error {
 export class LocationError extends BackupError {
   override readonly name = 'LocationError';
 }
+
+/** `name`: of a topic or partition. */
+export function anotherBackup(name: string): BackupError {
+  return new BackupError(
+    `another backup has written ${name} to the same place meanwhile: let it end, then repeat this one`,
+  );
+}

@@ -5,7 +5,7 @@ import type { CommittedOffset } from '../client/index.ts';
 import type { RetentionDefaults } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { topicPrefix } from '../tiering/index.ts';
-import { BackupError } from './errors.ts';
+import { anotherBackup, BackupError } from './errors.ts';
 
 const VERSION = 1;
 const GROUPS = 'groups/';
@@ -48,15 +48,15 @@ export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<voi
   return write(store, topicPrefix(note) + TOPIC, note);
 }
 
-/** Returns undefined for a tiered topic of a cluster, which has no note. */
 /** Throws BackupError if a run that began after this one has written its note. */
 export async function replaceTopicNote(store: ObjectStore, note: TopicNote, clock: Clock): Promise<void> {
-  if (await isOvertaken(readTopicNote(store, note), note.savedMs, clock)) {
-    throw new BackupError(
-      `another backup has written ${note.topic} to the same place meanwhile: let it end, then repeat this one`,
-    );
-  }
+  if (await isOvertaken(readTopicNote(store, note), note.savedMs, clock)) throw anotherBackup(note.topic);
   await writeTopicNote(store, note);
+}
+
+/** Throws BackupError if an earlier run has replaced the note: stores have no conditional writes to prevent that. */
+export async function confirmTopicNote(store: ObjectStore, note: TopicNote): Promise<void> {
+  if (((await readTopicNote(store, note))?.savedMs ?? 0) < note.savedMs) throw anotherBackup(note.topic);
 }
 
 /** Whether the stored note is of a run that began after `savedMs`. A damaged one is not. */
@@ -73,6 +73,7 @@ async function isOvertaken(
   return storedMs > savedMs && storedMs <= clock.wallMs();
 }
 
+/** Returns undefined for a tiered topic of a cluster, which has no note. */
 export function readTopicNote(
   store: ObjectStore,
   id: { readonly topic: string; readonly topicId: string },

@@ -12,7 +12,7 @@ import {
   type RemoteSegment,
   segmentKey,
 } from '../tiering/index.ts';
-import { BackupError } from './errors.ts';
+import { anotherBackup } from './errors.ts';
 import { manifestKeys, objectNames, type PartitionId, removeUnnamed, type StoredManifest } from './manifests.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
@@ -209,15 +209,18 @@ export class PartitionWriter {
       ledger,
     };
     // Each run deletes the segments that its own manifest does not name, so only one of them may go on.
-    if ((await manifestKeys(store, this.#source)).at(-1) !== this.#manifestKeys.at(-1)) {
-      throw new BackupError(
-        `another backup has written ${topic}-${partition} to the same place meanwhile: let it end, then repeat this one`,
-      );
-    }
+    const isOvertaken = async (ownKey?: string): Promise<boolean> =>
+      (await manifestKeys(store, this.#source)).findLast((each) => each !== ownKey) !== this.#manifestKeys.at(-1);
+    if (await isOvertaken()) throw anotherBackup(`${topic}-${partition}`);
     const bytes = encodeManifest(manifest);
     if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest))) return;
     const key = manifestKey(this.#source, this.#names.next().value);
     await store.put(key, bytes);
+    // Of two runs that have both passed the first check, at least one sees the other now.
+    if (await isOvertaken(key)) {
+      await store.remove([key]);
+      throw anotherBackup(`${topic}-${partition}`);
+    }
     await store.remove(this.#manifestKeys);
     this.#manifest = manifest;
     this.#manifestKeys = [key];
