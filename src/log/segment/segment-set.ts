@@ -191,8 +191,13 @@ export class SegmentSet {
 
   /** Segments without readable records, oldest first; never the open one. */
   dead(): readonly Segment[] {
-    const count = this.#all.findIndex((segment) => !segment.sealed || segment.nextOffset > this.#startOffset);
+    const count = this.#all.findIndex((segment) => !segment.sealed || !this.#isBelowStart(segment));
     return count === -1 ? this.#all : this.#all.slice(0, count);
+  }
+
+  /** A segment with only Raft's own entries begins and ends at the same offset. At the log start, it is not below it. */
+  #isBelowStart({ baseOffset, nextOffset }: Segment): boolean {
+    return nextOffset <= this.#startOffset && baseOffset < this.#startOffset;
   }
 
   /** Removes dead segments from the log, up to the first that is needed. The caller removes their files. */
@@ -210,12 +215,8 @@ export class SegmentSet {
    */
   finishReplay(): void {
     this.#dissolveTwins();
-    const start = this.#startOffset;
     const referred = this.#markReferenced();
-    // A segment with only Raft's own entries begins and ends at the same offset. At the log start, it is not below it.
-    const alive = this.#all.findIndex(
-      ({ baseOffset, nextOffset }) => nextOffset > start || baseOffset >= start || baseOffset === referred,
-    );
+    const alive = this.#all.findIndex((segment) => !this.#isBelowStart(segment) || segment.baseOffset === referred);
     const count = alive === -1 ? this.#all.length : alive;
     if (count > 0) this.#replaceAll(this.#all.slice(count));
   }
