@@ -40,6 +40,6 @@ export {
   type ReplicaCondition,
   type SurvivingFolder,
 } from './majority-loss/recovery-plan.ts';
-export { storedBatches } from './majority-loss/stored-logs.ts';
+export { intactBatches } from './majority-loss/stored-logs.ts';
 export { SurvivorRecovery } from './majority-loss/survivor-recovery.ts';
 export type { NodeCalls } from './node-calls.ts';

@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
+import { created } from '../../src/coordinator/transaction/core/transitions.ts';
+import { TRANSACTION_STATE } from '../../src/metadata/index.ts';
+import { recoveryReport } from '../../src/server/recover/recovery-report.ts';
+import { transactionBatch } from '../coordinator/support/transaction-batch.ts';
 import { TestNodes } from './nodes.ts';
 
-const THREE = { members: [1, 2, 3], settings: { 'balancer.enable': 'false' } };
+const THREE = {
+  members: [1, 2, 3],
+  settings: { 'balancer.enable': 'false', 'transaction.state.log.num.partitions': '1' },
+};
 
 let nodes: TestNodes;
 beforeEach(async () => {
@@ -57,4 +64,24 @@ it('a recovery uses no offset twice in a lost partition that has skipped offsets
   await recover(1);
   const offset = await write();
   assert.ok(offset > used, `offset ${offset} was used before`);
+});
+
+it('a recovery reports damaged records of a coordinator, and reads those behind them', async () => {
+  const topic = { name: TRANSACTION_STATE, numPartitions: -1, replicationFactor: -1, configs: new Map() };
+  const options = { validateOnly: false, internal: true };
+  await nodes.controller().controller.createTopic({ ...topic, assignments: new Map([[0, [1]]]) }, options);
+  await nodes.until(() => nodes.leader(TRANSACTION_STATE) !== undefined, 'it has a leader');
+  for (const [producerId, transactionalId] of ['before', 'damaged', 'behind'].entries()) {
+    const batch = transactionBatch([{ transactionalId, value: created(producerId, 60_000, 0) }]);
+    const how = { acks: -1, origin: 'coordinator', timeoutMs: 5_000, apiVersion: 9 } as const;
+    await nodes.leader(TRANSACTION_STATE)!.append(batch, how);
+  }
+  await Promise.all([...nodes.nodes.values()].map((node) => node.stop()));
+  nodes.rot(1, `${TRANSACTION_STATE}-0/00000000000000000000.log`, /dam/);
+
+  await nodes.recover([1], (plan, endings) => {
+    assert.match(recoveryReport(plan, endings), /skip-damage.*\n {2}__transaction_state-0 on node 1: /);
+    assert.match(String([...endings.values()][0]!.batches[0]), /before.*behind/s);
+    return true;
+  });
 });

@@ -13,6 +13,7 @@ import {
 } from '../../log/index.ts';
 import {
   ClusterError,
+  coordinatorTopics,
   METADATA_TOPIC,
   type Member,
   type MetadataState,
@@ -61,7 +62,7 @@ export interface PlannedPartition extends LogId {
   readonly log: PartitionLog | undefined;
   /** Replaces the state of that replica, if it may include entries that the replica lacks. */
   readonly retracked?: Retracking | undefined;
-  /** What is wrong with that replica, if several have survived and each has a damaged segment. */
+  /** What is wrong with that replica, if each has a damaged segment. A single one is checked only for a coordinator. */
   readonly damage?: string;
   /** Whether a replica crashed while it acknowledged from memory, so that even all of them may lack records. */
   readonly wasCaching?: boolean;
@@ -165,39 +166,42 @@ async function planPartition(
   const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
   // A log from before the partition was restarted empty stays given up.
   const candidates = newestFirst(survivors, id).filter(({ log }) => log.lastTerm > formerEpoch);
-  const [newest] = candidates;
-  if (newest === undefined) {
+  const kept = await replicaToKeep(candidates);
+  if (kept === undefined) {
     const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
     const { nodeId } = (damaged ?? controller).record;
     const condition = damaged === undefined ? 'lost' : 'damaged';
     return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, log: undefined };
   }
   const intact = survivors.filter((each) => isUsable(logOf(each))).map(({ record }) => record.nodeId);
-  const { survivor, log, ...damage } = await replicaToKeep(candidates);
+  const { survivor, log, ...damage } = kept;
   const { nodeId } = survivor.record;
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
   // An old copy of a data folder shows by its mark, or by a later leader that none of the logs has heard of.
   const isOldCopy = isMarked(survivor) || candidates.every((each) => each.log.hardState.term < knownEpoch);
-  if (log.logEndOffset < newest.log.logEndOffset || isOldCopy) condition = 'behind';
+  if (log.logEndOffset < candidates[0]!.log.logEndOffset || isOldCopy) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
   const retracked = await retrack(log);
   return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, retracked, wasCaching, ...damage };
 }
 
 /**
- * The first replica whose segments are intact; if there is none, the first. The others are deleted, and opening a log
+ * The first replica whose segments are intact; if there is none, the first that the check has not taken offline. The others are deleted, and opening a log
  * does not read its older segments, so they are checked here.
  */
-async function replicaToKeep(candidates: readonly Replica[]): Promise<Replica & { readonly damage?: string }> {
-  if (candidates.length === 1) return candidates[0]!;
-  const damages: string[] = [];
+async function replicaToKeep(
+  candidates: readonly Replica[],
+): Promise<(Replica & { readonly damage?: string }) | undefined> {
+  // The recovery reads the logs of the coordinators, and must know whether they lack records.
+  if (candidates.length === 1 && !coordinatorTopics.has(candidates[0]!.log.id.topic)) return candidates[0]!;
+  const damaged: (Replica & { readonly damage: string })[] = [];
   for (const candidate of candidates) {
     const damage = await damageOf(candidate.log);
     if (damage === undefined) return candidate;
-    damages.push(`node ${candidate.survivor.record.nodeId}: ${damage}`);
+    damaged.push({ ...candidate, damage: `node ${candidate.survivor.record.nodeId}: ${damage}` });
   }
-  return { ...candidates[0]!, damage: damages[0]! };
+  return damaged.find(({ log }) => isUsable(log));
 }
 
 async function damageOf(log: PartitionLog): Promise<string | undefined> {

@@ -1,4 +1,11 @@
-import { LogError, type Offset, type PartitionLog, type Retracking, type TimestampMs } from '../../log/index.ts';
+import {
+  DamagedRecordsError,
+  LogError,
+  type Offset,
+  type PartitionLog,
+  type Retracking,
+  type TimestampMs,
+} from '../../log/index.ts';
 import { decodeEventBatches, MetadataState } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 
@@ -11,7 +18,7 @@ export interface StoredMetadata {
 }
 
 /** Reads a whole log, committed or not. The buffers are valid until the next step. Rejects with LogError. */
-export async function* storedBatches(
+async function* storedBatches(
   log: PartitionLog,
   from = log.logStartOffset,
 ): AsyncIterable<{ readonly offset: Offset; readonly buffers: readonly Buffer[] }> {
@@ -23,6 +30,20 @@ export async function* storedBatches(
       offset = read.nextOffset;
     } finally {
       read.release();
+    }
+  }
+}
+
+/** As `storedBatches`, but passes over damaged batches. */
+export async function* intactBatches(log: PartitionLog): AsyncIterable<Buffer> {
+  for (let from = log.logStartOffset; ; ) {
+    try {
+      for await (const { buffers } of storedBatches(log, from)) yield* buffers;
+      return;
+    } catch (error) {
+      const damaged = log.damage.ranges.find(({ toOffset }) => toOffset > from);
+      if (!(error instanceof DamagedRecordsError) || damaged === undefined) throw error;
+      from = damaged.toOffset;
     }
   }
 }

@@ -1,4 +1,4 @@
-import { type PlannedPartition, type RecoveryPlan, storedBatches } from '../../cluster/index.ts';
+import { intactBatches, type PlannedPartition, type RecoveryPlan } from '../../cluster/index.ts';
 import {
   type StoredLog,
   StoredProgress,
@@ -40,11 +40,9 @@ export async function planEndings({ partitions, state }: RecoveryPlan, nowMs: Ti
   for (const partition of own) {
     const { topic, log } = partition;
     if (log === undefined || !coordinatorTopics.has(topic)) continue;
-    for await (const { buffers } of storedBatches(log)) {
-      for (const buffer of buffers) {
-        if (topic === TRANSACTION_STATE) stored.add(storedLog(partition), log.committedOffset, buffer);
-        else progress.add(topic, buffer);
-      }
+    for await (const buffer of intactBatches(log)) {
+      if (topic === TRANSACTION_STATE) stored.add(storedLog(partition), log.committedOffset, buffer);
+      else progress.add(topic, buffer);
     }
   }
   const endings = own.map((partition) => {
@@ -99,6 +97,6 @@ function openProducers({ log, retracked }: PlannedPartition): readonly ActivePro
   );
 }
 
-function storedLog({ topic, topicId, partition, condition }: PlannedPartition): StoredLog {
-  return { topic, topicId, partition, isComplete: condition === 'complete' };
+function storedLog({ topic, topicId, partition, condition, damage }: PlannedPartition): StoredLog {
+  return { topic, topicId, partition, isComplete: condition === 'complete' && damage === undefined };
 }
