@@ -12,6 +12,7 @@ import {
   SOURCE_TOPIC,
   topicRefusal,
 } from '../client/index.ts';
+import { isTrue } from '../config/index.ts';
 import {
   type KeptRetention,
   keptRetention,
@@ -163,7 +164,7 @@ async function createTopic(
   const topic = { name, partitions, replicationFactor: factor };
   // A table would outlive a topic that is restored only for a look, and would count its deleted offsets as missed.
   const { 'iceberg.enable': hadTable, ...others } = saved;
-  if (hadTable?.toLowerCase() === 'true' && !('iceberg.enable' in given))
+  if (isTrue(hadTable) && !('iceberg.enable' in given))
     onNote(`${name} is restored without iceberg.enable=true: set it afterwards to get a new table`);
   const settings = await acceptedSettings(client, topic, { ...others, ...given }, onNote);
   const whileRestoring = Object.entries({ ...settings, ...WHILE_RESTORING });

@@ -1,5 +1,6 @@
 import { type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { RestoredPartition } from '../../cluster/index.ts';
+import { isTrue } from '../../config/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
 import {
   chooseGeneration,
@@ -184,7 +185,7 @@ function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPa
 }
 
 function whyNotStored(configs: ReadonlyMap<string, string>): string {
-  const isTiered = configs.get('remote.storage.enable') === 'true';
+  const isTiered = isTrue(configs.get('remote.storage.enable'));
   return isTiered ? 'The store has nothing usable of it.' : 'The topic was not copied (remote.storage.enable).';
 }
 

@@ -1,6 +1,6 @@
 import { newUuid, type Random } from '../../base/index.ts';
 import type { RestoredPartition, RestoreStep, TopicRestoreRequest } from '../../cluster/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
+import { isTrue, type LiveConfig } from '../../config/index.ts';
 import { affectedTransactions, EMPTY_LEDGER, lastWriteMs, type RestoredTransactions } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
 import {
@@ -233,7 +233,7 @@ function sourceOf({ metadata, request, store }: TopicCopyOptions): TopicImage {
       `${topic.name} is attached or still being restored (remote.source), so ${store.description} does not have its records. "chronik backup" and "chronik restore" can copy an attached topic.`,
     );
   }
-  if (topic.internal || topic.configs.get('remote.storage.enable') !== 'true') {
+  if (topic.internal || !isTrue(topic.configs.get('remote.storage.enable'))) {
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
       `${topic.name} is not copied to ${store.description}, so it cannot be restored: that needs remote.storage.enable=true.`,
