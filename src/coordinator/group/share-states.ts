@@ -62,9 +62,14 @@ export class ShareStates {
     return withTimeout(this.#options.runtime.clock, INITIALIZATION_WAIT_MS, running, () => {});
   }
 
-  async #initialize(groupId: string, { stateEpoch, partitions }: Initialization): Promise<void> {
-    const created = await this.#create(groupId, stateEpoch, partitions, () => -1);
-    // A newer state exists if the group's log has lost records, as in a recovery. The group continues with it.
+  async #initialize(groupId: string, { stateEpochs, partitions }: Initialization): Promise<void> {
+    const created = await forEach(partitions, (topicId, partition) =>
+      this.client.initialize(
+        { groupId, topicId, partition },
+        { stateEpoch: stateEpochs.get(topicId)!, startOffset: -1 },
+      ),
+    );
+    // The state exists already, and the group continues with it.
     const outcomes = created.map((each) =>
       each.errorCode === ErrorCode.FENCED_STATE_EPOCH ? { ...each, errorCode: ErrorCode.NONE } : each,
     );
@@ -85,21 +90,12 @@ export class ShareStates {
     partitions: PartitionsByTopic,
     startOffsetOf: (topicId: Uuid, partition: number) => number,
   ): Promise<readonly PartitionOutcome[]> {
-    const outcomes = await this.#create(groupId, stateEpoch, partitions, startOffsetOf);
-    await this.#end(groupId, outcomes);
-    return outcomes;
-  }
-
-  #create(
-    groupId: string,
-    stateEpoch: number,
-    partitions: PartitionsByTopic,
-    startOffsetOf: (topicId: Uuid, partition: number) => number,
-  ): Promise<readonly PartitionOutcome[]> {
-    return forEach(partitions, (topicId, partition) => {
+    const outcomes = await forEach(partitions, (topicId, partition) => {
       const startOffset = startOffsetOf(topicId, partition);
       return this.client.initialize({ groupId, topicId, partition }, { stateEpoch, startOffset });
     });
+    await this.#end(groupId, outcomes);
+    return outcomes;
   }
 
   async #end(groupId: string, outcomes: readonly PartitionOutcome[]): Promise<void> {

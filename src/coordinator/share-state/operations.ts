@@ -40,9 +40,14 @@ export function initializeState(
     return;
   }
   const before = core.get(key)?.value;
-  if (before !== undefined && before.stateEpoch > stateEpoch) {
-    const message = `The state has the newer epoch ${before.stateEpoch}. If that lasts, delete the share group first.`;
-    reply(refuse(ErrorCode.FENCED_STATE_EPOCH, message));
+  // A repeated request has the same epoch, and may arrive when a leader uses the state.
+  const isInUse = before?.stateEpoch === stateEpoch && before.leaderEpoch !== UNINITIALIZED;
+  if (before !== undefined && (before.stateEpoch > stateEpoch || isInUse)) {
+    const message = `The state has epoch ${before.stateEpoch} already. If that lasts, delete the share group first.`;
+    // The group continues with this state, so it must be committed.
+    core.persist([], (errorCode) =>
+      reply(errorCode === ErrorCode.NONE ? refuse(ErrorCode.FENCED_STATE_EPOCH, message) : refuse(errorCode)),
+    );
     return;
   }
   if (before === undefined && core.size >= STATES_MAX) {

@@ -27,16 +27,17 @@ async function start() {
   return { cluster, topicId, heartbeat, states };
 }
 
+function startOffsets({ states }: FakeShareStates): number[] {
+  return [...states.values()].map(({ startOffset }) => startOffset);
+}
+
 describe('The APIs of share groups', () => {
   it('give a new member its partitions with its first heartbeat', async () => {
     const { topicId, heartbeat, states } = await start();
     const { errorCode, assignment } = await heartbeat();
     assert.equal(errorCode, NONE);
     assert.deepEqual(assignment?.topicPartitions, [{ topicId, partitions: [0, 1] }]);
-    assert.deepEqual(
-      [...states.states.values()].map(({ startOffset }) => startOffset),
-      [-1, -1],
-    );
+    assert.deepEqual(startOffsets(states), [-1, -1]);
   });
 
   it('try again after a failure of the share-state coordinator', async () => {
@@ -60,10 +61,29 @@ describe('The APIs of share groups', () => {
     assert.equal(next.assignment?.topicPartitions.length, 1);
   });
 
-  it('continue with states that are newer than the group, whose log has lost records', async () => {
+  it('continue with the states of a group whose log has lost records', async () => {
     const { topicId, heartbeat, states } = await start();
-    states.answersWith = ErrorCode.FENCED_STATE_EPOCH;
+    await states.initialize({ groupId: GROUP, topicId, partition: 0 }, { stateEpoch: 1, startOffset: 7 });
+    await states.initialize({ groupId: GROUP, topicId, partition: 1 }, { stateEpoch: 9, startOffset: 8 });
     assert.deepEqual((await heartbeat()).assignment?.topicPartitions, [{ topicId, partitions: [0, 1] }]);
+    assert.deepEqual(startOffsets(states), [7, 8]);
+  });
+
+  it('replace the states that an interrupted deletion has left, also after a change of the coordinator', async () => {
+    const { cluster, heartbeat, states } = await start();
+    const reset = (...indexes: number[]) =>
+      cluster.ask(alterShareGroupOffsetsHandler, 0, {
+        groupId: GROUP,
+        topics: [{ topicName: 't', partitions: indexes.map((partitionIndex) => ({ partitionIndex, startOffset: 7 })) }],
+      });
+    await reset(0, 1);
+    states.answersWith = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    await cluster.ask(deleteGroupsHandler, 2, { groupsNames: [GROUP] });
+    states.answersWith = NONE;
+    await reset(0);
+    cluster.restart();
+    await heartbeat();
+    assert.deepEqual(startOffsets(states), [7, -1]);
   });
 
   it('refuse requests with missing fields', async () => {

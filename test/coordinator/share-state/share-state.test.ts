@@ -109,6 +109,16 @@ describe('The share-state coordinator', () => {
     assert.deepEqual((await node.client.read(key, 3)).stateBatches, []);
   });
 
+  it('keeps a state that is in use when its initialization is repeated', async () => {
+    const { node, key, acknowledge } = start();
+    const initialize = async () => (await node.client.initialize(key, { stateEpoch: 4, startOffset: -1 })).errorCode;
+    assert.deepEqual([await initialize(), await initialize()], [NONE, NONE]);
+    await node.client.read(key, 1);
+    await acknowledge(5, 5, 5);
+    assert.equal(await initialize(), FENCED_STATE_EPOCH);
+    assert.equal((await node.client.read(key, 1)).startOffset, 5);
+  });
+
   it('does not move the start offset back when an earlier write is repeated', async () => {
     const { node, key, acknowledge } = start();
     await node.client.initialize(key, { stateEpoch: 4, startOffset: 0 });

@@ -10,6 +10,8 @@ export class FakeShareStates implements Pick<ShareStateClient, 'initialize' | 'd
 
   async initialize(key: SharePartition, state: { readonly stateEpoch: number; readonly startOffset: number | bigint }) {
     const startOffset = Number(state.startOffset);
+    if ((this.states.get(coordinatorKey(key))?.stateEpoch ?? 0) > state.stateEpoch)
+      return { errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null };
     if (this.answersWith === ErrorCode.NONE) this.states.set(coordinatorKey(key), { ...state, startOffset });
     return { errorCode: this.answersWith, errorMessage: null };
   }

@@ -8,10 +8,13 @@ import { bumpShareEpoch } from './target.ts';
 
 type Topics = ReadonlyMap<Uuid, ShareStateTopic>;
 
+/** Lower than any group epoch, so that a state is created only where there is none. */
+const FIRST_STATE_EPOCH = 0;
+
 /** Partitions that are to get a state in the share-state coordinator, before members can consume them. */
 export interface Initialization {
-  /** Higher than that of any earlier state of the group, so that it replaces them. */
-  readonly stateEpoch: number;
+  /** By topic. */
+  readonly stateEpochs: ReadonlyMap<Uuid, number>;
   readonly partitions: PartitionsByTopic;
 }
 
@@ -34,17 +37,17 @@ export function beginInitialization(core: GroupCore, changes: Changes, group: Sh
   if (missing.size === 0) return undefined;
   group.isInitializing = true;
   recordInitializing(changes, group, missing);
-  return { stateEpoch: group.groupEpoch, partitions: numbersOf(missing) };
+  // A state that the group does not know is its progress if its log has lost records, and is kept. Only what an
+  // interrupted deletion has left is replaced.
+  const epochOf = (topicId: Uuid): number =>
+    group.states.deleting.has(topicId) ? group.groupEpoch : FIRST_STATE_EPOCH;
+  const stateEpochs = new Map([...missing.keys()].map((topicId) => [topicId, epochOf(topicId)]));
+  return { stateEpochs, partitions: numbersOf(missing) };
 }
 
-/** Records that partitions are to get a state. They do not lose it any more if that was intended. */
+/** Records that partitions are to get a state. */
 export function recordInitializing(changes: Changes, group: ShareGroup, topics: Topics): void {
-  const { initializing, initialized, deleting } = group.states;
-  const value = {
-    initializing: union(initializing, topics),
-    initialized,
-    deleting: new Map([...deleting].filter(([topicId]) => !topics.has(topicId))),
-  };
+  const value = { ...group.states, initializing: union(group.states.initializing, topics) };
   changes.add({ kind: 'share-states', groupId: group.groupId, value });
 }
 
@@ -71,7 +74,14 @@ export function endInitialization(
       if (both.length > 0) moved.set(topicId, { name, partitions: both });
     }
     if (moved.size > 0) {
-      const value = { initializing: without(initializing, moved), initialized: union(initialized, moved), deleting };
+      const all = union(initialized, moved);
+      const hasOldStates = (topicId: Uuid): boolean =>
+        all.get(topicId)?.partitions.length !== core.env.topics.byId(topicId)?.partitionCount;
+      const value = {
+        initializing: without(initializing, moved),
+        initialized: all,
+        deleting: new Map([...deleting].filter(([topicId]) => hasOldStates(topicId))),
+      };
       changes.add({ kind: 'share-states', groupId, value });
       bumpShareEpoch(core, changes, group);
     }
