@@ -83,28 +83,27 @@ export class ShareStates {
     await this.#end(groupId, outcomes);
   }
 
-  /** Starts states at given offsets, and tells the group which of them exist now. */
+  /** Starts states at given offsets, and tells the group which of them exist now. `errorCode`: whether it knows. */
   async start(
     groupId: string,
     stateEpoch: number,
     partitions: PartitionsByTopic,
     startOffsetOf: (topicId: Uuid, partition: number) => number,
-  ): Promise<readonly PartitionOutcome[]> {
+  ): Promise<{ readonly errorCode: number; readonly outcomes: readonly PartitionOutcome[] }> {
     const outcomes = await forEach(partitions, (topicId, partition) => {
       const startOffset = startOffsetOf(topicId, partition);
       return this.client.initialize({ groupId, topicId, partition }, { stateEpoch, startOffset });
     });
-    await this.#end(groupId, outcomes);
-    return outcomes;
+    return { errorCode: await this.#end(groupId, outcomes), outcomes };
   }
 
-  async #end(groupId: string, outcomes: readonly PartitionOutcome[]): Promise<void> {
+  #end(groupId: string, outcomes: readonly PartitionOutcome[]): Promise<number> {
     const done = new Map<Uuid, number[]>();
     for (const { topicId, partition, errorCode } of outcomes) {
       if (errorCode !== ErrorCode.NONE) continue;
       done.set(topicId, [...(done.get(topicId) ?? []), partition]);
     }
-    await ask(
+    return ask(
       this.#options.runtime,
       groupId,
       (errorCode) => errorCode,

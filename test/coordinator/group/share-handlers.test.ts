@@ -143,6 +143,18 @@ describe('The APIs of share groups', () => {
     assert.equal((await remove()).responses[0]?.errorCode, UNKNOWN_TOPIC_OR_PARTITION);
   });
 
+  it('do not confirm a reset that the group has not recorded', async (t) => {
+    const { cluster, states } = await start();
+    const initialize = states.initialize.bind(states);
+    t.mock.method(states, 'initialize', (...request: Parameters<typeof initialize>) => {
+      cluster.restart();
+      return initialize(...request);
+    });
+    const topics = [{ topicName: 't', partitions: [{ partitionIndex: 0, startOffset: 5 }] }];
+    const { errorCode } = await cluster.ask(alterShareGroupOffsetsHandler, 0, { groupId: GROUP, topics });
+    assert.equal(errorCode, ErrorCode.NOT_COORDINATOR);
+  });
+
   it('delete the group only with its progress', async () => {
     const { cluster, heartbeat, states } = await start();
     const remove = async () => {

@@ -46,13 +46,14 @@ export function alterShareGroupOffsetsHandler(
       if (errorCode !== ErrorCode.NONE) return { errorCode, errorMessage, responses: [] };
       const offsets = new Map(checked.map((topic) => [topic.topicId, topic.offsets]));
       const wanted = new Map([...partitions].map(([topicId, topic]) => [topicId, topic.partitions]));
-      const outcomes = await groups.shareStates.start(
+      const started = await groups.shareStates.start(
         groupId,
         plan.stateEpoch,
         wanted,
         (topicId, partition) => offsets.get(topicId)!.get(partition)!,
       );
-      const failures = new Map(outcomes.map((each) => [`${each.topicId}/${each.partition}`, each]));
+      if (started.errorCode !== ErrorCode.NONE) return { errorCode: started.errorCode, responses: [] };
+      const failures = new Map(started.outcomes.map((each) => [`${each.topicId}/${each.partition}`, each]));
       const responses = checked.map(({ topicId, response }) => ({
         ...response,
         partitions: response.partitions.map((partition) => {
