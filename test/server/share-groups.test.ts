@@ -52,10 +52,15 @@ async function produce(client: WireClient, topicId: string, ...values: string[])
 /** Ends the session of a consumer and its membership. */
 async function leave(consumer: ShareConsumer): Promise<void> {
   assert.equal(await consumer.acknowledge([], -1), 0);
+  await leaveGroup(consumer);
+  consumer.client.close();
+}
+
+/** Keeps the session, as a frozen consumer does whose membership has timed out. */
+async function leaveGroup(consumer: ShareConsumer): Promise<void> {
   const request = { groupId: 'workers', memberId: consumer.memberId, memberEpoch: -1, subscribedTopicNames: null };
   const answer = await consumer.client.request<ShareGroupHeartbeatResponse>(ApiKey.ShareGroupHeartbeat, 1, request);
   assert.equal(answer.errorCode, 0);
-  consumer.client.close();
 }
 
 /** Joins the group "workers" and waits for its partition. */
@@ -122,3 +127,31 @@ test('the consumers of a share group get the records of a topic, and rejected on
   three.client.close();
   admin.close();
 });
+
+const RESET = {
+  groupId: 'workers',
+  topics: [{ topicName: 'orders', partitions: [{ partitionIndex: 0, startOffset: 0 }] }],
+};
+
+for (const [change, make] of Object.entries({
+  reset: (admin: WireClient) => admin.request(ApiKey.AlterShareGroupOffsets, 0, RESET),
+  deletion: (admin: WireClient) => admin.request(ApiKey.DeleteGroups, 2, { groupsNames: ['workers'] }),
+})) {
+  test(`the ${change} of a share group takes effect although a former member keeps its session`, async () => {
+    await using server = await startTestServer();
+    const admin = await connect(server);
+    const orders = await createTopic(admin, 'orders');
+    await configureGroup(admin, 'workers', { 'share.auto.offset.reset': 'earliest' });
+    await produce(admin, orders, 'a');
+    const frozen = await join(server, 'frozen', orders);
+    await frozen.fetch(WAIT);
+    assert.equal(await frozen.acknowledge([[0, 0, Accept]]), 0);
+    await leaveGroup(frozen);
+    await make(admin);
+    await produce(admin, orders, 'b');
+    const next = await join(server, 'next', orders);
+    assert.deepEqual((await next.fetch(WAIT)).records, [], 'the leader drops the old state');
+    assert.deepEqual((await next.fetch(WAIT)).records, ['0=a*1', '1=b*1']);
+    for (const client of [admin, frozen.client, next.client]) client.close();
+  });
+}

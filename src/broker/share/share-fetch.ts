@@ -150,6 +150,7 @@ export class ShareFetch implements ShareWaiter {
       return undefined;
     }
     const share = this.#groups.partitions.open(this.#session.groupId, found);
+    share.admit(entry);
     this.#watched.set(share, entry);
     this.outcomes.set(entry, { partition: found, errorCode, errorMessage: null, delivery: undefined });
     return this.#read(entry, share);
@@ -157,7 +158,7 @@ export class ShareFetch implements ShareWaiter {
 
   /** Acquires records of one partition. Synchronous if they are in memory. */
   #read(entry: SessionPartition, share: SharePartition): undefined | Promise<void> {
-    if (this.#recordsLeft <= 0 || this.#bytesLeft <= 0 || !share.canDeliver) return undefined;
+    if (this.#recordsLeft <= 0 || this.#bytesLeft <= 0 || !share.canDeliverTo(entry)) return undefined;
     const delivery = share.deliver({
       memberId: this.#session.memberId,
       recordsMax: this.#recordsLeft,
@@ -213,9 +214,9 @@ export class ShareFetch implements ShareWaiter {
   }
 
   #offerAll(): void {
-    for (const share of this.#watched.keys()) {
+    for (const [share, entry] of this.#watched) {
       if (this.#finish === undefined || this.#isReading) return;
-      if (share.canDeliver || share.end !== undefined) this.offer(share);
+      if (share.canDeliverTo(entry) || share.end !== undefined) this.offer(share);
     }
   }
 

@@ -5,6 +5,7 @@ import type { Partition } from '../../replication/index.ts';
 import { firstOffset } from './offset-reset.ts';
 import { type Delivery, type DeliveryTerms, RecordDelivery } from './record-delivery.ts';
 import { retryTimes } from './retry-delays.ts';
+import type { SessionPartition } from './sessions.ts';
 import { type Acknowledgement, Deliveries, type ReleaseTerms } from './state/deliveries.ts';
 import { isPassing, retryDelay, StateWriter } from './state-writer.ts';
 import type { ShareContext, ShareKey, StoreOutcome } from './types.ts';
@@ -30,6 +31,8 @@ export class SharePartition {
   readonly #leaderEpoch: number;
   readonly #writer: StateWriter;
   readonly #waiters = new Set<ShareWaiter>();
+  /** The consumers of the partition. False until the state is confirmed for them. */
+  readonly #consumers = new WeakMap<SessionPartition, boolean>();
   readonly #endStateWatch: () => void;
   #endAdvanceWatch: (() => void) | undefined;
   #stateEpoch = 0;
@@ -74,8 +77,18 @@ export class SharePartition {
     return this.#deliveries;
   }
 
-  get canDeliver(): boolean {
-    return this.#delivery?.canDeliver === true;
+  /**
+   * Call this with each fetch. A former member may have kept the state in memory while the group was reset or deleted,
+   * so a new consumer gets records only after the coordinator has accepted another write.
+   */
+  admit(consumer: SessionPartition): void {
+    if (this.#consumers.has(consumer)) return;
+    this.#consumers.set(consumer, this.#deliveries === undefined);
+    if (this.#deliveries !== undefined) void this.#confirm(consumer, this.#deliveries);
+  }
+
+  canDeliverTo(consumer: SessionPartition): boolean {
+    return this.#consumers.get(consumer) === true && this.#delivery?.canDeliver === true;
   }
 
   /** See RecordDelivery. */
@@ -179,6 +192,14 @@ export class SharePartition {
     if (this.end === undefined) this.#serve(this.#deliveries);
   }
 
+  async #confirm(consumer: SessionPartition, deliveries: Deliveries): Promise<void> {
+    deliveries.storeAgain();
+    let outcome = await this.#writer.stored();
+    while (isPassing(outcome) && this.end === undefined) outcome = await this.#writer.stored();
+    this.#consumers.set(consumer, outcome.errorCode === ErrorCode.NONE);
+    this.#offer();
+  }
+
   #serve(deliveries: Deliveries): void {
     const { partition } = this;
     const kept = this.#context.retries.take(partition, this.key.groupId, this.#epochs);
@@ -219,7 +240,7 @@ export class SharePartition {
   /** Offers records to one consumer after the other, as long as there are some. */
   #offer(): void {
     for (const waiter of this.#waiters) {
-      if (!this.canDeliver) return;
+      if (this.#delivery?.canDeliver !== true) return;
       waiter.offer(this);
     }
   }

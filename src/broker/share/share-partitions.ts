@@ -43,8 +43,7 @@ export class SharePartitions {
   }
 
   /**
-   * Closes the share partitions of a group that has no consumer on this node, as soon as their states are stored. So
-   * the next consumer sees what an administrator has changed in the meantime.
+   * Closes the share partitions of a group that has no consumer on this node, as soon as their states are stored.
    */
   async closeGroup(groupId: string, isUsed: () => boolean): Promise<void> {
     await Promise.all(

@@ -102,10 +102,10 @@ export function writeState(
     reply(found);
     return;
   }
-  const { stateEpoch } = found.value;
-  // A newer epoch than the stored one belongs to a group of the same name that has been deleted.
-  if (write.stateEpoch !== stateEpoch) {
-    reply(refuse(ErrorCode.FENCED_STATE_EPOCH, `The state has epoch ${stateEpoch}: read it again.`));
+  const { stateEpoch, leaderEpoch } = found.value;
+  // Epochs begin again after a deletion. If no leader has read this state, the writer has the deleted one.
+  if (write.stateEpoch !== stateEpoch || leaderEpoch === UNINITIALIZED) {
+    reply(refuse(ErrorCode.FENCED_STATE_EPOCH, 'The state was reset or deleted: read it again.'));
     return;
   }
   const isDue = found.updates >= core.env.updatesPerSnapshot();

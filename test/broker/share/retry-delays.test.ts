@@ -115,12 +115,14 @@ scenario('consumers that come and go do not begin the delay again', {}, async (w
 scenario('a waiting fetch wakes when storing the state makes room', { locksMax: 3 }, async (world, consumer) => {
   await consumer.acknowledge([[0, 0, Release]]);
   const two = await world.consumer('two');
+  const members = await Promise.all([1, 2, 3, 4, 5].map((number) => world.consumer(`member-${number}`)));
+  for (const each of [two, ...members]) await each.fetch();
   world.states.hold();
   const answers = [];
   // Each is finished in another way than the one before, while the first write is in flight.
   for (let offset = 1; offset <= 5; offset++) {
     await world.produce('b');
-    const each = await world.consumer(`member-${offset}`);
+    const each = members[offset - 1]!;
     assert.deepEqual((await each.fetch()).records, [`${offset}=b*1`]);
     answers.push(each.acknowledge([[offset, offset, offset % 2 === 0 ? Accept : Reject]]));
     while (world.broker.broker.shareDeliveries('g')[0]!.acquired > 0) await new Promise(setImmediate);

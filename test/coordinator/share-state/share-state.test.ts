@@ -31,7 +31,12 @@ function start() {
         ),
       ),
     );
-  return { node, key, acknowledge, records };
+  /** Starts the state, and reads it as a leader does before it writes. */
+  const begin = async (stateEpoch: number, startOffset: number) => {
+    await node.client.initialize(key, { stateEpoch, startOffset });
+    await node.client.read(key, 1);
+  };
+  return { node, key, acknowledge, records, begin };
 }
 
 describe('The share-state coordinator', () => {
@@ -59,11 +64,11 @@ describe('The share-state coordinator', () => {
   });
 
   it('can be loaded from any point of the log, also when compaction has left only the last record of each key', async () => {
-    const { node, key, acknowledge, records } = start();
-    await node.client.initialize(key, { stateEpoch: 4, startOffset: 0 });
-    for (const [at, first] of [2, 6, 10, 14, 18, 22, 26, 30].entries()) await acknowledge(first, first, 3 * at);
+    const { node, key, acknowledge, records, begin } = start();
+    await begin(4, 0);
+    for (const [at, first] of [2, 6, 10, 14, 18, 22, 26].entries()) await acknowledge(first, first, 3 * at);
     await node.client.delete(key);
-    await node.client.initialize(key, { stateEpoch: 9, startOffset: 5 });
+    await begin(9, 5);
     await acknowledge(8, 8, 5, 1, 9);
     const log = records();
     const load = (kept: readonly ShareStateRecord[]) => {
@@ -81,9 +86,9 @@ describe('The share-state coordinator', () => {
   });
 
   it('writes a snapshot after some updates, with a new epoch', async () => {
-    const { node, key, acknowledge, records } = start();
-    await node.client.initialize(key, { stateEpoch: 4, startOffset: 0 });
-    for (let offset = 0; offset < 8; offset++) await acknowledge(offset, offset);
+    const { acknowledge, records, begin } = start();
+    await begin(4, 0);
+    for (let offset = 0; offset < 7; offset++) await acknowledge(offset, offset);
     assert.deepEqual(
       records().map(({ kind, value }) => `${kind} ${value?.snapshotEpoch}`),
       [
@@ -119,9 +124,18 @@ describe('The share-state coordinator', () => {
     assert.equal((await node.client.read(key, 1)).startOffset, 5);
   });
 
+  it('refuses a leader that has only read a deleted state with the same epoch', async () => {
+    const { node, key, acknowledge, begin } = start();
+    await begin(4, 0);
+    await node.client.delete(key);
+    await node.client.initialize(key, { stateEpoch: 4, startOffset: -1 });
+    assert.equal((await acknowledge(5, 5, 5)).errorCode, FENCED_STATE_EPOCH);
+    assert.equal((await node.client.read(key, 1)).startOffset, -1);
+  });
+
   it('does not move the start offset back when an earlier write is repeated', async () => {
-    const { node, key, acknowledge } = start();
-    await node.client.initialize(key, { stateEpoch: 4, startOffset: 0 });
+    const { node, key, acknowledge, begin } = start();
+    await begin(4, 0);
     await acknowledge(5, 5, 5);
     await acknowledge(1, 1, 1);
     const { startOffset, stateBatches } = await node.client.read(key, 1);
@@ -142,14 +156,14 @@ describe('The share-state coordinator', () => {
   });
 
   it('tells how much is finished once it has a start offset', async () => {
-    const { node, key, acknowledge } = start();
+    const { node, key, acknowledge, begin } = start();
     const summary = async () => {
       const { startOffset, deliveryCompleteCount } = await node.client.summarize(key);
       return [startOffset, deliveryCompleteCount];
     };
     await node.client.initialize(key, { stateEpoch: 3, startOffset: -1 });
     assert.deepEqual(await summary(), [-1, -1]);
-    await node.client.initialize(key, { stateEpoch: 4, startOffset: 7 });
+    await begin(4, 7);
     assert.deepEqual(await summary(), [7, 0]);
     await acknowledge(9, 11, 7);
     assert.deepEqual(await summary(), [7, 3]);
@@ -195,8 +209,8 @@ describe('The share-state coordinator', () => {
   });
 
   it('gets what is written at the same time in one request', async () => {
-    const { node, key, acknowledge } = start();
-    await node.client.initialize(key, { stateEpoch: 4, startOffset: 0 });
+    const { node, key, acknowledge, begin } = start();
+    await begin(4, 0);
     node.sent.length = 0;
     await Promise.all(Array.from({ length: 50 }, (_, offset) => acknowledge(offset, offset)));
     assert.ok(node.sent.length <= 2, `${node.sent.length} requests`);

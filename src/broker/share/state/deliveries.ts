@@ -230,6 +230,11 @@ export class Deliveries {
     this.#tidy();
   }
 
+  /** Makes the next `takeChange` return a change, even if there is none. */
+  storeAgain(): void {
+    this.#storedStart = -1;
+  }
+
   /** Returns the changes since the last call; undefined if there are none. */
   takeChange(): StateChange | undefined {
     if (this.hasDelays) this.#joinFinished();
