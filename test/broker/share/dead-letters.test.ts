@@ -115,13 +115,15 @@ test('many dead letters are divided into batches that the topic accepts', async 
   assert.equal(queue.produced.flatMap(({ records }) => headersOf(records)).length, 20);
 });
 
-test('an error that passes is survived, and five attempts are the limit', async () => {
+test('an error that passes is survived, and five attempts in half a minute are the limit', async () => {
   const queue = new Queue();
   queue.errors = [ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NOT_ENOUGH_REPLICAS];
   await queue.send(0, 0);
   assert.equal(queue.produced.length, 1);
   queue.errors = Array<number>(5).fill(ErrorCode.NOT_ENOUGH_REPLICAS);
+  const startMs = queue.clock.monotonicMs();
   await queue.send(0, 0);
+  assert.ok(queue.clock.monotonicMs() - startMs >= 30_000);
   assert.equal(queue.produced.length, 1);
   assert.equal(queue.metrics.deadLettersLost, 1);
   assert.match(queue.warnings[0]!, /dlq\.t answers NOT_ENOUGH_REPLICAS/);

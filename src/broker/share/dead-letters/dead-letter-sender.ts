@@ -15,7 +15,8 @@ import { type DeadLetterFault, deadLetterTopic } from './dead-letter-topic.ts';
 
 /** As in Kafka: after this number of attempts without success, the records are only archived. */
 const ATTEMPTS_MAX = 5;
-const RETRY_DELAY_MS = 1_000;
+/** Doubles each time, so the attempts span 30 s. */
+const RETRY_DELAY_MS = 2_000;
 const PRODUCE_TIMEOUT_MS = 30_000;
 const PRODUCE_VERSION = 13;
 const ALL_REPLICAS = -1;
