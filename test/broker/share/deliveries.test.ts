@@ -176,6 +176,22 @@ test('the start follows the start of the log', () => {
   assert.equal(acquire(deliveries, LOG), '25-29*1');
 });
 
+test('records that the log has deleted still get their dead letters', () => {
+  const deliveries = started();
+  acquire(deliveries, LOG, 'a', { recordsMax: 1 });
+  acknowledge(deliveries, 0, 2, [Reject, Release, Reject], 'a', { ...RELEASE, hasDeadLetters: true });
+  deliveries.takeChange();
+  deliveries.startAt(25);
+  assert.equal(acknowledge(deliveries, 3, 9, Accept), 0);
+  assert.equal(acquire(deliveries, LOG), '25-29*1');
+  for (const offset of [0, 2]) {
+    assert.equal(deliveries.takeChange()?.startOffset, offset);
+    assert.deepEqual(deliveries.deadLetters(), { first: offset, last: offset, deliveryCount: 1 });
+    deliveries.finishDeadLetters({ first: offset, last: offset });
+  }
+  assert.equal(deliveries.startOffset, 25);
+});
+
 test('the next leader continues from what was stored, without locks', () => {
   const deliveries = started();
   acquire(deliveries, LOG, 'a', { recordsMax: 11 });
