@@ -105,10 +105,6 @@ export class DamagedReplicas {
         others = (others ?? [...answering]).filter((peer) => answering.has(peer));
       });
       attempts.others = others ?? [];
-      // A snapshot has whole segments, so damage in deleted records would keep the only voter from filling another.
-      const isDeleted = log.damage.ranges.some(({ toOffset }) => toOffset <= log.logStartOffset);
-      const isSole = [...voters, ...votersOutgoing].every((voter) => voter === nodeId);
-      if (isDeleted && isSole && group.isLeader) await log.damage.skip(() => {}, log.logStartOffset);
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
       attempts.hasFailed = true;

@@ -98,7 +98,7 @@ export class SegmentRepairs implements LogDamage {
     });
   }
 
-  async skip(onSkipped: (ranges: readonly OffsetRange[]) => void, endOffset = Number.POSITIVE_INFINITY): Promise<void> {
+  async skip(onSkipped: (ranges: readonly OffsetRange[]) => void): Promise<void> {
     await this.find();
     await this.#guarded(async () => {
       // Newest first: a commit marker may come later than it did, but not earlier.
@@ -106,11 +106,11 @@ export class SegmentRepairs implements LogDamage {
         // Unlike a repair, this fails while the object store does not answer: it may have the records.
         if (await this.#repair(damaged, [(range) => this.#log.reader.readElsewhere(range)])) continue;
         const current = await this.#close(damaged);
-        if (current === undefined || current.ranges.some(({ toOffset }) => toOffset > endOffset)) continue;
+        if (current === undefined) continue;
         const placeholders = await this.#placeholdersFor(current);
         await this.#replace(current, (_range, at) => placeholders.of(at), placeholders.hasGaps);
         onSkipped(current.ranges.map(({ fromOffset, toOffset }) => ({ fromOffset, toOffset })));
-        this.#log.access.damage.noteEnded(`${current.cause}. Skipped ${describeOffsets(current.ranges)}`);
+        this.#log.access.damage.noteEnded(`${current.cause}. Skipped ${describeOffsets(current.ranges)} on request`);
       }
     });
   }

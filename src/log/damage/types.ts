@@ -36,10 +36,9 @@ export interface LogDamage {
   find(): Promise<readonly OffsetRange[]>;
   /**
    * Gives up the records that `find` returns and `repair` cannot restore, so that readers pass over them. Only for a log
-   * without other replicas. `onSkipped` gets the ranges of each segment that is finished. Leaves segments with damage
-   * behind `endOffset`. Rejects with LogError.
+   * without other replicas. `onSkipped` gets the ranges of each segment that is finished. Rejects with LogError.
    */
-  skip(onSkipped: (ranges: readonly OffsetRange[]) => void, endOffset?: Offset): Promise<void>;
+  skip(onSkipped: (ranges: readonly OffsetRange[]) => void): Promise<void>;
   /** Takes the log offline, so that it is rebuilt. Does nothing if no damage is left. */
   giveUp(): void;
 }
