@@ -149,3 +149,18 @@ test('records are sent back in batches that their topic takes, and only one that
   assert.deepEqual(await redrive('large.dead'), []);
   assert.deepEqual(await values('small'), fitting);
 });
+
+test('letters for a topic or partition that no longer exists are lost, and the others are sent once', async () => {
+  await create('left');
+  await create('left.dead');
+  await send('left.dead', 'first', letterOf('left', 99));
+  await send('left.dead', 'no topic', letterOf('deleted', 0));
+  await send('left.dead', 'no partition', letterHeaders({ topic: 'left', partition: 1, offset: 0 }));
+  await send('left.dead', 'last', letterOf('left', 99));
+  assert.deepEqual(await redrive('left.dead'), [
+    { origin: 'left', sent: 2, lost: 1 },
+    { origin: 'deleted', sent: 0, lost: 1 },
+  ]);
+  assert.deepEqual(await redrive('left.dead'), []);
+  assert.deepEqual(await values('left'), ['first', 'last']);
+});

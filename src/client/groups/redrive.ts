@@ -47,7 +47,7 @@ interface RedriveOptions {
 export interface Redriven {
   readonly origin: string;
   readonly sent: number;
-  /** Dead letters whose original record is deleted, and that contain no copy of it. */
+  /** Dead letters whose partition is deleted, or whose original record is, and that contain no copy of it. */
   readonly lost: number;
 }
 
@@ -82,7 +82,9 @@ export async function redriveDeadLetters(client: KafkaClient, options: RedriveOp
       }
       for (const mine of Map.groupBy(letters, ({ origin }) => partitionKey(origin)).values()) {
         const { origin } = mine[0]!;
-        const { inputs, lost, copies } = await recordsToSend(fetcher, mine);
+        const { inputs, lost, copies } = (await exists(client, origin))
+          ? await recordsToSend(fetcher, mine)
+          : { inputs: [], lost: mine.length, copies: 0 };
         const refused = isDryRun ? new Map<Input, string>() : await sendValidRecords(client, origin, inputs);
         refusedCount += refused.size;
         for (const [{ letterOffset }, reason] of refused)
@@ -130,6 +132,17 @@ export async function resumeOffset(
 function lastChecksum({ bytes }: Fetched): string {
   const last = [...iterateBatches(bytes)].at(-1);
   return last === undefined ? 'none' : String(batchHeader.crc(bytes, last));
+}
+
+async function exists(client: KafkaClient, { topic, partition }: TopicPartition): Promise<boolean> {
+  try {
+    const { errorCode, partitions } = (await existingTopics(client, [topic]))[0]!;
+    // A topic that is being created may not list its partitions yet.
+    return errorCode !== ErrorCode.NONE || (partition >= 0 && partition < partitions.length);
+  } catch (error) {
+    if (error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false;
+    throw error;
+  }
 }
 
 /** Builds the records to send for dead letters from one partition, in order. */
