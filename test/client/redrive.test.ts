@@ -9,6 +9,7 @@ import {
   existingTopics,
   Fetcher,
   KafkaClient,
+  KafkaError,
   redriveDeadLetters,
   sendRecords,
   visibleRecords,
@@ -163,4 +164,38 @@ test('letters for a topic or partition that no longer exists are lost, and the o
   ]);
   assert.deepEqual(await redrive('left.dead'), []);
   assert.deepEqual(await values('left'), ['first', 'last']);
+});
+
+test('nothing is sent twice because the original of another letter cannot be read yet', async (t) => {
+  await create('ready');
+  const id = await create('pending');
+  await create('pending.dead');
+  const producer = await TransactionalClient.start(chronik.port, 'pending', 2);
+  t.after(() => producer.close());
+  await producer.produce('pending', 0, 'open');
+  await send('pending.dead', 'job', letterOf('ready', 99));
+  await send('pending.dead', null, letterOf('pending', 0, id));
+  await assert.rejects(redrive('pending.dead'), /a transaction is open/);
+  await producer.end(true);
+  await eventually(async () => (await values('pending')).length === 1, 'the marker');
+  await redrive('pending.dead');
+  assert.deepEqual([await values('ready'), await values('pending')], [['job'], ['open', 'open']]);
+});
+
+test('after an error while sending, the next run continues at the letter that failed', async (t) => {
+  for (const name of ['allowed', 'denied', 'denied.dead']) await create(name);
+  const letters = ['allowed', 'absent', 'denied', 'allowed'].map((topic, index) => {
+    return { value: Buffer.from(`${index}`), headers: letterOf(topic, 99), timestamp: Date.now() };
+  });
+  await sendRecords(kafka, { topic: 'denied.dead', partition: 0 }, letters);
+  const metadata = kafka.metadata.bind(kafka);
+  const denial = t.mock.method(kafka, 'metadata', (...request: Parameters<typeof metadata>) => {
+    const isDenied = request[0]?.includes('denied') === true && /leaderOf/.test(new Error().stack!);
+    return isDenied ? Promise.reject(new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED)) : metadata(...request);
+  });
+  await assert.rejects(redrive('denied.dead'), /AUTHORIZATION_FAILED.*sent 1 record back.* 1 dead letter/);
+  await assert.rejects(redrive('denied.dead'), /AUTHORIZATION_FAILED$/);
+  denial.mock.restore();
+  await redrive('denied.dead');
+  assert.deepEqual([await values('allowed'), await values('denied')], [['0', '3'], ['2']]);
 });

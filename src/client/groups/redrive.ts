@@ -29,6 +29,9 @@ interface Original {
   readonly isAborted: boolean;
 }
 
+/** By offset. */
+type Originals = ReadonlyMap<number, Original>;
+
 interface RedriveOptions {
   /** The topic with the dead letters. */
   readonly topic: string;
@@ -57,60 +60,138 @@ export interface Redriven {
  * cause an error at the end.
  */
 export async function redriveDeadLetters(client: KafkaClient, options: RedriveOptions): Promise<Redriven[]> {
-  const { topic, memory, accepts, isDryRun, signal } = options;
-  const { topicId, partitions } = (await existingTopics(client, [topic]))[0]!;
-  const indexes = [...partitions.keys()];
-  const [ends, committed] = await Promise.all([
-    findOffsets(client, topic, indexes, LATEST, false),
-    options.isAgain === true ? [] : committedOffsets(client, memory),
-  ]);
-  const progress = new Map(committed.map((each) => [partitionKey(each), each]));
-  const fetcher = new Fetcher(client);
-  const counts = new Map<string, { sent: number; lost: number }>();
-  let refusedCount = 0;
-  let firstRefused: string | undefined;
-  for (const partition of indexes) {
-    const place = { topic, topicId, partition };
-    const end = ends.get(partition)!.offset;
-    for (let offset = await resumeOffset(fetcher, place, progress.get(partitionKey(place))); offset < end; ) {
-      signal?.throwIfAborted();
-      const fetched = await fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
-      const letters: DeadLetter[] = [];
-      for (const record of eachRecord(visibleRecords(fetched))) {
-        const letter = deadLetterOf(record);
-        if (letter !== undefined && accepts(letter)) letters.push(letter);
-      }
-      for (const mine of Map.groupBy(letters, ({ origin }) => partitionKey(origin)).values()) {
-        const { origin } = mine[0]!;
-        const { inputs, lost, copies } = (await exists(client, origin))
-          ? await recordsToSend(fetcher, mine)
-          : { inputs: [], lost: mine.length, copies: 0 };
-        const refused = isDryRun ? new Map<Input, string>() : await sendValidRecords(client, origin, inputs);
-        refusedCount += refused.size;
-        for (const [{ letterOffset }, reason] of refused)
-          firstRefused ??= `offset ${letterOffset} of ${topic}-${partition}: ${reason}`;
-        if (copies > 0) options.onCopies?.(copies);
-        const count = counts.get(origin.topic) ?? { sent: 0, lost: 0 };
-        counts.set(origin.topic, { sent: count.sent + inputs.length - refused.size, lost: count.lost + lost });
-      }
-      offset = fetched.nextOffset;
-      const metadata = `${topicId} ${lastChecksum(fetched)}`;
-      if (!isDryRun) await commitOffsets(client, memory, topic, [{ partition, after: offset, metadata }]);
-    }
+  const redrive = new Redrive(client, options);
+  try {
+    await redrive.run();
+  } catch (error) {
+    // The next run does not tell of the letters that this one has skipped.
+    if (error instanceof KafkaError && redrive.hasSkipped && !options.isDryRun)
+      throw new ExplainedError(error.code, `${error.message}. Before that, the redrive ${redrive.summary()}`);
+    throw error;
   }
-  const redriven = [...counts].map(([origin, count]) => ({ origin, ...count }));
-  if (firstRefused !== undefined) throw refusal(topic, redriven, refusedCount, firstRefused);
-  return redriven;
+  if (redrive.hasRefused) throw new ExplainedError(ErrorCode.INVALID_RECORD, redrive.summary());
+  return [...redrive.counts.values()];
 }
 
-function refusal(topic: string, redriven: readonly Redriven[], count: number, first: string): KafkaError {
-  const total = (field: 'sent' | 'lost'): number => redriven.reduce((sum, each) => sum + each[field], 0);
-  const lost = total('lost') === 0 ? '' : `, found neither original nor copy of ${total('lost')}`;
-  return new ExplainedError(
-    ErrorCode.INVALID_RECORD,
-    `sent ${counted(total('sent'), 'record')} back${lost}, and skipped ${counted(count, 'dead letter')} that the original topic refuses. ` +
-      `Skipped letters stay in ${topic}, but the next run leaves them out. The first is at ${first}`,
-  );
+class Redrive {
+  readonly counts = new Map<string, Redriven>();
+  readonly #client: KafkaClient;
+  readonly #options: RedriveOptions;
+  readonly #fetcher: Fetcher;
+  #refusedCount = 0;
+  #firstRefused: string | undefined;
+
+  constructor(client: KafkaClient, options: RedriveOptions) {
+    this.#client = client;
+    this.#options = options;
+    this.#fetcher = new Fetcher(client);
+  }
+
+  get hasRefused(): boolean {
+    return this.#refusedCount > 0;
+  }
+
+  get hasSkipped(): boolean {
+    return this.hasRefused || this.#total('lost') > 0;
+  }
+
+  async run(): Promise<void> {
+    const { topic, memory, isAgain, signal } = this.#options;
+    const { topicId, partitions } = (await existingTopics(this.#client, [topic]))[0]!;
+    const indexes = [...partitions.keys()];
+    const [ends, committed] = await Promise.all([
+      findOffsets(this.#client, topic, indexes, LATEST, false),
+      isAgain === true ? [] : committedOffsets(this.#client, memory),
+    ]);
+    const progress = new Map(committed.map((each) => [partitionKey(each), each]));
+    for (const partition of indexes) {
+      const place = { topic, topicId, partition };
+      let offset = await resumeOffset(this.#fetcher, place, progress.get(partitionKey(place)));
+      while (offset < ends.get(partition)!.offset) {
+        signal?.throwIfAborted();
+        const fetched = await this.#fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
+        await this.#sendFetched(fetched);
+        offset = fetched.nextOffset;
+      }
+    }
+  }
+
+  summary(): string {
+    const lost = this.#total('lost');
+    const parts = [`sent ${counted(this.#total('sent'), 'record')} back`];
+    if (lost > 0) parts.push(`skipped ${counted(lost, 'dead letter')} whose record or partition is gone`);
+    if (!this.hasRefused) return parts.join(', and ');
+    return (
+      `${parts.join(', ')}, and skipped ${counted(this.#refusedCount, 'dead letter')} that the original topic refuses. ` +
+      `Skipped letters stay in ${this.#options.topic}, but the next run leaves them out. The first is at ${this.#firstRefused}`
+    );
+  }
+
+  #total(field: 'sent' | 'lost'): number {
+    return [...this.counts.values()].reduce((sum, each) => sum + each[field], 0);
+  }
+
+  /** Sends in the order of the letters, since the progress is one offset, and only after all originals are read. */
+  async #sendFetched(fetched: Fetched): Promise<void> {
+    const letters: DeadLetter[] = [];
+    for (const record of eachRecord(visibleRecords(fetched))) {
+      const letter = deadLetterOf(record);
+      if (letter !== undefined && this.#options.accepts(letter)) letters.push(letter);
+    }
+    const originals = new Map<string, Originals | undefined>();
+    for (const [key, mine] of Map.groupBy(letters, ({ origin }) => partitionKey(origin))) {
+      const { origin } = mine[0]!;
+      // Only share groups write letters without the complete record.
+      const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
+      const isThere = await exists(this.#client, origin);
+      originals.set(key, isThere ? await recordsAt(this.#fetcher, origin, offsets) : undefined);
+    }
+    let done: number | undefined;
+    try {
+      for (const series of seriesOf(letters)) {
+        await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)));
+        done = series.at(-1)!.record.offset + 1;
+      }
+      done = fetched.nextOffset;
+    } finally {
+      if (done !== undefined && !this.#options.isDryRun) {
+        const { topic, partition } = fetched.position;
+        const metadata = `${fetched.topicId} ${checksumBefore(fetched, done)}`;
+        await commitOffsets(this.#client, this.#options.memory, topic, [{ partition, after: done, metadata }]);
+      }
+    }
+  }
+
+  /** `originals` is undefined if the partition of these letters does not exist. */
+  async #sendSeries(
+    from: TopicPartition,
+    letters: readonly DeadLetter[],
+    originals: Originals | undefined,
+  ): Promise<void> {
+    const { origin } = letters[0]!;
+    const { inputs, lost, copies } =
+      originals === undefined ? { inputs: [], lost: letters.length, copies: 0 } : recordsToSend(letters, originals);
+    const { isDryRun, onCopies } = this.#options;
+    const refused = isDryRun ? new Map<Input, string>() : await sendValidRecords(this.#client, origin, inputs);
+    this.#refusedCount += refused.size;
+    for (const [{ letterOffset }, reason] of refused)
+      this.#firstRefused ??= `offset ${letterOffset} of ${from.topic}-${from.partition}: ${reason}`;
+    if (copies > 0) onCopies?.(copies);
+    const before = this.counts.get(origin.topic) ?? { sent: 0, lost: 0 };
+    const sent = before.sent + inputs.length - refused.size;
+    this.counts.set(origin.topic, { origin: origin.topic, sent, lost: before.lost + lost });
+  }
+}
+
+/** Divides letters where their original partition changes. */
+function seriesOf(letters: readonly DeadLetter[]): DeadLetter[][] {
+  const all: DeadLetter[][] = [];
+  for (const letter of letters) {
+    const series = all.at(-1);
+    if (series !== undefined && partitionKey(series[0]!.origin) === partitionKey(letter.origin)) series.push(letter);
+    else all.push([letter]);
+  }
+  return all;
 }
 
 /**
@@ -126,11 +207,13 @@ export async function resumeOffset(
   const [topicId, checksum] = progress.metadata?.split(' ') ?? [];
   if (checksum === undefined || topicId === place.topicId) return progress.committed;
   const last = await readIfPresent(fetcher, { ...place, offset: progress.committed - 1 }, 1);
-  return last !== undefined && last.bytes.length > 0 && lastChecksum(last) === checksum ? progress.committed : 0;
+  const isSameBatch = last !== undefined && last.bytes.length > 0 && checksumBefore(last, last.nextOffset) === checksum;
+  return isSameBatch ? progress.committed : 0;
 }
 
-function lastChecksum({ bytes }: Fetched): string {
-  const last = [...iterateBatches(bytes)].at(-1);
+/** The checksum of the last batch that begins before `offset`. */
+function checksumBefore({ bytes }: Fetched, offset: number): string {
+  const last = [...iterateBatches(bytes)].findLast((at) => batchHeader.baseOffset(bytes, at) < offset);
   return last === undefined ? 'none' : String(batchHeader.crc(bytes, last));
 }
 
@@ -146,14 +229,11 @@ async function exists(client: KafkaClient, { topic, partition }: TopicPartition)
 }
 
 /** Builds the records to send for dead letters from one partition, in order. */
-async function recordsToSend(
-  fetcher: Fetcher,
+function recordsToSend(
   letters: readonly DeadLetter[],
-): Promise<{ readonly inputs: Input[]; readonly lost: number; readonly copies: number }> {
+  originals: Originals,
+): { readonly inputs: Input[]; readonly lost: number; readonly copies: number } {
   const timestamp = Date.now();
-  // Only share groups write letters without the complete record.
-  const offsets = new Set(letters.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
-  const originals = await recordsAt(fetcher, letters[0]!.origin, offsets);
   const inputs: Input[] = [];
   let lost = 0;
   let copies = 0;
@@ -193,11 +273,7 @@ function copyIn(letter: DeadLetter): Content | undefined {
 }
 
 /** Reads the records at these offsets that still exist. Throws KafkaError for a record in an open transaction. */
-async function recordsAt(
-  fetcher: Fetcher,
-  origin: TopicPartition,
-  offsets: ReadonlySet<number>,
-): Promise<Map<number, Original>> {
+async function recordsAt(fetcher: Fetcher, origin: TopicPartition, offsets: ReadonlySet<number>): Promise<Originals> {
   const found = new Map<number, Original>();
   let next = 0;
   for (const offset of [...offsets].sort((a, b) => a - b)) {
