@@ -14,7 +14,7 @@ import {
   sendRecords,
   visibleRecords,
 } from '../../src/client/index.ts';
-import { ErrorCode } from '../../src/protocol/index.ts';
+import { ApiKey, ErrorCode, type OffsetCommitRequest } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { eventually } from '../support/patience.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
@@ -198,4 +198,20 @@ test('after an error while sending, the next run continues at the letter that fa
   denial.mock.restore();
   await redrive('denied.dead');
   assert.deepEqual([await values('allowed'), await values('denied')], [['0', '3'], ['2']]);
+});
+
+test('each run keeps the progress of all partitions from expiring', async (t) => {
+  await create('quiet');
+  await createTopics(kafka, [{ name: 'quiet.dead', partitions: 2, replicationFactor: 1, settings: [] }]);
+  await send('quiet.dead', 'job', letterOf('quiet', 99));
+  await redrive('quiet.dead');
+  const before = await committedOffsets(kafka, 'quiet.dead.redrive');
+  const ask = t.mock.method(await kafka.coordinator('quiet.dead.redrive'), 'ask');
+  await redrive('quiet.dead');
+  const commits = ask.mock.calls.filter(({ arguments: [api] }) => api.apiKey === ApiKey.OffsetCommit);
+  assert.deepEqual(
+    commits.map(({ arguments: [, request] }) => (request as OffsetCommitRequest).topics[0]!.partitions.length),
+    [2],
+  );
+  assert.deepEqual(await committedOffsets(kafka, 'quiet.dead.redrive'), before);
 });

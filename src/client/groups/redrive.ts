@@ -96,17 +96,25 @@ class Redrive {
   }
 
   async run(): Promise<void> {
-    const { topic, memory, isAgain, signal } = this.#options;
+    const { topic, memory, isAgain, isDryRun, signal } = this.#options;
     const { topicId, partitions } = (await existingTopics(this.#client, [topic]))[0]!;
     const indexes = [...partitions.keys()];
     const [ends, committed] = await Promise.all([
       findOffsets(this.#client, topic, indexes, LATEST, false),
-      isAgain === true ? [] : committedOffsets(this.#client, memory),
+      isAgain === true && isDryRun ? [] : committedOffsets(this.#client, memory),
     ]);
     const progress = new Map(committed.map((each) => [partitionKey(each), each]));
+    if (!isDryRun) {
+      // Each offset expires on its own. A run that may not commit also ends here, before it has sent anything.
+      const rows = indexes.map((partition) => {
+        const { committed: after = 0, metadata = '' } = progress.get(partitionKey({ topic, partition })) ?? {};
+        return { partition, after, metadata };
+      });
+      await commitOffsets(this.#client, memory, topic, rows);
+    }
     for (const partition of indexes) {
       const place = { topic, topicId, partition };
-      let offset = await resumeOffset(this.#fetcher, place, progress.get(partitionKey(place)));
+      let offset = isAgain === true ? 0 : await resumeOffset(this.#fetcher, place, progress.get(partitionKey(place)));
       while (offset < ends.get(partition)!.offset) {
         signal?.throwIfAborted();
         const fetched = await this.#fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
