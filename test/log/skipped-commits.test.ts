@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { memoryDisk } from '../../src/log/index.ts';
+import { batchHeader } from '../../src/protocol/index.ts';
 import { batch, marker } from './batches.ts';
 import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';
 
@@ -48,4 +49,21 @@ test('skipping writes the commit markers of two damaged segments again', async (
   for (const bytes of await readAll(log)) await replica.appendBatch(bytes);
   assert.deepEqual(await replica.log.abortedTransactions(0, 7), [{ producerId: SHORT, firstOffset: 3 }]);
   assert.equal(replica.log.lastStableOffset, 7);
+});
+
+test('skipping writes the marker of a transaction whose records are deleted, which a new replica replays', async (t) => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  t.after(() => disk.kill());
+  const batches = [records(0, SHORT, 0), end(1, SHORT, 'commit'), batch({ baseOffset: 2 })];
+  const first = await openOn(disk.mount(), SMALL);
+  const writer = await Writer.open(first, ID, KEPT);
+  for (const bytes of batches) await writer.appendBatch(bytes);
+  await writer.log.closeSegment();
+  await writer.log.deleteRecordsBefore(1);
+  await first.close();
+  disk.rot(pathOf(0), Buffer.concat(batches.slice(0, 2)).length - 2);
+
+  const { log } = await Writer.open(await openOn(disk.mount(), SMALL), ID, KEPT);
+  await log.damage.skip(() => {});
+  assert.ok(batchHeader.isControl((await readAll(log))[0]!, 0));
 });

@@ -194,12 +194,11 @@ export class SegmentRepairs implements LogDamage {
     const { entryLog, segments, access } = this.#log;
     const markers = new LostMarkers(entryLog.state.transactions, ranges);
     const intact = new Map<Term, number>();
-    const note = (isOwn: boolean, { bytes, baseOffset }: WalkedBatch): boolean => {
+    const note = (isOwn: boolean, { bytes }: WalkedBatch): boolean => {
       const term = batchHeader.partitionLeaderEpoch(bytes, 0);
       if (isOwn) intact.set(term, (intact.get(term) ?? 0) + 1);
-      // The log forgets whether deleted or emptied batches were aborted.
-      const counts = baseOffset >= segments.startOffset && batchHeader.recordsCount(bytes, 0) > 0;
-      if (counts && batchHeader.isTransactional(bytes, 0)) markers.note(bytes);
+      // The log forgets whether emptied batches were aborted. Deleted ones need any marker, since new replicas replay them.
+      if (batchHeader.recordsCount(bytes, 0) > 0 && batchHeader.isTransactional(bytes, 0)) markers.note(bytes);
       return true;
     };
     for (const each of around(segments.all, segment)) {
