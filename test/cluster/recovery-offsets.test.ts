@@ -85,3 +85,18 @@ it('a recovery reports damaged records of a coordinator, and reads those behind 
     return true;
   });
 });
+
+it('a recovery keeps the newest replica if only its deleted records are damaged', async () => {
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.write('t', 5, 10);
+  await nodes.leader('t')!.deleteRecordsBefore(3);
+  await nodes.sleep(1_100);
+  await nodes.nodes.get(2)!.kill();
+  await nodes.write('t', 5, 10);
+  await killAll();
+  nodes.rot(1, 't-0/00000000000000000000.log', /^.{70}/s);
+  await nodes.recover([1, 2], ({ partitions }) => {
+    assert.equal(partitions.find(({ topic }) => topic === 't')!.endOffset, 10);
+    return false;
+  });
+});

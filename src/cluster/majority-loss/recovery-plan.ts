@@ -1,4 +1,5 @@
 import {
+  DamagedRecordsError,
   epochBefore,
   LogError,
   type LogId,
@@ -204,13 +205,16 @@ async function replicaToKeep(
   return damaged.find(({ log }) => isUsable(log));
 }
 
+/** Damage in deleted records is no reason to prefer a replica that may lack newer ones. */
 async function damageOf(log: PartitionLog): Promise<string | undefined> {
-  try {
-    while ((await log.verifySome(CHECK_PIECE_BYTES)) > 0);
-    return undefined;
-  } catch (error) {
-    if (error instanceof LogError && error.reason === 'damaged') return error.message;
-    throw error;
+  for (;;) {
+    try {
+      if ((await log.verifySome(CHECK_PIECE_BYTES)) === 0) return undefined;
+    } catch (error) {
+      if (!(error instanceof LogError && error.reason === 'damaged')) throw error;
+      const isDeleted = log.damage.ranges.every(({ toOffset }) => toOffset <= log.logStartOffset);
+      if (!(error instanceof DamagedRecordsError && isDeleted)) return error.message;
+    }
   }
 }
 
