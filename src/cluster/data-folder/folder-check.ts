@@ -77,7 +77,8 @@ export class FolderCheck {
   /** Asks the other nodes, before this one takes part in any group. Rejects with ClusterError for a duplicate. */
   async isOldCopy(): Promise<boolean> {
     const { node } = this.#options;
-    if (node.record.clusterId === '') return false;
+    // A folder that this process has created is no copy. One that has not joined a cluster yet may be.
+    if (node.record.clusterId === '' && node.record.restarts === 0) return false;
     const verdicts: Verdict[] = [];
     const current = Promise.withResolvers<void>();
     const asked = Promise.all(

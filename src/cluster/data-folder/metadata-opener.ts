@@ -71,7 +71,8 @@ async function openLog(options: MetadataOpenerOptions): Promise<Partition> {
   const { node, bootstrap, hasMetadata, replicas, config } = options;
   const { nodeId, clusterId } = node.record;
   if (options.onOldCopyAccepted !== undefined) {
-    const remedy = 'if a majority of the folders was restored from copies, stop all nodes and then start them';
+    const remedy =
+      'if half of the folders or more were restored from copies, stop all nodes and use --recover with the others';
     throw new LogError('damaged', `${oldCopyText(nodeId)} (${remedy})`);
   }
   if (options.replaced !== undefined) throw new LogError('damaged', options.replaced);
