@@ -17,7 +17,7 @@ import { ClusterRestore } from './restore/cluster-restore.ts';
 import { type RefilledPartitions, serveRefill } from './restore/refill.ts';
 import { serveOffsets } from './restore/restore-offsets.ts';
 import { serveLogEnds } from './restore/target-check.ts';
-import { asApiError } from './source/stored-batches.ts';
+import { asApiError } from './source/api-error.ts';
 import { copyTopic } from './topics/topic-copy.ts';
 import { serveUploadedEnds } from './topics/uploaded-ends.ts';
 

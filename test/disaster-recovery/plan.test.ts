@@ -12,10 +12,10 @@ import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts
 import { surveyClusters } from '../../src/disaster-recovery/restore/survey.ts';
 import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
 import type { ClusterSource } from '../../src/disaster-recovery/source/cluster-source.ts';
-import { storedBatches } from '../../src/disaster-recovery/source/stored-batches.ts';
 import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { type MetadataEvent, MetadataState } from '../../src/metadata/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
+import { storedBatches } from '../../src/tiering/index.ts';
 import { batchAt, storePartition } from './stored-topic.ts';
 
 const ORDERS = 'EEEEEEEEEEEEEEEEEEEEEE';
@@ -150,7 +150,7 @@ test('stored batches are read whole, from an offset on, and damage is noticed', 
   const { manifest } = await storePartition(store, id, [[10, 5], [20], [30_000, 30_000]]);
   const read = async (from: number): Promise<Buffer> => {
     const found: Buffer[] = [];
-    for await (const batches of storedBatches(store, { manifest }, from)) found.push(Buffer.from(batches));
+    for await (const batches of storedBatches(store, manifest.segments, from)) found.push(Buffer.from(batches));
     return Buffer.concat(found);
   };
   const expected = [batchAt(15, 20), batchAt(35, 30_000), batchAt(30_035, 30_000)];

@@ -15,9 +15,9 @@ import {
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
+import { asApiError } from '../source/api-error.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
-import { asApiError } from '../source/stored-batches.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
 import { chooseCluster } from './choose-cluster.ts';
 import { clusterReport, lossesOf } from './cluster-report.ts';

@@ -3,7 +3,7 @@ import type { Offset } from '../../log/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, ErrorCode, iterateBatches } from '../../protocol/index.ts';
-import { abortedIn, storedBatches } from '../source/stored-batches.ts';
+import { abortedIn, storedBatches } from '../../tiering/index.ts';
 import type { LogPlan } from './log-plan.ts';
 import { finishLog, type RefillOptions, sendBatches, type TopicToFill } from './refill.ts';
 
@@ -25,7 +25,7 @@ export async function fillLog(
   prepare = (batches: Buffer): Buffer => batches,
 ): Promise<readonly Transaction[]> {
   const { store, signal } = options;
-  const { manifest, startOffset, endOffset, continueAt, ledger, appended, beginAt } = plan;
+  const { startOffset, endOffset, continueAt, ledger, appended, beginAt } = plan;
   const logEnd = await sendBatches(options, topic, partition, Buffer.alloc(0));
   const send = async (batches: Buffer): Promise<void> => {
     if (signal.aborted) throw interrupted();
@@ -38,7 +38,7 @@ export async function fillLog(
     if (segment.nextOffset < logEnd && ledger.knownFrom <= startOffset) continue;
     log.beginSegment();
     let hasIndex = false;
-    for await (const all of storedBatches(store, { manifest: { ...manifest, segments: [segment] } }, startOffset)) {
+    for await (const all of storedBatches(store, [segment], startOffset)) {
       const batches = batchesIn(all, startOffset, endOffset);
       if (!hasIndex && hasTransactions(batches)) {
         log.expect(await abortedIn(store, segment));

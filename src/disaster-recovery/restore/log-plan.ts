@@ -1,6 +1,7 @@
 import { firstHiddenOffset, type Ledger } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset, RemoteHead } from '../../log/index.ts';
-import type { RemoteManifest, RemoteSegment } from '../../tiering/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import { ledgerAtEnd, type RemoteManifest, type RemoteSegment } from '../../tiering/index.ts';
 
 /** The part of a stored partition that is restored. */
 export interface Extent {
@@ -43,19 +44,21 @@ export function planLog(extent: Extent, appendsAll: boolean): LogPlan {
   return { ...extent, kept, appended, beginAt, isRefilled };
 }
 
-/** The manifest of the segments that stay in the store. */
-export function keptManifest({ manifest, startOffset, ledger, kept, appended, beginAt }: LogPlan): RemoteManifest {
+/**
+ * The manifest of the segments that stay in `store`. A later restore may use it, so its ledger is that of their end.
+ * Rejects with ObjectStoreError, RemoteFormatError or the signal's reason.
+ */
+export async function keptManifest(store: ObjectStore, plan: LogPlan, signal: AbortSignal): Promise<RemoteManifest> {
+  const { manifest, startOffset, ledger, kept, appended, beginAt } = plan;
+  const shortened = { ...manifest, startOffset, endOffset: beginAt, epochs: keptEpochs(plan), segments: kept, ledger };
+  if (appended.length === 0 || !ledger.isUsed) return shortened;
+  const found = await ledgerAtEnd(store, kept, signal);
   const commits = ledger.commits.filter(({ markerOffset }) => markerOffset < beginAt);
-  // Which transactions are open where the appended segments begin is not known; all of them end in the new log.
-  const earlier = { ...ledger, knownFrom: ledger.isUsed ? beginAt : 0, open: [], commits };
-  return {
-    ...manifest,
-    startOffset,
-    endOffset: beginAt,
-    epochs: manifest.epochs.filter(([, offset]) => offset < beginAt),
-    segments: kept,
-    ledger: appended.length === 0 ? ledger : earlier,
-  };
+  return { ...shortened, ledger: commits.length < found.commits.length ? found : { ...found, commits } };
+}
+
+function keptEpochs({ manifest, beginAt }: LogPlan): RemoteHead['epochs'] {
+  return manifest.epochs.filter(([, offset]) => offset < beginAt);
 }
 
 /**
@@ -65,13 +68,13 @@ export function keptManifest({ manifest, startOffset, ledger, kept, appended, be
 export function firstHead(plan: LogPlan, manifestKey: string, leaderEpoch: LeaderEpoch): RemoteHead {
   const lastEpoch = Math.max(leaderEpoch, plan.manifest.epochs.at(-1)?.[0] ?? 0);
   if (plan.kept.length === 0) return emptyHead(plan.beginAt, lastEpoch);
-  const { startOffset, endOffset, segments, epochs } = keptManifest(plan);
+  const { startOffset, beginAt: endOffset, kept } = plan;
   return {
     startOffset,
     endOffset,
-    sizeBytes: segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0),
+    sizeBytes: kept.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0),
     manifest: manifestKey,
-    epochs: withEpoch(epochs, lastEpoch, endOffset),
+    epochs: withEpoch(keptEpochs(plan), lastEpoch, endOffset),
     beginAt: endOffset,
   };
 }

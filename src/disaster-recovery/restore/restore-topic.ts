@@ -3,8 +3,7 @@ import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTr
 import type { RemoteHead } from '../../log/index.ts';
 import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { encodeManifest, manifestKey } from '../../tiering/index.ts';
-import { splitBatches } from '../source/stored-batches.ts';
+import { encodeManifest, manifestKey, splitBatches } from '../../tiering/index.ts';
 import { type FillOptions, fillLog } from './fill-log.ts';
 import { emptyHead, firstHead, keptManifest } from './log-plan.ts';
 import { finishLog, sendBatches } from './refill.ts';
@@ -65,7 +64,7 @@ async function prepareHead(
   if (!isSameStore) await transferSegments(store, ownStore, stored.id, log.kept, signal);
   // Sorts before the manifests of all leaders, so that another attempt still finds the complete one.
   const key = manifestKey(stored.id, { term: 0, counter: clock.wallMs() });
-  await ownStore.put(key, encodeManifest(keptManifest(log)), signal);
+  await ownStore.put(key, encodeManifest(await keptManifest(store, log, signal)), signal);
   return firstHead(log, key, leaderEpoch);
 }
 

@@ -45,7 +45,7 @@ export async function copySegments(
   if (plan.kept.length === 0) return { head: firstHead(plan, '', 0), plan: copied };
   const key = manifestKey(id, { term: 0, counter: 0 });
   begun.add(key);
-  await store.put(key, encodeManifest({ ...keptManifest(plan), ...id, segments: copied.kept }), signal);
+  await store.put(key, encodeManifest({ ...(await keptManifest(store, copied, signal)), ...id }), signal);
   return { head: firstHead(plan, key, 0), plan: copied };
 }
 

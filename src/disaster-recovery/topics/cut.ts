@@ -11,8 +11,7 @@ import {
 import type { Offset, TimestampMs } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, iterateBatches, readRecords } from '../../protocol/index.ts';
-import type { RemoteManifest, RemoteSegment } from '../../tiering/index.ts';
-import { abortedIn, storedBatches } from '../source/stored-batches.ts';
+import { abortedIn, type RemoteManifest, type RemoteSegment, storedBatches } from '../../tiering/index.ts';
 
 const UNCOMPRESSED_BYTES_MAX = 134_217_728;
 
@@ -48,7 +47,7 @@ export async function findCut(
   const tracker = new TransactionTracker(EMPTY_LEDGER);
   for (const segment of present.filter((each) => needsAll || !isBefore(each, point))) {
     let hasIndex = false;
-    for await (const batches of storedBatches(store, { manifest: { ...manifest, segments: [segment] } }, startOffset)) {
+    for await (const batches of storedBatches(store, [segment], startOffset)) {
       signal.throwIfAborted();
       if (!hasIndex && hasTransactions(batches)) {
         tracker.expect(await abortedIn(store, segment));

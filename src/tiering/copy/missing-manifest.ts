@@ -9,9 +9,11 @@ import {
   type RemoteManifest,
   type RemoteSegment,
 } from '../format/index.ts';
+import { ledgerAtEnd } from '../read/stored-batches.ts';
+import { extendLedger } from './copy-ledger.ts';
 import { beginningOf } from './object-beginning.ts';
 import { haveSameEpochs } from './remote-epochs.ts';
-import { type AgreedContents, type CopiedPartition, isCopiedWhole } from './types.ts';
+import { type AgreedContents, type CopiedPartition, type CopyServices, isCopiedWhole } from './types.ts';
 import type { Uploads } from './uploads.ts';
 
 /** What a later manifest has of the records before the local start. */
@@ -31,10 +33,11 @@ interface Older {
 export async function rebuildContents(
   partition: CopiedPartition,
   head: RemoteHead,
-  store: ObjectStore,
+  services: CopyServices,
   uploads: Uploads,
   signal: AbortSignal,
 ): Promise<AgreedContents | undefined> {
+  const { store } = services;
   const { log } = partition;
   const { localStartOffset } = log;
   const older = await findOlder(partition, head, localStartOffset, store, signal);
@@ -60,9 +63,12 @@ export async function rebuildContents(
   // Only compaction may have removed the last records.
   if (copiedTo < head.endOffset && partition.log.compactedTo < head.endOffset) return undefined;
   const endOffset = Math.max(copiedTo, head.endOffset);
+  const contents = { startOffset, endOffset, segments };
+  if (!older.mayHaveTransactions && !uploads.hasTransactions) return { ...contents, ledger: EMPTY_LEDGER };
   // The ledger of the later manifest describes another end.
-  const ledger = older.mayHaveTransactions || uploads.hasTransactions ? undefined : EMPTY_LEDGER;
-  return { startOffset, endOffset, segments, ledger };
+  const found = await ledgerAtEnd(store, segments, signal);
+  const ledger = await extendLedger(partition, found, { from: endOffset, to: endOffset }, services, signal);
+  return { ...contents, ledger };
 }
 
 /** Of the later manifests, the newest that reaches back furthest: one with a later start may never have been committed. */

@@ -199,7 +199,7 @@ export class SegmentUploader {
   /** Undefined if the manifest is missing, and another head was proposed for that reason. */
   async #readOrReplace(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents | undefined> {
     const { partition } = this;
-    const { store, logger, hasTakenOver } = this.#services;
+    const { logger, hasTakenOver } = this.#services;
     try {
       return await this.#read(head, signal);
     } catch (error) {
@@ -207,7 +207,7 @@ export class SegmentUploader {
       const mayReplace = isMissing(error) && mayCopy(partition.settings) && hasTakenOver();
       if (!mayReplace || !(await this.#isLatestLeader())) throw error;
       const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
-      const contents = await rebuildContents(partition, head, store, uploads, signal).finally(() =>
+      const contents = await rebuildContents(partition, head, this.#services, uploads, signal).finally(() =>
         this.#note(uploads),
       );
       if (contents === undefined) throw error;

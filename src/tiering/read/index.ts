@@ -1,3 +1,4 @@
 export type { CacheFolder } from './cache-files.ts';
 export { RemoteReads, type RemoteReadsOptions } from './remote-reads.ts';
 export type { RemoteReadSettings } from './settings.ts';
+export { abortedIn, ledgerAtEnd, splitBatches, storedBatches } from './stored-batches.ts';

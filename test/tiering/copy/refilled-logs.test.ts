@@ -24,7 +24,7 @@ test('the objects from which the end of a log was restored stay while its own co
   const extent = { manifest, startOffset: 0, endOffset: 40, ledger: EMPTY_LEDGER, continueAt: 40 };
   const plan: LogPlan = { ...extent, kept, appended, beginAt: 20, isRefilled: true };
   const key = manifestKey(restored.log.id, { term: 0, counter: NOW_MS });
-  await store.put(key, encodeManifest(keptManifest(plan)));
+  await store.put(key, encodeManifest(await keptManifest(store, plan, new AbortController().signal)));
   restored.fill(4);
   restored.segments.splice(0, 2);
   restored.remoteHead = firstHead(plan, key, lost.leaderEpoch);

@@ -1,9 +1,15 @@
-import type { AbortedTransaction } from '../../copies/index.ts';
+import {
+  type AbortedTransaction,
+  CLOCK_SKEW_MS,
+  EMPTY_LEDGER,
+  type Ledger,
+  lastWriteMs,
+  TransactionTracker,
+} from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
-import { ApiError } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { batchHeader, ErrorCode, RecordsError, validateBatch } from '../../protocol/index.ts';
-import { decodeSegmentIndex, RemoteFormatError, type RemoteManifest, type RemoteSegment } from '../../tiering/index.ts';
+import { batchHeader, RecordsError, validateBatch } from '../../protocol/index.ts';
+import { decodeSegmentIndex, type RemoteSegment } from '../format/index.ts';
 
 /** Size of one read request, and approximately of each returned buffer. */
 const READ_BYTES = 2_097_152;
@@ -16,10 +22,10 @@ const SIZE_KNOWN_BYTES = 12;
  */
 export async function* storedBatches(
   store: ObjectStore,
-  { manifest }: { readonly manifest: RemoteManifest },
+  segments: readonly RemoteSegment[],
   from: Offset,
 ): AsyncIterable<Buffer> {
-  for (const { key, nextOffset, recordsBytes } of manifest.segments) {
+  for (const { key, nextOffset, recordsBytes } of segments) {
     if (nextOffset <= from) continue;
     let rest: Buffer = Buffer.alloc(0);
     for (let position = 0; position < recordsBytes; ) {
@@ -42,11 +48,27 @@ export async function abortedIn(store: ObjectStore, segment: RemoteSegment): Pro
   return decodeSegmentIndex(index, key).abortedTransactions;
 }
 
-/** The error for the caller of a restore; undefined for an unexpected one. */
-export function asApiError(error: unknown): ApiError | undefined {
-  if (error instanceof ApiError) return error;
-  const isOfStore = error instanceof ObjectStoreError || error instanceof RemoteFormatError;
-  return isOfStore ? new ApiError(ErrorCode.INVALID_REQUEST, error.message) : undefined;
+/**
+ * The ledger of a stored log that ends with these segments, from their batches. No open transaction counts as whole.
+ * Rejects with ObjectStoreError, RemoteFormatError or the signal's reason.
+ */
+export async function ledgerAtEnd(
+  store: ObjectStore,
+  segments: readonly RemoteSegment[],
+  signal: AbortSignal,
+): Promise<Ledger> {
+  // Only decided transactions are uploaded, and those that are open at the end were decided after its last record.
+  const decidedMs = lastWriteMs(segments) - CLOCK_SKEW_MS;
+  const first = segments.findIndex(({ copiedMs }) => copiedMs >= decidedMs);
+  const tracker = new TransactionTracker({ ...EMPTY_LEDGER, isUsed: true });
+  for (const segment of segments.slice(first)) {
+    tracker.expect(await abortedIn(store, segment));
+    for await (const batches of storedBatches(store, [segment], 0)) {
+      signal.throwIfAborted();
+      tracker.addAll(batches);
+    }
+  }
+  return tracker.ledger;
 }
 
 /** Splits a buffer of whole batches into pieces of about `READ_BYTES`, and checks them. */

@@ -1,0 +1,11 @@
+import { ApiError } from '../../metadata/index.ts';
+import { ObjectStoreError } from '../../object-store/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { RemoteFormatError } from '../../tiering/index.ts';
+
+/** The error for the caller of a restore; undefined for an unexpected one. */
+export function asApiError(error: unknown): ApiError | undefined {
+  if (error instanceof ApiError) return error;
+  const isOfStore = error instanceof ObjectStoreError || error instanceof RemoteFormatError;
+  return isOfStore ? new ApiError(ErrorCode.INVALID_REQUEST, error.message) : undefined;
+}
