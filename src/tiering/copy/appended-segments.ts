@@ -1,4 +1,4 @@
-import type { SegmentCopies, SegmentCopy, TimestampMs } from '../../log/index.ts';
+import type { Offset, SegmentCopies, SegmentCopy, TimestampMs } from '../../log/index.ts';
 import { dueSegments, endOfInterval, mergeStart, objectLength } from './copy-plan.ts';
 import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
@@ -17,7 +17,8 @@ export interface Round {
 
 /**
  * Uploads the log's records after the end of `contents`, and leaves out expired ones. For logs that are not compacted,
- * so that no segment changes once it is closed.
+ * so that no segment changes once it is closed. The segments before `neededTo` are uploaded whatever the lag and the
+ * limits of a round.
  */
 export async function copyAppended(
   partition: CopiedPartition,
@@ -25,6 +26,7 @@ export async function copyAppended(
   uploads: Uploads,
   nowMs: TimestampMs,
   mayExpire: boolean,
+  neededTo: Offset,
 ): Promise<Round> {
   const { log, settings } = partition;
   let current = contents;
@@ -39,12 +41,15 @@ export async function copyAppended(
       const expiry = expiryOf(retained, behind.sizeBytesMin, settings, mayExpire ? nowMs : undefined);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
-      const due = isOverdue
-        ? { count: wanted.length, nextMs: Number.POSITIVE_INFINITY }
-        : dueSegments(wanted, behind.sizeBytes, settings, nowMs);
+      const needed = wanted.filter(({ nextOffset }) => nextOffset <= neededTo).length;
+      const due =
+        isOverdue || needed > 0
+          ? { count: isOverdue ? wanted.length : needed, nextMs: Number.POSITIVE_INFINITY }
+          : dueSegments(wanted, behind.sizeBytes, settings, nowMs);
       const nextMs = Math.min(expiry.nextMs, due.nextMs, nextCopyMs(partition, current, nowMs));
       const hasMore = due.count > 0;
-      if (!hasMore || uploads.isEnough) return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };
+      if (!hasMore || (uploads.isEnough && needed === 0))
+        return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };
       const next = wanted.slice(0, objectLength(wanted.slice(0, due.count), settings));
       current = await copyNext(partition, current, next, uploads);
       // Records written meanwhile can wait for the next interval.

@@ -171,7 +171,9 @@ export class SegmentUploader {
         round = await this.#compacted.copy(previous, uploads, nowMs, mayExpire, firstHiddenOffset(ledgerOf(previous)));
       } else {
         this.#compacted = undefined;
-        round = await copyAppended(partition, previous, uploads, nowMs, mayExpire);
+        // A restore prefers the first manifest of a restored log to that of the lost cluster, so it must not be shorter.
+        const refilled = head?.beginAt === undefined ? [] : partition.log.extentFrom(head.endOffset).closed;
+        round = await copyAppended(partition, previous, uploads, nowMs, mayExpire, refilled.at(-1)?.nextOffset ?? 0);
       }
     } finally {
       this.#note(uploads);
@@ -294,11 +296,15 @@ export class SegmentUploader {
       segments,
       ledger: await this.#ledgerOf(previous, contents, signal),
     };
-    const key = manifestKey(id, this.#nextWriter());
-    const bytes = encodeManifest(manifest);
-    this.#loose.set(key, { key, sizeBytes: bytes.length });
-    await store.put(key, bytes, signal);
-    health.succeeded();
+    // An empty manifest would hide the objects from which the log was restored, and no upload replaces them.
+    const staysEmpty = head?.manifest === '' && segments.length === 0 && !mayCopy(partition.settings);
+    const key = staysEmpty ? '' : manifestKey(id, this.#nextWriter());
+    if (!staysEmpty) {
+      const bytes = encodeManifest(manifest);
+      this.#loose.set(key, { key, sizeBytes: bytes.length });
+      await store.put(key, bytes, signal);
+      health.succeeded();
+    }
     // The head deletes the expired records, and the store may have taken long.
     this.#isManifestRefused = !(await mayAgree());
     signal.throwIfAborted();
@@ -309,7 +315,7 @@ export class SegmentUploader {
     const sizeBytes = segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
     const needed = new Set([key, ...segments.map((segment) => segment.key)]);
     const isAgreed = await this.#propose({ startOffset, endOffset, sizeBytes, manifest: key, epochs }, needed);
-    if (isAgreed) {
+    if (isAgreed && !staysEmpty) {
       manifests.add(key, manifest);
       if (head !== undefined) manifests.remove(head.manifest);
     }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { TopicSettings } from '../../../src/config/index.ts';
 import { EMPTY_LEDGER } from '../../../src/copies/index.ts';
 import { emptyHead, firstHead, keptManifest, type LogPlan } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { findStoredPartitions } from '../../../src/disaster-recovery/source/stored-partitions.ts';
@@ -51,4 +52,40 @@ test('the objects from which a log was restored stay while its own copy is not d
   clock.advance(30 * 60_000);
   await run();
   assert.equal((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset, 40);
+});
+
+/** A log that was restored from all segments of a lost one, and has not uploaded any. */
+async function refilled(segments: number, settings: Partial<TopicSettings>) {
+  const clock = new ManualClock(NOW_MS);
+  const store = memoryStore(clock);
+  const [lost, restored] = [new FakePartition(clock, AT_ONCE), new FakePartition(clock, { ...AT_ONCE, ...settings })];
+  lost.fill(segments);
+  await newCopier(clock, [lost], { store }).run();
+  restored.fill(segments);
+  restored.remoteHead = emptyHead(0, lost.leaderEpoch);
+  restored.setLeader(true, lost.leaderEpoch + 2);
+  const storedEnd = async () => (await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset;
+  return { restored, storedEnd, run: newCopier(clock, [restored], { store }).run };
+}
+
+test('a restored log that may not upload hides no objects when its start rises', async () => {
+  for (const cleanupCompact of [true, false]) {
+    const { restored, storedEnd, run } = await refilled(4, { cleanupCompact, remoteCopyDisabled: true });
+    for (const offset of [10, 20]) {
+      restored.deletedOffset = offset;
+      await run();
+      assert.equal(restored.remoteHead!.startOffset, offset);
+      assert.equal(await storedEnd(), 40);
+    }
+  }
+});
+
+test('the first manifest of a restored log has all its segments, whatever the limits of a round and the lag', async () => {
+  for (const settings of [{}, { remoteCopyLagMs: DAY_MS, remoteCopyLagBytes: 20_000 }]) {
+    const { restored, run } = await refilled(70, settings);
+    const ends: number[] = [];
+    restored.onHead = ({ endOffset }) => ends.push(endOffset) > 0;
+    await run();
+    assert.deepEqual(ends, [700]);
+  }
 });
