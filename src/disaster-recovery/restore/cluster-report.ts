@@ -18,6 +18,7 @@ import type { Losses } from './succession.ts';
  * `unfinished` ones among them, perhaps without objects that the earlier one still found.
  */
 export function lossesOf(
+  { watermarks }: ClusterSource,
   { topics }: RestorePlan,
   unverified: ReadonlyMap<Uuid, readonly (readonly Transaction[])[]>,
   present: ReadonlySet<string>,
@@ -31,7 +32,8 @@ export function lossesOf(
         partition: planned.partition,
         ledger: planned.log?.ledger ?? EMPTY_LEDGER,
         missingSinceMs: lacksRecords(planned) ? lastWriteMs(planned.log?.manifest.segments ?? []) : undefined,
-        knownEnd: planned.lastKnownEnd,
+        // Not lastKnownEnd, which may be newer than what is known of the other partitions.
+        knownEnd: watermarks.get(id, planned.partition)?.highWatermark ?? 0,
         unverified: unverified.get(id)?.[planned.partition] ?? [],
       })),
     ),

@@ -92,7 +92,7 @@ export class ClusterRestore {
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
     const unfinished = new Set(topics.filter(({ id }) => this.#isUnfinished(id)).map(({ name }) => name));
-    const losses = (): Losses => lossesOf(plan, this.#unverified, present, unfinished, earlier?.losses);
+    const losses = (): Losses => lossesOf(lost, plan, this.#unverified, present, unfinished, earlier?.losses);
     if (!request.dryRun) {
       this.#total = topics.length + plan.groups.length + 1;
       const sources = {
