@@ -63,6 +63,8 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   await controller.createTopic(newTopic, { validateOnly: true });
   const total = 2 * source.partitions.length + 1;
   let found = await findSource(options, source);
+  // Partitions that are planned from a later look may have transactions of which the others know nothing.
+  const { watermarks: firstSeen } = found;
   if (found.stored.size === 0) {
     throw new ApiError(ErrorCode.INVALID_REQUEST, `${store.description} has nothing of the topic ${source.name} yet.`);
   }
@@ -81,7 +83,8 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       const id = { topic: topic.name, topicId: topic.id, partition };
       const copied = plan.log && (await copySegments(store, plan.log, id, keys, signal));
       firstHeads.push(copied?.head ?? null);
-      plans.push({ ...plan, log: copied?.plan });
+      const knownEnd = firstSeen.get(source.id, partition)?.highWatermark ?? 0;
+      plans.push({ ...plan, log: copied?.plan, transactions: { ...plan.transactions, knownEnd } });
     } catch (error) {
       // Retention, merging and compaction of the source go on meanwhile.
       if (!(error instanceof ObjectStoreError && error.reason === 'missing') || attempt === ATTEMPTS_MAX) throw error;
