@@ -6,7 +6,7 @@ export const CLOCK_SKEW_MS = 1_000;
 /**
  * Why a report names a committed transaction:
  * - `hidden`: it was not complete in the stored log of this partition, so it is aborted there;
- * - `split`: it is visible here, and may have had records that another partition lacks;
+ * - `split`: it is visible here, and may have had records that another partition lacks, or in a lost object;
  * - `unverified`: it is visible, and the stored log does not say whether it had more records here.
  */
 export type TransactionState = 'hidden' | 'split' | 'unverified';
@@ -26,6 +26,8 @@ export interface RestoredTransactions {
   readonly missingSinceMs: number | undefined;
   /** The end of this partition when the losses of the others were last known; any later commit may be split. */
   readonly knownEnd?: number;
+  /** The start of the log, if the objects before it are lost. */
+  readonly lostTo?: number | undefined;
   readonly unverified?: readonly Transaction[];
 }
 
@@ -40,9 +42,14 @@ export function affectedTransactions(partitions: readonly RestoredTransactions[]
     .filter(({ missingSinceMs }) => missingSinceMs !== undefined)
     .sort((a, b) => sinceMs(a) - sinceMs(b));
   return partitions.flatMap((restored) => {
-    const { topic, partition, ledger, unverified = [], knownEnd = Number.POSITIVE_INFINITY } = restored;
+    const { topic, partition, ledger, unverified = [], lostTo = 0, knownEnd = Number.POSITIVE_INFINITY } = restored;
     const other = restored === first ? second : first;
-    const maySplit = (markerOffset: number, markerMs: number): boolean =>
+    const maySplit = (
+      { firstOffset }: Transaction,
+      markerOffset: number,
+      markerMs = Number.POSITIVE_INFINITY,
+    ): boolean =>
+      (firstOffset < lostTo && markerOffset > lostTo) ||
       (markerOffset >= knownEnd && partitions.length > 1) ||
       (other !== undefined && markerMs >= sinceMs(other) - CLOCK_SKEW_MS);
     const named = (state: TransactionState) => (each: Transaction) => {
@@ -50,13 +57,9 @@ export function affectedTransactions(partitions: readonly RestoredTransactions[]
       return { topic, partition, producerId, producerEpoch, firstOffset, state };
     };
     const split = [
-      ...ledger.commits.filter(({ markerOffset, markerMs }) => maySplit(markerOffset, markerMs)),
-      ...ledger.open.filter(
-        ({ outcome, nextOffset }) => outcome === 'whole' && maySplit(nextOffset, Number.POSITIVE_INFINITY),
-      ),
-      ...ledger.broken.filter(
-        ({ outcome, gapOffset }) => outcome === 'whole' && maySplit(gapOffset, Number.POSITIVE_INFINITY),
-      ),
+      ...ledger.commits.filter((each) => maySplit(each, each.markerOffset, each.markerMs)),
+      ...ledger.open.filter((each) => each.outcome === 'whole' && maySplit(each, each.nextOffset)),
+      ...ledger.broken.filter((each) => each.outcome === 'whole' && maySplit(each, each.gapOffset)),
     ];
     const hidden = [...ledger.broken, ...ledger.open].filter(({ outcome }) => outcome === 'partial');
     return [...hidden.map(named('hidden')), ...unverified.map(named('unverified')), ...split.map(named('split'))];

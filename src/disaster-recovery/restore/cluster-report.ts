@@ -34,6 +34,7 @@ export function lossesOf(
         missingSinceMs: lacksRecords(planned) ? lastWriteMs(planned.log?.manifest.segments ?? []) : undefined,
         // Not lastKnownEnd, which may be newer than what is known of the other partitions.
         knownEnd: watermarks.get(id, planned.partition)?.highWatermark ?? 0,
+        lostTo: planned.lostAtStart > 0 ? planned.startOffset : undefined,
         unverified: unverified.get(id)?.[planned.partition] ?? [],
       })),
     ),

@@ -97,7 +97,9 @@ export function startOf(
   const wanted = Math.max(stored.manifest.startOffset, deletedTo);
   const startOffset = Math.max(stored.startOffset, wanted);
   const lostAtStart = startOffset - wanted;
-  const problem = `Objects are missing in the store: offsets ${wanted} to ${startOffset - 1} are lost.`;
+  // Nothing tells which transactions these were, unless they are among the last ones of this partition.
+  const split = stored.manifest.ledger?.isUsed === true ? ' Transactions that wrote there may be visible in part.' : '';
+  const problem = `Objects are missing in the store: offsets ${wanted} to ${startOffset - 1} are lost.${split}`;
   return { startOffset, lostAtStart, problem: lostAtStart === 0 ? '' : problem };
 }
 

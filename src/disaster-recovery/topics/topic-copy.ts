@@ -200,7 +200,7 @@ async function planCopy(
   return {
     log: planLog({ manifest, startOffset, endOffset, ledger, continueAt: endOffset }, false),
     report: { ...place, startOffset, endOffset, lastKnownEnd: manifest.endOffset, lostAtStart, problem },
-    transactions: { ...place, ledger, missingSinceMs, unverified },
+    transactions: { ...place, ledger, missingSinceMs, unverified, lostTo: lostAtStart > 0 ? startOffset : undefined },
   };
 }
 

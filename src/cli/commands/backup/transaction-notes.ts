@@ -9,7 +9,7 @@ const EXPLANATIONS: Readonly<Record<AffectedTransaction['state'], string>> = {
   unverified:
     'These committed transactions are visible, but release 0.2 did not record whether the copy has all their records',
   split:
-    'These committed transactions are visible, but may also have written to a partition that lacks its newest records (only the last ones of each partition are known)',
+    'These committed transactions are visible, but may also have written to a partition that lacks its newest records, or to a lost object (only the last ones of each partition are known)',
 };
 
 /** Returns a sentence for each kind of transaction that is, or may be, incomplete after a restore. */
