@@ -28,7 +28,15 @@ import { restoreGroup } from './restore-offsets.ts';
 import { type PlannedTopic, planRestore, type RestorePlan, withoutTopics } from './restore-plan.ts';
 import { restoreSettings } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
-import { type Attempt, type Losses, markSuccessor, ownersOf, readSuccession, type Succession } from './succession.ts';
+import {
+  type Attempt,
+  type Losses,
+  markSuccessor,
+  otherSuccessors,
+  ownersOf,
+  readSuccession,
+  type Succession,
+} from './succession.ts';
 import { surveyClusters } from './survey.ts';
 import { deleteReplaced, topicsToReplace } from './target-check.ts';
 
@@ -75,7 +83,7 @@ export class ClusterRestore {
 
   /** Rejects with ApiError or ObjectStoreError; after the report if only some topics or groups have failed. */
   async *run(): AsyncIterable<RestoreStep> {
-    const { metadata, controller, source, request } = this.#options;
+    const { metadata, controller, source, store, request } = this.#options;
     const ownId = metadata.clusterId;
     const clusters = await surveyClusters(source, await listClusters(source));
     const cluster = chooseCluster(clusters, ownId, request.clusterId, source.description);
@@ -84,8 +92,11 @@ export class ClusterRestore {
     if (!request.dryRun) yield* this.#refuseLive(owners);
     yield this.#step('reading the copies');
     if (!request.dryRun && earlier === undefined) await this.#takeOver(cluster.clusterId, owners);
+    // A restore leaves its marks in the store of the new cluster.
+    const marked = source === store ? [clusters] : [clusters, await listClusters(store)];
+    const others = new Set(marked.flatMap((each) => otherSuccessors(each, cluster.clusterId, ownId)));
     const begun = Object.fromEntries(Object.entries(earlier?.sources ?? {}).filter(([id]) => this.#isUnfinished(id)));
-    const { lost, plan, problems, notes: planNotes } = await this.#plan(cluster.clusterId, begun);
+    const { lost, plan, problems, notes: planNotes } = await this.#plan(cluster.clusterId, begun, others.size);
     const topics = await this.#continuable(plan, begun);
     const damage = this.#damageOf(topics, problems, earlier?.damage ?? []);
     const present = new Set(
@@ -171,6 +182,7 @@ export class ClusterRestore {
   async #plan(
     clusterId: Uuid,
     begun: Sources = {},
+    otherRestores = 0,
   ): Promise<{ lost: ClusterSource; plan: RestorePlan; problems: readonly Damage[]; notes: readonly string[] }> {
     const { source, config, calls } = this.#options;
     const schemaTopic = config.string('kafkastore.topic');
@@ -194,7 +206,7 @@ export class ClusterRestore {
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
-    const whole = planRestore({ source: lost, stored, schemaTopic, defaults });
+    const whole = planRestore({ source: lost, stored, schemaTopic, defaults, otherRestores });
     const deleted = whole.topics.filter(({ id }) => isDeletedRestore(this.#options.metadata, id));
     const plan = withoutTopics(whole, new Set(deleted.map(({ name }) => name)));
     const notes: string[] = [];

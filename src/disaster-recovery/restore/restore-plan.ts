@@ -76,17 +76,19 @@ export interface PlanOptions {
   readonly schemaTopic: string;
   /** The defaults of the new cluster, once the lost one's settings are restored. */
   readonly defaults: RetentionDefaults;
+  /** Other restores of the lost cluster. Each has used the offsets and leader epochs behind those that it skipped. */
+  readonly otherRestores?: number;
 }
 
 /** Decides what the restored cluster will contain. Pure. */
-export function planRestore({ source, stored, schemaTopic, defaults }: PlanOptions): RestorePlan {
+export function planRestore({ source, stored, schemaTopic, defaults, otherRestores = 0 }: PlanOptions): RestorePlan {
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
   const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const groups = offsetsOf(facts, source.groups);
   const committed = largestCommitted(groups);
   // Programs that restore the clusters of earlier releases rely on their end offsets.
-  const unknownOffsets = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL ? 0 : UNKNOWN_OFFSETS;
-  const unknownEpochs = unknownOffsets === 0 ? 0 : UNKNOWN_EPOCHS;
+  const skips = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL ? 0 : 1 + otherRestores;
+  const [unknownOffsets, unknownEpochs] = [skips * UNKNOWN_OFFSETS, skips * UNKNOWN_EPOCHS];
   const topics = facts.map((topic): PlannedTopic => {
     const { name, id, replicationFactor } = topic;
     // The records of an attached topic expire at its source.

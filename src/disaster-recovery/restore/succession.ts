@@ -39,6 +39,12 @@ export function ownersOf(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid)
   return [...owners];
 }
 
+/** The clusters except `ownId` that were restored from a lost one, or began to be, directly or not. */
+export function otherSuccessors(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid, ownId: Uuid): Uuid[] {
+  const [_lost, ...successors] = ownersOf(clusters, lost || UNKNOWN);
+  return successors.filter((id) => id !== ownId);
+}
+
 /** How far `successor` was restored from `lost`; undefined: not at all. Rejects with ObjectStoreError. */
 export async function readSuccession(store: ObjectStore, lost: Uuid, successor: Uuid): Promise<Succession | undefined> {
   try {
