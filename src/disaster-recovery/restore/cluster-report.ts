@@ -1,5 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
-import type { RestoreReport } from '../../cluster/index.ts';
+import type { RestoredPartition, RestoreReport } from '../../cluster/index.ts';
 import {
   type AffectedTransaction,
   affectedTransactions,
@@ -8,6 +8,7 @@ import {
   type Transaction,
 } from '../../copies/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
+import { placeOf } from './abandoned.ts';
 import type { PlannedPartition, RestorePlan } from './restore-plan.ts';
 import type { SettingCounts } from './restore-settings.ts';
 import type { Losses } from './succession.ts';
@@ -15,7 +16,8 @@ import type { Losses } from './succession.ts';
 /**
  * Computes the losses of a restore. `unverified`: the results of restoreTopic, by topic id and partition. `present`:
  * topics created by an earlier attempt, whose losses are taken from `earlier`. This attempt completes the
- * `unfinished` ones among them, perhaps without objects that the earlier one still found.
+ * `unfinished` ones among them, perhaps without objects that the earlier one still found. `abandoned`: see
+ * abandonedFindings.
  */
 export function lossesOf(
   { watermarks }: ClusterSource,
@@ -24,6 +26,7 @@ export function lossesOf(
   present: ReadonlySet<string>,
   unfinished: ReadonlySet<string>,
   earlier: Losses | undefined,
+  abandoned: Losses,
 ): Losses {
   const transactions = affectedTransactions(
     topics.flatMap(({ id, partitions }) =>
@@ -40,10 +43,12 @@ export function lossesOf(
     ),
   );
   const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
+  const inherited = Map.groupBy(abandoned.partitions, placeOf);
   let hasNewLosses = false;
   const partitions = topics.flatMap(({ name, partitions }): Losses['partitions'] => {
     const isFinished = present.has(name) && !unfinished.has(name);
-    return partitions.map((now) => {
+    return partitions.map((planned) => {
+      const now = (inherited.get(placeOf(planned)) ?? []).reduce(withLossesOf, planned);
       const then = before.get(name)?.[now.partition] ?? now;
       const hasLostMore = now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset;
       if (isFinished || !hasLostMore) return present.has(name) ? then : now;
@@ -53,12 +58,24 @@ export function lossesOf(
   });
   const isNew = ({ topic, state }: AffectedTransaction): boolean =>
     earlier === undefined || hasNewLosses || !present.has(topic) || state === 'unverified';
-  const all = [...(earlier?.transactions ?? []), ...transactions.filter(isNew)];
+  const all = [...(earlier?.transactions ?? []), ...abandoned.transactions, ...transactions.filter(isNew)];
   return {
     partitions: partitions.map(({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem }) => {
       return { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem };
     }),
     transactions: [...new Map(all.map((each) => [JSON.stringify(each), each])).values()],
+  };
+}
+
+/** Adds what an abandoned restore has found. Its uploads end beyond the lost offsets, so its own end is reported. */
+function withLossesOf(now: RestoredPartition, then: RestoredPartition): RestoredPartition {
+  if (then.problem === '') return now;
+  return {
+    ...now,
+    endOffset: Math.max(now.startOffset, Math.min(now.endOffset, then.endOffset)),
+    lastKnownEnd: Math.max(now.lastKnownEnd, then.lastKnownEnd),
+    lostAtStart: Math.max(now.lostAtStart, then.lostAtStart),
+    problem: now.problem.includes(then.problem) ? now.problem : `${then.problem} ${now.problem}`.trim(),
   };
 }
 

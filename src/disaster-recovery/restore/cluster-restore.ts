@@ -19,6 +19,7 @@ import { asApiError } from '../source/api-error.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
+import { abandonedFindings } from './abandoned.ts';
 import { chooseCluster } from './choose-cluster.ts';
 import { clusterReport, lossesOf } from './cluster-report.ts';
 import { continued, sourceOf } from './continuation.ts';
@@ -98,12 +99,15 @@ export class ClusterRestore {
     const begun = Object.fromEntries(Object.entries(earlier?.sources ?? {}).filter(([id]) => this.#isUnfinished(id)));
     const { lost, plan, problems, notes: planNotes } = await this.#plan(cluster.clusterId, begun, others.size);
     const topics = await this.#continuable(plan, begun);
-    const damage = this.#damageOf(topics, problems, earlier?.damage ?? []);
+    const remaining = topics.filter(({ id }) => metadata.topicById(id) === undefined || this.#isUnfinished(id));
+    const abandoned = await abandonedFindings(source, lost, others, remaining);
+    const damage = this.#damageOf(topics, [...abandoned.damage, ...problems], earlier?.damage ?? []);
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
     const unfinished = new Set(topics.filter(({ id }) => this.#isUnfinished(id)).map(({ name }) => name));
-    const losses = (): Losses => lossesOf(lost, plan, this.#unverified, present, unfinished, earlier?.losses);
+    const losses = (): Losses =>
+      lossesOf(lost, plan, this.#unverified, present, unfinished, earlier?.losses, abandoned);
     if (!request.dryRun) {
       this.#total = topics.length + plan.groups.length + 1;
       const sources = {
