@@ -33,7 +33,7 @@ export async function redriveGroup(
         .filter(({ lost }) => lost > 0)
         .map(
           ({ origin, lost }) =>
-            `${counted(lost, 'record')} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy`,
+            `${counted(lost, 'record')} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy, or their partition no longer exists`,
         ),
     ],
     command: chronikCommand(node.facts, 'share-group', 'redrive', group),

@@ -76,7 +76,7 @@ function describe(redriven: readonly Redriven[]): { readonly effects: string[]; 
       .filter(({ lost }) => lost > 0)
       .map(
         ({ origin, lost }) =>
-          `${records(lost)} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy`,
+          `${records(lost)} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy, or their partition no longer exists`,
       ),
   };
 }
