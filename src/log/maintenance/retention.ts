@@ -114,14 +114,17 @@ export class Retention {
     throw new LogError('busy', `the object store of this node lacks the uploads of ${log.entryLog.name}. ${advice}`);
   }
 
-  async #raiseStart(log: UnifiedLog, { start, isFinal }: Start, isAlone: boolean): Promise<void> {
+  async #raiseStart(log: UnifiedLog, wanted: Start, isAlone: boolean): Promise<void> {
     const { space } = this.#options;
     const view = log.owner.view();
+    const { isFinal } = wanted;
+    let { start } = wanted;
     if (start <= log.segments.startOffset) return;
     if (log.commitsStart && (isFinal || start > servedByStoreTo(log))) {
       if (start > log.logStartOffset && !log.isDiskFull) log.proposeStart?.(start);
-      // A node without room may be unable to get or store that entry.
-      if (!isAlone && !space.isShort && !log.isDiskFull) return;
+      // A node without room may be unable to get or store that entry. Others go only as far as a head has raised the start.
+      if (!isAlone && !space.isShort && !log.isDiskFull) start = Math.min(start, log.stored.logStartOffset);
+      if (start <= log.segments.startOffset) return;
     }
     await log.owner.ifUnchanged(view, async () => {
       if (isFinal) await log.deleteRecordsBefore(start);
