@@ -176,7 +176,8 @@ export class Compactor {
         write: (target) => this.#write(log, group, compactor, target),
         whenReady: () => this.#awaitReaders(log),
         isAllowed,
-        cleanOffset: group.length === read.length ? endOffset : segments.cleanOffset,
+        // Above 0 also after an interrupted pass: that tells the receiver of a snapshot that the log is compacted.
+        cleanOffset: group.length === read.length ? endOffset : Math.max(1, segments.cleanOffset),
       });
       if (!isApplied) return;
       read = read.slice(group.length);
