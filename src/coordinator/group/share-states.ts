@@ -5,7 +5,7 @@ import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { ask } from '../runtime/index.ts';
 import type { ShareStateClient } from '../share-state/client.ts';
-import { endInitialization, type Initialization } from './core/index.ts';
+import { endInitialization, type Initialization, type ShareGroup } from './core/index.ts';
 import type { GroupRuntime } from './group-definition.ts';
 import type { PartitionsByTopic } from './records/assignment.ts';
 
@@ -45,8 +45,9 @@ export class ShareStates {
   }
 
   /** Lets partitions get their states, and tells the group. A group has only one initialization at a time. */
-  begin(groupId: string, initialization: Initialization): void {
-    const running = this.#initialize(groupId, initialization);
+  begin(initialization: Initialization): void {
+    const { groupId } = initialization.group;
+    const running = this.#initialize(initialization);
     this.#running.set(groupId, running);
     void running.finally(() => {
       if (this.#running.get(groupId) === running) this.#running.delete(groupId);
@@ -62,11 +63,13 @@ export class ShareStates {
     return withTimeout(this.#options.runtime.clock, INITIALIZATION_WAIT_MS, running, () => {});
   }
 
-  async #initialize(groupId: string, { stateEpochs, partitions }: Initialization): Promise<void> {
+  async #initialize({ group, stateEpochs, partitions }: Initialization): Promise<void> {
+    const { groupId } = group;
     const created = await forEach(partitions, (topicId, partition) =>
       this.client.initialize(
         { groupId, topicId, partition },
         { stateEpoch: stateEpochs.get(topicId)!, startOffset: -1 },
+        () => group.isChangingStates,
       ),
     );
     // The state exists already, and the group continues with it.
@@ -80,24 +83,25 @@ export class ShareStates {
       // The next heartbeat of any member tries again.
       await sleep(runtime.clock, RETRY_PAUSE_MS);
     }
-    await this.#end(groupId, outcomes);
+    await this.#end(group, outcomes);
   }
 
   /** Starts states at given offsets, and tells the group which of them exist now. `errorCode`: whether it knows. */
   async start(
-    groupId: string,
+    group: ShareGroup,
     stateEpoch: number,
     partitions: PartitionsByTopic,
     startOffsetOf: (topicId: Uuid, partition: number) => number,
   ): Promise<{ readonly errorCode: number; readonly outcomes: readonly PartitionOutcome[] }> {
     const outcomes = await forEach(partitions, (topicId, partition) => {
+      const key = { groupId: group.groupId, topicId, partition };
       const startOffset = startOffsetOf(topicId, partition);
-      return this.client.initialize({ groupId, topicId, partition }, { stateEpoch, startOffset });
+      return this.client.initialize(key, { stateEpoch, startOffset }, () => group.isChangingStates);
     });
-    return { errorCode: await this.#end(groupId, outcomes), outcomes };
+    return { errorCode: await this.#end(group, outcomes), outcomes };
   }
 
-  #end(groupId: string, outcomes: readonly PartitionOutcome[]): Promise<number> {
+  #end(group: ShareGroup, outcomes: readonly PartitionOutcome[]): Promise<number> {
     const done = new Map<Uuid, number[]>();
     for (const { topicId, partition, errorCode } of outcomes) {
       if (errorCode !== ErrorCode.NONE) continue;
@@ -105,14 +109,16 @@ export class ShareStates {
     }
     return ask(
       this.#options.runtime,
-      groupId,
+      group.groupId,
       (errorCode) => errorCode,
-      (core, reply) => endInitialization(core, groupId, done, reply),
+      (core, reply) => endInitialization(core, group, done, reply),
     );
   }
 
-  delete(groupId: string, partitions: PartitionsByTopic): Promise<readonly PartitionOutcome[]> {
-    return forEach(partitions, (topicId, partition) => this.client.delete({ groupId, topicId, partition }));
+  delete(group: ShareGroup, partitions: PartitionsByTopic): Promise<readonly PartitionOutcome[]> {
+    return forEach(partitions, (topicId, partition) =>
+      this.client.delete({ groupId: group.groupId, topicId, partition }, () => group.isChangingStates),
+    );
   }
 
   /**

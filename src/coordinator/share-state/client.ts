@@ -48,7 +48,8 @@ interface ClientOptions {
 
 /**
  * Reads and changes the states of share partitions at their coordinators, wherever these are. Each operation may be
- * repeated, because all of them can be executed twice. They resolve with an error code and never reject.
+ * repeated, because all of them can be executed twice, but only while `isWanted` returns true. They resolve with
+ * an error code and never reject.
  */
 export class ShareStateClient {
   readonly #options: ClientOptions;
@@ -63,8 +64,9 @@ export class ShareStateClient {
   initialize(
     key: SharePartition,
     state: WithoutPartition<InitializeShareGroupStateRequestPartitionData>,
+    isWanted?: () => boolean,
   ): Promise<Outcome> {
-    return this.#ask(initializeShareGroupStateApi, key, state, NEW_TOPIC_MS);
+    return this.#ask(initializeShareGroupStateApi, key, state, isWanted, NEW_TOPIC_MS);
   }
 
   /** Reads the state for a leader of the partition. Earlier leaders cannot write any more. */
@@ -77,8 +79,8 @@ export class ShareStateClient {
     return this.#ask(writeShareGroupStateApi, key, state);
   }
 
-  delete(key: SharePartition): Promise<Outcome> {
-    return this.#ask(deleteShareGroupStateApi, key, {});
+  delete(key: SharePartition, isWanted?: () => boolean): Promise<Outcome> {
+    return this.#ask(deleteShareGroupStateApi, key, {}, isWanted);
   }
 
   /** Reads offsets and epochs for administrators. The start offset is -1 if there is none yet. */
@@ -90,6 +92,7 @@ export class ShareStateClient {
     api: StateApi<Item, Result>,
     key: SharePartition,
     item: WithoutPartition<Item>,
+    isWanted = () => true,
     newTopicMs = 0,
   ): Promise<Result> {
     const { clock } = this.#options;
@@ -102,6 +105,7 @@ export class ShareStateClient {
       const isOver = clock.monotonicMs() + delayMs > startMs + patienceMs;
       if (isOver || !PASSING.has(errorCode)) return result;
       await sleep(clock, delayMs);
+      if (!isWanted()) return result;
     }
   }
 

@@ -172,20 +172,35 @@ describe('The offsets of a share group', () => {
     assert.equal(reset().errorCode, NONE, 'a group can get its offsets before its first member');
     assert.equal(group(harness).state, 'Empty');
     const one = client('a');
+    one.initialize(new Map());
     one.heartbeat();
     assert.deepEqual([reset().errorCode, remove().errorCode], [NON_EMPTY_GROUP, NON_EMPTY_GROUP]);
     one.leave();
     const { groupEpoch } = group(harness);
     assert.ok(reset().stateEpoch > groupEpoch, 'leaders must notice the reset');
+    one.initialize(new Map());
+    const end = (...topicIds: string[]) =>
+      harness.ask<number>((reply) => endShareDeletion(harness.core, group(harness), new Set(topicIds), reply));
     assert.deepEqual(remove(new Set(['other'])).partitions.size, 0);
+    end();
     assert.deepEqual(remove().partitions, new Map([[topic.id, [0, 1, 2, 3]]]));
     assert.deepEqual([...group(harness).states.deleting], [[topic.id, 't']]);
     harness.restart();
     assert.deepEqual(remove().partitions.size, 1, 'an interrupted deletion can be repeated');
-    harness.ask<number>((reply) => endShareDeletion(harness.core, GROUP, new Set([topic.id]), reply));
+    end(topic.id);
     assert.equal(remove().partitions.size, 0);
+    end();
     assert.equal(harness.ask<number>((reply) => deleteGroup(harness.core, GROUP, reply)).result, NONE);
     assert.equal(harness.replayed().groups.size, 0);
+  });
+
+  it('keep the group from being deleted if it has got them after the deletion of the earlier ones', () => {
+    const { harness, client } = start();
+    const one = client('a');
+    one.heartbeat();
+    one.leave();
+    const { result } = harness.ask<number>((reply) => deleteGroup(harness.core, GROUP, reply));
+    assert.equal(result, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   });
 
   it('do not expire', () => {

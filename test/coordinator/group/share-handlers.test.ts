@@ -174,3 +174,64 @@ describe('The APIs of share groups', () => {
     assert.equal(await remove(), GROUP_ID_NOT_FOUND);
   });
 });
+
+describe('Changes of the states of a share group', () => {
+  async function crossing() {
+    const started = await start();
+    const { cluster, states } = started;
+    const topics = [
+      { topicName: 't', partitions: [0, 1].map((partitionIndex) => ({ partitionIndex, startOffset: 7 })) },
+    ];
+    const reset = async () =>
+      (await cluster.ask(alterShareGroupOffsetsHandler, 0, { groupId: GROUP, topics })).errorCode;
+    const remove = async () =>
+      (await cluster.ask(deleteShareGroupOffsetsHandler, 0, { groupId: GROUP, topics })).errorCode;
+    /** Begins a change that waits for the share-state coordinator until the returned function is called. */
+    const hold = async (change: () => Promise<number>) => {
+      const { promise, resolve } = Promise.withResolvers<void>();
+      states.reachable = promise;
+      const result = change();
+      while (states.waiting === 0) await cluster.advance(1);
+      states.reachable = undefined;
+      return () => {
+        resolve();
+        return result;
+      };
+    };
+    await reset();
+    return { ...started, reset, remove, hold };
+  }
+
+  it('wait for a deletion, so that it does not remove the states of a new member', async () => {
+    const { heartbeat, states, remove, hold } = await crossing();
+    const finish = await hold(remove);
+    const { memberEpoch, assignment } = await heartbeat();
+    assert.deepEqual(assignment?.topicPartitions, []);
+    assert.equal(await finish(), NONE);
+    await heartbeat({ memberEpoch });
+    assert.deepEqual(startOffsets(states), [-1, -1]);
+  });
+
+  it('are refused while a deletion or reset runs', async () => {
+    const { reset, remove, hold } = await crossing();
+    for (const first of [remove, reset]) {
+      const finish = await hold(first);
+      for (const second of [reset, remove]) assert.equal(await second(), ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+      assert.equal(await finish(), NONE);
+    }
+  });
+
+  it('are not repeated by a former coordinator of the group', async () => {
+    const { cluster, states, reset, remove, hold } = await crossing();
+    for (const [first, second, left] of [
+      [remove, reset, [7, 7]],
+      [reset, remove, []],
+    ] as const) {
+      const finish = await hold(first);
+      cluster.restart();
+      assert.equal(await second(), NONE);
+      const errorCode = await finish();
+      assert.deepEqual([errorCode, startOffsets(states)], [ErrorCode.NOT_COORDINATOR, left]);
+    }
+  });
+});

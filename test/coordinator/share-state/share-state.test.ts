@@ -143,6 +143,23 @@ describe('The share-state coordinator', () => {
     assert.equal(stateBatches.length, 1);
   });
 
+  it('is not asked again for a change that is no longer wanted', async () => {
+    const { node, key } = start();
+    await node.client.initialize(key, { stateEpoch: 4, startOffset: 3 });
+    let isWanted = true;
+    node.runtime.stop();
+    const changes = [
+      node.client.delete(key, () => isWanted),
+      node.client.initialize(key, { stateEpoch: 5, startOffset: 9 }, () => isWanted),
+    ];
+    await node.advance(1);
+    isWanted = false;
+    node.restart();
+    for (let waited = 0; waited < 500; waited += 100) await node.advance(100);
+    await Promise.all(changes);
+    assert.equal((await node.client.summarize(key)).startOffset, 3);
+  });
+
   it('waits a moment for a topic that its node does not know yet', async () => {
     const { node } = start();
     // The id that the third topic of the node will get.

@@ -50,7 +50,8 @@ export class ShareClient {
   }
 
   initialize(done: PartitionsByTopic): number {
-    return this.harness.ask<number>((reply) => endInitialization(this.harness.core, GROUP, done, reply)).result;
+    const { core } = this.harness;
+    return this.harness.ask<number>((reply) => endInitialization(core, core.shareGroup(GROUP)!, done, reply)).result;
   }
 
   leave(): ShareHeartbeatResult {

@@ -13,6 +13,11 @@ export function deleteGroup(core: GroupCore, groupId: string, reply: (errorCode:
     reply(ErrorCode.NON_EMPTY_GROUP);
     return;
   }
+  // A member or a reset came after the deletion of its states. The client repeats the request.
+  if (group.kind === 'share' && group.mayHaveStates) {
+    reply(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    return;
+  }
   const records: GroupRecord[] = [];
   for (const { topic, partition } of core.offsets.ofGroup(groupId)) {
     records.push({ kind: 'offset-commit', groupId, topic, partition, value: null });

@@ -48,13 +48,14 @@ export {
   type UnusedOffset,
 } from './offsets/linked.ts';
 export { type DescribedShareGroup, describeShareGroup, failedShareDescription } from './share/describe.ts';
+export type { ShareGroup } from './share/group.ts';
 export {
   heartbeatShareGroup,
   refusedShare,
   type ShareHeartbeatCommand,
   type ShareHeartbeatResult,
 } from './share/heartbeat.ts';
-export { endShareDeletion, planShareDeletion, planShareReset, type StatesPlan } from './share/offsets.ts';
+export { endShareDeletion, planShareDeletion, planShareReset, refusedPlan, type StatesPlan } from './share/offsets.ts';
 export { endInitialization, forgetDeletedTopics, type Initialization } from './share/states.ts';
 export { type DescribedStreamsGroup, describeStreamsGroup, failedStreamsDescription } from './streams/describe.ts';
 export { updateDescription } from './streams/description.ts';

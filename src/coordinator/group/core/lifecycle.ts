@@ -47,6 +47,8 @@ export function* startSessions(core: GroupCore): Generator<void> {
  */
 export function endSessions(core: GroupCore, errorCode: number): void {
   for (const group of core.groups.values()) {
+    // Its successor must not be disturbed by further attempts.
+    if (group.kind === 'share') group.isChangingStates = false;
     if (group.kind !== 'classic') continue;
     for (const member of group.members.values()) {
       group.answerJoin(member, failedJoin(errorCode, member.memberId));

@@ -11,7 +11,7 @@ import {
   ErrorCode,
 } from '../../../protocol/index.ts';
 import { ask } from '../../runtime/index.ts';
-import { planShareReset, type StatesPlan, type TopicLookup } from '../core/index.ts';
+import { planShareReset, refusedPlan, type TopicLookup } from '../core/index.ts';
 import type { GroupCoordinator } from '../group-coordinator.ts';
 import { onGroup } from './access.ts';
 
@@ -36,20 +36,16 @@ export function alterShareGroupOffsetsHandler(
           offsets.size === 0 ? [] : [[topicId, { name, partitions: [...offsets.keys()] }] as const],
         ),
       );
-      const plan = await ask(
-        groups.runtime,
-        groupId,
-        (errorCode): StatesPlan => ({ errorCode, errorMessage: null, stateEpoch: 0, partitions: new Map() }),
-        (core, reply) => planShareReset(core, groupId, partitions, reply),
+      const plan = await ask(groups.runtime, groupId, refusedPlan, (core, reply) =>
+        planShareReset(core, groupId, partitions, reply),
       );
-      const { errorCode, errorMessage } = plan;
-      if (errorCode !== ErrorCode.NONE) return { errorCode, errorMessage, responses: [] };
+      const { errorCode, errorMessage, group } = plan;
+      if (group === undefined) return { errorCode, errorMessage, responses: [] };
       const offsets = new Map(checked.map((topic) => [topic.topicId, topic.offsets]));
-      const wanted = new Map([...partitions].map(([topicId, topic]) => [topicId, topic.partitions]));
       const started = await groups.shareStates.start(
-        groupId,
+        group,
         plan.stateEpoch,
-        wanted,
+        plan.partitions,
         (topicId, partition) => offsets.get(topicId)!.get(partition)!,
       );
       if (started.errorCode !== ErrorCode.NONE) return { errorCode: started.errorCode, responses: [] };

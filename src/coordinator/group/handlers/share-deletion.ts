@@ -1,7 +1,7 @@
 import type { Uuid } from '../../../base/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { ask } from '../../runtime/index.ts';
-import { endShareDeletion, planShareDeletion, type StatesPlan } from '../core/index.ts';
+import { endShareDeletion, planShareDeletion, refusedPlan } from '../core/index.ts';
 import type { GroupCoordinator } from '../group-coordinator.ts';
 
 interface Failure {
@@ -18,16 +18,13 @@ export async function deleteShareStates(
   groupId: string,
   topicIds: ReadonlySet<Uuid> | null,
 ): Promise<Failure & { readonly found: ReadonlySet<Uuid>; readonly failures: ReadonlyMap<Uuid, Failure> }> {
-  const { errorCode, errorMessage, partitions } = await ask(
-    runtime,
-    groupId,
-    (code): StatesPlan => ({ errorCode: code, errorMessage: null, stateEpoch: 0, partitions: new Map() }),
-    (core, reply) => planShareDeletion(core, groupId, topicIds, reply),
+  const { errorCode, errorMessage, group, partitions } = await ask(runtime, groupId, refusedPlan, (core, reply) =>
+    planShareDeletion(core, groupId, topicIds, reply),
   );
   const failures = new Map<Uuid, Failure>();
   const found = new Set(partitions.keys());
-  if (errorCode !== ErrorCode.NONE) return { errorCode, errorMessage, found, failures };
-  for (const outcome of await shareStates.delete(groupId, partitions)) {
+  if (group === undefined) return { errorCode, errorMessage, found, failures };
+  for (const outcome of await shareStates.delete(group, partitions)) {
     const failure = { errorCode: outcome.errorCode, errorMessage: outcome.errorMessage };
     if (failure.errorCode !== ErrorCode.NONE) failures.set(outcome.topicId, failure);
   }
@@ -36,7 +33,7 @@ export async function deleteShareStates(
     runtime,
     groupId,
     (failure) => failure,
-    (core, reply) => endShareDeletion(core, groupId, deleted, reply),
+    (core, reply) => endShareDeletion(core, group, deleted, reply),
   );
   return { errorCode: code, errorMessage: null, found, failures };
 }

@@ -51,7 +51,7 @@ export function shareGroupHeartbeatHandler(
           (errorCode): ShareHeartbeatResult => refusedShare(errorCode, null),
           (core, reply) => heartbeatShareGroup(core, callerOf(context), { ...request, memberEpoch }, reply),
         );
-        if (result.initialization !== undefined) groups.shareStates.begin(groupId, result.initialization);
+        if (result.initialization !== undefined) groups.shareStates.begin(result.initialization);
         return result;
       };
       const result = await send(request.memberEpoch);

@@ -33,8 +33,11 @@ export class ShareGroup {
   readonly members = new Map<string, ShareMember>();
   readonly targets = new Map<string, PartitionsByTopic>();
   states = NO_STATES;
-  /** Whether the partitions in `states.initializing` get their state now. Another coordinator starts this again. */
-  isInitializing = false;
+  /**
+   * Whether this coordinator is creating, resetting or deleting states. It does one of these at a time, since their
+   * requests are repeated and would overtake each other.
+   */
+  isChangingStates = false;
   readonly #subscriptions = new Subscriptions();
 
   constructor(groupId: string) {
@@ -47,6 +50,10 @@ export class ShareGroup {
 
   get isDeletable(): boolean {
     return this.members.size === 0;
+  }
+
+  get mayHaveStates(): boolean {
+    return this.isChangingStates || this.states.initializing.size > 0 || this.states.initialized.size > 0;
   }
 
   memberOrNew(memberId: string): ShareMember {

@@ -6,13 +6,15 @@ import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import { ShareGroup } from './group.ts';
 import { tooManyShareGroups } from './limit.ts';
-import { recordInitializing } from './states.ts';
+import { endStateChange, numbersOf, recordInitializing } from './states.ts';
 import { bumpShareEpoch } from './target.ts';
 
 /** The next operation for the share-state coordinator, or the error that prevents it. */
 export interface StatesPlan {
   readonly errorCode: number;
   readonly errorMessage: string | null;
+  /** Undefined with an error. */
+  readonly group: ShareGroup | undefined;
   /** The epoch for states that are initialized again. */
   readonly stateEpoch: number;
   readonly partitions: PartitionsByTopic;
@@ -37,8 +39,7 @@ export function planShareReset(
   bumpShareEpoch(core, changes, found);
   const group = core.shareGroup(groupId)!;
   recordInitializing(changes, group, topics);
-  const stateEpoch = group.groupEpoch;
-  changes.commit((errorCode) => reply({ ...refuse(errorCode, null), stateEpoch }));
+  begin(changes, group, numbersOf(topics), reply);
 }
 
 /**
@@ -75,40 +76,55 @@ export function planShareDeletion(
     const value = { initializing: kept(initializing), initialized: kept(initialized), deleting: leaving };
     changes.add({ kind: 'share-states', groupId, value });
   }
-  changes.commit((errorCode) => reply({ ...refuse(errorCode, null), partitions }));
+  begin(changes, found, partitions, reply);
 }
 
 /** Records that the states of these topics are deleted. */
 export function endShareDeletion(
   core: GroupCore,
-  groupId: string,
+  group: ShareGroup,
   topicIds: ReadonlySet<Uuid>,
   reply: (errorCode: number) => void,
 ): void {
-  const group = core.shareGroup(groupId);
-  const changes = new Changes(core);
-  if (group !== undefined && topicIds.size > 0) {
+  endStateChange(core, group, reply, (changes) => {
+    if (topicIds.size === 0) return;
     const deleting = new Map([...group.states.deleting].filter(([topicId]) => !topicIds.has(topicId)));
-    changes.add({ kind: 'share-states', groupId, value: { ...group.states, deleting } });
-  }
-  changes.commit(reply);
+    changes.add({ kind: 'share-states', groupId: group.groupId, value: { ...group.states, deleting } });
+  });
+}
+
+function begin(
+  changes: Changes,
+  group: ShareGroup,
+  partitions: PartitionsByTopic,
+  reply: (plan: StatesPlan) => void,
+): void {
+  group.isChangingStates = true;
+  const stateEpoch = group.groupEpoch;
+  // A failed write unloads the coordinator, which ends the change.
+  changes.commit((errorCode) =>
+    reply(
+      errorCode === ErrorCode.NONE
+        ? { errorCode, errorMessage: null, group, stateEpoch, partitions }
+        : refusedPlan(errorCode),
+    ),
+  );
 }
 
 function newGroup(core: GroupCore, groupId: string): ShareGroup | StatesPlan {
   const message = tooManyShareGroups(core);
-  return message === undefined ? new ShareGroup(groupId) : refuse(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
+  return message === undefined ? new ShareGroup(groupId) : refusedPlan(ErrorCode.GROUP_MAX_SIZE_REACHED, message);
 }
 
 function emptyGroup(core: GroupCore, groupId: string): ShareGroup | StatesPlan {
   const group = core.shareGroup(groupId);
-  if (group === undefined) return refuse(ErrorCode.GROUP_ID_NOT_FOUND, `Share group ${groupId} not found.`);
+  if (group === undefined) return refusedPlan(ErrorCode.GROUP_ID_NOT_FOUND, `Share group ${groupId} not found.`);
   if (!group.isDeletable) {
-    return refuse(ErrorCode.NON_EMPTY_GROUP, `Group ${groupId} has members: stop its consumers first.`);
+    return refusedPlan(ErrorCode.NON_EMPTY_GROUP, `Group ${groupId} has members: stop its consumers first.`);
   }
-  // A state that is written after its deletion would stay forever.
-  return group.isInitializing ? refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, null) : group;
+  return group.isChangingStates ? refusedPlan(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) : group;
 }
 
-function refuse(errorCode: number, errorMessage: string | null): StatesPlan {
-  return { errorCode, errorMessage, stateEpoch: 0, partitions: new Map() };
+export function refusedPlan(errorCode: number, errorMessage: string | null = null): StatesPlan {
+  return { errorCode, errorMessage, group: undefined, stateEpoch: 0, partitions: new Map() };
 }

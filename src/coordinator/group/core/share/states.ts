@@ -2,6 +2,7 @@ import type { Uuid } from '../../../../base/index.ts';
 import type { PartitionsByTopic } from '../../records/assignment.ts';
 import type { ShareStatesRecord, ShareStateTopic } from '../../records/share-model.ts';
 import { Changes } from '../consumer/changes.ts';
+import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import type { ShareGroup } from './group.ts';
 import { bumpShareEpoch } from './target.ts';
@@ -13,6 +14,7 @@ const FIRST_STATE_EPOCH = 0;
 
 /** Partitions that are to get a state in the share-state coordinator, before members can consume them. */
 export interface Initialization {
+  readonly group: ShareGroup;
   /** By topic. */
   readonly stateEpochs: ReadonlyMap<Uuid, number>;
   readonly partitions: PartitionsByTopic;
@@ -20,11 +22,11 @@ export interface Initialization {
 
 /**
  * Returns the partitions of subscribed topics that have no state yet, and records that they get one. The caller asks
- * the share-state coordinator and then calls {@link endInitialization}. Undefined if there are none, or while others
- * get theirs.
+ * the share-state coordinator and then calls {@link endInitialization}. Undefined if there are none, or while other
+ * states are being changed.
  */
 export function beginInitialization(core: GroupCore, changes: Changes, group: ShareGroup): Initialization | undefined {
-  if (group.isInitializing) return undefined;
+  if (group.isChangingStates) return undefined;
   const missing = new Map<Uuid, ShareStateTopic>();
   for (const name of group.subscribedTopics) {
     const topic = core.env.topics.byName(name);
@@ -35,14 +37,14 @@ export function beginInitialization(core: GroupCore, changes: Changes, group: Sh
     missing.set(topic.id, { name, partitions: partitions.filter((partition) => !known.has(partition)) });
   }
   if (missing.size === 0) return undefined;
-  group.isInitializing = true;
+  group.isChangingStates = true;
   recordInitializing(changes, group, missing);
   // A state that the group does not know is its progress if its log has lost records, and is kept. Only what an
   // interrupted deletion has left is replaced.
   const epochOf = (topicId: Uuid): number =>
     group.states.deleting.has(topicId) ? group.groupEpoch : FIRST_STATE_EPOCH;
   const stateEpochs = new Map([...missing.keys()].map((topicId) => [topicId, epochOf(topicId)]));
-  return { stateEpochs, partitions: numbersOf(missing) };
+  return { group, stateEpochs, partitions: numbersOf(missing) };
 }
 
 /** Records that partitions are to get a state. */
@@ -57,35 +59,47 @@ export function recordInitializing(changes: Changes, group: ShareGroup, topics: 
  */
 export function endInitialization(
   core: GroupCore,
-  groupId: string,
+  group: ShareGroup,
   done: PartitionsByTopic,
   reply: (errorCode: number) => void,
 ): void {
-  const group = core.shareGroup(groupId);
-  const changes = new Changes(core);
-  if (group !== undefined) {
-    group.isInitializing = false;
+  endStateChange(core, group, reply, (changes) => {
     const { initializing, initialized, deleting } = group.states;
-    // Meanwhile, a topic may have been deleted, or the offsets of the group.
+    // Meanwhile, a topic may have been deleted.
     const moved = new Map<Uuid, ShareStateTopic>();
     for (const [topicId, { name, partitions }] of initializing) {
       const numbers = new Set(done.get(topicId));
       const both = partitions.filter((partition) => numbers.has(partition));
       if (both.length > 0) moved.set(topicId, { name, partitions: both });
     }
-    if (moved.size > 0) {
-      const all = union(initialized, moved);
-      const hasOldStates = (topicId: Uuid): boolean =>
-        all.get(topicId)?.partitions.length !== core.env.topics.byId(topicId)?.partitionCount;
-      const value = {
-        initializing: without(initializing, moved),
-        initialized: all,
-        deleting: new Map([...deleting].filter(([topicId]) => hasOldStates(topicId))),
-      };
-      changes.add({ kind: 'share-states', groupId, value });
-      bumpShareEpoch(core, changes, group);
-    }
+    if (moved.size === 0) return;
+    const all = union(initialized, moved);
+    const hasOldStates = (topicId: Uuid): boolean =>
+      all.get(topicId)?.partitions.length !== core.env.topics.byId(topicId)?.partitionCount;
+    const value = {
+      initializing: without(initializing, moved),
+      initialized: all,
+      deleting: new Map([...deleting].filter(([topicId]) => hasOldStates(topicId))),
+    };
+    changes.add({ kind: 'share-states', groupId: group.groupId, value });
+    bumpShareEpoch(core, changes, group);
+  });
+}
+
+/** Records the result of a change of states, unless the coordinator that began it has been unloaded. */
+export function endStateChange(
+  core: GroupCore,
+  group: ShareGroup,
+  reply: (errorCode: number) => void,
+  record: (changes: Changes) => void,
+): void {
+  if (!group.isChangingStates) {
+    reply(ErrorCode.NOT_COORDINATOR);
+    return;
   }
+  group.isChangingStates = false;
+  const changes = new Changes(core);
+  record(changes);
   changes.commit(reply);
 }
 
