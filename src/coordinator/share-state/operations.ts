@@ -39,13 +39,14 @@ export function initializeState(
     reply(fault);
     return;
   }
-  const before = core.get(key)?.value;
+  const found = core.get(key);
+  const before = found?.value;
   // A repeated request has the same epoch, and may arrive when a leader uses the state.
   const isInUse = before?.stateEpoch === stateEpoch && before.leaderEpoch !== UNINITIALIZED;
-  if (before !== undefined && (before.stateEpoch > stateEpoch || isInUse)) {
-    const message = `The state has epoch ${before.stateEpoch} already. If that lasts, delete the share group first.`;
-    // The group continues with this state, so it must be committed.
-    core.persist([], (errorCode) =>
+  if (found !== undefined && (found.value.stateEpoch > stateEpoch || isInUse)) {
+    const message = `The state has epoch ${found.value.stateEpoch} already. If that lasts, delete the share group first.`;
+    // The group continues with this state, which only a write proves to be committed and still there.
+    core.persist([updateOf(found, { ...found.value, stateBatches: [] })], (errorCode) =>
       reply(errorCode === ErrorCode.NONE ? refuse(ErrorCode.FENCED_STATE_EPOCH, message) : refuse(errorCode)),
     );
     return;
@@ -113,10 +114,9 @@ export function writeState(
   core.persist([record], (errorCode) => reply(refuse(errorCode)));
 }
 
-/** Deletes the state. Succeeds if there is none. */
+/** Deletes the state. Writes even if there is none, since a successor of this coordinator may have created one. */
 export function deleteState(core: ShareStateCore, key: SharePartition, reply: Reply): void {
-  const records = core.get(key) === undefined ? [] : tombstones(key);
-  core.persist(records, (errorCode) => reply(refuse(errorCode)));
+  core.persist(tombstones(key), (errorCode) => reply(refuse(errorCode)));
 }
 
 /** Deletes the states of deleted topics. Yields between its pieces of work. */

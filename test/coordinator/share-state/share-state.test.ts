@@ -143,6 +143,20 @@ describe('The share-state coordinator', () => {
     assert.equal(stateBatches.length, 1);
   });
 
+  it('does not tell that a state exists or is gone after it was replaced without noticing', async () => {
+    const { node, key, begin } = start();
+    await begin(4, 0);
+    for (const partition of node.partitions) partition.failsWith = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    for (const change of [
+      () => node.client.initialize(key, { stateEpoch: 0, startOffset: -1 }, () => false),
+      () => node.client.delete({ ...key, partition: 0 }, () => false),
+    ]) {
+      const outcome = change();
+      for (let waited = 0; waited < 300; waited += 100) await node.advance(100);
+      assert.equal((await outcome).errorCode, ErrorCode.NOT_COORDINATOR);
+    }
+  });
+
   it('is not asked again for a change that is no longer wanted', async () => {
     const { node, key } = start();
     await node.client.initialize(key, { stateEpoch: 4, startOffset: 3 });
