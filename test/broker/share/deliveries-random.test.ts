@@ -50,6 +50,7 @@ class World {
   }
 
   fetch(memberId: string): void {
+    this.#followLogStart();
     const from = this.deliveries.nextOffset(LOCKS_MAX);
     if (from === undefined || from >= this.records.length) return;
     const read = this.batches.filter(({ last }) => last >= from).slice(0, this.random.between(1, 5));
@@ -78,7 +79,7 @@ class World {
   acknowledge(memberId: string): void {
     const acknowledgements: Acknowledgement[] = [];
     const types = [AcknowledgeType.Accept, AcknowledgeType.Accept, AcknowledgeType.Release, AcknowledgeType.Reject];
-    for (let first = this.logStart; first < this.records.length; first++) {
+    for (let first = 0; first < this.records.length; first++) {
       if (this.records[first]!.holder !== memberId || this.random.permille(300)) continue;
       let last = first;
       while (this.records[last + 1]?.holder === memberId && this.random.permille(800)) last++;
@@ -120,10 +121,13 @@ class World {
 
   deleteRecords(): void {
     this.logStart = Math.min(this.records.length, this.logStart + this.random.between(1, 10));
+    this.#followLogStart();
+  }
+
+  #followLogStart(): void {
     this.deliveries.startAt(this.logStart);
     for (const record of this.records.slice(0, this.logStart)) {
-      record.holder = '';
-      if (record.outcome === 'open') record.outcome = 'deleted';
+      if (record.outcome === 'open' && record.holder === '') record.outcome = 'deleted';
     }
   }
 
@@ -136,13 +140,13 @@ class World {
   /** Another leader begins: what was not stored may have been forgotten, but nothing else. */
   restart(): void {
     this.deliveries = new Deliveries({ startOffset: this.store.startOffset, batches: this.store.batches() }, 0);
-    this.deliveries.startAt(this.logStart);
     const counts = new Map(this.store.batches().map((each) => [each.firstOffset, each.deliveryCount]));
     for (const [offset, record] of this.records.entries()) {
       record.holder = '';
       if (!record.isStored && offset >= this.logStart) record.outcome = 'open';
       record.deliveries = counts.get(offset) ?? 0;
     }
+    this.#followLogStart();
   }
 
   check(): void {

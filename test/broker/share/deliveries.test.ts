@@ -169,6 +169,7 @@ test('a batch of which the limit allows only a part is delivered in that part', 
 test('the start follows the start of the log', () => {
   const deliveries = started();
   acquire(deliveries, LOG, 'a', { recordsMax: 1 });
+  acknowledge(deliveries, 0, 4, Release);
   deliveries.startAt(5);
   assert.equal(states(deliveries), '5-9:Acquired');
   assert.equal(acknowledge(deliveries, 0, 9, Accept), 0);
@@ -189,6 +190,20 @@ test('records that the log has deleted still get their dead letters', () => {
     assert.deepEqual(deliveries.deadLetters(), { first: offset, last: offset, deliveryCount: 1 });
     deliveries.finishDeadLetters({ first: offset, last: offset });
   }
+  assert.equal(deliveries.startOffset, 25);
+});
+
+test('a record that the log deletes while a consumer holds it can be rejected, but is not delivered again', () => {
+  const deliveries = started();
+  acquire(deliveries, LOG, 'a', { recordsMax: 1 });
+  deliveries.startAt(25);
+  assert.equal(acknowledge(deliveries, 0, 1, [Release, Reject], 'a', { ...RELEASE, hasDeadLetters: true }), 0);
+  deliveries.expire(LOCK_MS, RELEASE);
+  deliveries.startAt(25);
+  assert.equal(acquire(deliveries, LOG), '25-29*1');
+  deliveries.takeChange();
+  assert.deepEqual(deliveries.deadLetters(), { first: 1, last: 1, deliveryCount: 1 });
+  deliveries.finishDeadLetters({ first: 1, last: 1 });
   assert.equal(deliveries.startOffset, 25);
 });
 

@@ -58,8 +58,6 @@ export class Deliveries {
   #availableFrom: Offset;
   /** The start that the coordinator has; -1 if none. */
   #storedStart: Offset;
-  /** The start stays before this offset only for records that wait for their dead letters. */
-  #logStartOffset: Offset = 0;
   #hasDeadLetters = false;
 
   /** `stored`: the state of the coordinator; `startOffset` is used if it has none yet. */
@@ -150,7 +148,7 @@ export class Deliveries {
       const refusal = this.#check(memberId, each);
       if (refusal !== undefined) return refusal;
     }
-    const runs = acknowledgements.flatMap((each) => runsOf(each, this.#firstKept));
+    const runs = acknowledgements.flatMap((each) => runsOf(each, this.#startOffset));
     this.#ranges.change(runs, (range, { type }) => {
       if (type === AcknowledgeType.Accept) finish(range, RecordState.Acknowledged);
       else if (type === AcknowledgeType.Gap) finish(range, RecordState.Archived);
@@ -206,14 +204,16 @@ export class Deliveries {
     return next;
   }
 
-  /** The log begins at `offset` now: older records are done, unless they wait for their dead letters. */
+  /**
+   * The log begins at `offset`: older records are done, unless a consumer may still reject them or they wait for their
+   * dead letters. Call this before each `nextOffset`, since they may have been released.
+   */
   startAt(offset: Offset): void {
-    if (offset <= this.#firstKept) return;
-    this.#logStartOffset = offset;
+    if (offset <= this.#startOffset) return;
     this.#ranges.extend(this.#endOffset, offset - 1);
     this.#endOffset = Math.max(this.#endOffset, offset);
     this.#ranges.change([{ first: this.#startOffset, last: offset - 1 }], (range) => {
-      if (!isFinal(range.state) && range.state !== RecordState.Archiving) finish(range, RecordState.Archived);
+      if (range.state === RecordState.Available) finish(range, RecordState.Archived);
     });
     this.#tidy();
   }
@@ -274,11 +274,6 @@ export class Deliveries {
     );
   }
 
-  /** Acknowledgements of earlier records are ignored. */
-  get #firstKept(): Offset {
-    return Math.max(this.#startOffset, this.#logStartOffset);
-  }
-
   #finishedCount(): number {
     let count = 0;
     for (const { state, first, last } of this.#ranges.all) if (isFinal(state)) count += last - first + 1;
@@ -286,12 +281,12 @@ export class Deliveries {
   }
 
   #check(memberId: string, { first, last }: Acknowledgement): Refusal | undefined {
-    if (last < this.#firstKept) return undefined;
+    if (last < this.#startOffset) return undefined;
     const ranges = this.#ranges.all;
     if (ranges.length > 0 && last >= this.#endOffset) {
       return refuse(ErrorCode.INVALID_REQUEST, `No record after offset ${this.#endOffset - 1} was delivered.`);
     }
-    const from = Math.max(first, this.#firstKept);
+    const from = Math.max(first, this.#startOffset);
     let at = this.#ranges.indexOf(from);
     if (at === ranges.length) return refuse(ErrorCode.INVALID_RECORD_STATE, `The record ${from} was not delivered.`);
     for (; at < ranges.length && ranges[at]!.first <= last; at++) {
