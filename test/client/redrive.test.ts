@@ -215,3 +215,41 @@ test('each run keeps the progress of all partitions from expiring', async (t) =>
   );
   assert.deepEqual(await committedOffsets(kafka, 'quiet.dead.redrive'), before);
 });
+
+test('originals do not keep the memory of their fetches', async (t) => {
+  const id = await create('sparse');
+  await create('sparse.dead');
+  const record = { key: Buffer.from('k'), value: Buffer.from('v'), headers: [{ key: 'h', value: Buffer.from('w') }] };
+  await sendRecords(kafka, { topic: 'sparse', partition: 0 }, [{ ...record, timestamp: Date.now() }]);
+  await send('sparse.dead', null, letterOf('sparse', 0, id));
+  await send('sparse.dead', null, letterOf('sparse', 99, id));
+  const { read } = Fetcher.prototype;
+  let previous: Buffer | undefined;
+  t.mock.method(Fetcher.prototype, 'read', async function (this: Fetcher, ...request: Parameters<typeof read>) {
+    previous?.fill(0);
+    const fetched = await read.apply(this, request);
+    if (request[0].topic === 'sparse') previous = fetched.bytes;
+    return fetched;
+  });
+  await redrive('sparse.dead');
+  t.mock.restoreAll();
+  const fetched = await new Fetcher(kafka).read({ topic: 'sparse', partition: 0, offset: 1 }, { maxBytes: 1e6 });
+  const { key, value, headers } = [...visibleRecords(fetched)].flat()[0]!;
+  assert.deepEqual({ key, value, headers }, record);
+});
+
+test('large originals are read and sent in several rounds, in the order of their letters', async (t) => {
+  const id = await create('large');
+  await create('large.dead');
+  const offsets = [...Array(20).keys()];
+  for (const offset of offsets) await send('large', String(offset).padEnd(1_000_000));
+  for (const offset of offsets.toReversed()) await send('large.dead', null, letterOf('large', offset, id));
+  const read = t.mock.method(Fetcher.prototype, 'read');
+  assert.deepEqual(await redrive('large.dead'), [{ origin: 'large', sent: 20, lost: 0 }]);
+  const { highWatermark } = await read.mock.calls.at(-1)!.result!;
+  assert.ok(highWatermark > 20, 'some were sent before the last one was read');
+  for (const at of offsets) {
+    const fetched = await new Fetcher(kafka).read({ topic: 'large', partition: 0, offset: 20 + at }, { maxBytes: 1 });
+    assert.equal(Number([...visibleRecords(fetched)].flat()[0]!.value), 19 - at);
+  }
+});

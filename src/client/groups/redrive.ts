@@ -17,6 +17,8 @@ import { commitOffsets } from './group-offsets.ts';
 import { type CommittedOffset, committedOffsets } from './group-state.ts';
 
 const FETCH_BYTES = 1024 * 1024;
+/** Limit for the originals in memory, unless a single one is larger. */
+const ROUND_BYTES = 16 * 1024 * 1024;
 
 type Content = Pick<KafkaRecord, 'key' | 'value' | 'headers'>;
 /** A record to send, with the offset of its dead letter. */
@@ -31,6 +33,11 @@ interface Original {
 
 /** By offset. */
 type Originals = ReadonlyMap<number, Original>;
+
+/** What is left of ROUND_BYTES. Reading ends when it is negative. */
+interface Budget {
+  bytes: number;
+}
 
 interface RedriveOptions {
   /** The topic with the dead letters. */
@@ -139,26 +146,30 @@ class Redrive {
     return [...this.counts.values()].reduce((sum, each) => sum + each[field], 0);
   }
 
-  /** Sends in the order of the letters, since the progress is one offset, and only after all originals are read. */
+  /** Sends in the order of the letters, since the progress is one offset. */
   async #sendFetched(fetched: Fetched): Promise<void> {
     const letters: DeadLetter[] = [];
     for (const record of eachRecord(visibleRecords(fetched))) {
       const letter = deadLetterOf(record);
       if (letter !== undefined && this.#options.accepts(letter)) letters.push(letter);
     }
-    const originals = new Map<string, Originals | undefined>();
-    for (const [key, mine] of Map.groupBy(letters, ({ origin }) => partitionKey(origin))) {
-      const { origin } = mine[0]!;
-      // Only share groups write letters without the complete record.
-      const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
-      const isThere = await exists(this.#client, origin);
-      originals.set(key, isThere ? await recordsAt(this.#fetcher, origin, offsets) : undefined);
-    }
     let done: number | undefined;
     try {
-      for (const series of seriesOf(letters)) {
-        await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)));
-        done = series.at(-1)!.record.offset + 1;
+      // The sizes of the originals are unknown until they are read, so the number of letters in a round adapts.
+      for (let at = 0, count = letters.length; at < letters.length; ) {
+        const round = letters.slice(at, at + count);
+        const budget = { bytes: round.length === 1 ? Number.POSITIVE_INFINITY : ROUND_BYTES };
+        const originals = await this.#originalsOf(round, budget);
+        if (budget.bytes < 0) {
+          count = Math.ceil(round.length / 2);
+          continue;
+        }
+        for (const series of seriesOf(round)) {
+          await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)));
+          done = series.at(-1)!.record.offset + 1;
+        }
+        at += round.length;
+        if (budget.bytes > ROUND_BYTES / 2) count = 2 * round.length;
       }
       done = fetched.nextOffset;
     } finally {
@@ -168,6 +179,20 @@ class Redrive {
         await commitOffsets(this.#client, this.#options.memory, topic, [{ partition, after: done, metadata }]);
       }
     }
+  }
+
+  /** By partition; without those that do not exist. */
+  async #originalsOf(letters: readonly DeadLetter[], budget: Budget): Promise<ReadonlyMap<string, Originals>> {
+    const originals = new Map<string, Originals>();
+    for (const [key, mine] of Map.groupBy(letters, ({ origin }) => partitionKey(origin))) {
+      const { origin } = mine[0]!;
+      // Only share groups write letters without the complete record.
+      const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
+      if (await exists(this.#client, origin))
+        originals.set(key, await recordsAt(this.#fetcher, origin, offsets, budget));
+      if (budget.bytes < 0) break;
+    }
+    return originals;
   }
 
   /** `originals` is undefined if the partition of these letters does not exist. */
@@ -281,7 +306,12 @@ function copyIn(letter: DeadLetter): Content | undefined {
 }
 
 /** Reads the records at these offsets that still exist. Throws KafkaError for a record in an open transaction. */
-async function recordsAt(fetcher: Fetcher, origin: TopicPartition, offsets: ReadonlySet<number>): Promise<Originals> {
+async function recordsAt(
+  fetcher: Fetcher,
+  origin: TopicPartition,
+  offsets: ReadonlySet<number>,
+  budget: Budget,
+): Promise<Originals> {
   const found = new Map<number, Original>();
   let next = 0;
   for (const offset of [...offsets].sort((a, b) => a - b)) {
@@ -296,12 +326,28 @@ async function recordsAt(fetcher: Fetcher, origin: TopicPartition, offsets: Read
     const committed = new Set<number>();
     for (const record of eachRecord(visibleRecords(fetched)))
       if (offsets.has(record.offset)) committed.add(record.offset);
-    for (const record of eachRecord(visibleRecords({ ...fetched, aborted: undefined })))
-      if (offsets.has(record.offset))
-        found.set(record.offset, { topicId: fetched.topicId, record, isAborted: !committed.has(record.offset) });
+    for (const record of eachRecord(visibleRecords({ ...fetched, aborted: undefined }))) {
+      if (!offsets.has(record.offset)) continue;
+      budget.bytes -= sizeOf(record);
+      if (budget.bytes < 0) return found;
+      const isAborted = !committed.has(record.offset);
+      found.set(record.offset, { topicId: fetched.topicId, record: detached(record), isAborted });
+    }
     next = fetched.nextOffset;
   }
   return found;
+}
+
+function sizeOf({ key, value, headers }: Content): number {
+  const ofHeaders = headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), 0);
+  return (key?.length ?? 0) + (value?.length ?? 0) + ofHeaders;
+}
+
+/** A record is a view of its fetch or decompressed batch, and would keep all of that in memory. */
+function detached(record: KafkaRecord): KafkaRecord {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
+  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }));
+  return { ...record, key: copy(record.key), value: copy(record.value), headers };
 }
 
 /** Undefined for an offset beyond the end of the log. */
