@@ -203,7 +203,8 @@ function stopWhenDamaged(partition: Partition, { logs, onFatal }: ClusterOptions
     if (failure?.reason !== 'damaged' && failure?.reason !== 'diverged') return;
     stop();
     if (failure.reason === 'diverged') {
-      const remedy = 'Keep a copy of the data folder, and start this node with an empty one';
+      const remedy =
+        'If the other nodes were restored from copies, stop all nodes and use --recover with this folder. Otherwise keep a copy of it, and start this node with an empty one';
       onFatal(new ClusterError(`The metadata of this node contradicts that of its controller. ${remedy}.`));
       return;
     }

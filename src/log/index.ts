@@ -1,4 +1,10 @@
-export { type BatchSource, DamagedRecordsError, type LogDamage, type OffsetRange } from './damage/types.ts';
+export {
+  type BatchSource,
+  DamagedRecordsError,
+  describeOffsets,
+  type LogDamage,
+  type OffsetRange,
+} from './damage/types.ts';
 export type { DamageReport, DamageReports } from './damage-reports.ts';
 export {
   type Disk,

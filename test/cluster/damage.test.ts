@@ -208,7 +208,7 @@ describe('a replica whose log is damaged', () => {
     await nodes.recover(THREE, (plan) => {
       assert.match(
         recoveryReport(plan, new Map()),
-        /Every replica .* is damaged.*\n {2}t-0 on node 1: .* is damaged at/,
+        /newest replica .* is damaged.*\n {2}t-0 on node 1: offset \d+ cannot be read/,
       );
       return false;
     });
@@ -226,22 +226,25 @@ describe('a replica whose log is damaged', () => {
     await assertServed(survivors[2]!);
   });
 
-  it('a recovery that keeps an older replica does not claim that nothing is lost', async () => {
+  it('a recovery repairs the newest replica from an older one, and its report names what may be lost', async () => {
     await started[2]!.kill();
     await write(1);
     await nodes.sleep(500);
     await Promise.all(started.slice(0, 2).map((node) => node.kill()));
     for (const id of [1, 2]) nodes.rot(id, SEGMENT);
     await nodes.recover(THREE, (plan) => {
-      const offsets = [0, 1].map((partition) => ({ ...plan.partitions[0]!, topic: '__consumer_offsets', partition }));
+      const { condition, endOffset, damage } = plan.partitions[0]!;
+      assert.deepEqual([condition, endOffset, damage], ['complete', 101, undefined]);
+      const behind = { ...plan.partitions[0]!, condition: 'behind' } as const;
+      const offsets = [0, 1].map((partition) => ({ ...behind, topic: '__consumer_offsets', partition }));
       assert.match(
-        recoveryReport({ ...plan, partitions: [...offsets, ...plan.partitions] }, new Map()),
-        /are lost:\n {2}t-0 ends at 100\n {2}2 partitions of __consumer_offsets$/,
+        recoveryReport({ ...plan, partitions: [...offsets, behind] }, new Map()),
+        /are lost:\n {2}t-0 ends at 101\n {2}2 partitions of __consumer_offsets$/,
       );
       const cached = { ...plan.partitions[0]!, condition: 'complete', wasCaching: true } as const;
       assert.match(
         recoveryReport({ ...plan, partitions: [cached] }, new Map()),
-        /write\.caching.* are lost:\n {2}t-0 ends at 100$/,
+        /write\.caching.* are lost:\n {2}t-0 ends at 101$/,
       );
       return false;
     });

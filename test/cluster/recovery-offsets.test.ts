@@ -30,6 +30,13 @@ async function killAll(): Promise<void> {
   await Promise.all([...nodes.nodes.values()].map((node) => node.kill()));
 }
 
+async function startWithoutMajority(id: number): Promise<void> {
+  const node = await nodes.open(id, THREE);
+  node.start().catch(() => {});
+  await nodes.sleep(4_000);
+  await node.kill();
+}
+
 async function recover(...ids: number[]): Promise<void> {
   await nodes.recover(ids, () => true);
   await Promise.all(ids.map((id) => nodes.restart(id, THREE)));
@@ -99,4 +106,36 @@ it('a recovery keeps the newest replica if only its deleted records are damaged'
     assert.equal(partitions.find(({ topic }) => topic === 't')!.endOffset, 10);
     return false;
   });
+});
+
+it('a recovery does not prefer an old copy that has elected itself to a replica with later records', async () => {
+  await nodes.createTopic('t', [3]);
+  await nodes.write('t', 5, 10);
+  await nodes.sleep(1_100);
+  const putBack = nodes.snapshot(3);
+  await nodes.controller().controller.reassign([{ topic: 't', partition: 0, replicas: [3, 1] }]);
+  await nodes.sleep(3_000);
+  await nodes.write('t', 5, 10);
+  await killAll();
+  putBack();
+  await startWithoutMajority(3);
+  await nodes.recover([1, 3], ({ partitions }) => {
+    assert.equal(partitions.find(({ topic }) => topic === 't')!.endOffset, 10);
+    return false;
+  });
+});
+
+it('a recovery uses no offset twice if an old copy was recognized, but found no controller', async () => {
+  await nodes.createTopic('t', [3]);
+  await nodes.write('t', 5, 10);
+  await nodes.sleep(1_100);
+  const putBack = nodes.snapshot(3);
+  const used = await write();
+  await nodes.sleep(3_000);
+  for (const id of [2, 3]) await nodes.nodes.get(id)!.kill();
+  putBack();
+  await startWithoutMajority(3);
+  await killAll();
+  await recover(1, 3);
+  assert.ok((await write()) > used);
 });

@@ -92,7 +92,11 @@ export class FolderCheck {
     // The peer that has answered may have missed the latest writes.
     await withTimeout(this.#options.clock, OTHER_VERDICTS_MS, asked, () => []);
     if (verdicts.some(({ kind }) => kind === 'duplicate')) throw this.#duplicateError();
-    return node.record.isOldCopy === true || verdicts.some(({ kind }) => kind === 'old');
+    if (node.record.isOldCopy === true) return true;
+    if (!verdicts.some(({ kind }) => kind === 'old')) return false;
+    // At once, for a recovery: without a controller, the node never gets to `noteOldCopy`.
+    await node.update({ isOldCopy: true, rollbacks: node.record.rollbacks ?? 0 });
+    return true;
   }
 
   /** Records that the folder is an old copy, since its further writes hide that from the other nodes. */

@@ -1,20 +1,16 @@
 import {
-  DamagedRecordsError,
   epochBefore,
-  LogError,
   type LogId,
   type LogManager,
   type LogSettings,
   logKey,
   type Offset,
-  type OffsetRange,
   type PartitionLog,
   type Retracking,
   type TimestampMs,
 } from '../../log/index.ts';
 import {
   ClusterError,
-  coordinatorTopics,
   METADATA_TOPIC,
   type Member,
   type MetadataState,
@@ -23,9 +19,8 @@ import {
 import type { NodeId, Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../data-folder/metadata-opener.ts';
 import { type NodeRecord, type NodeStateStore, revokedError } from '../data-folder/node-state.ts';
+import { type Candidate, isUsable, newest, repairFrom, replicaToKeep } from './replica-choice.ts';
 import { readStoredMetadata, retrack } from './stored-logs.ts';
-
-const CHECK_PIECE_BYTES = 4 * 1024 * 1024;
 
 /** The data folder of a stopped node, or of one of its further event loops. */
 export interface SurvivingFolder {
@@ -46,7 +41,7 @@ export interface Survivor extends SurvivingFolder {
 /**
  * - `complete`: all replicas have survived.
  * - `in-sync`: the replica was in sync when the metadata last changed. Later records may be missing.
- * - `behind`: the replica was not in sync, or a newer one is damaged.
+ * - `behind`: the replica was not in sync, or a newer one cannot be opened.
  * - `damaged`: the only surviving replica cannot be read, and stays offline.
  * - `lost`: no replica has survived. The partition restarts empty.
  */
@@ -63,16 +58,13 @@ export interface PlannedPartition extends LogId {
   readonly log: PartitionLog | undefined;
   /** Replaces the state of that replica, if it may include entries that the replica lacks. */
   readonly retracked?: Retracking | undefined;
-  /** What is wrong with that replica, if each has a damaged segment. A single one is checked only for a coordinator. */
+  /** What is wrong with that replica, if no other can repair it. A single one is checked only for a coordinator. */
   readonly damage?: string;
   /** Whether a replica crashed while it acknowledged from memory, so that even all of them may lack records. */
   readonly wasCaching?: boolean;
 }
 
-interface Replica {
-  readonly survivor: Survivor;
-  readonly log: PartitionLog;
-}
+type Replica = Candidate & { readonly survivor: Survivor };
 
 /** What a recovery keeps and gives up. */
 export interface RecoveryPlan {
@@ -88,21 +80,22 @@ export interface RecoveryPlan {
 }
 
 /**
- * Plans how a cluster continues with these folders alone. Changes no log, except to repair damaged metadata. `settings`
+ * Plans how a cluster continues with these folders alone. Changes no log, except to repair damage. `settings`
  * must not delete or compact records. Rejects with ClusterError, LogError or DiskError.
  */
 export async function planRecovery(folders: readonly SurvivingFolder[], settings: LogSettings): Promise<RecoveryPlan> {
   const survivors: Survivor[] = [];
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
-  const [newest, ...older] = newestFirst(nodes, METADATA_ID);
-  if (newest === undefined) {
+  const metadataLogs = replicasOf(nodes, METADATA_ID, ({ record }) => record.isOldCopy === true);
+  const [metadata] = newest(metadataLogs);
+  if (metadata === undefined) {
     throw new ClusterError(
       'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
     );
   }
-  await repairFrom(newest.log, older);
-  const { state, changedMs } = await readStoredMetadata(newest.log);
+  if (metadataLogs.length > 1) await repairFrom(metadata.log, metadataLogs);
+  const { state, changedMs } = await readStoredMetadata(metadata.log);
   const ids = survivors.map(({ record }) => record.nodeId);
   for (const [at, { path, record }] of survivors.entries()) {
     const isMember = state.members.get(record.nodeId)?.directoryId === record.directoryId;
@@ -121,28 +114,20 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
     for (const image of images) {
       const id = { topic, topicId, partition: image.partition };
       const formerEpoch = epochBefore(state.firstHead(topicId, image.partition));
-      partitions.push(await planPartition(id, image, formerEpoch, survivors, newest.survivor, isMarked));
+      partitions.push(await planPartition(id, image, formerEpoch, survivors, metadata.survivor, isMarked));
     }
   }
   const isUnknown = ({ topic, topicId, partition }: LogId): boolean =>
     topic !== METADATA_TOPIC && state.assignment(topicId, partition) === undefined;
   return {
     survivors,
-    controller: newest.survivor,
+    controller: metadata.survivor,
     state,
     metadataChangedMs: changedMs,
     lostMembers: [...state.members.values()].filter(({ nodeId }) => !ids.includes(nodeId)),
     partitions,
     unknownLogs: survivors.flatMap(({ logs }) => logs.found.filter(isUnknown)),
   };
-}
-
-/** Repairs damaged batches with those of other replicas. An older replica of the metadata would lack topics and settings. */
-async function repairFrom({ damage }: PartitionLog, others: readonly Replica[]): Promise<void> {
-  if (others.length === 0 || (await damage.find()).length === 0) return;
-  const committed = (range: OffsetRange, { log }: Replica): Promise<Buffer | undefined> =>
-    log.committedOffset < range.toOffset ? Promise.resolve(undefined) : log.damage.supply(range).catch(() => undefined);
-  await damage.repair(others.map((other) => (range) => committed(range, other)));
 }
 
 async function openSurvivor(folder: SurvivingFolder, settings: LogSettings): Promise<Survivor> {
@@ -166,7 +151,8 @@ async function planPartition(
   const leaderEpoch = Math.max(knownEpoch, formerEpoch);
   const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
   // A log from before the partition was restarted empty stays given up.
-  const candidates = newestFirst(survivors, id).filter(({ log }) => log.lastTerm > formerEpoch);
+  const candidates = replicasOf(survivors, id, isMarked).filter(({ log }) => log.lastTerm > formerEpoch);
+  const newestEnd = newest(candidates)[0]?.log.logEndOffset;
   const kept = await replicaToKeep(candidates);
   if (kept === undefined) {
     const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
@@ -175,58 +161,22 @@ async function planPartition(
     return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, log: undefined };
   }
   const intact = survivors.filter((each) => isUsable(logOf(each))).map(({ record }) => record.nodeId);
-  const { survivor, log, ...damage } = kept;
-  const { nodeId } = survivor.record;
+  const { nodeId, log } = kept.replica;
+  const damage = kept.damage === undefined ? {} : { damage: `node ${nodeId}: ${kept.damage}` };
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
   if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
   // An old copy of a data folder shows by its mark, or by a later leader that none of the logs has heard of.
-  const isOldCopy = isMarked(survivor) || candidates.every((each) => each.log.hardState.term < knownEpoch);
-  if (log.logEndOffset < candidates[0]!.log.logEndOffset || isOldCopy) condition = 'behind';
+  const isOldCopy = kept.replica.isOldCopy || candidates.every((each) => each.log.hardState.term < knownEpoch);
+  if (log.logEndOffset !== newestEnd || isOldCopy) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
   const retracked = await retrack(log);
   return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, retracked, wasCaching, ...damage };
 }
 
-/**
- * The first replica whose segments are intact; if there is none, the first that the check has not taken offline. The others are deleted, and opening a log
- * does not read its older segments, so they are checked here.
- */
-async function replicaToKeep(
-  candidates: readonly Replica[],
-): Promise<(Replica & { readonly damage?: string }) | undefined> {
-  // The recovery reads the logs of the coordinators, and must know whether they lack records.
-  if (candidates.length === 1 && !coordinatorTopics.has(candidates[0]!.log.id.topic)) return candidates[0]!;
-  const damaged: (Replica & { readonly damage: string })[] = [];
-  for (const candidate of candidates) {
-    const damage = await damageOf(candidate.log);
-    if (damage === undefined) return candidate;
-    damaged.push({ ...candidate, damage: `node ${candidate.survivor.record.nodeId}: ${damage}` });
-  }
-  return damaged.find(({ log }) => isUsable(log));
-}
-
-/** Damage in deleted records is no reason to prefer a replica that may lack newer ones. */
-async function damageOf(log: PartitionLog): Promise<string | undefined> {
-  for (;;) {
-    try {
-      if ((await log.verifySome(CHECK_PIECE_BYTES)) === 0) return undefined;
-    } catch (error) {
-      if (!(error instanceof LogError && error.reason === 'damaged')) throw error;
-      const isDeleted = log.damage.ranges.every(({ toOffset }) => toOffset <= log.logStartOffset);
-      if (!(error instanceof DamagedRecordsError && isDeleted)) return error.message;
-    }
-  }
-}
-
-/** The usable replicas, beginning with the one that would win an election among the survivors. */
-function newestFirst(survivors: readonly Survivor[], id: LogId): Replica[] {
-  const replicas = survivors.flatMap((survivor) => {
+/** The usable replicas of a partition. */
+function replicasOf(survivors: readonly Survivor[], id: LogId, isMarked: (survivor: Survivor) => boolean): Replica[] {
+  return survivors.flatMap((survivor) => {
     const log = survivor.found.get(logKey(id));
-    return log !== undefined && isUsable(log) ? [{ survivor, log }] : [];
+    return isUsable(log) ? [{ nodeId: survivor.record.nodeId, log, isOldCopy: isMarked(survivor), survivor }] : [];
   });
-  return replicas.sort((a, b) => b.log.lastTerm - a.log.lastTerm || b.log.lastIndex - a.log.lastIndex);
-}
-
-function isUsable(log: PartitionLog | undefined): boolean {
-  return log !== undefined && log.failure === undefined && log.lastIndex > 0;
 }
