@@ -201,7 +201,7 @@ describe('a replica whose log is damaged', () => {
     await assertServed(nodes.nodes.get(3 - node.nodeId)!);
   });
 
-  it('a recovery keeps the intact replica, and says so if there is none', async () => {
+  it('a recovery repairs a replica from the intact one, and says so if there is none', async () => {
     await nodes.sleep(500);
     await Promise.all(started.map((node) => node.kill()));
     const [, , mend] = THREE.map((id) => nodes.rot(id, SEGMENT));
@@ -216,14 +216,14 @@ describe('a replica whose log is damaged', () => {
     await nodes.recover(THREE, ({ partitions }) => {
       assert.deepEqual(
         partitions.map(({ nodeId, condition, damage }) => [nodeId, condition, damage]),
-        [[3, 'complete', undefined]],
+        [[1, 'complete', undefined]],
       );
       return true;
     });
     const survivors = await Promise.all(THREE.map((id) => nodes.open(id, MEMBERS)));
     await Promise.all(survivors.map((node) => node.start()));
     await nodes.until(() => leader() !== undefined, 't-0 has a leader');
-    await assertServed(survivors[2]!);
+    await assertServed(survivors[0]!);
   });
 
   it('a recovery repairs the newest replica from an older one, and its report names what may be lost', async () => {

@@ -19,7 +19,7 @@ import {
 import type { NodeId, Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../data-folder/metadata-opener.ts';
 import { type NodeRecord, type NodeStateStore, revokedError } from '../data-folder/node-state.ts';
-import { type Candidate, isUsable, newest, repairFrom, replicaToKeep } from './replica-choice.ts';
+import { type Candidate, isUsable, newestFirst, replicaToKeep } from './replica-choice.ts';
 import { readStoredMetadata, retrack } from './stored-logs.ts';
 
 /** The data folder of a stopped node, or of one of its further event loops. */
@@ -41,7 +41,7 @@ export interface Survivor extends SurvivingFolder {
 /**
  * - `complete`: all replicas have survived.
  * - `in-sync`: the replica was in sync when the metadata last changed. Later records may be missing.
- * - `behind`: the replica was not in sync, or a newer one cannot be opened.
+ * - `behind`: the replica was not in sync, or a newer one is damaged.
  * - `damaged`: the only surviving replica cannot be read, and stays offline.
  * - `lost`: no replica has survived. The partition restarts empty.
  */
@@ -88,13 +88,12 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
   const metadataLogs = replicasOf(nodes, METADATA_ID, ({ record }) => record.isOldCopy === true);
-  const [metadata] = newest(metadataLogs);
+  const metadata = (await replicaToKeep(metadataLogs))?.replica;
   if (metadata === undefined) {
     throw new ClusterError(
       'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
     );
   }
-  if (metadataLogs.length > 1) await repairFrom(metadata.log, metadataLogs);
   const { state, changedMs } = await readStoredMetadata(metadata.log);
   const ids = survivors.map(({ record }) => record.nodeId);
   for (const [at, { path, record }] of survivors.entries()) {
@@ -152,7 +151,7 @@ async function planPartition(
   const logOf = ({ found }: Survivor): PartitionLog | undefined => found.get(logKey(id));
   // A log from before the partition was restarted empty stays given up.
   const candidates = replicasOf(survivors, id, isMarked).filter(({ log }) => log.lastTerm > formerEpoch);
-  const newestEnd = newest(candidates)[0]?.log.logEndOffset;
+  const newestEnd = newestFirst(candidates)[0]?.log.logEndOffset;
   const kept = await replicaToKeep(candidates);
   if (kept === undefined) {
     const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
@@ -160,7 +159,9 @@ async function planPartition(
     const condition = damaged === undefined ? 'lost' : 'damaged';
     return { ...id, nodeId, condition, endOffset: 0, leaderEpoch, log: undefined };
   }
-  const intact = survivors.filter((each) => isUsable(logOf(each))).map(({ record }) => record.nodeId);
+  const intact = survivors
+    .filter((each) => isUsable(logOf(each)) && !isMarked(each))
+    .map(({ record }) => record.nodeId);
   const { nodeId, log } = kept.replica;
   const damage = kept.damage === undefined ? {} : { damage: `node ${nodeId}: ${kept.damage}` };
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';

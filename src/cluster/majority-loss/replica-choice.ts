@@ -14,57 +14,65 @@ export function isUsable(log: PartitionLog | undefined): log is PartitionLog {
   return log !== undefined && log.failure === undefined && log.lastIndex > 0;
 }
 
-/**
- * The replicas with the log that would win an election. An old copy that was started can have a later term than the
- * logs that have passed it. It shows by its mark, or by lacking records that another replica knows to be committed.
- */
-export function newest<Replica extends Candidate>(replicas: readonly Replica[]): Replica[] {
+/** The usable replicas in the order in which they would win an election, but forks of the history last. */
+export function newestFirst<Replica extends Candidate>(replicas: readonly Replica[]): Replica[] {
   const usable = replicas.filter(({ log }) => isUsable(log));
-  const committedOffset = Math.max(...usable.map(({ log }) => log.committedOffset));
-  const sorted = usable
-    .filter(({ log }) => log.logEndOffset >= committedOffset)
-    .sort(
-      (a, b) =>
-        Number(a.isOldCopy) - Number(b.isOldCopy) ||
-        b.log.lastTerm - a.log.lastTerm ||
-        b.log.lastIndex - a.log.lastIndex,
-    );
-  const [first] = sorted;
-  return sorted.filter(
-    ({ log }) => log.logEndOffset === first!.log.logEndOffset && log.latestEpoch === first!.log.latestEpoch,
+  const rank = (replica: Replica): number => Number(usable.some((other) => isSuperseded(replica, other)));
+  return usable.toSorted(
+    (a, b) => rank(a) - rank(b) || b.log.lastTerm - a.log.lastTerm || b.log.lastIndex - a.log.lastIndex,
   );
 }
 
 /**
- * One of the newest replicas, if possible an intact or repaired one: skipping its damage loses less than an older
- * replica would. The others are deleted, and opening a log does not read its older segments, so they are checked here.
+ * An old copy that was started can have elected itself, in a later term than the logs that have passed it. If both have
+ * committed entries of their own, a known copy gives way, and otherwise the one with fewer records.
+ */
+function isSuperseded(replica: Candidate, other: Candidate): boolean {
+  if (hasCommitted(replica.log, other.log)) return false;
+  if (hasCommitted(other.log, replica.log)) return true;
+  if (replica.isOldCopy !== other.isOldCopy) return replica.isOldCopy;
+  return replica.log.committedOffset < other.log.committedOffset;
+}
+
+/** Whether `log` has all entries that `other` knows to be committed. */
+function hasCommitted(log: PartitionLog, other: PartitionLog): boolean {
+  const index = other.commitIndex;
+  return index < log.firstIndex - 1 || log.termAt(index) === other.termAt(index);
+}
+
+/**
+ * The newest replica, repaired from the others. If damage remains, an intact one with its committed entries is better.
+ * The others are deleted, and opening a log does not read its older segments, so they are checked here.
  */
 export async function replicaToKeep<Replica extends Candidate>(
   replicas: readonly Replica[],
-): Promise<{ readonly replica: Replica; readonly damage?: string | undefined } | undefined> {
+): Promise<{ readonly replica: Replica; readonly damage?: string } | undefined> {
+  const [newest, ...older] = newestFirst(replicas);
+  if (newest === undefined) return undefined;
   // The recovery reads the logs of the coordinators, and must know whether they lack records.
-  if (replicas.length === 1 && !coordinatorTopics.has(replicas[0]!.log.id.topic)) return { replica: replicas[0]! };
-  // A check takes a log offline if it cannot be continued.
-  for (let best = newest(replicas); best.length > 0; best = newest(replicas)) {
-    for (const replica of best) {
-      if ((await replica.log.damage.find().catch(unlessDamaged))?.length === 0) return { replica };
-    }
-    const replica = best.find(({ log }) => isUsable(log));
-    if (replica === undefined) continue;
-    await repairFrom(replica.log, replicas).catch(unlessDamaged);
-    if (isUsable(replica.log)) return { replica, damage: damageOf(replica.log) };
+  if (older.length === 0 && !coordinatorTopics.has(newest.log.id.topic)) return { replica: newest };
+  await repairFrom(
+    newest.log,
+    older.filter((other) => hasCommitted(newest.log, other.log)),
+  ).catch(unlessDamaged);
+  // The check takes a log offline if it cannot be continued.
+  if (newest.log.failure !== undefined) return await replicaToKeep(older);
+  const damage = damageOf(newest.log);
+  if (damage === undefined) return { replica: newest };
+  for (const replica of older.filter(({ log }) => hasCommitted(log, newest.log))) {
+    if ((await replica.log.damage.find().catch(unlessDamaged))?.length === 0) return { replica };
   }
-  return undefined;
+  return { replica: newest, damage };
 }
 
 /** Repairs damaged batches with those of other replicas. */
-export async function repairFrom(damaged: PartitionLog, replicas: readonly Candidate[]): Promise<void> {
+async function repairFrom(damaged: PartitionLog, others: readonly Candidate[]): Promise<void> {
   if ((await damaged.damage.find()).length === 0) return;
   const sourceOf =
     ({ log }: Candidate): BatchSource =>
     async (range) =>
       log.committedOffset < range.toOffset ? undefined : await log.damage.supply(range).catch(() => undefined);
-  await damaged.damage.repair(replicas.filter(({ log }) => log !== damaged).map(sourceOf));
+  await damaged.damage.repair(others.map(sourceOf));
 }
 
 function damageOf({ damage, logStartOffset }: PartitionLog): string | undefined {

@@ -30,7 +30,9 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
   };
   for (const [condition, title] of CONDITIONS) {
     const hasRecords = condition !== 'lost' && condition !== 'damaged';
-    const matching = partitions.filter((partition) => conditionOf(partition) === condition);
+    const matching = partitions.filter(
+      (each) => conditionOf(each) === condition && (condition !== 'complete' || each.damage === undefined),
+    );
     // The offsets of the coordinators' partitions mean nothing to a user, and would bury the topics.
     const named = matching.filter(({ topic }) => !coordinatorTopics.has(topic));
     const counts = Map.groupBy(matching, ({ topic }) => topic);
