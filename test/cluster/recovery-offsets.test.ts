@@ -139,3 +139,20 @@ it('a recovery uses no offset twice if an old copy was recognized, but found no 
   await recover(1, 3);
   assert.ok((await write()) > used);
 });
+
+it('a recovery repairs a replica from a crashed leader whose stored commit index lags', async () => {
+  await nodes.createTopic('t', [3, 1, 2]);
+  await nodes.write('t', 80, 2_000);
+  const crash = nodes.snapshot(3);
+  await nodes.nodes.get(3)!.kill();
+  crash();
+  await nodes.sleep(1_000);
+  await write();
+  await killAll();
+  nodes.rot(1, 't-0/00000000000000000000.log');
+  await nodes.recover([1, 3], ({ partitions }) => {
+    const { endOffset, damage } = partitions.find(({ topic }) => topic === 't')!;
+    assert.deepEqual([endOffset, damage], [81, undefined]);
+    return false;
+  });
+});

@@ -1,4 +1,5 @@
-import { type BatchSource, describeOffsets, LogError, type PartitionLog } from '../../log/index.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { type BatchSource, describeOffsets, LogError, type OffsetRange, type PartitionLog } from '../../log/index.ts';
 import { coordinatorTopics } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 
@@ -68,10 +69,14 @@ export async function replicaToKeep<Replica extends Candidate>(
 /** Repairs damaged batches with those of other replicas. */
 async function repairFrom(damaged: PartitionLog, others: readonly Candidate[]): Promise<void> {
   if ((await damaged.damage.find()).length === 0) return;
+  // The stored commit index may lag, but batches with the same offsets and epochs are the same.
+  const has = (log: PartitionLog, { fromOffset: from, toOffset: to }: OffsetRange): boolean =>
+    to <= log.committedOffset ||
+    (to <= log.logEndOffset && isDeepStrictEqual(log.epochsIn(from, to), damaged.epochsIn(from, to)));
   const sourceOf =
     ({ log }: Candidate): BatchSource =>
     async (range) =>
-      log.committedOffset < range.toOffset ? undefined : await log.damage.supply(range).catch(() => undefined);
+      has(log, range) ? await log.damage.supply(range).catch(() => undefined) : undefined;
   await damaged.damage.repair(others.map(sourceOf));
 }
 
