@@ -103,28 +103,27 @@ export class Retention {
     // Under load, each turn in the queue waits for a flush or a checkpoint, which adds up over all logs.
     if (mayHaveToClose(log, basis.nowMs))
       await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
+    // A committed head has deleted these records, whatever the settings are now.
+    const expiredTo = startWithoutExpired(log);
+    if (expiredTo > log.localStartOffset) await log.expireBefore(expiredTo);
     const wanted = decideStart(log, basis, space.isShort).start;
-    const isMissing = reliesOnStore(log, wanted) && (await log.stored.areMissing(wanted));
+    if (reliesOnStore(log, wanted) && (await log.stored.areMissing(wanted))) {
+      const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';
+      throw new LogError('busy', `the object store of this node lacks the uploads of ${log.entryLog.name}. ${advice}`);
+    }
     // Settings and segments may have changed meanwhile.
     const { start, isFinal } = decideStart(log, basis, space.isShort);
-    const startMax = isMissing ? startWithoutExpired(log) : wanted;
-    await this.#raiseStart(log, { start: Math.min(start, startMax), isFinal }, isAlone);
-    if (!isMissing) return;
-    const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';
-    throw new LogError('busy', `the object store of this node lacks the uploads of ${log.entryLog.name}. ${advice}`);
+    await this.#raiseStart(log, { start: Math.min(start, wanted), isFinal }, isAlone);
   }
 
-  async #raiseStart(log: UnifiedLog, wanted: Start, isAlone: boolean): Promise<void> {
+  async #raiseStart(log: UnifiedLog, { start, isFinal }: Start, isAlone: boolean): Promise<void> {
     const { space } = this.#options;
     const view = log.owner.view();
-    const { isFinal } = wanted;
-    let { start } = wanted;
     if (start <= log.segments.startOffset) return;
     if (log.commitsStart && (isFinal || start > servedByStoreTo(log))) {
       if (start > log.logStartOffset && !log.isDiskFull) log.proposeStart?.(start);
-      // A node without room may be unable to get or store that entry. Others go only as far as a head has raised the start.
-      if (!isAlone && !space.isShort && !log.isDiskFull) start = Math.min(start, log.stored.logStartOffset);
-      if (start <= log.segments.startOffset) return;
+      // A node without room may be unable to get or store that entry.
+      if (!isAlone && !space.isShort && !log.isDiskFull) return;
     }
     await log.owner.ifUnchanged(view, async () => {
       if (isFinal) await log.deleteRecordsBefore(start);
@@ -164,8 +163,9 @@ async function closeExpired(log: UnifiedLog, writer: SegmentWriter, nowMs: Times
 }
 
 /** Whether the leader has deleted all records of the open segment. It may have closed its own earlier. */
-function hasDeletedEnd({ segments, flushedOffset }: UnifiedLog): boolean {
-  return (segments.open?.sizeBytes ?? 0) > 0 && flushedOffset <= segments.deletedOffset;
+function hasDeletedEnd({ segments, flushedOffset, remoteHead }: UnifiedLog): boolean {
+  const deletedTo = Math.max(segments.deletedOffset, remoteHead?.startOffset ?? 0);
+  return (segments.open?.sizeBytes ?? 0) > 0 && flushedOffset <= deletedTo;
 }
 
 async function closeDeleted(log: UnifiedLog, writer: SegmentWriter): Promise<void> {
@@ -192,16 +192,13 @@ function servedByStoreTo({ entryLog }: UnifiedLog): Offset {
 function decideStart(log: UnifiedLog, basis: Basis, isShort: boolean): Start {
   const { settings, startOffset, compactedTo } = log.segments;
   if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
-  const expiredRemotely = settings.cleanupCompact ? 0 : startWithoutExpired(log);
   const retained = startAfterRetention(log, basis, isShort && movesToStore(settings));
   // The store may still have values whose tombstones compaction has removed here. So it must not replace only some of
   // the compacted segments.
-  if (movesToStore(settings)) {
-    return { start: Math.max(startOffset, expiredRemotely, retained < compactedTo ? 0 : retained), isFinal: false };
-  }
+  if (movesToStore(settings)) return { start: retained < compactedTo ? startOffset : retained, isFinal: false };
   // This applies even if the topic is not tiered yet: another replica could upload what this one has removed.
   const isFinal = log.hasStore && !log.beginsInStore && (settings.cleanupCompact || compactedTo > 0);
-  return { start: Math.max(startOffset, expiredRemotely, retained), isFinal };
+  return { start: retained, isFinal };
 }
 
 function hasRetention({ cleanupDelete, cleanupCompact, remoteEnabled }: LogSettings): boolean {
@@ -252,10 +249,10 @@ function limitsOf({ segments, remoteHead }: UnifiedLog): Limits {
 }
 
 /** The log start without the segments that retention has removed from the object store. */
-function startWithoutExpired({ segments, remoteHead }: UnifiedLog): Offset {
+function startWithoutExpired({ segments, remoteHead, flushedOffset, committedOffset }: UnifiedLog): Offset {
   if (remoteHead === undefined) return 0;
   const first = segments.all.find(({ sealed, nextOffset }) => !sealed || nextOffset > remoteHead.startOffset);
-  return first === undefined ? 0 : Math.min(first.baseOffset, remoteHead.startOffset);
+  return Math.min(first?.baseOffset ?? flushedOffset, remoteHead.startOffset, committedOffset);
 }
 
 /**

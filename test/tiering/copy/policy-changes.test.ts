@@ -200,6 +200,26 @@ test('a node that receives a compacted log takes all of it, also what it had lef
   assert.equal(valueIn(await replicas.view(1), 'alice'), null);
 });
 
+for (const policy of ['delete', 'compact,delete', 'compact']) {
+  test(`what has expired in the store leaves all nodes, also after retention is raised (${policy})`, async () => {
+    await using replicas = await Replicas.open({ 'cleanup.policy': 'compact,delete' }, 2);
+    replicas.commitsStart = true;
+    for (let count = 0; count < 13; count++) await replicas.write(`key ${count}`, 'value');
+    await replicas.log.closeSegment();
+    await replicas.copy();
+    replicas.clock.advance(60_000);
+    replicas.set({ 'retention.ms': 1_000 });
+    await replicas.copy();
+    assert.equal(replicas.remoteHead?.startOffset, 13);
+    replicas.set({ 'retention.ms': -1, 'cleanup.policy': policy });
+    for (const node of [0, 1]) {
+      // The follower closes its segment first.
+      for (let round = 0; round < 3; round++) await replicas.maintain(node);
+      assert.equal(replicas.logOf(node).sizeBytes, 0);
+    }
+  });
+}
+
 const CHANGES: readonly Record<string, string | number | boolean>[] = [
   { 'cleanup.policy': 'delete' },
   { 'cleanup.policy': 'delete' },

@@ -3,6 +3,7 @@ import { silentLogger } from '../../../src/base/index.ts';
 import { ServerConfig, type TopicSettings } from '../../../src/config/index.ts';
 import {
   type AbortedTransaction,
+  encodeLogStart,
   encodeRemoteHead,
   type LogManager,
   memoryDisk,
@@ -73,6 +74,9 @@ export class Replicas implements CopiedPartition {
     cache: undefined,
   });
   #leader = 0;
+  /** Whether log starts are entries, as from feature level 8 on. */
+  commitsStart = false;
+  #proposedStart = 0;
 
   static async open(configs: Record<string, string | number | boolean>, count = 1): Promise<Replicas> {
     const replicas = new Replicas();
@@ -86,10 +90,15 @@ export class Replicas implements CopiedPartition {
     const manager = await openOn(memoryDisk(), {
       ...SMALL,
       clock: this.clock,
+      commitsLogStart: () => this.commitsStart,
       openRemote: (id, head) => this.#reads.open(id, head),
       maintenance: () => ({ retentionCheckMs: never, cleanerBackoffMs: never, producerCheckMs: never }),
     });
-    this.#nodes.push({ manager, writer: await Writer.open(manager) });
+    const writer = await Writer.open(manager);
+    writer.log.setStartProposer((offset) => {
+      if (writer.log === this.log) this.#proposedStart = offset;
+    });
+    this.#nodes.push({ manager, writer });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -152,7 +161,8 @@ export class Replicas implements CopiedPartition {
   }
 
   async deleteBefore(offset: number): Promise<void> {
-    for (const { writer } of this.#nodes) await writer.log.deleteRecordsBefore(offset);
+    if (this.commitsStart) await this.#commit(encodeLogStart(offset));
+    else for (const { writer } of this.#nodes) await writer.log.deleteRecordsBefore(offset);
   }
 
   async copy(): Promise<void> {
@@ -161,8 +171,11 @@ export class Replicas implements CopiedPartition {
   }
 
   /** Retention and compaction. */
-  maintain(node = this.#leader): Promise<void> {
-    return this.#nodes[node]!.manager.runPeriodicTasks();
+  async maintain(node = this.#leader): Promise<void> {
+    await this.#nodes[node]!.manager.runPeriodicTasks();
+    const start = this.#proposedStart;
+    this.#proposedStart = 0;
+    if (start > 0) await this.deleteBefore(start);
   }
 
   /** Replaces the log of a node by a snapshot of the leader's. */
@@ -212,12 +225,18 @@ export class Replicas implements CopiedPartition {
   confirmLeadership = async (): Promise<boolean> => true;
 
   async proposeRemoteHead(head: RemoteHead): Promise<boolean> {
+    await this.#commit(encodeRemoteHead(head));
+    return true;
+  }
+
+  async #commit(data: Buffer): Promise<void> {
     for (const { writer } of this.#nodes) {
       const index = writer.log.lastIndex + 1;
-      writer.log.append([{ index, term: this.leaderEpoch, kind: EntryKind.Remote, data: encodeRemoteHead(head) }]);
+      writer.log.append([{ index, term: this.leaderEpoch, kind: EntryKind.Remote, data }]);
+      await writer.log.resume();
+      // A start is written once its entry is durable.
       await writer.log.resume();
     }
-    return true;
   }
 
   onStateChange(): () => void {
