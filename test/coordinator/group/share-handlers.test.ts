@@ -40,6 +40,35 @@ describe('The APIs of share groups', () => {
     assert.deepEqual(startOffsets(states), [-1, -1]);
   });
 
+  it('give a new member its partitions if their record has survived a timeout', async (t) => {
+    const { cluster, topicId, heartbeat } = await start();
+    let appends = 0;
+    for (const partition of cluster.partitions) {
+      const append = partition.append.bind(partition);
+      // The join, the end of the initialization, and then the assignment.
+      t.mock.method(partition, 'append', async (...request: Parameters<typeof append>) => {
+        const result = await append(...request);
+        return ++appends === 3 ? { ...result, errorCode: ErrorCode.REQUEST_TIMED_OUT } : result;
+      });
+    }
+    const { memberEpoch, assignment } = await heartbeat();
+    assert.deepEqual(assignment?.topicPartitions, []);
+    await cluster.advance(5000);
+    const next = await heartbeat({ memberEpoch, subscribedTopicNames: null });
+    assert.deepEqual(next.assignment?.topicPartitions, [{ topicId, partitions: [0, 1] }]);
+  });
+
+  it('tell a member that it has lost its partitions while those of another topic get their states', async () => {
+    const { cluster, heartbeat, states } = await start();
+    const { memberEpoch } = await heartbeat({ subscribedTopicNames: ['t', 'u'] });
+    cluster.deleteTopic('t');
+    cluster.topic('u', 1);
+    states.answersWith = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    const response = heartbeat({ memberEpoch, subscribedTopicNames: null });
+    for (let step = 0; step < 8; step++) await cluster.advance(500);
+    assert.deepEqual((await response).assignment?.topicPartitions, []);
+  });
+
   it('try again after a failure of the share-state coordinator', async () => {
     const { cluster, heartbeat, states } = await start();
     /** Lets time pass until there is a response: a new member waits for its partitions for a while. */

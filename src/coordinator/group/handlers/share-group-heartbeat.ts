@@ -60,7 +60,8 @@ export function shareGroupHeartbeatHandler(
       // Otherwise the member would get its first partitions only with its next heartbeat, seconds later.
       await initialization;
       const next = await send(result.memberEpoch);
-      return respond(next.errorCode === ErrorCode.NONE ? next : result);
+      if (next.errorCode !== ErrorCode.NONE) return respond(result);
+      return respond({ ...next, assignment: next.assignment ?? result.assignment });
     },
   };
 }

@@ -62,7 +62,8 @@ export function heartbeatShareGroup(
   const current = advance(core, changes, group, memberId);
   extendShareSession(core, groupId, memberId);
   const isAsked = memberEpoch === JOIN_EPOCH || subscribedTopicNames !== null;
-  const sendsAssignment = isAsked || !sameTargets(current.assigned, before.current.assigned);
+  const hasMissedResponse = memberEpoch !== before.current.memberEpoch;
+  const sendsAssignment = isAsked || hasMissedResponse || !sameTargets(current.assigned, before.current.assigned);
   changes.commit((errorCode) => {
     if (errorCode !== ErrorCode.NONE) {
       reply(refusedShare(errorCode, null));
