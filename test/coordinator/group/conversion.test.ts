@@ -188,3 +188,22 @@ describe('Conversion of a group with static members', () => {
     assert.deepEqual([errorCode, leaderId], [ErrorCode.NONE, after.memberId], 'who leads sees when a topic grows');
   });
 });
+
+describe('Conversion during the first rebalance of a classic group', () => {
+  it('gives the new member a valid epoch, also while the assignment of a large group is delayed', () => {
+    const harness = new CoreHarness();
+    harness.topic('t', 600);
+    new ClassicClient(harness).join({ requireKnownMemberId: false });
+    assert.equal(harness.core.classicGroup(GROUP)!.generationId, 0);
+    assert.equal(new ConsumerClient(harness, 'a').heartbeat().memberEpoch, 1);
+  });
+
+  it('assigns the partitions to a member that replaces the only static one', () => {
+    const harness = new CoreHarness();
+    const { id } = harness.topic('t', 2);
+    new ClassicClient(harness).join({ groupInstanceId: 'i' });
+    assert.equal(harness.core.classicGroup(GROUP)!.generationId, 0);
+    const { assignment } = new ConsumerClient(harness, 'a').heartbeat({ instanceId: 'i' });
+    assert.deepEqual(assignment?.get(id), [0, 1]);
+  });
+});

@@ -32,6 +32,7 @@ export function canUpgrade(core: GroupCore, group: ClassicGroup): boolean {
  */
 export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup): void {
   const { groupId, generationId } = group;
+  const isStable = group.state === 'Stable';
   const members = translate(core, group) ?? [];
   for (const kind of ['join', 'sync'] as const) core.env.timers.cancel(timerKey(kind, groupId));
   for (const memberId of group.pendingJoinMembers) core.env.timers.cancel(timerKey('pending', groupId, memberId));
@@ -42,12 +43,16 @@ export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup):
   changes.add(...group.tombstones());
   if (members.length === 0) return;
   const topics = new Set(members.flatMap(({ subscription }) => subscription.topics));
+  // Generation 0 would give a new member the epoch that means "join".
+  const assignmentEpoch = Math.max(generationId, 1);
+  // An unfinished rebalance leaves the assignment outdated, also if the new member only replaces a static one.
+  const epoch = isStable ? assignmentEpoch : assignmentEpoch + 1;
   changes.add(
     ...members.map((upgraded) => factsRecord(groupId, upgraded)),
     {
       kind: 'consumer-group-metadata',
       groupId,
-      value: { epoch: generationId, metadataHash: hashTopics(core.env.topics, topics) },
+      value: { epoch, metadataHash: hashTopics(core.env.topics, topics) },
     },
     ...members.map(({ member, partitions }): GroupRecord => {
       return { kind: 'target-member', groupId, memberId: member.memberId, value: partitions };
@@ -55,7 +60,7 @@ export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup):
     {
       kind: 'target-metadata',
       groupId,
-      value: { assignmentEpoch: generationId, assignmentTimestampMs: core.env.wallMs() },
+      value: { assignmentEpoch, assignmentTimestampMs: core.env.wallMs() },
     },
     ...members.map((upgraded) => assignmentRecord(groupId, generationId, upgraded)),
   );
