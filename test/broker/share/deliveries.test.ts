@@ -231,3 +231,17 @@ test('a group that starts in the middle stores where', () => {
   assert.deepEqual(deliveries.takeChange(), { startOffset: 17, completeCount: 0, batches: [] });
   assert.equal(acquire(deliveries, LOG), '17-29*1');
 });
+
+test('a very large batch is delivered in parts, so that the state stays small enough to be stored', () => {
+  const log = [batch(1_000_000, 1_024_999)];
+  for (const isStrict of [false, true]) {
+    const deliveries = started();
+    const next = () => acquire(deliveries, log, 'a', { isStrict, recordsMax: 100_000 });
+    assert.equal(next(), '1000000-1009999*1');
+    assert.equal(next(), 'full');
+    assert.equal(acknowledge(deliveries, 1_000_000, 1_009_999, Accept), 0);
+    assert.equal(next(), '1010000-1019999*1');
+    assert.equal(acknowledge(deliveries, 1_010_000, 1_019_999, Accept), 0);
+    assert.equal(next(), '1020000-1024999*1');
+  }
+});

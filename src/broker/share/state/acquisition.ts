@@ -1,6 +1,12 @@
 import type { Offset } from '../../../log/index.ts';
 import { isDeliverable, type RecordRange, type Run } from './record-ranges.ts';
 
+/**
+ * Offsets that one acquisition takes of a batch. Each can become a range of 20 bytes, and the whole state, with up to
+ * 10,000 locks before them, must fit into one record of 1 MiB.
+ */
+const BATCH_PART_MAX = 10_000;
+
 /** A record batch that was read from the log. */
 export interface ReadBatch {
   readonly first: Offset;
@@ -56,8 +62,9 @@ export function planAcquisition(
     if (plan.isComplete) break;
     // At the limit, records that were delivered before can still be delivered again.
     const isFull = Math.max(next, endOffset) - startOffset >= terms.locksMax;
-    const last = isFull ? Math.min(batch.last, endOffset - 1) : batch.last;
     const first = Math.max(from, batch.first);
+    const partLast = batch.isHidden ? batch.last : Math.min(batch.last, first + BATCH_PART_MAX - 1);
+    const last = isFull ? Math.min(partLast, endOffset - 1) : partLast;
     for (; at < ranges.length && ranges[at]!.first <= last; at++) {
       const range = ranges[at]!;
       if (isDeliverable(range) && range.last >= next) {
