@@ -95,15 +95,16 @@ export class ShareFetch implements ShareWaiter {
   offer(share: SharePartition): void {
     const entry = this.#watched.get(share);
     if (entry === undefined || this.#finish === undefined) return;
+    // The fetch must not end during a read, which acquires records for its response.
+    if (this.#isReading) {
+      this.#hasMissedOffer = true;
+      return;
+    }
     if (share.end !== undefined) {
       // After a reset by an administrator, the next fetch reads the new state.
       const isReset = share.end.errorCode === ErrorCode.FENCED_STATE_EPOCH;
       if (!isReset) this.#fail(entry, share.partition, share.end);
       if (isReset || this.#hasNews) this.#finish();
-      return;
-    }
-    if (this.#isReading) {
-      this.#hasMissedOffer = true;
       return;
     }
     const reading = this.#read(entry, share);

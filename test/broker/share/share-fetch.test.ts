@@ -316,3 +316,33 @@ test('no consumer gets the offsets that a recovery has skipped, however many the
     world.stop();
   }
 });
+
+test('a fetch sends the records that it is reading when another of its partitions changes its leader', async (t) => {
+  const world = await ShareWorld.start();
+  try {
+    const other = world.broker.topic('u')[0]!;
+    world.states.initialize({ groupId: 'g', topicId: other.topicId, partition: 0 }, 1, -1);
+    const topicsOf = (...all: (typeof other)[]) =>
+      all.map(({ topicId }) => ({ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }));
+    const one = await world.consumer('one');
+    await one.fetch({ topics: topicsOf(world.partition, other) });
+    await one.send(WAIT);
+    // The answer to a later request proves that it waits.
+    const two = await world.consumer('two');
+    await two.fetch({ topics: topicsOf(other) });
+    const gate = Promise.withResolvers<void>();
+    const read = world.partition.read.bind(world.partition);
+    t.mock.method(world.partition, 'read', async (...request: Parameters<typeof read>) => {
+      await gate.promise;
+      return read(...request);
+    });
+    await world.produce('a');
+    other.leaderEpoch++;
+    await two.fetch({ topics: topicsOf(other) });
+    gate.resolve();
+    assert.deepEqual((await one.receive()).records, ['0=a*1']);
+  } finally {
+    world.stop();
+  }
+  assert.equal(world.partition.unreleased, 0);
+});
