@@ -241,6 +241,14 @@ describe('Changes of the states of a share group', () => {
     assert.deepEqual(startOffsets(states), [-1, -1]);
   });
 
+  it('keep members out during a reset, so that no leader reads the old state', async () => {
+    const { heartbeat, reset, hold } = await crossing();
+    const finish = await hold(reset);
+    assert.equal((await heartbeat()).errorCode, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    assert.equal(await finish(), NONE);
+    assert.equal((await heartbeat()).assignment?.topicPartitions.length, 1);
+  });
+
   it('are refused while a deletion or reset runs', async () => {
     const { reset, remove, hold } = await crossing();
     for (const first of [remove, reset]) {

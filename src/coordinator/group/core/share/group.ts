@@ -38,6 +38,8 @@ export class ShareGroup {
    * requests are repeated and would overtake each other.
    */
   isChangingStates = false;
+  /** The change is a reset. Nobody may join meanwhile: leaders would read the old states and keep them. */
+  isResetting = false;
   readonly #subscriptions = new Subscriptions();
 
   constructor(groupId: string) {

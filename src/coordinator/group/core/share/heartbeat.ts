@@ -135,6 +135,7 @@ function refusalOf(core: GroupCore, command: ShareHeartbeatCommand): ShareHeartb
     if (memberEpoch !== JOIN_EPOCH) {
       return refusedShare(ErrorCode.UNKNOWN_MEMBER_ID, `Member ${memberId} is not in group ${groupId}: join again.`);
     }
+    if (group.isResetting) return refusedShare(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, null);
     const sizeMax = core.env.settings.shareSizeMax;
     if (group.members.size < sizeMax) return undefined;
     const message = `Group ${groupId} is full: it has ${sizeMax} members (group.share.max.size).`;

@@ -39,6 +39,7 @@ export function planShareReset(
   bumpShareEpoch(core, changes, found);
   const group = core.shareGroup(groupId)!;
   recordInitializing(changes, group, topics);
+  group.isResetting = true;
   begin(changes, group, numbersOf(topics), reply);
 }
 

@@ -98,6 +98,7 @@ export function endStateChange(
     return;
   }
   group.isChangingStates = false;
+  group.isResetting = false;
   const changes = new Changes(core);
   record(changes);
   changes.commit(reply);
