@@ -68,7 +68,7 @@ export class RecordDelivery {
 
   /** Acquires records for a consumer; undefined if there are none. Synchronous if they are in memory. */
   deliver(terms: DeliveryTerms): Delivery | undefined | Promise<Delivery | undefined> {
-    const from = this.#isReading ? undefined : this.#next();
+    const from = this.#isReading || !terms.isWanted() ? undefined : this.#next();
     if (from === undefined) return undefined;
     const read = this.#read(from, terms);
     if (read === undefined) return undefined;

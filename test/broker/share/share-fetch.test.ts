@@ -346,3 +346,20 @@ test('a fetch sends the records that it is reading when another of its partition
   }
   assert.equal(world.partition.unreleased, 0);
 });
+
+test('a waiting fetch acquires nothing after its session has ended', async () => {
+  const world = await ShareWorld.start();
+  try {
+    const old = await world.consumer('one');
+    await old.fetch();
+    await old.send(WAIT);
+    const two = await world.consumer('two');
+    await two.fetch();
+    // The same member opens a new session on another connection.
+    await (await world.consumer('one')).fetch();
+    await world.produce('a');
+    assert.deepEqual((await two.fetch()).records, ['0=a*1']);
+  } finally {
+    world.stop();
+  }
+});
