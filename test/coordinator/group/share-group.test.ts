@@ -203,6 +203,22 @@ describe('The offsets of a share group', () => {
     assert.equal(result, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   });
 
+  it('are deleted although the metadata of the coordinator lacks their topic', () => {
+    const { harness, topic, client } = start();
+    const one = client('a');
+    one.heartbeat();
+    one.leave();
+    harness.deleteTopic('t');
+    const remove = () => harness.ask<StatesPlan>((reply) => planShareDeletion(harness.core, GROUP, null, reply)).result;
+    const end = (topicIds: Iterable<string>) => {
+      harness.ask<number>((reply) => endShareDeletion(harness.core, group(harness), new Set(topicIds), reply));
+      return harness.ask<number>((reply) => deleteGroup(harness.core, GROUP, reply)).result;
+    };
+    assert.deepEqual(remove().partitions, new Map([[topic.id, [0, 1, 2, 3]]]));
+    assert.equal(end([]), ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 'the group stays until its states are deleted');
+    assert.equal(end(remove().partitions.keys()), NONE, 'a topic that is gone does not keep it for ever');
+  });
+
   it('do not expire', () => {
     const { harness, client } = start();
     const one = client('a');

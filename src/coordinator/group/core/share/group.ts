@@ -55,7 +55,8 @@ export class ShareGroup {
   }
 
   get mayHaveStates(): boolean {
-    return this.isChangingStates || this.states.initializing.size > 0 || this.states.initialized.size > 0;
+    const { initializing, initialized, deleting } = this.states;
+    return this.isChangingStates || initializing.size + initialized.size + deleting.size > 0;
   }
 
   memberOrNew(memberId: string): ShareMember {

@@ -65,12 +65,11 @@ export function planShareDeletion(
   const leaving = new Map([...names.filter(([topicId]) => isChosen(topicId)), ...deleting]);
   const partitions = new Map<Uuid, readonly number[]>();
   for (const topicId of leaving.keys()) {
+    if (!isChosen(topicId)) continue;
+    // The metadata of this node may be older than the group's records.
+    const recorded = [initializing, initialized].flatMap((topics) => topics.get(topicId)?.partitions ?? []);
     const count = core.env.topics.byId(topicId)?.partitionCount ?? 0;
-    if (isChosen(topicId) && count > 0)
-      partitions.set(
-        topicId,
-        Array.from({ length: count }, (_, number) => number),
-      );
+    partitions.set(topicId, [...new Set([...Array(count).keys(), ...recorded])]);
   }
   const changes = new Changes(core);
   if (leaving.size > 0) {
