@@ -82,7 +82,7 @@ export {
   groupState,
   partitionNames,
 } from './groups/group-state.ts';
-export { type Redriven, redriveDeadLetters, resumeOffset } from './groups/redrive.ts';
+export { type Redriven, redriveDeadLetters, redriveSelections, resumeOffset } from './groups/redrive.ts';
 export {
   type ShareProgress,
   shareGroupState,

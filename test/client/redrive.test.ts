@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import {
+  BrokerUnavailableError,
   commitOffsets,
   committedOffsets,
   createTopics,
@@ -198,6 +199,18 @@ test('after an error while sending, the next run continues at the letter that fa
   denial.mock.restore();
   await redrive('denied.dead');
   assert.deepEqual([await values('allowed'), await values('denied')], [['0', '3'], ['2']]);
+});
+
+test('a connection error tells of the letters that were skipped before it', async (t) => {
+  for (const name of ['near', 'far', 'far.dead']) await create(name);
+  await send('far.dead', null, letterOf('near', 99));
+  await send('far.dead', 'job', letterOf('far', 99));
+  const metadata = kafka.metadata.bind(kafka);
+  t.mock.method(kafka, 'metadata', (...request: Parameters<typeof metadata>) => {
+    const isCut = request[0]?.includes('far') === true && /leaderOf/.test(new Error().stack!);
+    return isCut ? Promise.reject(new BrokerUnavailableError('host:1', 'refused', 'refused')) : metadata(...request);
+  });
+  await assert.rejects(redrive('far.dead'), /host:1: refused.*skipped 1 dead letter/);
 });
 
 test('each run keeps the progress of all partitions from expiring', async (t) => {

@@ -39,12 +39,16 @@ interface Budget {
   bytes: number;
 }
 
-interface RedriveOptions {
-  /** The topic with the dead letters. */
-  readonly topic: string;
+/** Dead letters that have their progress in common. */
+interface Selection {
   /** The group whose committed offsets record the progress, so that nothing is sent twice. */
   readonly memory: string;
   readonly accepts: (letter: DeadLetter) => boolean;
+}
+
+interface RedriveOptions {
+  /** The topic with the dead letters. */
+  readonly topic: string;
   /** Also sends dead letters that an earlier run has sent. */
   readonly isAgain?: boolean;
   readonly isDryRun: boolean;
@@ -63,18 +67,27 @@ export interface Redriven {
 
 /**
  * Sends dead letters back to their original partitions: the original records, or their copies if the originals are
- * deleted. Throws KafkaError; the progress until then is committed. Records that their topic refuses are skipped, and
- * cause an error at the end.
+ * deleted. After an error, the progress until then is committed, and the message tells of it. Records that their topic
+ * refuses are skipped, and cause an error at the end.
  */
-export async function redriveDeadLetters(client: KafkaClient, options: RedriveOptions): Promise<Redriven[]> {
+export function redriveDeadLetters(client: KafkaClient, options: RedriveOptions & Selection): Promise<Redriven[]> {
+  return redriveSelections(client, options, [options]);
+}
+
+/** Like {@link redriveDeadLetters} for one selection after the other, with one result for all of them. */
+export async function redriveSelections(
+  client: KafkaClient,
+  options: RedriveOptions,
+  selections: readonly Selection[],
+): Promise<Redriven[]> {
   const redrive = new Redrive(client, options);
   try {
-    await redrive.run();
+    for (const selection of selections) await redrive.run(selection);
   } catch (error) {
-    // The next run does not tell of the letters that this one has skipped.
-    if (error instanceof KafkaError && redrive.hasSkipped && !options.isDryRun)
-      throw new ExplainedError(error.code, `${error.message}. Before that, the redrive ${redrive.summary()}`);
-    throw error;
+    if (redrive.counts.size === 0 || options.isDryRun) throw error;
+    // The next run does not tell of the letters that this one has sent or skipped.
+    const message = `${(error as Error).message}. Before that, the redrive ${redrive.summary()}`;
+    throw error instanceof KafkaError ? new ExplainedError(error.code, message) : new Error(message, { cause: error });
   }
   if (redrive.hasRefused) throw new ExplainedError(ErrorCode.INVALID_RECORD, redrive.summary());
   return [...redrive.counts.values()];
@@ -98,12 +111,9 @@ class Redrive {
     return this.#refusedCount > 0;
   }
 
-  get hasSkipped(): boolean {
-    return this.hasRefused || this.#total('lost') > 0;
-  }
-
-  async run(): Promise<void> {
-    const { topic, memory, isAgain, isDryRun, signal } = this.#options;
+  async run(selection: Selection): Promise<void> {
+    const { memory } = selection;
+    const { topic, isAgain, isDryRun, signal } = this.#options;
     const { topicId, partitions } = (await existingTopics(this.#client, [topic]))[0]!;
     const indexes = [...partitions.keys()];
     const [ends, committed] = await Promise.all([
@@ -125,7 +135,7 @@ class Redrive {
       while (offset < ends.get(partition)!.offset) {
         signal?.throwIfAborted();
         const fetched = await this.#fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
-        await this.#sendFetched(fetched);
+        await this.#sendFetched(fetched, selection);
         offset = fetched.nextOffset;
       }
     }
@@ -147,11 +157,11 @@ class Redrive {
   }
 
   /** Sends in the order of the letters, since the progress is one offset. */
-  async #sendFetched(fetched: Fetched): Promise<void> {
+  async #sendFetched(fetched: Fetched, { memory, accepts }: Selection): Promise<void> {
     const letters: DeadLetter[] = [];
     for (const record of eachRecord(visibleRecords(fetched))) {
       const letter = deadLetterOf(record);
-      if (letter !== undefined && this.#options.accepts(letter)) letters.push(letter);
+      if (letter !== undefined && accepts(letter)) letters.push(letter);
     }
     let done: number | undefined;
     try {
@@ -176,7 +186,7 @@ class Redrive {
       if (done !== undefined && !this.#options.isDryRun) {
         const { topic, partition } = fetched.position;
         const metadata = `${fetched.topicId} ${checksumBefore(fetched, done)}`;
-        await commitOffsets(this.#client, this.#options.memory, topic, [{ partition, after: done, metadata }]);
+        await commitOffsets(this.#client, memory, topic, [{ partition, after: done, metadata }]);
       }
     }
   }

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { sendRecords } from '../../../src/client/index.ts';
+import { KafkaClient, KafkaError, sendRecords } from '../../../src/client/index.ts';
+import { ErrorCode } from '../../../src/protocol/index.ts';
 import { messagesModule } from '../../../src/web/messages/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead'] });
+  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead', 'mixed'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -57,4 +58,21 @@ test('dead letters of share groups, Spring and Connect go back once, as they wer
       ['of connect', {}],
     ],
   );
+});
+
+test('an error tells what happened to the letters of earlier groups', async (t) => {
+  const { kafka } = web.services;
+  const letter = (group: string) => ({
+    headers: headers('__dlq.errors.', { topic: 'gone', partition: '0', offset: '0', group }),
+  });
+  await sendRecords(kafka, { topic: 'mixed', partition: 0 }, [letter('first'), letter('second')]);
+  const { prototype } = KafkaClient;
+  const { coordinator } = prototype;
+  t.mock.method(prototype, 'coordinator', function (this: KafkaClient, ...request: Parameters<typeof coordinator>) {
+    if (request[0] === 'second.redrive') return Promise.reject(new KafkaError(ErrorCode.GROUP_AUTHORIZATION_FAILED));
+    return coordinator.apply(this, request);
+  });
+  const { status, body } = await web.request('/_api/topics/mixed/redrive', { method: 'POST' });
+  assert.equal(status, 403);
+  assert.match(body.error, /skipped 1 dead letter/);
 });

@@ -1,5 +1,11 @@
 import type { FastifyInstance } from 'fastify';
-import { type DeadLetter, type KafkaClient, type Redriven, redriveDeadLetters } from '../../../client/index.ts';
+import {
+  type DeadLetter,
+  type KafkaClient,
+  type Redriven,
+  redriveDeadLetters,
+  redriveSelections,
+} from '../../../client/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { topicParams } from './record-query.ts';
 
@@ -51,28 +57,19 @@ async function redriveAll(
   };
   const common = { topic, signal };
   await redriveDeadLetters(kafka, { ...common, memory: '', accepts: look, isAgain: true, isDryRun: true });
-  const redriven: Redriven[] = [];
-  for (const group of groups) {
-    const accepts = ({ source, name }: DeadLetter): boolean => source === 'share-group' && name === group;
-    redriven.push(...(await redriveDeadLetters(kafka, { ...common, memory: `${group}.redrive`, accepts, isDryRun })));
-  }
-  if (hasOthers) {
-    const accepts = ({ source }: DeadLetter): boolean => source !== 'share-group';
-    redriven.push(...(await redriveDeadLetters(kafka, { ...common, memory: `${topic}.redrive`, accepts, isDryRun })));
-  }
-  return redriven;
+  const selections = [...groups].map((group) => ({
+    memory: `${group}.redrive`,
+    accepts: ({ source, name }: DeadLetter) => source === 'share-group' && name === group,
+  }));
+  if (hasOthers) selections.push({ memory: `${topic}.redrive`, accepts: ({ source }) => source !== 'share-group' });
+  return redriveSelections(kafka, { ...common, isDryRun }, selections);
 }
 
 function describe(redriven: readonly Redriven[]): { readonly effects: string[]; readonly warnings: string[] } {
-  const byOrigin = [...Map.groupBy(redriven, ({ origin }) => origin)].map(([origin, all]) => ({
-    origin,
-    sent: all.reduce((sum, { sent }) => sum + sent, 0),
-    lost: all.reduce((sum, { lost }) => sum + lost, 0),
-  }));
   const records = (count: number): string => `${count.toLocaleString('en-US')} record${count === 1 ? '' : 's'}`;
   return {
-    effects: byOrigin.filter(({ sent }) => sent > 0).map(({ origin, sent }) => `${records(sent)} sent to ${origin}`),
-    warnings: byOrigin
+    effects: redriven.filter(({ sent }) => sent > 0).map(({ origin, sent }) => `${records(sent)} sent to ${origin}`),
+    warnings: redriven
       .filter(({ lost }) => lost > 0)
       .map(
         ({ origin, lost }) =>
