@@ -400,6 +400,13 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.stored.hasOlder;
   }
 
+  /** Whether the log start would fall if another replica uploaded the records before it. */
+  get startMayFall(): boolean {
+    return (
+      this.hasStore && this.stored.logStartOffset > Math.max(this.deletedOffset, this.remoteHead?.startOffset ?? 0)
+    );
+  }
+
   closeDueSegments(): Promise<TimestampMs> {
     return this.snapshots.closeDueSegments();
   }
@@ -421,6 +428,15 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   /** As `deleteRecordsBefore`, for retention, which applies to the segments of this node. */
   expireBefore(offset: Offset): Promise<void> {
     return this.#raiseStart(offset, this.localStartOffset, false);
+  }
+
+  /**
+   * Keeps the log start from falling, because compaction removes the tombstones for records before it. Does nothing while
+   * a head awaits its commit, as after a restart: that head may be why the node has removed them. Errors: LogError.
+   */
+  async makeStartFinal(): Promise<void> {
+    if (!this.startMayFall || this.entryLog.state.remote.hasPendingHead) return;
+    await this.#raiseStart(this.stored.logStartOffset, this.deletedOffset, true);
   }
 
   /**

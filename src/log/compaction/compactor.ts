@@ -146,6 +146,8 @@ export class Compactor {
 
   /** Errors: DiskError, LogError. */
   async #rewriteLog(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
+    await log.makeStartFinal();
+    if (log.startMayFall) return;
     const nowMs = this.#options.writer.nowMs();
     const { segments } = log;
     const plan = planOf(log, nowMs, covered);
@@ -164,7 +166,8 @@ export class Compactor {
     });
     // After a change of the policy, segments can leave the node during the pass.
     const isAllowed = (): boolean =>
-      !log.owner.isPinned && (beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore));
+      !log.owner.isPinned &&
+      (beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore && !log.startMayFall));
     let read = plan.segments.filter((segment) => segment.baseOffset < endOffset);
     for (const group of groupBySize(read, segments.settings.segmentBytesMax)) {
       this.#throwIfStopped();

@@ -328,11 +328,12 @@ export class SegmentSet {
 
   /** Replaces all segments by those of a snapshot, and with them the log start. `segments`: undefined during replay. */
   install(
-    image: Pick<LogFacts, 'firstIndex' | 'logStartOffset' | 'cleanOffset' | 'installCount' | 'segments' | 'remote'>,
+    image: Pick<LogFacts, Exclude<keyof SegmentFacts, 'cleanCount'> | 'remote'>,
     segments: readonly Segment[] = image.segments.map((segment) => this.#fromImage(segment)),
   ): void {
     this.#firstIndex = image.firstIndex;
     // Records may have been deleted since the snapshot was made.
+    this.deletedOffset = Math.max(this.deletedOffset, image.deletedOffset ?? 0);
     const ownStart = isNeededWhole(image) ? this.deletedOffset : this.#startOffset;
     this.#startOffset = Math.max(ownStart, image.logStartOffset);
     this.cleanOffset = image.cleanOffset;

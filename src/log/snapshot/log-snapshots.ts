@@ -277,12 +277,15 @@ export class LogSnapshots {
     const { entryLog, segments, stored } = this.#log;
     entryLog.throwIfFailed();
     entryLog.isBeingReplaced = true;
+    // The store may have values before the sender's start whose tombstones the segments lack.
+    const sharesStart = this.#context.openRemote !== undefined && manifest.cleanOffset > 0;
     const own = {
       hardState: hardState ?? entryLog.hardState,
       logStartOffset: Math.min(
         segments.startOffset,
         isNeededWhole(manifest) ? stored.logStartOffset : Number.POSITIVE_INFINITY,
       ),
+      deletedOffset: sharesStart ? Math.min(manifest.deletedOffset ?? 0, manifest.logStartOffset) : 0,
       installCount: number,
     };
     const image = imageFrom(manifest, own, received);

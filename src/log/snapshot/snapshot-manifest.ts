@@ -15,7 +15,8 @@ const CRC_DIGITS = 8;
 const VERSION = 1;
 
 /** State of a log up to `index` for another node: like a checkpoint, without what belongs to the node. */
-export interface SnapshotManifest extends Pick<LogFacts, 'terms' | 'committedIndex' | 'cleanOffset' | 'remote'> {
+export interface SnapshotManifest
+  extends Pick<LogFacts, 'terms' | 'committedIndex' | 'cleanOffset' | 'deletedOffset' | 'remote'> {
   readonly version: typeof VERSION;
   readonly transactions: StoredTransactions;
   readonly producers: ProducerFactsById;
@@ -41,7 +42,7 @@ export interface InstallImage
 /** Returns the state of a log after a snapshot. `own`: what the log contributes itself; its start never moves back. */
 export function imageFrom(
   manifest: SnapshotManifest,
-  own: Required<Pick<InstallImage, 'hardState' | 'logStartOffset' | 'installCount'>>,
+  own: Required<Pick<InstallImage, 'hardState' | 'logStartOffset' | 'deletedOffset' | 'installCount'>>,
   segments: readonly Segment[],
 ): InstallImage {
   const { index, term, endOffset, terms, committedIndex, producers, transactions, cleanOffset, membership } = manifest;
@@ -50,6 +51,7 @@ export function imageFrom(
     hardState: own.hardState,
     firstIndex: segments.find((segment) => !segment.compacted)?.firstIndex ?? index + 1,
     logStartOffset: Math.max(own.logStartOffset, manifest.logStartOffset),
+    deletedOffset: own.deletedOffset,
     flushedIndex: index,
     flushedTerm: term,
     flushedOffset: endOffset,
@@ -92,6 +94,7 @@ export function manifestOf(
     remote: facts.remote,
     committedIndex: facts.committedIndex,
     cleanOffset: facts.cleanOffset,
+    deletedOffset: facts.deletedOffset ?? 0,
     segments: alive === -1 ? [] : segments.slice(alive).map((segment) => ({ ...segment, swapNumber: 0 })),
   };
 }

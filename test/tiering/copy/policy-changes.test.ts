@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../sim/random.ts';
+import { encodeRemoteHead } from '../../../src/log/index.ts';
+import { EntryKind } from '../../../src/raft/index.ts';
 import { Replicas, type View, valueIn, type Written } from './replicas.ts';
 
 /**
@@ -198,6 +200,63 @@ test('a node that receives a compacted log takes all of it, also what it had lef
   await compactFully(replicas);
   await replicas.sendSnapshot(1);
   assert.equal(valueIn(await replicas.view(1), 'alice'), null);
+});
+
+/** Node 1 begins behind the value of a key, which node 0 still has. */
+const OWN_STARTS: Record<string, (replicas: Replicas) => Promise<void>> = {
+  'the topic has left the store': async (replicas) => {
+    await replicas.copy();
+    await replicas.sendSnapshot(1);
+    replicas.set({ 'remote.storage.enable': false, 'remote.log.delete.on.disable': true });
+    await replicas.copy();
+  },
+  'it has applied retention alone': async (replicas) => {
+    await replicas.logOf(1).closeSegment();
+    replicas.set({ 'remote.storage.enable': false, 'retention.bytes': 1_000 });
+    await replicas.maintain(1);
+  },
+};
+
+for (const [reason, raiseStart] of Object.entries(OWN_STARTS)) {
+  test(`a deleted key does not return on a replica that begins later because ${reason}`, async () => {
+    await using replicas = await Replicas.open({}, 3);
+    await replicas.write('alice', 'old');
+    await fill(replicas, 12);
+    await raiseStart(replicas);
+    const start = replicas.logOf(1).logStartOffset;
+    assert.ok(start > 0);
+    replicas.set({ 'cleanup.policy': 'compact', 'retention.bytes': -1 });
+    await replicas.write('alice', null);
+    await compactFully(replicas, 1);
+    replicas.lead(1);
+    await replicas.sendSnapshot(2);
+    replicas.lead(0);
+    replicas.set({ 'remote.storage.enable': true });
+    await replicas.copy();
+    const views = [await replicas.view(0), await replicas.view(1), await replicas.view(2)];
+    assert.deepEqual(
+      views.map((view) => [view.startOffset, valueIn(view, 'alice')]),
+      [0, start, start].map((startOffset) => [startOffset, null]),
+    );
+  });
+}
+
+test('compaction does not make a start final that a head in the log will lower', async () => {
+  await using replicas = await Replicas.open({ 'remote.storage.enable': false, 'retention.bytes': 1_000 });
+  await fill(replicas, 12);
+  await replicas.log.closeSegment();
+  await replicas.maintain();
+  const { log } = replicas;
+  assert.ok(log.logStartOffset > 0);
+  const data = encodeRemoteHead({ startOffset: 0, endOffset: 12, sizeBytes: 1, manifest: 'm', epochs: [] });
+  log.append([{ index: log.lastIndex + 1, term: 1, kind: EntryKind.Remote, data }]);
+  log.setProgressListener({ onWritten() {}, onDurable() {}, onFailed() {} });
+  await log.resume();
+  replicas.set({ 'cleanup.policy': 'compact' });
+  await replicas.maintain();
+  assert.equal(log.compactedTo, 0);
+  log.commitTo(log.lastIndex);
+  assert.equal(log.logStartOffset, 0);
 });
 
 for (const policy of ['delete', 'compact,delete', 'compact']) {
