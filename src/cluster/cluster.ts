@@ -178,6 +178,7 @@ export class Cluster {
       await this.#catchUp(components);
     }
     await replicasOpen;
+    if (node.record.wasCalledOld === true) await node.update({ wasCalledOld: false });
     await rejoinIfAwaited(this.#options, metadata);
     await reconciler.upToDate();
     return components;

@@ -49,3 +49,25 @@ it('a recovery with the intact folder keeps all records if the others were found
   await nodes.restart(1, THREE);
   await nodes.until(() => nodes.leader('t') !== undefined, 'it has a leader');
 });
+
+it('a cluster whose folders were all restored, one after another, starts after a restart of all nodes', async () => {
+  await nodes.found(THREE.members, THREE);
+  await nodes.createTopic('t', [1, 2, 3]);
+  await nodes.sleep(1_000);
+  const copies = THREE.members.map((id) => nodes.snapshot(id));
+  await nodes.write('t', 5, 10);
+  await nodes.sleep(3_000);
+  for (const id of [1, 2]) await nodes.nodes.get(id)!.kill();
+  for (const id of [1, 2]) {
+    copies[id - 1]!();
+    (await nodes.open(id, THREE)).start().catch(() => {});
+  }
+  await nodes.sleep(4_000);
+  for (const id of THREE.members) await nodes.nodes.get(id)!.kill();
+  await nodes.sleep(8_000);
+  copies[2]!();
+  let started = 0;
+  for (const id of THREE.members) void nodes.restart(id, THREE).then(() => started++);
+  await nodes.until(() => started === 3, 'all have started');
+  assert.ok([...nodes.nodes.values()].every(({ state }) => state.record.wasCalledOld !== true));
+});

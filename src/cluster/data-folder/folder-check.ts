@@ -94,8 +94,7 @@ export class FolderCheck {
     if (verdicts.some(({ kind }) => kind === 'duplicate')) throw this.#duplicateError();
     if (node.record.isOldCopy === true) return true;
     if (!verdicts.some(({ kind }) => kind === 'old')) return false;
-    // At once, for a recovery: without a controller, the node never gets to `noteOldCopy`.
-    await node.update({ isOldCopy: true, rollbacks: node.record.rollbacks ?? 0 });
+    await node.update({ wasCalledOld: true });
     return true;
   }
 

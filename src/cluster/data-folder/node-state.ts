@@ -30,6 +30,11 @@ export interface NodeRecord {
   readonly rollbacks?: number;
   /** Set from then until its replicas are marked as damaged. */
   readonly isOldCopy?: boolean;
+  /**
+   * Set from a peer's verdict until a start succeeds. Only a recovery reads it: if all folders were restored, a restart of
+   * all nodes must still bring them up.
+   */
+  readonly wasCalledOld?: boolean;
   /** Data folders of the nodes that were given up by a recovery. A folder that is listed here itself never starts. */
   readonly revokedFolders?: readonly Uuid[];
   /** True while a recovery rewrites the logs of this folder. */
@@ -90,7 +95,7 @@ function parseRecord(text: string, path: string): NodeRecord {
   ) {
     throw new ClusterError(`${path} is damaged: a field is missing. Restore it, or start with an empty data folder.`);
   }
-  const { rollbacks, isOldCopy = false } = parsed;
+  const { rollbacks, isOldCopy = false, wasCalledOld } = parsed;
   return {
     clusterId,
     nodeId,
@@ -98,6 +103,7 @@ function parseRecord(text: string, path: string): NodeRecord {
     founders,
     restarts,
     ...(rollbacks === undefined ? {} : { rollbacks, isOldCopy }),
+    ...(wasCalledOld === true ? { wasCalledOld } : {}),
     ...(revokedFolders === undefined ? {} : { revokedFolders }),
     ...(isRecovering === true ? { isRecovering } : {}),
   };

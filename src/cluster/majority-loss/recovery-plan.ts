@@ -87,7 +87,7 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   const survivors: Survivor[] = [];
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
-  const metadataLogs = replicasOf(nodes, METADATA_ID, ({ record }) => record.isOldCopy === true);
+  const metadataLogs = replicasOf(nodes, METADATA_ID, isKnownCopy);
   const metadata = (await replicaToKeep(metadataLogs))?.replica;
   if (metadata === undefined) {
     throw new ClusterError(
@@ -105,9 +105,7 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
   }
   // Only the folder of a node's first event loop gets the mark of an old copy.
   const isMarked = ({ record }: Survivor): boolean =>
-    survivors.some(
-      (each) => each.record.isOldCopy === true && state.ownerOf(each.record.nodeId) === state.ownerOf(record.nodeId),
-    );
+    survivors.some((each) => isKnownCopy(each) && state.ownerOf(each.record.nodeId) === state.ownerOf(record.nodeId));
   const partitions: PlannedPartition[] = [];
   for (const { name: topic, id: topicId, partitions: images } of state.topics()) {
     for (const image of images) {
@@ -127,6 +125,10 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
     partitions,
     unknownLogs: survivors.flatMap(({ logs }) => logs.found.filter(isUnknown)),
   };
+}
+
+function isKnownCopy({ record }: Survivor): boolean {
+  return record.isOldCopy === true || record.wasCalledOld === true;
 }
 
 async function openSurvivor(folder: SurvivingFolder, settings: LogSettings): Promise<Survivor> {

@@ -44,7 +44,7 @@ export function recoveryReport(plan: RecoveryPlan, endings: LogEndings): string 
     ]);
   }
   section(
-    'The newest replica of these partitions is damaged, and no other can repair it. Any others are deleted, so copy them first. Afterwards, chronik topic skip-damage gives up the damaged records:',
+    'The newest replica of these partitions is damaged, and the others lack part of the damaged segment. Any others are deleted, so copy them first. Afterwards, chronik topic skip-damage gives up the damaged records:',
     partitions.flatMap((each) => (each.damage === undefined ? [] : [`${nameOf(each)} on ${each.damage}`])),
   );
   section(
