@@ -69,7 +69,7 @@ export interface SnapshotInstall {
   readonly term: Term;
   readonly membership: MembershipConfig;
   readonly segments: readonly SnapshotSegment[];
-  /** The log start that the group has committed; 0 if it commits none. */
+  /** The log start that the group has committed, by an entry of its own or with a head; 0 if it commits none. */
   readonly committedStart: Offset;
   /**
    * Writes the next piece of a segment. The pieces of a segment come in order and without gaps, segments in any order.

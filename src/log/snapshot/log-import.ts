@@ -79,7 +79,9 @@ export class LogImport implements SnapshotInstall {
     this.index = manifest.index;
     this.term = manifest.term;
     this.membership = manifest.membership;
-    this.committedStart = manifest.remote?.start?.offset ?? 0;
+    const { head, start } = manifest.remote ?? {};
+    // A head with `beginAt` starts before all records of this log, and that of an attached topic can go back.
+    this.committedStart = Math.max(start?.offset ?? 0, head?.beginAt === undefined ? (head?.startOffset ?? 0) : 0);
     this.segments = manifest.segments.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }));
     this.#incoming = manifest.segments.map((image) => ({
       segment: new Segment(log.segments.folder, { ...image, swapNumber: -number }),
