@@ -1,4 +1,4 @@
-import type { LeaderEpoch, Offset } from './types.ts';
+import type { LeaderEpoch, Offset, TimestampMs } from './types.ts';
 
 /**
  * A partition's contents in the object store, as recorded in its own log: the content of an entry of kind `Remote`. So
@@ -10,6 +10,8 @@ export interface RemoteHead {
   readonly endOffset: Offset;
   /** Size of these records. */
   readonly sizeBytes: number;
+  /** The largest timestamp in the objects, for a node that must expire them without the store. Not from release 0.4. */
+  readonly maxTimestamp?: TimestampMs;
   /** Key of the object that lists the others. */
   readonly manifest: string;
   /** The leader epochs of these records with their first offsets, ascending. */

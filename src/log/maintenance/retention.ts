@@ -194,7 +194,12 @@ function servedByStoreTo({ entryLog }: UnifiedLog): Offset {
 function decideStart(log: UnifiedLog, basis: Basis, isShort: boolean): Start {
   const { settings, startOffset, compactedTo } = log.segments;
   if (!hasRetention(settings)) return { start: startOffset, isFinal: false };
-  const retained = startAfterRetention(log, basis, isShort && movesToStore(settings));
+  if (movesToStore(settings) && (isShort || log.isDiskFull)) {
+    // A node without room may get no further head, which would cover these records or delete them.
+    const expired = startAfterRetention(log, basis, wholeLimitsOf(settings), false);
+    if (expired > Math.max(startOffset, servedByStoreTo(log))) return { start: expired, isFinal: compactedTo > 0 };
+  }
+  const retained = startAfterRetention(log, basis, limitsOf(log), isShort && movesToStore(settings));
   // The store may still have values whose tombstones compaction has removed here. So it must not replace only some of
   // the compacted segments.
   if (movesToStore(settings)) return { start: retained < compactedTo ? startOffset : retained, isFinal: false };
@@ -231,6 +236,8 @@ interface Limits {
   readonly retentionBytes: number;
   /** Segments with records at or behind this offset stay. */
   readonly removableTo: Offset;
+  /** They concern only the node's copies of stored segments. */
+  readonly areLocal: boolean;
 }
 
 /**
@@ -238,16 +245,17 @@ interface Limits {
  */
 function limitsOf({ segments, remoteHead }: UnifiedLog): Limits {
   const { settings } = segments;
-  const { retentionMs, retentionBytes, localRetentionMs, localRetentionBytes } = settings;
-  if (!movesToStore(settings)) {
-    const removableTo = settings.cleanupDelete ? Number.POSITIVE_INFINITY : 0;
-    return { retentionMs, retentionBytes, removableTo };
-  }
+  if (!movesToStore(settings)) return wholeLimitsOf(settings);
   return {
-    retentionMs: localRetentionMs,
-    retentionBytes: localRetentionBytes,
+    retentionMs: settings.localRetentionMs,
+    retentionBytes: settings.localRetentionBytes,
     removableTo: remoteHead?.endOffset ?? 0,
+    areLocal: true,
   };
+}
+
+function wholeLimitsOf({ retentionMs, retentionBytes, cleanupDelete }: LogSettings): Limits {
+  return { retentionMs, retentionBytes, removableTo: cleanupDelete ? Number.POSITIVE_INFINITY : 0, areLocal: false };
 }
 
 /** The log start without the segments that retention has removed from the object store. */
@@ -260,19 +268,20 @@ function startWithoutExpired({ segments, remoteHead, flushedOffset, committedOff
 /**
  * The log start without the segments that are too old or too many bytes: always the oldest ones, never the open one.
  */
-function startAfterRetention(log: UnifiedLog, basis: Basis, dropsCopied: boolean): Offset {
+function startAfterRetention(log: UnifiedLog, basis: Basis, limits: Limits, dropsCopied: boolean): Offset {
   const { nowMs, committedOffset } = basis;
-  const { retentionMs, retentionBytes, removableTo } = limitsOf(log);
+  const { retentionMs, retentionBytes, removableTo, areLocal } = limits;
   let excessBytes = retentionBytes < 0 ? 0 : Math.min(basis.sizeBytes, log.sizeBytes) - retentionBytes;
-  const storedTo = log.hasStore && log.beginsInStore ? log.remoteHead!.endOffset : Number.POSITIVE_INFINITY;
+  const older = log.beginsInStore && (log.hasStore || movesToStore(log.segments.settings)) ? log.remoteHead : undefined;
   let start = log.segments.startOffset;
   for (const [at, segment] of log.segments.all.entries()) {
     if (!segment.sealed || segment.nextOffset > Math.min(removableTo, committedOffset)) break;
     const tooMuch = dropsCopied || (retentionBytes >= 0 && excessBytes >= segment.sizeBytes);
-    // A start beyond the store's copy deletes that too. Old timestamps say nothing about it, but it was written earlier.
-    const endMax =
-      tooMuch || isExpired(retentionMs, segment.writtenMs, nowMs) ? removableTo : Math.min(removableTo, storedTo);
-    const isOld = segment.nextOffset <= endMax && isExpired(retentionMs, agesFrom(log, segment, nowMs), nowMs);
+    // A start beyond the store's copy deletes that too. It was written earlier, but may have later timestamps.
+    const mayPass = tooMuch || isExpired(retentionMs, Math.max(segment.writtenMs, older?.maxTimestamp ?? -1), nowMs);
+    const endMax = older === undefined || mayPass ? removableTo : Math.min(removableTo, older.endOffset);
+    const sinceMs = areLocal ? agesFrom(log, segment, nowMs) : segment.newestMs;
+    const isOld = segment.nextOffset <= endMax && isExpired(retentionMs, sinceMs, nowMs);
     if (!tooMuch && !isOld) break;
     excessBytes -= segment.sizeBytes;
     // After a jump of the offsets, the next segment begins beyond the end of the object store's copy.

@@ -314,7 +314,9 @@ export class SegmentUploader {
     this.#release(head, previous);
     const sizeBytes = segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
     const needed = new Set([key, ...segments.map((segment) => segment.key)]);
-    const isAgreed = await this.#propose({ startOffset, endOffset, sizeBytes, manifest: key, epochs }, needed);
+    const maxTimestamp = segments.reduce((max, segment) => Math.max(max, segment.maxTimestamp), -1);
+    const next = { startOffset, endOffset, sizeBytes, maxTimestamp, manifest: key, epochs };
+    const isAgreed = await this.#propose(next, needed);
     if (isAgreed && !staysEmpty) {
       manifests.add(key, manifest);
       if (head !== undefined) manifests.remove(head.manifest);
