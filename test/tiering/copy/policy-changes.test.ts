@@ -11,6 +11,9 @@ import { Replicas, type View, valueIn, type Written } from './replicas.ts';
  */
 const SEEDS = [...Array.from({ length: 20 }, (_, at) => at + 1), 498, 1719];
 
+/** With committed log starts, and limits of size. */
+const COMMITTING_SEEDS = Array.from({ length: 10 }, (_, at) => at + 101);
+
 async function fill(replicas: Replicas, count = 8): Promise<void> {
   for (let at = 0; at < count; at++) await replicas.write('filler', 'value');
 }
@@ -298,6 +301,34 @@ const CHANGES: readonly Record<string, string | number | boolean>[] = [
   { 'segment.bytes': 2_000 },
 ];
 
+const MORE_CHANGES: typeof CHANGES = [
+  ...CHANGES,
+  { 'retention.bytes': 4_000 },
+  { 'retention.bytes': -1 },
+  { 'local.retention.bytes': 1_000 },
+  { 'local.retention.bytes': -2 },
+  { 'segment.ms': 2_000 },
+];
+
+/** Once nothing is written any more, each node keeps only what the settings ask for. */
+async function checkFreed(replicas: Replicas, where: string): Promise<void> {
+  for (let round = 0; round < 6; round++) {
+    replicas.clock.advance(20_000);
+    for (const node of [0, 1]) await replicas.maintain(node);
+    await replicas.copy();
+  }
+  const { cleanupDelete, cleanupCompact, remoteEnabled, remoteCopyDisabled, retentionMs, retentionBytes } =
+    replicas.settings;
+  const keepsNothing = (cleanupDelete && retentionMs > 0) || (remoteEnabled && !remoteCopyDisabled && !cleanupCompact);
+  for (const log of [replicas.logOf(0), replicas.logOf(1)]) {
+    const dead = log.extentFrom(0).closed.filter((each) => each.sizeBytes > 0 && each.nextOffset <= log.logStartOffset);
+    assert.equal(dead.length, 0, `${where}: segments before the log start`);
+    if (keepsNothing) assert.equal(log.sizeBytes, 0, where);
+    // The limit may be exceeded by less than a segment.
+    else if (cleanupDelete && retentionBytes > 0) assert.ok(log.sizeBytes <= retentionBytes + 2_500, where);
+  }
+}
+
 /** A history of writes, and what a reader must get of it. */
 class History {
   readonly #committed: Written[] = [];
@@ -336,11 +367,13 @@ class History {
   }
 }
 
-test('no deleted key, deleted record or aborted transaction returns, whatever the settings do', async () => {
-  for (const seed of SEEDS) {
+test('no deleted key, deleted record or aborted transaction returns, and space is freed, whatever the settings do', async () => {
+  for (const seed of [...SEEDS, ...COMMITTING_SEEDS]) {
     const random = new SeededRandom(seed);
     const below = (bound: number): number => Math.floor(random.next() * bound);
     await using replicas = await Replicas.open({ 'local.retention.ms': 1_000 + below(5) * 1_000 }, 2);
+    replicas.commitsStart = COMMITTING_SEEDS.includes(seed);
+    const changes = replicas.commitsStart ? MORE_CHANGES : CHANGES;
     const history = new History();
     let storedFrom = 0;
     for (let step = 0; step < 120; step++) {
@@ -354,7 +387,7 @@ test('no deleted key, deleted record or aborted transaction returns, whatever th
       } else if (action < 45) await history.end(replicas, 1 + below(2), below(2) === 0);
       else if (action < 68) await replicas.maintain(below(2));
       else if (action < 80) await replicas.copy();
-      else if (action < 94) replicas.set(CHANGES[below(CHANGES.length)]!);
+      else if (action < 94) replicas.set(changes[below(changes.length)]!);
       else if (action < 97) replicas.lead(below(2));
       else if (action < 99 && replicas.log.logEndOffset > 0) {
         const node = below(2);
@@ -370,5 +403,9 @@ test('no deleted key, deleted record or aborted transaction returns, whatever th
       assert.ok(startOffset >= storedFrom, `${where}: the start went back`);
       storedFrom = startOffset;
     }
+    for (const producerId of [1, 2]) await history.end(replicas, producerId, producerId === 1);
+    replicas.set([{ 'retention.ms': 15_000 }, { 'retention.bytes': 3_000 }, {}][below(3)]!);
+    await checkFreed(replicas, `seed ${seed}`);
+    for (const node of [0, 1]) history.check(await replicas.view(node), `seed ${seed}, at the end, node ${node}`);
   }
 });
