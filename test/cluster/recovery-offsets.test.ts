@@ -156,3 +156,25 @@ it('a recovery repairs a replica from a crashed leader whose stored commit index
     return false;
   });
 });
+
+it('a recovery refuses a folder that an earlier one has given up, even if its metadata is longer', async () => {
+  await nodes.nodes.get(1)!.kill();
+  await nodes.sleep(2_000);
+  for (let count = 0; count < 10; count++) await nodes.createTopic(`missed${count}`, [2]);
+  await killAll();
+  await recover(1);
+  await killAll();
+  await assert.rejects(recover(1, 2), /An earlier recovery has given up .*: recover without it/);
+});
+
+it('a recovery takes older metadata if the newest has damaged events that no other survivor has', async () => {
+  await nodes.nodes.get(2)!.kill();
+  await nodes.sleep(2_000);
+  await nodes.createTopic('unknown', [1]);
+  await killAll();
+  nodes.rot(1, '__meta-0/00000000000000000000.log', /unkn/);
+  await nodes.recover([1, 2], ({ controller, unknownLogs }) => {
+    assert.deepEqual([controller.record.nodeId, unknownLogs.map(({ topic }) => topic)], [2, ['unknown']]);
+    return false;
+  });
+});

@@ -72,7 +72,7 @@ async function openLog(options: MetadataOpenerOptions): Promise<Partition> {
   const { nodeId, clusterId } = node.record;
   if (options.onOldCopyAccepted !== undefined) {
     const remedy =
-      'if half of the folders or more were restored from copies, stop all nodes and use --recover with the others; if all were, stop all nodes and then start them';
+      'if half of the folders or more were restored from copies, stop all nodes and use --recover with the others; if all were, stop all nodes, restore them again, and then start them';
     throw new LogError('damaged', `${oldCopyText(nodeId)} (${remedy})`);
   }
   if (options.replaced !== undefined) throw new LogError('damaged', options.replaced);

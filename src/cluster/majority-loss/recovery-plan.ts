@@ -86,9 +86,13 @@ export interface RecoveryPlan {
 export async function planRecovery(folders: readonly SurvivingFolder[], settings: LogSettings): Promise<RecoveryPlan> {
   const survivors: Survivor[] = [];
   for (const folder of folders) survivors.push(await openSurvivor(folder, settings));
+  const revoked = new Set(survivors.flatMap(({ record }) => record.revokedFolders ?? []));
+  const former = survivors.find(({ record }) => revoked.has(record.directoryId));
+  if (former !== undefined)
+    throw new ClusterError(`An earlier recovery has given up ${former.path}: recover without it.`);
   const nodes = survivors.filter(({ isLoop }) => !isLoop);
   const metadataLogs = replicasOf(nodes, METADATA_ID, isKnownCopy);
-  const metadata = (await replicaToKeep(metadataLogs))?.replica;
+  const metadata = await metadataToKeep(metadataLogs);
   if (metadata === undefined) {
     throw new ClusterError(
       'No surviving node has intact metadata: restore a data folder, or the cluster from a backup.',
@@ -125,6 +129,13 @@ export async function planRecovery(folders: readonly SurvivingFolder[], settings
     partitions,
     unknownLogs: survivors.flatMap(({ logs }) => logs.found.filter(isUnknown)),
   };
+}
+
+/** Damaged events cannot be skipped, so older metadata is better. The report lists the logs that it does not know. */
+async function metadataToKeep(replicas: readonly Replica[]): Promise<Replica | undefined> {
+  const kept = await replicaToKeep(replicas);
+  if (kept?.damage === undefined) return kept?.replica;
+  return (await metadataToKeep(replicas.filter((each) => each !== kept.replica))) ?? kept.replica;
 }
 
 function isKnownCopy({ record }: Survivor): boolean {
