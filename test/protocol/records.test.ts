@@ -62,7 +62,8 @@ test('records come back from a batch as they went in, with every codec', () => {
       const timestamps = records.map(({ timestamp }) => timestamp!);
       assert.equal(summary.maxTimestamp, Math.max(...timestamps));
       assert.equal(summary.maxTimestampOffsetDelta, timestamps.indexOf(summary.maxTimestamp));
-      assert.equal(summary.minTimestamp, Math.min(...timestamps));
+      const given = timestamps.filter((timestamp) => timestamp !== -1);
+      assert.equal(summary.minTimestamp, given.length === 0 ? -1 : Math.min(...given));
       assert.equal(
         summary.nullKeyIndex,
         records.findIndex(({ key }) => key === null),
