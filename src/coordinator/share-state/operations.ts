@@ -86,8 +86,9 @@ export function readState(
     reply(found);
     return;
   }
+  // By the time of the commit, later requests may have reset or deleted the state.
   core.persist([updateOf(found, { ...found.value, leaderEpoch, stateBatches: [] })], (errorCode) =>
-    errorCode === ErrorCode.NONE ? reply(DONE, core.get(key)) : reply(refuse(errorCode)),
+    errorCode === ErrorCode.NONE ? reply(DONE, found) : reply(refuse(errorCode)),
   );
 }
 

@@ -133,6 +133,13 @@ describe('The share-state coordinator', () => {
     assert.equal((await node.client.read(key, 1)).startOffset, -1);
   });
 
+  it('answers a read with the state that it found, also if that is deleted before the answer', async () => {
+    const { node, key, begin } = start();
+    await begin(4, 10);
+    const [state] = await Promise.all([node.client.read(key, 2), node.client.delete(key)]);
+    assert.deepEqual([state.errorCode, state.stateEpoch, state.startOffset], [NONE, 4, 10]);
+  });
+
   it('does not move the start offset back when an earlier write is repeated', async () => {
     const { node, key, acknowledge, begin } = start();
     await begin(4, 0);
