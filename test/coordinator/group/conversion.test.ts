@@ -105,7 +105,7 @@ describe('Conversion of a group with members', () => {
     const { memberId, generationId } = classics[0]!.client;
     assert.equal(harness.core.classicGroup(GROUP)!.generationId, generationId);
     assert.ok(harness.core.classicGroup(GROUP)!.members.has(memberId));
-    assert.equal(harness.replayed().classicGroup(GROUP)!.members.size, 2);
+    assert.ok(harness.replayed().classicGroup(GROUP)!.members.has(memberId));
     for (let round = 0; round < 40; round++) {
       for (const classic of classics) classic.step();
       harness.advance(500);
@@ -205,5 +205,25 @@ describe('Conversion during the first rebalance of a classic group', () => {
     assert.equal(harness.core.classicGroup(GROUP)!.generationId, 0);
     const { assignment } = new ConsumerClient(harness, 'a').heartbeat({ instanceId: 'i' });
     assert.deepEqual(assignment?.get(id), [0, 1]);
+  });
+});
+
+describe('A failover after the conversion to a classic group', () => {
+  it('does not lose the rebalance that assigns the partitions of the member that left', () => {
+    const harness = new CoreHarness();
+    harness.topic('t', 6);
+    const classics = [new CooperativeClient(harness), new CooperativeClient(harness)];
+    const consumer = new ConsumerClient(harness, 'new');
+    run(harness, classics);
+    run(harness, classics, [consumer]);
+    consumer.send({ memberEpoch: -1 });
+    assert.equal(harness.core.classicGroup(GROUP)!.members.size, 2);
+    harness.restart();
+    for (let round = 0; round < 10; round++) {
+      for (const classic of classics) classic.step();
+      harness.advance(500);
+    }
+    assert.deepEqual(classics.flatMap(({ owned }) => owned).sort(), [0, 1, 2, 3, 4, 5]);
+    assert.equal(harness.replayed().classicGroup(GROUP)!.members.size, 2);
   });
 });

@@ -1,8 +1,8 @@
 import type { PartitionsByTopic } from '../../records/assignment.ts';
 import type { ClassicGroupSnapshot } from '../../records/model.ts';
 import { ClassicGroup } from '../classic/group.ts';
-import { ClassicMember } from '../classic/member.ts';
-import { extendSession, prepareRebalance } from '../classic/rebalance.ts';
+import { ClassicMember, NO_BYTES } from '../classic/member.ts';
+import { extendSession, removeMembers } from '../classic/rebalance.ts';
 import type { Changes } from '../consumer/changes.ts';
 import type { ConsumerGroup } from '../consumer/group.ts';
 import { type ConsumerMember, partitionsOf } from '../consumer/member.ts';
@@ -14,6 +14,12 @@ import {
   writeAssignment,
 } from '../embedded-protocol.ts';
 import type { GroupCore } from '../group-core.ts';
+
+/**
+ * A record of a classic group is loaded as a stable group. This member in it never sends a heartbeat, so that the next
+ * coordinator starts the rebalance again. Real member ids end with a UUID.
+ */
+const DEPARTED = { memberId: 'departed', groupInstanceId: null, sessionTimeoutMs: 1, assignment: NO_BYTES } as const;
 
 /**
  * Converts a consumer group to a classic group when its last member of the consumer protocol has left and only classic
@@ -34,7 +40,7 @@ export function downgradeIfAllClassic(core: GroupCore, changes: Changes, group: 
     classic.setProtocols(member, facts.classic!.protocols);
     extendSession(core, classic, member);
   }
-  prepareRebalance(core, classic);
+  removeMembers(core, classic, [DEPARTED.memberId]);
   return true;
 }
 
@@ -60,7 +66,8 @@ function snapshotOf(core: GroupCore, group: ConsumerGroup, members: readonly Con
     draft.add(member);
   }
   draft.protocolName = draft.selectProtocol();
-  return draft.snapshot(core.env.wallMs());
+  const snapshot = draft.snapshot(core.env.wallMs());
+  return { ...snapshot, members: [...snapshot.members, { ...snapshot.members[0]!, ...DEPARTED }] };
 }
 
 /** Encodes the partitions of a classic member, in the version of its own metadata. */
