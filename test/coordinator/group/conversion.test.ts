@@ -227,3 +227,17 @@ describe('A failover after the conversion to a classic group', () => {
     assert.equal(harness.replayed().classicGroup(GROUP)!.members.size, 2);
   });
 });
+
+describe('Partitions that are added to a topic', () => {
+  it('are assigned if static members change their protocol before the leader has noticed them', () => {
+    const harness = new CoreHarness();
+    const { id } = harness.topic('t', 2);
+    const classic = new CooperativeClient(harness);
+    classic.client.defaults.groupInstanceId = 'i';
+    run(harness, [classic]);
+    harness.topic('t', 4);
+    const consumer = new ConsumerClient(harness, 'new', { instanceId: 'i' });
+    run(harness, [], [consumer]);
+    assert.deepEqual(consumer.partitions(id), [0, 1, 2, 3]);
+  });
+});

@@ -32,7 +32,6 @@ export function canUpgrade(core: GroupCore, group: ClassicGroup): boolean {
  */
 export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup): void {
   const { groupId, generationId } = group;
-  const isStable = group.state === 'Stable';
   const members = translate(core, group) ?? [];
   for (const kind of ['join', 'sync'] as const) core.env.timers.cancel(timerKey(kind, groupId));
   for (const memberId of group.pendingJoinMembers) core.env.timers.cancel(timerKey('pending', groupId, memberId));
@@ -45,8 +44,8 @@ export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup):
   const topics = new Set(members.flatMap(({ subscription }) => subscription.topics));
   // Generation 0 would give a new member the epoch that means "join".
   const assignmentEpoch = Math.max(generationId, 1);
-  // An unfinished rebalance leaves the assignment outdated, also if the new member only replaces a static one.
-  const epoch = isStable ? assignmentEpoch : assignmentEpoch + 1;
+  // Even a stable group may have unassigned partitions: new ones, or those between two cooperative rounds.
+  const epoch = assignmentEpoch + 1;
   changes.add(
     ...members.map((upgraded) => factsRecord(groupId, upgraded)),
     {
