@@ -240,4 +240,20 @@ describe('Partitions that are added to a topic', () => {
     run(harness, [], [consumer]);
     assert.deepEqual(consumer.partitions(id), [0, 1, 2, 3]);
   });
+
+  it('are assigned in a consumer group that has only classic members', () => {
+    const harness = new CoreHarness();
+    harness.settings.migrationPolicy = 'upgrade';
+    harness.topic('t', 2);
+    const classic = new CooperativeClient(harness);
+    const consumer = new ConsumerClient(harness, 'new');
+    run(harness, [classic], [consumer]);
+    consumer.send({ memberEpoch: -1 });
+    run(harness, [classic]);
+    harness.topic('other', 1);
+    assert.equal(classic.client.heartbeat(), ErrorCode.NONE);
+    harness.topic('t', 4);
+    run(harness, [classic]);
+    assert.deepEqual(classic.owned, [0, 1, 2, 3]);
+  });
 });

@@ -1,10 +1,13 @@
 import { MemberState } from '../../records/assignment.ts';
 import { failedSync } from '../classic/group.ts';
 import type { Reply, SyncCommand, SyncResult } from '../classic/member.ts';
+import { Changes } from '../consumer/changes.ts';
 import type { ConsumerGroup } from '../consumer/group.ts';
 import { fence } from '../consumer/leave.ts';
 import { type ConsumerMember, owns, partitionsOf } from '../consumer/member.ts';
+import { bumpGroupEpoch } from '../consumer/target.ts';
 import { awaitClassicStep, extendSession } from '../consumer/timers.ts';
+import { refreshTopics } from '../consumer/topics.ts';
 import { CONSUMER_PROTOCOL_TYPE } from '../embedded-protocol.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
@@ -61,6 +64,12 @@ export function heartbeatAsClassicMember(core: GroupCore, group: ConsumerGroup, 
   const member = findMember(group, request);
   if (typeof member === 'number') return member;
   extendSession(core, group, member.memberId, fence);
+  // No member is the leader, so none rejoins by itself when a topic changes.
+  if (group.topicsVersion !== core.env.topics.version) {
+    const changes = new Changes(core);
+    if (refreshTopics(core, changes, group)) bumpGroupEpoch(core, changes, group);
+    changes.commit(() => {});
+  }
   if (!mustRejoin(group, member)) return ErrorCode.NONE;
   awaitClassicStep(core, group, member.memberId, 'join', fence);
   return ErrorCode.REBALANCE_IN_PROGRESS;
