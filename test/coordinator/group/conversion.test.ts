@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { writeAssignment } from '../../../src/coordinator/group/core/embedded-protocol.ts';
 import { describeConsumerGroup } from '../../../src/coordinator/group/core/index.ts';
 import type { PartitionsByTopic } from '../../../src/coordinator/group/records/assignment.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
@@ -255,5 +256,38 @@ describe('Partitions that are added to a topic', () => {
     harness.topic('t', 4);
     run(harness, [classic]);
     assert.deepEqual(classic.owned, [0, 1, 2, 3]);
+  });
+});
+
+describe('Conversion during a cooperative rebalance', () => {
+  /** The first member has all partitions, and both have the response to their JoinGroup. */
+  function joined() {
+    const harness = new CoreHarness();
+    const { id } = harness.topic('t', 4);
+    const [a, b] = [new CooperativeClient(harness), new CooperativeClient(harness)];
+    run(harness, [a]);
+    while (harness.core.classicGroup(GROUP)!.state !== 'CompletingRebalance') for (const each of [b, a]) each.step();
+    const assertHandover = () => {
+      const consumer = new ConsumerClient(harness, 'new');
+      consumer.heartbeat();
+      assert.deepEqual([a.owned, consumer.partitions(id)], [[0, 1, 2, 3], []]);
+      run(harness, [a, b], [consumer]);
+      assert.equal(a.owned.length + b.owned.length + consumer.partitions(id).length, 4);
+    };
+    return { harness, a, b, assertHandover };
+  }
+
+  it('leaves members their partitions if the rebalance was interrupted', () => {
+    const { harness, b, assertHandover } = joined();
+    const { protocols } = harness.core.classicGroup(GROUP)!.members.get(b.client.memberId)!;
+    new ClassicClient(harness, { protocols }).enter();
+    assertHandover();
+  });
+
+  it('waits for the partitions that a member has to revoke after the first round', () => {
+    const { harness, a, assertHandover } = joined();
+    a.client.sync(new Map([[a.client.memberId, writeAssignment(1, [{ topic: 't', partitions: [0, 1] }])]]));
+    assert.equal(harness.core.classicGroup(GROUP)!.state, 'Stable');
+    assertHandover();
   });
 });

@@ -6,7 +6,12 @@ import type { ClassicMember } from '../classic/member.ts';
 import type { Changes } from '../consumer/changes.ts';
 import { NOTHING_OWNED } from '../consumer/member.ts';
 import { hashTopics } from '../consumer/topics.ts';
-import { type EmbeddedSubscription, readAssignment, readSubscription } from '../embedded-protocol.ts';
+import {
+  type EmbeddedSubscription,
+  type NamedPartitions,
+  readAssignment,
+  readSubscription,
+} from '../embedded-protocol.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import { timerKey } from '../timer-key.ts';
@@ -67,23 +72,37 @@ export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup):
 
 /** Converts the members to those of a consumer group; undefined if their metadata or assignments cannot be decoded. */
 function translate(core: GroupCore, group: ClassicGroup): Upgraded[] | undefined {
-  const upgraded: Upgraded[] = [];
+  const decoded = [];
+  const taken = new Set<string>();
   for (const member of group.members.values()) {
     const subscription = readSubscription(member.protocols[0]!.metadata);
     const assigned = readAssignment(member.assignment);
     if (subscription === undefined || assigned === undefined) return undefined;
-    const partitions = new Map<Uuid, number[]>();
-    for (const { topic, partitions: numbers } of assigned) {
-      const facts = core.env.topics.byName(topic);
-      if (facts !== undefined)
-        partitions.set(
-          facts.id,
-          [...numbers].sort((a, b) => a - b),
-        );
-    }
-    upgraded.push({ member, subscription, partitions });
+    for (const { topic, partitions } of assigned) for (const number of partitions) taken.add(`${topic}/${number}`);
+    decoded.push({ member, subscription, assigned });
   }
-  return upgraded;
+  return decoded.map(({ member, subscription, assigned }) => {
+    // A cooperative member keeps what it joined with until it joins again, even if it has no assignment or a smaller
+    // one. The report can be out of date, so it counts only for partitions without another owner.
+    const kept = subscription.ownedPartitions.map(({ topic, partitions }) => {
+      const free = partitions.filter((number) => !taken.has(`${topic}/${number}`));
+      for (const number of free) taken.add(`${topic}/${number}`);
+      return { topic, partitions: free };
+    });
+    return { member, subscription, partitions: byTopicId(core, [...assigned, ...kept]) };
+  });
+}
+
+/** Leaves out topics that do not exist. */
+function byTopicId(core: GroupCore, named: readonly NamedPartitions[]): PartitionsByTopic {
+  const byId = new Map<Uuid, number[]>();
+  for (const { topic, partitions } of named) {
+    const facts = core.env.topics.byName(topic);
+    if (facts === undefined) continue;
+    const numbers = [...new Set([...(byId.get(facts.id) ?? []), ...partitions])].sort((a, b) => a - b);
+    if (numbers.length > 0) byId.set(facts.id, numbers);
+  }
+  return byId;
 }
 
 function factsRecord(groupId: string, { member, subscription }: Upgraded): GroupRecord {
