@@ -234,7 +234,7 @@ describe('Partitions that are added to a topic', () => {
     const harness = new CoreHarness();
     const { id } = harness.topic('t', 2);
     const classic = new CooperativeClient(harness);
-    classic.client.defaults.groupInstanceId = 'i';
+    Object.assign(classic.client.defaults, { groupInstanceId: 'i' });
     run(harness, [classic]);
     harness.topic('t', 4);
     const consumer = new ConsumerClient(harness, 'new', { instanceId: 'i' });
