@@ -319,6 +319,15 @@ describe('Expiry and deletion of offsets', () => {
     assert.equal(committed(harness), -1);
   });
 
+  it('a link does not replace an offset of the group that has no topic id', () => {
+    const harness = new CoreHarness();
+    commit(harness, {});
+    const topicId = harness.topic('t', 1).id;
+    const offsets = [{ topic: 't', topicId, partition: 0, offset: 9, metadata: '', goesBack: false }];
+    commitLinkedOffsets(harness.core, GROUP, offsets, () => {});
+    assert.equal(committed(harness), 5);
+  });
+
   it('offsets are deleted with their topic', () => {
     const harness = new CoreHarness();
     const { id } = harness.topic('t', 2);

@@ -1,4 +1,4 @@
-import type { Uuid } from '../../../../base/index.ts';
+import { type Uuid, ZERO_UUID } from '../../../../base/index.ts';
 import type { GroupRecord } from '../../records/model.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
@@ -63,7 +63,7 @@ export function commitLinkedOffsets(
   const own: number[] = [];
   for (const [index, { topic, topicId, partition, offset, metadata, goesBack, isShort }] of offsets.entries()) {
     const stored = core.offsets.get(groupId, topic, partition);
-    const present = stored?.topicId === topicId ? stored : undefined;
+    const present = stored?.topicId === topicId || stored?.topicId === ZERO_UUID ? stored : undefined;
     const isOwn = present !== undefined && present.leaderEpoch !== LINKED_EPOCH;
     own.push(isOwn ? present.offset : -1);
     if (isOwn && present.offset < offset) kept.push(index);
