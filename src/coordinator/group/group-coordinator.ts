@@ -70,7 +70,10 @@ export class GroupCoordinator {
     this.joins = new RecentJoins(options.clock);
     this.#random = random;
     const effects = { topics: this.topics, newId: () => this.newId() };
-    this.runtime = new CoordinatorRuntime(groupDefinition(config, this.settings, this.patterns, effects), options);
+    this.runtime = new CoordinatorRuntime(
+      groupDefinition(config, metadata, this.settings, this.patterns, effects),
+      options,
+    );
     this.#metadata = metadata;
     this.shareStates = new ShareStates({ runtime: this.runtime, client, nodeRequests, metadata, logger });
   }

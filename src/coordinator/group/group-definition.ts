@@ -1,5 +1,5 @@
 import type { LiveConfig } from '../../config/index.ts';
-import { CONSUMER_OFFSETS, consumerOffsetsTopic } from '../../metadata/index.ts';
+import { CONSUMER_OFFSETS, consumerOffsetsTopic, type MetadataView, SAFETY_LEVEL } from '../../metadata/index.ts';
 import type { CoordinatorDefinition, CoordinatorRuntime } from '../runtime/index.ts';
 import {
   deleteOffsetsOfTopics,
@@ -20,6 +20,7 @@ export type GroupRuntime = CoordinatorRuntime<GroupCore, GroupRecord>;
 /** Describes the group coordinator to the runtime. */
 export function groupDefinition(
   config: LiveConfig,
+  metadata: Pick<MetadataView, 'featureLevel'>,
   settings: LiveGroupSettings,
   regexes: RegexEngine,
   effects: Pick<Environment, 'topics' | 'newId'>,
@@ -29,7 +30,10 @@ export function groupDefinition(
     name: 'group',
     topic: CONSUMER_OFFSETS,
     contents: 'groups and offsets',
-    codec: { encode: encodeRecord, decode: decodeRecord },
+    codec: {
+      encode: (record, writer) => encodeRecord(record, writer, metadata.featureLevel >= SAFETY_LEVEL),
+      decode: decodeRecord,
+    },
     newTopic: () => consumerOffsetsTopic(config),
     appendTimeoutMs: () => settings.commitTimeoutMs,
     newCore: (context) => new GroupCore({ ...context, ...effects, settings, compileRegex }),

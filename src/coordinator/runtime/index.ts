@@ -6,6 +6,7 @@ export { Timers } from './timers.ts';
 export type {
   CoordinatorContext,
   CoordinatorDefinition,
+  DeletedTopic,
   RecordCodec,
   TransactionalProducer,
   TransactionEnd,

@@ -23,7 +23,7 @@ export class TopicDeletions {
 
   /** Starts a pass for the topic immediately unless one is running. */
   add(topic: DeletedTopic): void {
-    if (this.#remembered.push(topic) > REMEMBERED_MAX) this.#remembered.shift();
+    if (this.#remembered.push({ ...topic, isRepeated: true }) > REMEMBERED_MAX) this.#remembered.shift();
     this.#enqueue([topic]);
   }
 

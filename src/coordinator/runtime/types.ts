@@ -99,6 +99,8 @@ export interface TransactionEnd extends Omit<TransactionMarker, 'timestampMs'> {
 export interface DeletedTopic {
   readonly name: string;
   readonly id: Uuid;
+  /** The deletion is repeated after loading, so the name may belong to another topic by now. */
+  readonly isRepeated?: boolean;
 }
 
 /** Work on all loaded state that is repeated, such as deleting what has expired. */

@@ -8,7 +8,8 @@ import { listGroupsHandler } from '../../../src/coordinator/group/handlers/list-
 import { offsetCommitHandler } from '../../../src/coordinator/group/handlers/offset-commit.ts';
 import { offsetFetchHandler } from '../../../src/coordinator/group/handlers/offset-fetch.ts';
 import { syncGroupHandler } from '../../../src/coordinator/group/handlers/sync-group.ts';
-import { coordinatorPartition, ErrorCode } from '../../../src/protocol/index.ts';
+import { SAFETY_LEVEL } from '../../../src/metadata/index.ts';
+import { coordinatorPartition, ErrorCode, readRecords } from '../../../src/protocol/index.ts';
 import { subscription } from '../support/classic-client.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { turn } from '../support/fake-node.ts';
@@ -338,5 +339,61 @@ describe('Loading of partitions', () => {
     open();
     assert.equal(await committed(cluster), `error ${ErrorCode.NOT_COORDINATOR}`);
     assert.equal(cluster.groups.metrics.partitions().loading, 0);
+  });
+});
+
+describe('Offsets that were committed with a retention time', () => {
+  async function retain(cluster: FakeCluster): Promise<void> {
+    const partitions = [{ partitionIndex: 0, committedOffset: 42, committedLeaderEpoch: -1, committedMetadata: null }];
+    await cluster.ask(offsetCommitHandler, 4, {
+      ...{ groupId: GROUP, generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null },
+      retentionTimeMs: 1_000,
+      topics: [{ name: 't', topicId: ZERO_UUID, partitions }],
+    });
+  }
+
+  for (const featureLevel of [SAFETY_LEVEL - 1, SAFETY_LEVEL]) {
+    it(`stay that long after a failover if their topic was created again, at feature level ${featureLevel}`, async () => {
+      const cluster = await started();
+      cluster.featureLevel = featureLevel;
+      cluster.deleteTopic('t');
+      cluster.topic('t', 2);
+      await retain(cluster);
+      const [record] = readRecords(home(cluster).batches.at(-1)!, 0, { uncompressedBytesMax: 1 << 20 });
+      assert.equal(record!.value!.readInt16BE(), featureLevel < SAFETY_LEVEL ? 1 : 4);
+      failOver(cluster);
+      await committed(cluster);
+      await cluster.advance(999);
+      await cluster.groups.runtime.runPeriodicTasks();
+      assert.equal(await committed(cluster), 42);
+      await cluster.advance(1);
+      await cluster.groups.runtime.runPeriodicTasks();
+      assert.equal(await committed(cluster), -1);
+    });
+  }
+
+  it('are not returned for a new topic if no coordinator saw the deletion', async () => {
+    const cluster = await started();
+    cluster.featureLevel = SAFETY_LEVEL;
+    await retain(cluster);
+    cluster.topic('t', 2);
+    cluster.restart();
+    assert.equal(await committed(cluster), -1);
+  });
+});
+
+describe('Restored offsets without a topic id', () => {
+  it('survive a failover before their topic exists, and are deleted with it', async () => {
+    const cluster = await started();
+    cluster.deleteTopic('t');
+    const offsets = [{ topic: 't', topicId: ZERO_UUID, partition: 0, offset: 42, leaderEpoch: -1, metadata: '' }];
+    assert.equal(await cluster.groups.restoreOffsets({ group: GROUP, offsets }), ErrorCode.NONE);
+    failOver(cluster);
+    await committed(cluster);
+    cluster.topic('t', 2);
+    assert.equal(await committed(cluster), 42);
+    cluster.deleteTopic('t');
+    await cluster.advance(1);
+    assert.equal(await committed(cluster), -1);
   });
 });

@@ -27,21 +27,22 @@ export interface KeyValue {
   readonly value: Buffer | null;
 }
 
-/** Only version 1 can store a retention time from the client. */
+/** Kafka's format for a retention time from the client. It has no topic id. */
 const OFFSET_VERSION_WITH_EXPIRY = 1;
 const OFFSET_VERSION = 4;
 
 /**
  * Encodes a record for `__consumer_offsets` in Kafka's format. Key and value are views of the writer's memory; reusing
- * a writer avoids an allocation for each record.
+ * a writer avoids an allocation for each record. `tagsExpiry` stores a client's retention time in a tagged field of
+ * our own, beside the topic id; release 0.4.0 would ignore it.
  */
-export function encodeRecord(record: GroupRecord, writer: Writer = smallWriter()): KeyValue {
+export function encodeRecord(record: GroupRecord, writer: Writer = smallWriter(), tagsExpiry = false): KeyValue {
   const { groupId } = record;
   switch (record.kind) {
     case 'offset-commit':
       return {
         key: encodeKey(writer, offsetCodec, { group: groupId, topic: record.topic, partition: record.partition }),
-        value: record.value && encodeOffset(writer, record.value),
+        value: record.value && encodeOffset(writer, record.value, tagsExpiry),
       };
     case 'group-metadata':
       return {
@@ -137,22 +138,20 @@ export function decodeRecord(key: Buffer, value: Buffer | null): GroupRecord | u
   }
 }
 
-function encodeOffset(writer: Writer, value: CommittedOffset): Buffer {
-  const { offset, leaderEpoch, metadata } = value;
-  const commitTimestamp = value.commitTimestampMs;
-  if (value.expireTimestampMs !== -1) {
-    return encodeValue(
-      writer,
-      offsetCodec,
-      { offset, metadata, commitTimestamp, expireTimestamp: value.expireTimestampMs },
-      OFFSET_VERSION_WITH_EXPIRY,
-    );
-  }
+function encodeOffset(writer: Writer, value: CommittedOffset, tagsExpiry: boolean): Buffer {
+  const {
+    offset,
+    leaderEpoch,
+    metadata,
+    topicId,
+    commitTimestampMs: commitTimestamp,
+    expireTimestampMs: expiry,
+  } = value;
   return encodeValue(
     writer,
     offsetCodec,
-    { offset, leaderEpoch, metadata, commitTimestamp, topicId: value.topicId },
-    OFFSET_VERSION,
+    { offset, leaderEpoch, metadata, commitTimestamp, topicId, expireTimestamp: expiry, taggedExpireTimestamp: expiry },
+    expiry === -1 || tagsExpiry ? OFFSET_VERSION : OFFSET_VERSION_WITH_EXPIRY,
   );
 }
 
@@ -163,7 +162,7 @@ function decodeOffset(bytes: Buffer): CommittedOffset {
     leaderEpoch: value.leaderEpoch,
     metadata: value.metadata,
     commitTimestampMs: value.commitTimestamp,
-    expireTimestampMs: value.expireTimestamp,
+    expireTimestampMs: value.expireTimestamp === -1 ? value.taggedExpireTimestamp : value.expireTimestamp,
     topicId: value.topicId ?? ZERO_UUID,
   };
 }

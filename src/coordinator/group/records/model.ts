@@ -13,7 +13,7 @@ export interface CommittedOffset {
   readonly commitTimestampMs: TimestampMs;
   /** Expiration time from the retention that an old client requested; -1: the broker's setting applies. */
   readonly expireTimestampMs: TimestampMs;
-  /** The topic's id at the time of the commit; the zero uuid in records from before topic ids existed. */
+  /** The topic's id at the time of the commit; the zero uuid if the version of the record has none. */
   readonly topicId: Uuid;
 }
 

@@ -42,6 +42,8 @@ export interface OffsetCommitValue {
   readonly expireTimestamp: number;
   /** Version 4. */
   readonly topicId: string;
+  /** Version 4. */
+  readonly taggedExpireTimestamp: number;
 }
 
 export interface OffsetCommitValueInput {
@@ -51,6 +53,7 @@ export interface OffsetCommitValueInput {
   readonly commitTimestamp: number | bigint;
   readonly expireTimestamp?: number | bigint | undefined;
   readonly topicId?: string | undefined;
+  readonly taggedExpireTimestamp?: number | bigint | undefined;
 }
 
 export function readOffsetCommitValue(reader: Reader, version: number): OffsetCommitValue {
@@ -61,6 +64,7 @@ export function readOffsetCommitValue(reader: Reader, version: number): OffsetCo
   const commitTimestamp = reader.int64();
   const expireTimestamp = version === 1 ? reader.int64() : -1;
   let topicId: string = ZERO_UUID;
+  let taggedExpireTimestamp: number = -1;
   if (flexible) {
     for (let tags = reader.tagCount(); tags > 0; tags--) {
       const tag = reader.uvarint();
@@ -70,13 +74,17 @@ export function readOffsetCommitValue(reader: Reader, version: number): OffsetCo
           topicId = reader.uuid();
           break;
         }
+        case 10000: {
+          taggedExpireTimestamp = reader.int64();
+          break;
+        }
         default:
           reader.skipTo(end);
       }
       reader.expectTagEnd(end);
     }
   }
-  return { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId };
+  return { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId, taggedExpireTimestamp };
 }
 
 export function writeOffsetCommitValue(writer: Writer, value: OffsetCommitValueInput, version: number): void {
@@ -93,10 +101,16 @@ export function writeOffsetCommitValue(writer: Writer, value: OffsetCommitValueI
   }
   if (flexible) {
     const topicIdSet = value.topicId !== undefined && value.topicId !== ZERO_UUID;
-    writer.uvarint(topicIdSet ? 1 : 0);
+    const taggedExpireTimestampSet = value.taggedExpireTimestamp !== undefined && Number(value.taggedExpireTimestamp) !== -1;
+    writer.uvarint((topicIdSet ? 1 : 0) + (taggedExpireTimestampSet ? 1 : 0));
     if (topicIdSet) {
       const mark = writer.beginTag(0);
       writer.uuid(value.topicId ?? ZERO_UUID);
+      writer.endTag(mark);
+    }
+    if (taggedExpireTimestampSet) {
+      const mark = writer.beginTag(10000);
+      writer.int64(value.taggedExpireTimestamp ?? -1);
       writer.endTag(mark);
     }
   }

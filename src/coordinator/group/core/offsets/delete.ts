@@ -1,4 +1,5 @@
 import { type Uuid, ZERO_UUID } from '../../../../base/index.ts';
+import type { DeletedTopic } from '../../../runtime/index.ts';
 import type { GroupRecord } from '../../records/model.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { Group } from '../group.ts';
@@ -53,16 +54,13 @@ export function deleteOffsets(
  * Deletes the offsets of deleted topics for all groups; yields after each group. Offsets of a new topic with the same
  * name are kept: this node may learn of the deletion only after groups have committed offsets for the new topic.
  */
-export function* deleteOffsetsOfTopics(
-  core: GroupCore,
-  gone: Iterable<{ readonly name: string; readonly id: Uuid }>,
-): Generator<void> {
+export function* deleteOffsetsOfTopics(core: GroupCore, gone: Iterable<DeletedTopic>): Generator<void> {
   const idsByName = new Map<string, Set<Uuid>>();
-  for (const { name, id } of gone) {
-    const ids = idsByName.get(name);
-    // Offsets from before topic ids existed have the zero id.
-    if (ids === undefined) idsByName.set(name, new Set([id, ZERO_UUID]));
-    else ids.add(id);
+  for (const { name, id, isRepeated } of gone) {
+    const ids = idsByName.get(name) ?? new Set();
+    idsByName.set(name, ids.add(id));
+    // Later on, an offset without a topic id may be that of a new topic, or of one that is about to be restored.
+    if (isRepeated !== true) ids.add(ZERO_UUID);
   }
   for (const groupId of groupsWithOffsets(core)) {
     const records: GroupRecord[] = [];
