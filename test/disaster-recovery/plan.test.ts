@@ -96,6 +96,7 @@ test('a restored partition has what was stored, and continues behind everything 
       [10_009, 35],
     ],
     beginAt: 35,
+    maxTimestamp: 1_800_000_034_000,
   });
   assert.deepEqual([orders.lastKnownEnd, orders.continueAt, orders.log!.isRefilled], [60, 1_000_000_060, true]);
   assert.match(orders.problem, /last records/);

@@ -73,6 +73,7 @@ export function firstHead(plan: LogPlan, manifestKey: string, leaderEpoch: Leade
     startOffset,
     endOffset,
     sizeBytes: kept.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0),
+    maxTimestamp: kept.reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp), -1),
     manifest: manifestKey,
     epochs: withEpoch(keptEpochs(plan), lastEpoch, endOffset),
     beginAt: endOffset,
