@@ -431,15 +431,6 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   /**
-   * Keeps the log start from falling, because compaction removes the tombstones for records before it. Does nothing while
-   * a head awaits its commit, as after a restart: that head may be why the node has removed them. Errors: LogError.
-   */
-  async makeStartFinal(): Promise<void> {
-    if (!this.startMayFall || this.entryLog.state.remote.hasPendingHead) return;
-    await this.#raiseStart(this.stored.logStartOffset, this.deletedOffset, true);
-  }
-
-  /**
    * Makes the committed log start that of the segments. Its frame tells replay that the entry was committed, and
    * follows everything before that entry. Errors: LogError.
    */

@@ -62,3 +62,13 @@ test('a snapshot after an interrupted first compaction replaces the records that
   await receive(follower.log, await send(await log.exportSnapshot()));
   assert.equal(follower.log.localStartOffset, 0);
 });
+
+test('a snapshot of a compacted log is kept whole by a replica that has lost the head for its removed copies', async (t) => {
+  const follower = await replica(t, 'a', TIERED);
+  await follower.log.expireBefore(1);
+  follower.log.entryLog.state.remote.load(undefined);
+  const { manager, log } = await replica(t, 'aabc', COMPACTED);
+  await manager.runPeriodicTasks();
+  await receive(follower.log, await send(await log.exportSnapshot()));
+  assert.equal(follower.log.localStartOffset, 0);
+});

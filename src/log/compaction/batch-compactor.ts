@@ -24,7 +24,7 @@ export interface CompactionRules {
    */
   isAborted(producerId: ProducerId, offset: Offset): boolean;
   /**
-   * The log begins with records that the pass cannot remove, because only an object store has them. Any tombstone may
+   * The log begins, or may come to begin, with records that only an object store has. Any tombstone may
    * delete one of them, and any marker may end their transaction, so all of these stay.
    */
   readonly beginsInStore: boolean;

@@ -146,15 +146,14 @@ export class Compactor {
 
   /** Errors: DiskError, LogError. */
   async #rewriteLog(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
-    await log.makeStartFinal();
-    if (log.startMayFall) return;
     const nowMs = this.#options.writer.nowMs();
     const { segments } = log;
     const plan = planOf(log, nowMs, covered);
     if (plan.segments.length === 0) return;
     segments.forgetCleanedTransactions();
     const { latest, endOffset } = await this.#mapKeys(log, plan);
-    const { beginsInStore } = log;
+    const mayBeginInStore = (): boolean => log.beginsInStore || log.startMayFall;
+    const beginsInStore = mayBeginInStore();
     const compactor = new BatchCompactor({
       latestOffsetOf: (bytes, from, to) => latest.get(bytes, from, to),
       endOffset,
@@ -166,8 +165,7 @@ export class Compactor {
     });
     // After a change of the policy, segments can leave the node during the pass.
     const isAllowed = (): boolean =>
-      !log.owner.isPinned &&
-      (beginsInStore || (segments.settings.cleanupCompact && !log.beginsInStore && !log.startMayFall));
+      !log.owner.isPinned && (beginsInStore || (segments.settings.cleanupCompact && !mayBeginInStore()));
     let read = plan.segments.filter((segment) => segment.baseOffset < endOffset);
     for (const group of groupBySize(read, segments.settings.segmentBytesMax)) {
       this.#throwIfStopped();

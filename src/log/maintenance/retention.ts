@@ -106,8 +106,6 @@ export class Retention {
     // A committed head has deleted these records, whatever the settings are now.
     const expiredTo = startWithoutExpired(log);
     if (expiredTo > log.localStartOffset) await log.expireBefore(expiredTo);
-    // Compacted without that: by release 0.4, or before the node had a store.
-    if (log.compactedTo > 0) await log.makeStartFinal();
     const wanted = decideStart(log, basis, space.isShort).start;
     if (reliesOnStore(log, wanted) && (await log.stored.areMissing(wanted))) {
       const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';

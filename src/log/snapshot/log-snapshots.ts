@@ -12,7 +12,6 @@ import type { SegmentOwner } from '../segment-owner.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
-import type { StoredRecords } from '../stored-records.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { CopiedSegment } from './copied-segment.ts';
 import { KeptFiles } from './kept-files.ts';
@@ -37,7 +36,6 @@ export interface SnapshottedLog {
   readonly segments: SegmentSet;
   readonly owner: SegmentOwner;
   readonly access: SegmentAccess;
-  readonly stored: StoredRecords;
   facts(): LogFacts;
 }
 
@@ -274,17 +272,14 @@ export class LogSnapshots {
     received: readonly Segment[],
     hardState: HardState | undefined,
   ): Promise<void> {
-    const { entryLog, segments, stored } = this.#log;
+    const { entryLog, segments } = this.#log;
     entryLog.throwIfFailed();
     entryLog.isBeingReplaced = true;
     // The store may have values before the sender's start whose tombstones the segments lack.
     const sharesStart = this.#context.openRemote !== undefined && manifest.cleanOffset > 0;
     const own = {
       hardState: hardState ?? entryLog.hardState,
-      logStartOffset: Math.min(
-        segments.startOffset,
-        isNeededWhole(manifest) ? stored.logStartOffset : Number.POSITIVE_INFINITY,
-      ),
+      logStartOffset: isNeededWhole(manifest) ? segments.deletedOffset : segments.startOffset,
       deletedOffset: sharesStart ? Math.min(manifest.deletedOffset ?? 0, manifest.logStartOffset) : 0,
       installCount: number,
     };

@@ -27,11 +27,6 @@ export class RemoteRecord {
     return this.#committed?.head;
   }
 
-  /** Whether the log has a newer head that is not known to be committed. */
-  get hasPendingHead(): boolean {
-    return this.#pending.length > 0 && this.#pending.at(-1)!.head !== this.head;
-  }
-
   /** The offset at which this log begins, if it continues another one; else 0. */
   get beginAt(): Offset {
     return this.#committed?.beginAt ?? 0;

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../sim/random.ts';
-import { encodeRemoteHead } from '../../../src/log/index.ts';
-import { EntryKind } from '../../../src/raft/index.ts';
 import { Replicas, type View, valueIn, type Written } from './replicas.ts';
 
 /**
@@ -239,28 +237,10 @@ for (const [reason, raiseStart] of Object.entries(OWN_STARTS)) {
     const views = [await replicas.view(0), await replicas.view(1), await replicas.view(2)];
     assert.deepEqual(
       views.map((view) => [view.startOffset, valueIn(view, 'alice')]),
-      [0, start, start].map((startOffset) => [startOffset, null]),
+      views.map(() => [0, null]),
     );
   });
 }
-
-test('compaction does not make a start final that a head in the log will lower', async () => {
-  await using replicas = await Replicas.open({ 'remote.storage.enable': false, 'retention.bytes': 1_000 });
-  await fill(replicas, 12);
-  await replicas.log.closeSegment();
-  await replicas.maintain();
-  const { log } = replicas;
-  assert.ok(log.logStartOffset > 0);
-  const data = encodeRemoteHead({ startOffset: 0, endOffset: 12, sizeBytes: 1, manifest: 'm', epochs: [] });
-  log.append([{ index: log.lastIndex + 1, term: 1, kind: EntryKind.Remote, data }]);
-  log.setProgressListener({ onWritten() {}, onDurable() {}, onFailed() {} });
-  await log.resume();
-  replicas.set({ 'cleanup.policy': 'compact' });
-  await replicas.maintain();
-  assert.equal(log.compactedTo, 0);
-  log.commitTo(log.lastIndex);
-  assert.equal(log.logStartOffset, 0);
-});
 
 for (const policy of ['delete', 'compact,delete', 'compact']) {
   test(`what has expired in the store leaves all nodes, also after retention is raised (${policy})`, async () => {
