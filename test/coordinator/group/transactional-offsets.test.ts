@@ -145,7 +145,7 @@ describe('Offsets of transactions', () => {
     assert.equal(writeNow(harness, 7, { ...unknown, apiVersion: 6 }), ErrorCode.GROUP_ID_NOT_FOUND);
   });
 
-  it('members of a consumer group are fenced by their epoch', () => {
+  it('members of a consumer group are fenced by their epoch, producers without membership are not', () => {
     const harness = new CoreHarness();
     const { id } = harness.topic('t', 1);
     const a = new ConsumerClient(harness, 'a');
@@ -155,7 +155,9 @@ describe('Offsets of transactions', () => {
     const stale = { ...member, generationIdOrMemberEpoch: a.memberEpoch + 1 };
     assert.equal(writeNow(harness, 7, stale), ErrorCode.ILLEGAL_GENERATION);
     assert.equal(writeNow(harness, 7, { ...stale, apiVersion: 6 }), ErrorCode.STALE_MEMBER_EPOCH);
-    assert.equal(writeNow(harness, 7), ErrorCode.UNKNOWN_MEMBER_ID);
+    for (const named of [{ memberId: 'x' }, { groupInstanceId: 'i' }, { generationIdOrMemberEpoch: a.memberEpoch }])
+      assert.equal(writeNow(harness, 7, named), ErrorCode.UNKNOWN_MEMBER_ID);
+    assert.equal(writeNow(harness, 7), ErrorCode.NONE);
   });
 
   it('an open transaction keeps its group and what it may replace from expiring', () => {

@@ -37,14 +37,13 @@ export function commitError(group: ClassicGroup, caller: Committer): number {
 
 /**
  * Checks whether a producer may commit offsets in a transaction. The consumer's member id and generation fence it
- * (KIP-447); older producers do not send them.
+ * (KIP-447).
  */
 export function transactionalCommitError(
   group: ClassicGroup,
   { memberId, groupInstanceId, generationIdOrMemberEpoch: generationId }: Committer,
 ): number {
-  const isAnonymous = memberId === '' && groupInstanceId === null;
-  if (generationId < 0 && (isAnonymous || group.state === 'Empty')) return ErrorCode.NONE;
+  if (generationId < 0 && group.state === 'Empty') return ErrorCode.NONE;
   const errorCode = memberError(group, memberId, groupInstanceId);
   if (errorCode !== ErrorCode.NONE) return errorCode;
   return generationId === group.generationId ? ErrorCode.NONE : ErrorCode.ILLEGAL_GENERATION;

@@ -3,7 +3,6 @@ import { transactionalCommitError as classicCommitError } from '../classic/valid
 import { commitError as consumerCommitError, MEMBER_EPOCH_VERSION } from '../consumer/validate.ts';
 import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
-import { transactionalStreamsCommitError } from '../streams/validate.ts';
 import { allWith, type CommitCommand, type CommitResult, checkPartitions } from './commit.ts';
 
 /** From this version of TxnOffsetCommit on, producers know the errors of consumer groups (KIP-1319). */
@@ -39,8 +38,10 @@ function admit(core: GroupCore, command: CommitCommand): number {
   const group = core.groups.get(command.groupId);
   if (group === undefined) return command.generationIdOrMemberEpoch < 0 ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND;
   if (group.kind === 'share') return ErrorCode.GROUP_ID_NOT_FOUND;
+  // Producers from before KIP-447, and those that know only the group id, name no member by which to fence them.
+  const isAnonymous = command.memberId === '' && command.groupInstanceId === null;
+  if (isAnonymous && command.generationIdOrMemberEpoch < 0) return ErrorCode.NONE;
   if (group.kind === 'classic') return classicCommitError(group, command);
-  if (group.kind === 'streams') return transactionalStreamsCommitError(group, command);
   return consumerCommitError(group, { ...command, apiVersion: MEMBER_EPOCH_VERSION });
 }
 

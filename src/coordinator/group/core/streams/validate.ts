@@ -1,8 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ByRole, StreamsTopology, TaskIds } from '../../records/streams-model.ts';
 import { JOIN_EPOCH, owns } from '../consumer/member.ts';
-import { commitError, MEMBER_EPOCH_VERSION } from '../consumer/validate.ts';
-import { ErrorCode } from '../error-code.ts';
 import type { ConfiguredTopology } from './derived-types.ts';
 import type { StreamsGroup } from './group.ts';
 import type { StreamsMember } from './member.ts';
@@ -61,15 +59,6 @@ export function compareTopology(
   const isAlone = group.members.size === 0 || (group.members.size === 1 && group.members.has(memberId));
   if (isAlone || topology.epoch > present.epoch) return 'replacement';
   return topology.epoch < present.epoch ? 'stale' : 'conflict';
-}
-
-/** Like {@link commitError}, for a transaction. Only a producer that names a member is compared with it. */
-export function transactionalStreamsCommitError(
-  group: StreamsGroup,
-  caller: { readonly memberId: string; readonly generationIdOrMemberEpoch: number },
-): number {
-  if (caller.memberId === '' && caller.generationIdOrMemberEpoch < 0) return ErrorCode.NONE;
-  return commitError(group, { ...caller, apiVersion: MEMBER_EPOCH_VERSION });
 }
 
 /** A commit with a previous epoch is valid for a partition whose task the member has had since then. */
