@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { writeAssignment } from '../../../src/coordinator/group/core/embedded-protocol.ts';
-import { describeConsumerGroup } from '../../../src/coordinator/group/core/index.ts';
+import { commitOffsets, describeConsumerGroup, expireOffsets } from '../../../src/coordinator/group/core/index.ts';
 import type { PartitionsByTopic } from '../../../src/coordinator/group/records/assignment.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
 import { ClassicClient, formGroup, GROUP, leaveGroup } from '../support/classic-client.ts';
@@ -33,6 +33,33 @@ describe('Conversion of an empty group', () => {
     assert.equal(replayed.state, 'Stable');
     assert.equal(replayed.members.size, 1);
   });
+
+  for (const hasFailover of [false, true]) {
+    it(`offsets keep their retention time if ${hasFailover ? 'a failover ends' : 'a client gives up'} the join`, () => {
+      const harness = new CoreHarness();
+      harness.settings.offsetsRetentionMs = 5_000;
+      harness.settings.initialRebalanceDelayMs = 3_000;
+      const { id } = harness.topic('t', 1);
+      const a = new ConsumerClient(harness, 'a');
+      a.heartbeat();
+      const sender = { memberId: 'a', groupInstanceId: null, generationIdOrMemberEpoch: a.memberEpoch, apiVersion: 9 };
+      const partitions = [{ partition: 0, offset: 42, leaderEpoch: -1, metadata: '' }];
+      const topics = [{ topic: 't', topicId: id, partitions }];
+      commitOffsets(harness.core, { ...sender, groupId: GROUP, retentionTimeMs: -1, topics }, () => {});
+      harness.advance(6_000);
+      a.send({ memberEpoch: -1 });
+      if (hasFailover) {
+        new ClassicClient(harness).enter();
+        harness.restart();
+      } else new ClassicClient(harness).join();
+      const offsetAfter = (ms: number) => {
+        harness.advance(ms);
+        Array.from(expireOffsets(harness.core));
+        return harness.core.offsets.get(GROUP, 't', 0)?.offset;
+      };
+      assert.deepEqual([offsetAfter(4_000), offsetAfter(1_000)], [42, undefined]);
+    });
+  }
 });
 
 /** Lets all clients take one step per round, with a little time between the rounds. */

@@ -3,6 +3,7 @@ import type { ClassicGroupSnapshot, GroupRecord } from '../records/model.ts';
 import { ClassicGroup } from './classic/group.ts';
 import type { ConsumerGroup } from './consumer/group.ts';
 import { applyConsumerRecord } from './consumer/replay.ts';
+import { CONSUMER_PROTOCOL_TYPE } from './embedded-protocol.ts';
 import type { Environment } from './environment.ts';
 import { ErrorCode } from './error-code.ts';
 import type { Group } from './group.ts';
@@ -43,10 +44,14 @@ export class GroupCore {
     if (existing?.kind === 'classic') return existing;
     if (existing?.kind === 'share') return undefined;
     if (existing?.isDeletable === false) return undefined;
-    if (existing !== undefined) this.persist(existing.tombstones(), () => {});
     const group = new ClassicGroup(groupId, this.env.wallMs());
-    this.groups.set(groupId, group);
-    return group;
+    if (existing === undefined) this.groups.set(groupId, group);
+    else {
+      // The join may never complete. Without a stored protocol type, retention would then count from each commit.
+      const value = { ...group.snapshot(this.env.wallMs()), protocolType: CONSUMER_PROTOCOL_TYPE };
+      this.persist([...existing.tombstones(), { kind: 'group-metadata', groupId, value }], () => {});
+    }
+    return this.classicGroup(groupId);
   }
 
   consumerGroup(groupId: string): ConsumerGroup | undefined {
