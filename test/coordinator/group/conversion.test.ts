@@ -237,6 +237,21 @@ describe('Conversion during the first rebalance of a classic group', () => {
 });
 
 describe('A failover after the conversion to a classic group', () => {
+  it('leaves only real members for the next conversions', () => {
+    const harness = new CoreHarness();
+    harness.topic('t', 4);
+    const classic = new CooperativeClient(harness);
+    const [first, second] = [new ConsumerClient(harness, 'first'), new ConsumerClient(harness, 'second')];
+    run(harness, [classic], [first]);
+    first.send({ memberEpoch: -1 });
+    harness.restart();
+    second.heartbeat();
+    assert.deepEqual([...harness.core.consumerGroup(GROUP)!.members.keys()], [classic.client.memberId, 'second']);
+    second.send({ memberEpoch: -1 });
+    run(harness, [classic]);
+    assert.deepEqual(classic.owned, [0, 1, 2, 3]);
+  });
+
   it('does not lose the rebalance that assigns the partitions of the member that left', () => {
     const harness = new CoreHarness();
     harness.topic('t', 6);

@@ -3,6 +3,7 @@ import { extendSession, prepareRebalance } from './classic/rebalance.ts';
 import { fence } from './consumer/leave.ts';
 import { extendSession as extendConsumerSession, watchRevocation } from './consumer/timers.ts';
 import type { GroupCore } from './group-core.ts';
+import { DEPARTED } from './migration/downgrade.ts';
 import { extendShareSession } from './share/leave.ts';
 import { fenceStreamsMember } from './streams/leave.ts';
 import { extendStreamsSession, watchTaskRevocation } from './streams/timers.ts';
@@ -37,8 +38,10 @@ export function* startSessions(core: GroupCore): Generator<void> {
       }
       continue;
     }
+    const isDowngraded = group.members.has(DEPARTED.memberId);
+    group.remove(DEPARTED.memberId);
     for (const member of group.members.values()) extendSession(core, group, member);
-    if (group.members.size > core.env.settings.classicSizeMax) prepareRebalance(core, group);
+    if (isDowngraded || group.members.size > core.env.settings.classicSizeMax) prepareRebalance(core, group);
   }
 }
 

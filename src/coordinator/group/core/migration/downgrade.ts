@@ -16,10 +16,15 @@ import {
 import type { GroupCore } from '../group-core.ts';
 
 /**
- * A record of a classic group is loaded as a stable group. This member in it never sends a heartbeat, so that the next
- * coordinator starts the rebalance again. Real member ids end with a UUID.
+ * A record of a classic group is loaded as a stable group. The next coordinator removes this member from it, and so
+ * starts the rebalance again; on release 0.4.0, the end of its session does that. Real member ids end with a UUID.
  */
-const DEPARTED = { memberId: 'departed', groupInstanceId: null, sessionTimeoutMs: 1, assignment: NO_BYTES } as const;
+export const DEPARTED = {
+  memberId: 'departed',
+  groupInstanceId: null,
+  sessionTimeoutMs: 1,
+  assignment: NO_BYTES,
+} as const;
 
 /**
  * Converts a consumer group to a classic group when its last member of the consumer protocol has left and only classic
