@@ -266,3 +266,19 @@ test('large originals are read and sent in several rounds, in the order of their
     assert.equal(Number([...visibleRecords(fetched)].flat()[0]!.value), 19 - at);
   }
 });
+
+test('an original above the high watermark of a new leader is not lost', async (t) => {
+  const id = await create('elected');
+  await create('elected.dead');
+  await send('elected', 'job');
+  await send('elected.dead', null, letterOf('elected', 0, id));
+  const { read } = Fetcher.prototype;
+  let staleCount = 2;
+  t.mock.method(Fetcher.prototype, 'read', async function (this: Fetcher, ...request: Parameters<typeof read>) {
+    const fetched = await read.apply(this, request);
+    if (fetched.topicId !== id || staleCount-- <= 0) return fetched;
+    return { ...fetched, bytes: Buffer.alloc(0), nextOffset: 0, highWatermark: 0, lastStableOffset: 0 };
+  });
+  assert.deepEqual(await redrive('elected.dead'), [{ origin: 'elected', sent: 1, lost: 0 }]);
+  assert.ok(staleCount < 0);
+});

@@ -199,7 +199,7 @@ class Redrive {
       // Only share groups write letters without the complete record.
       const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
       if (await exists(this.#client, origin))
-        originals.set(key, await recordsAt(this.#fetcher, origin, offsets, budget));
+        originals.set(key, await recordsAt(this.#client, this.#fetcher, origin, offsets, budget));
       if (budget.bytes < 0) break;
     }
     return originals;
@@ -317,6 +317,7 @@ function copyIn(letter: DeadLetter): Content | undefined {
 
 /** Reads the records at these offsets that still exist. Throws KafkaError for a record in an open transaction. */
 async function recordsAt(
+  client: KafkaClient,
   fetcher: Fetcher,
   origin: TopicPartition,
   offsets: ReadonlySet<number>,
@@ -326,7 +327,7 @@ async function recordsAt(
   let next = 0;
   for (const offset of [...offsets].sort((a, b) => a - b)) {
     if (offset < next) continue;
-    const fetched = await readIfPresent(fetcher, { ...origin, offset }, FETCH_BYTES);
+    const fetched = await readOriginals(client, fetcher, { ...origin, offset });
     if (fetched === undefined) break;
     if (offset >= fetched.lastStableOffset && offset < fetched.highWatermark)
       throw new ExplainedError(
@@ -346,6 +347,27 @@ async function recordsAt(
     next = fetched.nextOffset;
   }
   return found;
+}
+
+/**
+ * Undefined for an offset at or beyond the end of the log. A fetch cannot tell that: the high watermark of a new leader
+ * or of a follower may be too low. ListOffsets is refused until the leader knows the end.
+ */
+async function readOriginals(
+  client: KafkaClient,
+  fetcher: Fetcher,
+  position: ReadPosition,
+): Promise<Fetched | undefined> {
+  const { topic, partition, offset } = position;
+  const fetched = await readIfPresent(fetcher, position, FETCH_BYTES);
+  if (fetched === undefined || offset < fetched.highWatermark) return fetched;
+  if (offset >= (await findOffsets(client, topic, [partition], LATEST, true)).get(partition)!.offset) return undefined;
+  return client.retry(async () => {
+    const again = await readIfPresent(fetcher, position, FETCH_BYTES);
+    if (again === undefined || offset < again.highWatermark) return again;
+    const message = `offset ${offset} cannot be read yet: try again`;
+    throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, message, `${topic}-${partition}`);
+  });
 }
 
 function sizeOf({ key, value, headers }: Content): number {
