@@ -272,14 +272,16 @@ export class SharePartition {
   }
 
   #sendDeadLetters(): void {
-    if (this.#sendingLetters !== undefined || this.#deliveries?.deadLetters() === undefined) return;
+    if (this.#sendingLetters !== undefined || this.#deliveries?.deadLetters(this.#writer.inFlight) === undefined)
+      return;
     this.#sendingLetters = this.#sendAll(this.#deliveries);
   }
 
   async #sendAll(deliveries: Deliveries): Promise<void> {
     const { deadLetters } = this.#context;
     const isClosed = (): boolean => this.end !== undefined;
-    for (let letters = deliveries.deadLetters(); letters !== undefined; letters = deliveries.deadLetters()) {
+    const next = () => deliveries.deadLetters(this.#writer.inFlight);
+    for (let letters = next(); letters !== undefined; letters = next()) {
       await deadLetters.send(this.key.groupId, this.partition, letters, isClosed);
       if (isClosed()) break;
       deliveries.finishDeadLetters(letters);

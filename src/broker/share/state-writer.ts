@@ -42,10 +42,16 @@ export class StateWriter {
   readonly #options: WriterOptions;
   #waiting: ((outcome: StoreOutcome) => void)[] = [];
   #isWriting = false;
+  #inFlight: StateChange | undefined;
   #end: StoreOutcome | undefined;
 
   constructor(options: WriterOptions) {
     this.#options = options;
+  }
+
+  /** The change that was taken, and that the coordinator has not accepted. */
+  get inFlight(): StateChange | undefined {
+    return this.#inFlight;
   }
 
   /** Begins to store what has changed. */
@@ -79,6 +85,7 @@ export class StateWriter {
         settle(waiting, STORED);
         return;
       }
+      this.#inFlight = change;
       const outcome = await this.#write(change, waiting);
       settle(waiting, this.#end ?? outcome);
       if (this.#end !== undefined) return;
@@ -86,6 +93,7 @@ export class StateWriter {
         this.#options.onRefused(outcome);
         return;
       }
+      this.#inFlight = undefined;
       this.#options.onStored();
     }
   }

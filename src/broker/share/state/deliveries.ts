@@ -218,12 +218,17 @@ export class Deliveries {
     this.#tidy();
   }
 
-  /** The next records for the dead-letter queue, once the coordinator knows that they were given up. */
-  deadLetters(): DeadLetters | undefined {
+  /**
+   * The next records for the dead-letter queue, once the coordinator knows that they were given up. `inFlight`: the
+   * change that was taken, but is not stored yet.
+   */
+  deadLetters(inFlight?: StateChange): DeadLetters | undefined {
     if (!this.#hasDeadLetters) return undefined;
     const waiting = this.#ranges.all.filter(({ state }) => state === RecordState.Archiving);
     this.#hasDeadLetters = waiting.length > 0;
-    const ready = waiting.find(({ isUnstored }) => !isUnstored);
+    const isInFlight = ({ first, last }: Run): boolean =>
+      inFlight?.batches.some(({ firstOffset, lastOffset }) => firstOffset <= last && first <= lastOffset) === true;
+    const ready = waiting.find((range) => !range.isUnstored && !isInFlight(range));
     return ready && { first: ready.first, last: ready.last, deliveryCount: ready.deliveryCount };
   }
 
