@@ -3,6 +3,9 @@ import { test } from 'node:test';
 import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
 import { planRestore } from '../../src/disaster-recovery/restore/restore-plan.ts';
 import { MetadataState, SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { keysOf, partitionOf, TIERED, upload } from './disasters.ts';
+import { done, startCluster } from './lab.ts';
 
 const ORDERS = 'EEEEEEEEEEEEEEEEEEEEEE';
 
@@ -31,4 +34,21 @@ test('a restored partition continues above the leader epochs that followed the l
   });
   const { leaderEpoch } = topics[0]!.partitions[0]!;
   assert.ok(leaderEpoch > committed.leaderEpoch + 1_000, `the epochs continue after ${leaderEpoch}`);
+});
+
+test('without snapshots, a restored partition continues above the term that wrote its manifest', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create orders --partitions 1 ${TIERED}`);
+  await done(lost, 'produce orders', 'old\n');
+  await upload(partitionOf(lost, 'orders'), 1);
+  await lost.stop();
+  await store.remove(await keysOf(store, /^clusters\//));
+  const key = (await keysOf(store, /\/manifests\//)).at(-1)!;
+  await store.copy(key, key.replace(/\d{10}(?=-\d{13}$)/, '0000010005'));
+
+  const cluster = await startCluster(t, store);
+  await done(cluster, 'cluster restore');
+  const { leaderEpoch } = partitionOf(cluster, 'orders').status;
+  assert.ok(leaderEpoch > 20_000, `the epochs continue at ${leaderEpoch}`);
 });

@@ -16,6 +16,7 @@ import {
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
+import { parseObjectKey } from '../../tiering/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import { type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
@@ -58,6 +59,8 @@ export interface RestorePlan {
 }
 
 const LATE = 'The last records were not copied yet.';
+/** The keys of a backup have its time in seconds in place of a term. */
+const BACKUP_TERM_MIN = 1_000_000_000;
 
 /** Description of a topic, from the metadata snapshot or, without one, from its manifests. */
 interface TopicInfo {
@@ -107,8 +110,11 @@ export function planRestore({ source, stored, schemaTopic, defaults, otherRestor
     const length = [...found.keys()].reduce((count, partition) => Math.max(count, partition + 1), topic.partitions);
     const partitions = Array.from({ length }, (_, partition) => {
       const watermark = source.watermarks.get(id, partition);
+      const term = termOf(found.get(partition));
+      const knownEpoch = Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? term);
       const last: LastKnown = {
-        leaderEpoch: Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? 0) + unknownEpochs,
+        // New manifests must sort after the stored one.
+        leaderEpoch: Math.max(knownEpoch + unknownEpochs, term),
         startOffset: watermark?.startOffset ?? 0,
         endOffset: Math.max(watermark?.highWatermark ?? -1, committed.get(`${name}/${partition}`) ?? -1),
         unknownOffsets,
@@ -131,6 +137,12 @@ export function withoutTopics({ topics, groups }: RestorePlan, names: ReadonlySe
     topics: topics.filter(({ name }) => !names.has(name)),
     groups: remaining.filter(({ offsets }) => offsets.length > 0),
   };
+}
+
+/** The term of the leader that wrote the manifest, which may be far above the epochs of its records. */
+function termOf(stored: StoredPartition | undefined): LeaderEpoch {
+  const term = parseObjectKey(stored?.manifestKey ?? '')?.term ?? 0;
+  return term < BACKUP_TERM_MIN ? term : 0;
 }
 
 function largestBytes(partitions: readonly StoredPartition[]): number {
