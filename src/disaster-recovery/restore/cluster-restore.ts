@@ -15,8 +15,9 @@ import {
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
+import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
-import { listClusters } from '../source/cluster-listing.ts';
+import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
 import { abandonedFindings } from './abandoned.ts';
@@ -35,8 +36,9 @@ import {
   markSuccessor,
   otherSuccessors,
   ownersOf,
-  readSuccession,
+  readOwnRestores,
   type Succession,
+  withSuccessors,
 } from './succession.ts';
 import { surveyClusters } from './survey.ts';
 import { deleteReplaced, topicsToReplace } from './target-check.ts';
@@ -70,7 +72,7 @@ export interface ClusterRestoreOptions {
 /** One run of `chronik cluster restore`. Idempotent: skips whatever is already restored. */
 export class ClusterRestore {
   readonly #options: ClusterRestoreOptions;
-  /** Known once the restore has checked that the lost cluster does not run. */
+  /** Not known in a dry run. */
   #isSameStore = false;
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
   /** By topic id and partition. */
@@ -84,13 +86,22 @@ export class ClusterRestore {
 
   /** Rejects with ApiError or ObjectStoreError; after the report if only some topics or groups have failed. */
   async *run(): AsyncIterable<RestoreStep> {
-    const { metadata, controller, source, store, request } = this.#options;
+    const { metadata, controller, source, store, clock, request } = this.#options;
     const ownId = metadata.clusterId;
-    const clusters = await surveyClusters(source, await listClusters(source));
+    const listed = await listClusters(source);
+    const own = source === store ? listed : await listClusters(store);
+    const attempts = request.dryRun ? new Map<Uuid, Attempt>() : await this.#unfinishedAttempts(own);
+    const clusters = await surveyClusters(source, listed);
     const cluster = chooseCluster(clusters, ownId, request.clusterId, source.description);
-    const earlier = request.dryRun ? undefined : await this.#refuseSecondTime(cluster.clusterId);
-    const owners = ownersOf(clusters, cluster.clusterId).filter((id) => id !== ownId);
-    if (!request.dryRun) yield* this.#refuseLive(owners);
+    const earlier = attempts.get(cluster.clusterId);
+    const owners = ownersOf([...listed.values(), ...own.values()], cluster.clusterId).filter((id) => id !== ownId);
+    if (!request.dryRun) {
+      const aheadMs = await clockDifference(store, source, ownId, clock);
+      this.#isSameStore = aheadMs !== undefined;
+      this.#refuseOtherSource(attempts, cluster);
+      if (!this.#isSameStore) yield* this.#refuseLive(source, withSuccessors(listed, cluster.clusterId), 0);
+      yield* this.#refuseLive(store, owners, aheadMs ?? (await clockDifference(store, store, ownId, clock)) ?? 0);
+    }
     yield this.#step('reading the copies');
     if (!request.dryRun && earlier === undefined) await this.#takeOver(cluster.clusterId, owners);
     // A restore leaves its marks in the store of the new cluster.
@@ -114,7 +125,8 @@ export class ClusterRestore {
         ...begun,
         ...Object.fromEntries(topics.map(({ id, partitions }) => [id, partitions.map(sourceOf)])),
       };
-      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses(), sources, damage });
+      const isSameStore = this.#isSameStore;
+      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses(), sources, damage, isSameStore });
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
     if (!request.dryRun) {
@@ -139,6 +151,7 @@ export class ClusterRestore {
       throw this.#incomplete();
     }
     if (request.dryRun) return yield { message: 'nothing was changed', done: 1, total: 1, report };
+    await this.#refuseReplaced();
     await this.#mark(cluster.clusterId, { state: 'done' });
     // No error, since another attempt cannot help: the step tells that something is left undone.
     const isPartial = unusable.length > 0 || report.partitions.some(({ lostAtStart }) => lostAtStart > 0);
@@ -152,9 +165,7 @@ export class ClusterRestore {
   async #takeOver(clusterId: Uuid, owners: readonly Uuid[]): Promise<void> {
     const { plan } = await this.#plan(clusterId);
     await topicsToReplace(this.#options, plan, false);
-    // The mark of the lost cluster comes last, since further attempts take it for all of them.
-    const others = this.#isSameStore ? owners.filter((id) => id !== clusterId) : [];
-    for (const id of [...others, clusterId]) await this.#mark(id, { state: 'begun' });
+    for (const id of owners) await this.#mark(id, { state: 'begun' });
   }
 
   #isUnfinished(topicId: Uuid): boolean {
@@ -241,15 +252,12 @@ export class ClusterRestore {
     );
   }
 
-  /** Refuses if one of these clusters runs: both would write to the same objects. */
-  async *#refuseLive(clusterIds: readonly Uuid[]): AsyncIterable<RestoreStep> {
-    const { metadata, source, store, clock, signal } = this.#options;
-    const ownId = metadata.clusterId;
-    const aheadMs = await clockDifference(store, source, ownId, clock);
-    this.#isSameStore = aheadMs !== undefined;
-    const storeMs = (): number => clock.wallMs() + (aheadMs ?? 0);
-    for (const id of clusterIds.filter((each) => each !== '')) {
-      const watch = watchLiveness({ store: source, clusterId: id, storeMs, clock, signal });
+  /** Refuses if another one of these clusters writes to `store`, whose clock is `aheadMs` ahead of this node's. */
+  async *#refuseLive(store: ObjectStore, clusterIds: readonly Uuid[], aheadMs: number): AsyncIterable<RestoreStep> {
+    const { metadata, clock, signal } = this.#options;
+    const storeMs = (): number => clock.wallMs() + aheadMs;
+    for (const id of clusterIds.filter((each) => each !== metadata.clusterId)) {
+      const watch = watchLiveness({ store, clusterId: id, storeMs, clock, signal });
       let next = await watch.next();
       while (next.done !== true) {
         yield this.#step(`the cluster ${id} wrote a moment ago: watching for ${next.value} s whether it still runs`);
@@ -259,7 +267,7 @@ export class ClusterRestore {
       if (!next.value) continue;
       throw new ApiError(
         ErrorCode.INVALID_REQUEST,
-        `The cluster ${id} is running and writes to ${source.description}. Stop all its nodes before it is restored here. Without stopping it, "chronik topic attach" shows its topics here, and --dry-run what could be restored.`,
+        `The cluster ${id} is running and writes to ${store.description}. Stop all its nodes before it is restored here. Without stopping it, "chronik topic attach" shows its topics here, and --dry-run what could be restored.`,
       );
     }
   }
@@ -269,15 +277,46 @@ export class ClusterRestore {
     return markSuccessor(store, clusterId, metadata.clusterId, succession);
   }
 
-  /** Refuses to repeat a completed restore, which would bring back users and topics deleted since. */
-  async #refuseSecondTime(clusterId: Uuid): Promise<(Succession & { readonly state: 'begun' }) | undefined> {
+  /** By the id of the lost cluster. Refuses after a completed restore: another would bring back what was deleted since. */
+  async #unfinishedAttempts(own: ReadonlyMap<Uuid, ListedCluster>): Promise<ReadonlyMap<Uuid, Attempt>> {
     const { store, metadata } = this.#options;
-    const succession = await readSuccession(store, clusterId, metadata.clusterId);
-    if (succession?.state !== 'done') return succession;
+    const attempts = new Map<Uuid, Attempt>();
+    for (const [clusterId, succession] of await readOwnRestores(store, own, metadata.clusterId)) {
+      if (succession.state === 'done') {
+        throw new ApiError(
+          ErrorCode.INVALID_REQUEST,
+          `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
+        );
+      }
+      attempts.set(clusterId, succession);
+    }
+    await this.#refuseReplaced();
+    return attempts;
+  }
+
+  /** What an attempt has copied to this cluster's store looks complete, and is only the start of each log. */
+  #refuseOtherSource(attempts: ReadonlyMap<Uuid, Attempt>, { clusterId, copies }: ListedCluster): void {
+    const [begunId] = attempts.keys();
+    if (begunId === undefined) return;
+    const earlier = attempts.get(clusterId);
+    // Release 0.4 does not say. The snapshots of a cluster are not copied from another store.
+    const wasSameStore = earlier?.isSameStore ?? (clusterId === '' || copies.size > 0);
+    if (earlier !== undefined && (wasSameStore || !this.#isSameStore)) return;
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
-      `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
+      `This cluster has begun to restore ${begunId || 'topics without their cluster'}. To continue, repeat the command with the same --from${begunId && ` and with --cluster=${begunId}`}. To restore something else, start the nodes with empty data folders.`,
     );
+  }
+
+  /** A cluster with a successor uploads nothing. */
+  async #refuseReplaced(): Promise<void> {
+    const { store, metadata } = this.#options;
+    for await (const { key } of store.list(successorsPrefix(metadata.clusterId))) {
+      throw new ApiError(
+        ErrorCode.INVALID_REQUEST,
+        `The restore of another cluster has replaced this one, and owns the objects: see ${key} in ${store.description}. Go on with that cluster, or start the nodes with empty data folders.`,
+      );
+    }
   }
 
   async #restoreTopic(topic: PlannedTopic): Promise<void> {

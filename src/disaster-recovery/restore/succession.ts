@@ -19,9 +19,14 @@ export interface Attempt {
   readonly sources?: Readonly<Record<Uuid, readonly LogSource[]>>;
   /** The store no longer shows it once restored topics are uploaded. Absent from release 0.4. */
   readonly damage?: readonly Damage[];
+  /** Whether the source is the store of the new cluster. Absent from release 0.4. */
+  readonly isSameStore?: boolean;
 }
 
-/** Content of a restore's marker object: the state in the first line, followed by the attempt as JSON. */
+/**
+ * Content of a restore's marker object: the state in the first line, followed by the attempt as JSON. One that is begun
+ * and has no losses only stops an earlier owner.
+ */
 export type Succession = { readonly state: 'done' } | ({ readonly state: 'begun' } & Attempt);
 
 /** Records in the store that a cluster owns the topics of a lost one, which leaves them alone if it comes back. */
@@ -32,17 +37,46 @@ export function markSuccessor(store: ObjectStore, lost: Uuid, successor: Uuid, s
   return store.put(successorKey(lost || UNKNOWN, successor), Buffer.from(`${state}\n${lines}`));
 }
 
-/** A lost cluster and all that were restored from it, directly or not. They have the same topic ids, and so objects. */
-export function ownersOf(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid): Uuid[] {
-  const owners = new Set([lost]);
-  for (const id of owners) for (const successor of clusters.get(id)?.successors ?? []) owners.add(successor);
+/** A lost cluster and all that were restored from it, directly or not. */
+export function withSuccessors(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid): Uuid[] {
+  const found = new Set([lost || UNKNOWN]);
+  for (const id of found) for (const successor of clusters.get(id)?.successors ?? []) found.add(successor);
+  return [...found];
+}
+
+/**
+ * A lost cluster and all that restores connect with it, by the marks of any store and in either direction. They have
+ * the same topic ids, and so objects.
+ */
+export function ownersOf(clusters: readonly ListedCluster[], lost: Uuid): Uuid[] {
+  const families = clusters.map(({ clusterId, successors }) => [clusterId, ...successors]);
+  const owners = new Set([lost || UNKNOWN]);
+  for (const id of owners) for (const each of families.filter((ids) => ids.includes(id)).flat()) owners.add(each);
   return [...owners];
 }
 
 /** The clusters except `ownId` that were restored from a lost one, or began to be, directly or not. */
 export function otherSuccessors(clusters: ReadonlyMap<Uuid, ListedCluster>, lost: Uuid, ownId: Uuid): Uuid[] {
-  const [_lost, ...successors] = ownersOf(clusters, lost || UNKNOWN);
+  const [_lost, ...successors] = withSuccessors(clusters, lost);
   return successors.filter((id) => id !== ownId);
+}
+
+/**
+ * The restores that `ownId` has begun or completed, by the id of the lost cluster. `clusters`: those in its `store`.
+ * Rejects with ObjectStoreError.
+ */
+export async function readOwnRestores(
+  store: ObjectStore,
+  clusters: ReadonlyMap<Uuid, ListedCluster>,
+  ownId: Uuid,
+): Promise<ReadonlyMap<Uuid, Succession>> {
+  const restores = new Map<Uuid, Succession>();
+  for (const { clusterId, successors } of clusters.values()) {
+    const mark = successors.includes(ownId) ? await readSuccession(store, clusterId, ownId) : undefined;
+    if (mark === undefined || (mark.state === 'begun' && mark.losses === undefined)) continue;
+    restores.set(clusterId === UNKNOWN ? '' : clusterId, mark);
+  }
+  return restores;
 }
 
 /** How far `successor` was restored from `lost`; undefined: not at all. Rejects with ObjectStoreError. */
