@@ -260,8 +260,9 @@ class ClusterRun {
     }
     if (this.failure === undefined) await this.companion?.finish();
     if (this.storeCheck !== undefined) await this.settleStore(this.storeCheck);
-    if (plan.tiering?.losesCluster === true && this.failure === undefined) await this.loseCluster(this.storeCheck!);
+    // A restore skips terms.
     if (this.failure === undefined) this.checkTerms();
+    if (plan.tiering?.losesCluster === true && this.failure === undefined) await this.loseCluster(this.storeCheck!);
   }
 
   private get machines(): Machine[] {
