@@ -162,10 +162,9 @@ export class LogReader {
   /** Adds the aborted transactions of this node to those that the store's objects name. */
   #withAborted(from: Offset, read: LogRead, stored: LogRead['abortedTransactions']): LogRead {
     if (stored === undefined) return read;
-    const { transactions } = this.#entryLog.state;
     const abortedTransactions = (): readonly AbortedTransaction[] => {
       const older = stored().filter(({ firstOffset }) => firstOffset < read.nextOffset);
-      return joinAborted(older, transactions.abortedIn(from, read.nextOffset));
+      return joinAborted(older, this.#localAborted(from, read.nextOffset));
     };
     return { ...read, abortedTransactions };
   }
@@ -237,9 +236,14 @@ export class LogReader {
     from: Offset,
     to: Offset,
   ): readonly AbortedTransaction[] | Promise<readonly AbortedTransaction[]> {
-    const local = this.#entryLog.state.transactions.abortedIn(from, to);
+    const local = this.#localAborted(from, to);
     if (!this.#stored.hasOlder || from >= this.#segments.startOffset) return local;
     return this.#stored.segments.abortedTransactions(from, to).then((older) => joinAborted(older, local));
+  }
+
+  /** Those that ended before the local start are the store's to name: its copy may have lost their markers. */
+  #localAborted(from: Offset, to: Offset): AbortedTransaction[] {
+    return this.#entryLog.state.transactions.abortedIn(Math.max(from, this.#segments.startOffset), to);
   }
 
   #searched(from: Offset): SearchedLog {

@@ -33,10 +33,10 @@ type SegmentFacts = Required<
 
 /**
  * Whether a node must keep all segments of a snapshot, even those that it had left to an object store: the store may
- * have values whose tombstones compaction has removed from them.
+ * have, or later get, values whose tombstones compaction has removed from them.
  */
-export function isNeededWhole({ remote, cleanOffset }: Pick<LogFacts, 'remote' | 'cleanOffset'>): boolean {
-  return remote !== undefined && cleanOffset > 0;
+export function isNeededWhole({ cleanOffset }: Pick<LogFacts, 'cleanOffset'>): boolean {
+  return cleanOffset > 0;
 }
 
 /**
@@ -328,7 +328,7 @@ export class SegmentSet {
 
   /** Replaces all segments by those of a snapshot, and with them the log start. `segments`: undefined during replay. */
   install(
-    image: Pick<LogFacts, Exclude<keyof SegmentFacts, 'cleanCount'> | 'remote'>,
+    image: Pick<LogFacts, Exclude<keyof SegmentFacts, 'cleanCount'>>,
     segments: readonly Segment[] = image.segments.map((segment) => this.#fromImage(segment)),
   ): void {
     this.#firstIndex = image.firstIndex;

@@ -242,6 +242,36 @@ for (const [reason, raiseStart] of Object.entries(OWN_STARTS)) {
   });
 }
 
+test('a replica from a snapshot names no aborted transaction whose marker has left the store', async () => {
+  await using replicas = await Replicas.open({}, 2);
+  await replicas.write('bob', 'aborted', { producerId: 7 });
+  await replicas.end(7, false);
+  await replicas.write('carol', 'committed', { producerId: 7 });
+  await replicas.end(7, true);
+  await fill(replicas);
+  await replicas.copy();
+  await replicas.sendSnapshot(1);
+  replicas.set({ 'cleanup.policy': 'compact' });
+  await compactFully(replicas, 0);
+  await replicas.copy();
+  assert.equal(valueIn(await replicas.view(1), 'carol'), 'committed');
+});
+
+test('a deleted key does not return after a snapshot that was compacted before the topic was tiered', async () => {
+  await using replicas = await Replicas.open({}, 3);
+  await replicas.write('alice', 'old');
+  await fill(replicas, 12);
+  await OWN_STARTS['it has applied retention alone']!(replicas);
+  replicas.set({ 'cleanup.policy': 'compact', 'retention.bytes': -1 });
+  await replicas.write('alice', null);
+  await compactFully(replicas, 0);
+  await replicas.sendSnapshot(1);
+  replicas.lead(2);
+  replicas.set({ 'remote.storage.enable': true });
+  await replicas.copy();
+  assert.equal(valueIn(await replicas.view(1), 'alice'), null);
+});
+
 for (const policy of ['delete', 'compact,delete', 'compact']) {
   test(`what has expired in the store leaves all nodes, also after retention is raised (${policy})`, async () => {
     await using replicas = await Replicas.open({ 'cleanup.policy': 'compact,delete' }, 2);
