@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 
 /** Distance between the ids of the event loops of a node. */
@@ -27,4 +28,12 @@ export function loopOf(member: NodeId, owner: NodeId): number {
 /** The number of different nodes. */
 export function countNodes(members: readonly EventLoop[]): number {
   return new Set(members.map(ownerOf)).size;
+}
+
+/** The groups of `holders` whose ids are of one node, as during a move between its event loops. `staying` have one each. */
+export function twinsOf(holders: readonly NodeId[], staying: readonly NodeId[]): readonly (readonly NodeId[])[] {
+  if (holders.length === staying.length) return NO_ITEMS;
+  return [...Map.groupBy(holders, (id) => id % STEP).values()].filter(
+    (twins) => twins.length > 1 && twins.filter((id) => staying.includes(id)).length <= 1,
+  );
 }

@@ -20,7 +20,7 @@ export { assignmentKey } from './change-keys.ts';
 export { ClusterError } from './cluster-error.ts';
 export { followDynamicConfigs } from './dynamic-configs.ts';
 export { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
-export { countNodes, loopId, loopOf, ownerOf } from './event-loops.ts';
+export { countNodes, loopId, loopOf, ownerOf, twinsOf } from './event-loops.ts';
 export { decodeEvent, encodeEvent, type LeaderTuple, type MetadataEvent, type NewMember } from './events.ts';
 export {
   LINKS_LEVEL,

@@ -214,8 +214,17 @@ export class ReplicaManager implements PartitionDirectory {
     const key = `${id.topicId}-${id.partition}`;
     let opening = this.#opening.get(key);
     if (opening === undefined) {
-      const { replicationFactor = replicas.length, standIns = NO_ITEMS, holders, replicaIds, epoch } = details;
-      const target = { voters: replicas, learners: NO_ITEMS, replicationFactor, standIns, holders, replicaIds, epoch };
+      const { replicationFactor = replicas.length, standIns = NO_ITEMS, holders, twins, replicaIds, epoch } = details;
+      const target = {
+        voters: replicas,
+        learners: NO_ITEMS,
+        replicationFactor,
+        standIns,
+        holders,
+        twins,
+        replicaIds,
+        epoch,
+      };
       opening = this.#opener
         .open(id, settings, target, initialVoters, details)
         .finally(() => this.#opening.delete(key));

@@ -46,7 +46,7 @@ export interface ReplicaOpenerOptions {
 }
 
 /** What the metadata knows of a partition besides its replicas. */
-export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'holders' | 'replicaIds' | 'epoch'> {
+export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'holders' | 'twins' | 'replicaIds' | 'epoch'> {
   /** Larger than the number of replicas while one that lost its data is left out. */
   readonly replicationFactor?: number;
   /** What an object store has of the partition before a new log begins; see RemoteHead.beginAt. */

@@ -7,6 +7,7 @@ import {
   replicationFactorOf,
   sameOrder,
   standInsOf,
+  twinsOf,
   wantedMembers,
 } from '../../metadata/index.ts';
 import type { MembershipTarget, Partition } from '../../replication/index.ts';
@@ -35,7 +36,8 @@ export function targetOf(assignment: Assignment): MembershipTarget | undefined {
   const { holders, replicaIds, epoch } = assignment;
   const replicationFactor = replicationFactorOf(assignment);
   const standIns = standInsOf(assignment);
-  return { voters, learners: NO_ITEMS, replicationFactor, standIns, holders, replicaIds, epoch };
+  const twins = twinsOf(holders, assignment.target ?? assignment.replicas);
+  return { voters, learners: NO_ITEMS, replicationFactor, standIns, holders, twins, replicaIds, epoch };
 }
 
 /** What the metadata said when a replica was opened. */

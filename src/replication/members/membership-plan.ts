@@ -28,6 +28,8 @@ export interface MembershipTarget {
   readonly standIns?: readonly NodeId[];
   /** All nodes that may be in the group, including those that are to leave. */
   readonly holders?: readonly NodeId[] | undefined;
+  /** Holders on one machine. Each group counts once for min.insync.replicas. */
+  readonly twins?: readonly (readonly NodeId[])[] | undefined;
   /** The replica that is meant on each node. */
   readonly replicaIds?: ReplicaIds | undefined;
   /** Rises with each change of the target. The membership records it, so that no leader returns to an older target. */
