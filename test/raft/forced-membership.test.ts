@@ -40,10 +40,10 @@ test('valid changes lead from any membership to the survivor as the only member'
   }
 });
 
-test('replicas whose logs end before a forced change elect no leader', () => {
+test('replicas whose logs end before a forced change elect no leader, even if it has missed some terms', () => {
   const cluster = new Cluster(3);
   for (const member of cluster.members) {
-    member.storage.hardState = { term: FORCED_TERM_STEP, vote: 0, commit: 0 };
+    member.storage.hardState = { term: FORCED_TERM_STEP - 10, vote: 0, commit: 0 };
     member.restart();
   }
   cluster.tick(50);
