@@ -178,3 +178,21 @@ it('a recovery takes older metadata if the newest has damaged events that no oth
     return false;
   });
 });
+
+it('a recovery uses no offset twice if the metadata that it keeps is from before a move', async () => {
+  await nodes.createTopic('t', [1]);
+  await nodes.restart(4, { ...THREE, members: [1, 2, 3, 4] });
+  await nodes.sleep(2_000);
+  await nodes.nodes.get(2)!.kill();
+  await nodes.sleep(2_000);
+  await nodes.createTopic('unknown', [1]);
+  await nodes.controller().controller.reassign([{ topic: 't', partition: 0, replicas: [3, 4, 1] }]);
+  await nodes.sleep(4_000);
+  await nodes.nodes.get(1)!.kill();
+  await nodes.sleep(2_000);
+  const used = await write();
+  await killAll();
+  nodes.rot(1, '__meta-0/00000000000000000000.log', /unkn/);
+  await recover(1, 2);
+  assert.ok((await write()) > used);
+});

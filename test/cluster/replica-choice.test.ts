@@ -63,3 +63,8 @@ test('a damaged replica gives way to an intact one only if that has its committe
   assert.deepEqual(await kept({ ranges: [{ fromOffset: 0, toOffset: 1 }] }, '111|'), [1, undefined]);
   assert.deepEqual(await kept({ lacksFile: true }, '11|'), [2, undefined]);
 });
+
+test('the replica that takes the place of an offline one is checked too', async () => {
+  const kept = await replicaToKeep([replica(1, '111|', { lacksFile: true }), replica(2, '11|', DAMAGED)]);
+  assert.equal(kept!.damage, 'offset 1 cannot be read');
+});

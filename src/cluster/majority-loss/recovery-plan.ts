@@ -165,7 +165,7 @@ async function planPartition(
   // A log from before the partition was restarted empty stays given up.
   const candidates = replicasOf(survivors, id, isMarked).filter(({ log }) => log.lastTerm > formerEpoch);
   const newestEnd = newestFirst(candidates)[0]?.log.logEndOffset;
-  const kept = await replicaToKeep(candidates);
+  const kept = await replicaToKeep(candidates, survivors.filter(logOf).length === 1);
   if (kept === undefined) {
     const damaged = survivors.find((survivor) => logOf(survivor)?.failure !== undefined);
     const { nodeId } = (damaged ?? controller).record;
@@ -178,7 +178,9 @@ async function planPartition(
   const { nodeId, log } = kept.replica;
   const damage = kept.damage === undefined ? {} : { damage: `node ${nodeId}: ${kept.damage}` };
   let condition: ReplicaCondition = isr.includes(nodeId) ? 'in-sync' : 'behind';
-  if (replicas.every((replica) => intact.includes(replica))) condition = 'complete';
+  // The metadata may be from before a move.
+  const members = [...replicas, ...log.membership.voters, ...log.membership.votersOutgoing];
+  if (members.every((replica) => intact.includes(replica))) condition = 'complete';
   // An old copy of a data folder shows by its mark, or by a later leader that none of the logs has heard of.
   const isOldCopy = kept.replica.isOldCopy || candidates.every((each) => each.log.hardState.term < knownEpoch);
   if (log.logEndOffset !== newestEnd || isOldCopy) condition = 'behind';

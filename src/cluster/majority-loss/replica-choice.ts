@@ -47,17 +47,18 @@ function hasCommitted(log: PartitionLog, other: PartitionLog): boolean {
  */
 export async function replicaToKeep<Replica extends Candidate>(
   replicas: readonly Replica[],
+  isSole = replicas.length === 1,
 ): Promise<{ readonly replica: Replica; readonly damage?: string } | undefined> {
   const [newest, ...older] = newestFirst(replicas);
   if (newest === undefined) return undefined;
   // The recovery reads the logs of the coordinators, and must know whether they lack records.
-  if (older.length === 0 && !coordinatorTopics.has(newest.log.id.topic)) return { replica: newest };
+  if (isSole && !coordinatorTopics.has(newest.log.id.topic)) return { replica: newest };
   await repairFrom(
     newest.log,
     older.filter((other) => hasCommitted(newest.log, other.log)),
   ).catch(unlessDamaged);
   // The check takes a log offline if it cannot be continued.
-  if (newest.log.failure !== undefined) return await replicaToKeep(older);
+  if (newest.log.failure !== undefined) return await replicaToKeep(older, false);
   const damage = damageOf(newest.log);
   if (damage === undefined) return { replica: newest };
   for (const replica of older.filter(({ log }) => hasCommitted(log, newest.log))) {
