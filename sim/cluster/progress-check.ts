@@ -1,3 +1,4 @@
+import { PIN_IDLE_MS_MAX } from '../../src/log/segment/pins.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { ClusterHistory } from '../client/history.ts';
@@ -130,7 +131,7 @@ export class ProgressCheck {
     const [group] = this.groups(EXPIRING);
     if (group === undefined) return;
     const end = group.committedOffset;
-    await this.stage.settle(INVARIANT, () => {
+    const findKept = (): string | undefined => {
       if (this.history.retention!.longestMs > RETENTION_MS_MAX || !this.isWritable(group)) return undefined;
       for (const [{ topic }, node] of this.cluster.watch.replicas()) {
         const isHealthy = group.membership.voters.includes(node.id) && (node.owner ?? node.id) !== this.absent?.id;
@@ -140,7 +141,10 @@ export class ProgressCheck {
         return `n${node.id} keeps the segments ${starts} of ${nameOf(group)}, though all before ${end} has expired${this.circumstances}`;
       }
       return undefined;
-    });
+    };
+    // A node whose disk hangs while it fetches a snapshot pins the leader's segments until the pin lapses.
+    const isHanging = this.absent !== undefined && this.plan.outage?.kind === 'hang-disk';
+    await this.stage.settle(INVARIANT, findKept, isHanging ? PIN_IDLE_MS_MAX : 0);
   }
 
   private probe(topic: string, partition: number): Actor {
