@@ -80,8 +80,10 @@ export class LogReader {
 
   async #readDisk(request: LogReadRequest): Promise<LogRead> {
     const read = await this.#access.guard(() => this.#readSegments(request), 'records');
-    // The log start has moved since the read was requested.
-    return read ?? (await this.#readRemote(request));
+    if (read !== undefined && request.offset >= this.#segments.startOffset) return read;
+    // The local start has moved meanwhile. The store names the aborted transactions then, and must supply the batches too.
+    read?.release();
+    return await this.#readRemote(request);
   }
 
   /** Undefined if the offset is below the local start. */

@@ -422,7 +422,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   // --- changes that are durable before they take effect ---
 
   deleteRecordsBefore(offset: Offset): Promise<void> {
-    return this.#raiseStart(offset, this.stored.logStartOffset, true);
+    return this.#raiseStart(offset, this.deletedOffset, true);
   }
 
   /** As `deleteRecordsBefore`, for retention, which applies to the segments of this node. */

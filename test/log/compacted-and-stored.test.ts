@@ -72,3 +72,15 @@ test('a snapshot of a compacted log is kept whole by a replica that has lost the
   await receive(follower.log, await send(await log.exportSnapshot()));
   assert.equal(follower.log.localStartOffset, 0);
 });
+
+test('an older snapshot does not undo a deletion below the own log start of a replica', async (t) => {
+  const follower = await replica(t, 'aab', TIERED);
+  follower.log.entryLog.state.remote.load(undefined);
+  await follower.log.expireBefore(3);
+  const { manager, log } = await replica(t, 'abcde', COMPACTED);
+  await manager.runPeriodicTasks();
+  const sent = await send(await log.exportSnapshot());
+  await follower.log.deleteRecordsBefore(2);
+  await receive(follower.log, sent);
+  assert.equal(follower.log.logStartOffset, 2);
+});

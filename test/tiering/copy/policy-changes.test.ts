@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../sim/random.ts';
+import type { UnifiedLog } from '../../../src/log/unified-log.ts';
 import { Replicas, type View, valueIn, type Written } from './replicas.ts';
 
 /**
@@ -255,6 +256,22 @@ test('a replica from a snapshot names no aborted transaction whose marker has le
   await compactFully(replicas, 0);
   await replicas.copy();
   assert.equal(valueIn(await replicas.view(1), 'carol'), 'committed');
+});
+
+test('a read that local retention overtakes gets batches and aborted transactions from the same copy', async (t) => {
+  await using replicas = await Replicas.open({ 'cleanup.policy': 'compact' }, 2);
+  await replicas.write('bob', 'aborted', { producerId: 7 });
+  await replicas.end(7, false);
+  for (let count = 0; count < 2; count++) await compactFully(replicas, 0);
+  await replicas.copy();
+  const log = replicas.logOf(1) as UnifiedLog;
+  await log.closeSegment();
+  log.entryLog.tail.evict(log.entryLog.flushedIndex);
+  const read = log.access.readRecords.bind(log.access);
+  t.mock.method(log.access, 'readRecords', (...args: Parameters<typeof read>) =>
+    read(...args).finally(() => log.expireBefore(log.remoteHead!.endOffset)),
+  );
+  assert.equal(valueIn(await replicas.view(1), 'bob'), null);
 });
 
 test('a deleted key does not return after a snapshot that was compacted before the topic was tiered', async () => {
