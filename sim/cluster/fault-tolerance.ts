@@ -128,7 +128,8 @@ export class FaultTolerance {
       ? Math.min(3, this.plan.nodes.nodes)
       : this.plan.nodes.replicationFactor;
     const least = Math.min(factor, ...[...this.requested.values()].flat().map(({ length }) => length));
-    const dropped = before.voters.find((id) => !voters.includes(id) && !this.damaged.has(this.nodeOf(id)));
+    const nodes = voters.map((id) => this.nodeOf(id));
+    const dropped = before.voters.find((id) => !nodes.includes(this.nodeOf(id)) && !this.damaged.has(this.nodeOf(id)));
     const isShort = voters.length < Math.min(least, before.voters.length);
     check(dropped === undefined || !isShort || before.voters.length > factor, 'a move keeps enough voters', () => {
       return `${nameOf(group)} has dropped n${dropped}, which is intact, and is left with the voters ${voters}`;

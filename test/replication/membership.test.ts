@@ -67,6 +67,22 @@ test('a leader that should be removed stays until another replica leads', () => 
   assert.deepEqual(after?.kind === 'change' && after.change.changes, [{ op: ConfChangeOp.Remove, id: 1 }]);
 });
 
+test('two event loops of a node do not vote together, unless one is the only replica', () => {
+  const twins = [[3, 4]];
+  const learning = { ...plain, learners: [4] };
+  const stepOf = (membership: MembershipConfig, wanted: MembershipTarget, leader: number) => {
+    const step = nextMembershipStep(membership, { ...wanted, twins }, leader, always);
+    return step?.kind === 'change'
+      ? step.change.changes.map(({ op, id }) => (op === ConfChangeOp.Remove ? -id : id))
+      : step?.kind;
+  };
+  assert.equal(stepOf(learning, target([4, 1, 2]), 3), 'transfer-leadership');
+  assert.deepEqual(stepOf(learning, target([4, 1, 2]), 1), [4, -3]);
+  assert.deepEqual(stepOf({ ...plain, learners: [4, 5] }, target([4, 5]), 3), [5, -1, -2]);
+  assert.deepEqual(stepOf(learning, { ...target([1, 4]), standIns: [3] }, 1), [4, -2, -3]);
+  assert.deepEqual(stepOf({ ...learning, voters: [3] }, target([4]), 3), [4]);
+});
+
 test('no change starts in a joint configuration, and wanted learners stay', () => {
   assert.equal(nextMembershipStep({ ...plain, votersOutgoing: [1, 2] }, target([1]), 1, always), undefined);
   assert.equal(nextMembershipStep({ ...plain, learners: [4] }, target([1, 2, 3], [4]), 1, always), undefined);

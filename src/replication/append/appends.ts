@@ -235,11 +235,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   }
 
   get #minInSync(): number {
-    const { target, voters } = this.#replicas;
-    let count = Math.min(this.#partition.settings.minInsyncReplicas, target.replicationFactor);
-    for (const twins of target.twins ?? NO_ITEMS)
-      count += Math.max(0, twins.filter((id) => voters.includes(id)).length - 1);
-    return count;
+    return Math.min(this.#partition.settings.minInsyncReplicas, this.#replicas.target.replicationFactor);
   }
 
   get #isReplicated(): boolean {

@@ -28,7 +28,7 @@ export interface MembershipTarget {
   readonly standIns?: readonly NodeId[];
   /** All nodes that may be in the group, including those that are to leave. */
   readonly holders?: readonly NodeId[] | undefined;
-  /** Holders on one machine. Each group counts once for min.insync.replicas. */
+  /** Holders on one machine. They never vote together, since one failure would take both votes. */
   readonly twins?: readonly (readonly NodeId[])[] | undefined;
   /** The replica that is meant on each node. */
   readonly replicaIds?: ReplicaIds | undefined;
@@ -37,12 +37,15 @@ export interface MembershipTarget {
 }
 
 /** The voters that a group should have, given its present ones. */
-export function wantedVoters(
-  { voters: wanted, standIns }: MembershipTarget,
-  present: readonly NodeId[],
-): readonly NodeId[] {
+export function wantedVoters(target: MembershipTarget, present: readonly NodeId[]): readonly NodeId[] {
+  const { voters: wanted, standIns } = target;
   if (standIns === undefined || standIns.length === 0) return wanted;
-  return [...wanted, ...standIns.filter((id) => present.includes(id) && !wanted.includes(id))];
+  const isNeeded = (id: NodeId): boolean => !wanted.includes(id) && twinAmong(wanted, id, target) === undefined;
+  return [...wanted, ...standIns.filter((id) => present.includes(id) && isNeeded(id))];
+}
+
+function twinAmong(members: readonly NodeId[], id: NodeId, { twins }: MembershipTarget): NodeId | undefined {
+  return twins?.find((ids) => ids.includes(id))?.find((twin) => members.includes(twin));
 }
 
 /** Whether the group has committed exactly the members of this target. */
@@ -97,10 +100,12 @@ export function nextMembershipStep(
   }
   const staying = wantedVoters(target, voters);
   const staysLeader = staying.includes(self);
-  const wanted = staysLeader ? staying : [...staying, self];
+  // The leader's twin is promoted by the next leader, if another one can be.
+  const waiting = staysLeader || staying.length === 1 ? undefined : twinAmong(staying, self, target);
+  const wanted = staysLeader ? staying : [...staying.filter((id) => id !== waiting), self];
   const promoted = wanted.filter((id) => !voters.includes(id));
   if (!promoted.every(isCaughtUp)) return undefined;
-  const leaving = [...voters, ...learners].filter((id) => !wanted.includes(id));
+  const leaving = [...voters, ...learners].filter((id) => !wanted.includes(id) && !staying.includes(id));
   // Without the voters that leave, those that stay must be able to commit.
   const working = wanted.filter((id) => id === self || isCaughtUp(id));
   if (leaving.some((id) => voters.includes(id)) && 2 * working.length <= wanted.length) return undefined;

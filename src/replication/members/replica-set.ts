@@ -124,9 +124,9 @@ export class ReplicaSet implements StateListener {
     return this.#voters.filter((id) => this.#isAlive(id)).length >= this.quorum;
   }
 
-  /** The index up to which at least `count` voters have the log, as far as this leader knows. */
+  /** The index up to which at least `count` voters have the log, as far as this leader knows. Outgoing ones may be twins. */
   indexOnAtLeast(count: number): Index {
-    const matches = this.#group.members.filter(({ isLearner }) => !isLearner).map(({ received }) => received);
+    const matches = this.#group.members.filter(({ id }) => this.#voters.includes(id)).map(({ received }) => received);
     matches.sort((a, b) => b - a);
     return matches[count - 1] ?? 0;
   }
