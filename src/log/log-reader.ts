@@ -158,7 +158,13 @@ export class LogReader {
     if (read.sizeBytes > 0) return this.#withAborted(request.offset, read, remote.abortedTransactions);
     if (read.nextOffset <= request.offset || read.nextOffset >= request.endOffset) return orGap(request, read);
     read.release();
-    return this.read({ ...request, offset: read.nextOffset });
+    const offset = read.nextOffset;
+    const next = this.read({ ...request, offset });
+    if (offset < this.#segments.startOffset) return next;
+    // The caller would also ask for those of the gap, perhaps in a manifest that is compacted less.
+    const named = (found: LogRead): LogRead =>
+      this.#withAborted(offset, found, found.abortedTransactions ?? (() => []));
+    return next instanceof Promise ? next.then(named) : named(next);
   }
 
   /** Adds the aborted transactions of this node to those that the store's objects name. */

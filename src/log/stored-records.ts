@@ -12,7 +12,8 @@ export class StoredRecords {
   #remote: RemoteSegments | undefined;
   /** The local start when `#remote` was opened. */
   #remoteTo: Offset = 0;
-  #attachedManifest: string | undefined;
+  /** The manifest at that time, if the next one may replace its records. */
+  #manifest: string | undefined;
   /** The end of the uploads that were found in this node's store. */
   #foundTo: Offset = 0;
   #areMissing = false;
@@ -66,12 +67,13 @@ export class StoredRecords {
     const { remote } = this.#entryLog.state;
     // Otherwise the remote reader would combine the manifest that it knows with a newer one, which may lack the
     // tombstones for its values.
-    const { startOffset } = this.#segments;
-    // The source of an attached topic compacts the stored records without adding any.
-    const attached = remote.head?.endOffset === remote.head?.beginAt ? remote.head?.manifest : undefined;
-    if (this.#remoteTo !== startOffset || this.#attachedManifest !== attached) this.#remote = undefined;
+    const { startOffset, settings } = this.#segments;
+    // Another replica, or the source of an attached topic, compacts the stored records without a new local start.
+    const isRewritten = settings.cleanupCompact || remote.head?.endOffset === remote.head?.beginAt;
+    const manifest = isRewritten ? remote.head?.manifest : undefined;
+    if (this.#remoteTo !== startOffset || this.#manifest !== manifest) this.#remote = undefined;
     this.#remoteTo = startOffset;
-    this.#attachedManifest = attached;
+    this.#manifest = manifest;
     this.#remote ??= this.#opener?.(this.#entryLog.id, () => remote.head!);
     return this.#remote;
   }

@@ -274,6 +274,40 @@ test('a read that local retention overtakes gets batches and aborted transaction
   assert.equal(valueIn(await replicas.view(1), 'bob'), null);
 });
 
+test('a read across a gap in a cached manifest takes no aborted transactions from a newer one', async () => {
+  await using replicas = await Replicas.open({ 'local.retention.ms': 1 }, 3);
+  await replicas.write('bob', 'aborted', { producerId: 7 });
+  await replicas.end(7, false);
+  await fill(replicas, 6);
+  await compactAfterMove(replicas, 1);
+  for (let count = 0; count < 2; count++) await compactFully(replicas, 0);
+  await replicas.copy();
+  await replicas.view(1);
+  await replicas.write('carol', 'committed', { producerId: 7 });
+  await replicas.end(7, true);
+  await fill(replicas);
+  replicas.lead(2);
+  await replicas.logOf(2).closeSegment();
+  replicas.clock.advance(2_000);
+  await replicas.copy();
+  assert.equal(valueIn(await replicas.view(1), 'carol'), 'committed');
+});
+
+test('a new consumer gets no cached value whose tombstone another replica has compacted in the store', async () => {
+  await using replicas = await Replicas.open({ 'local.retention.ms': 1 }, 2);
+  await replicas.write('alice', 'old');
+  await fill(replicas, 40);
+  await replicas.write('alice', null);
+  await fill(replicas, 6);
+  await compactAfterMove(replicas, 1);
+  (await replicas.logOf(1).read({ offset: 0, endOffset: 1, bytesMax: 1, atLeastOneBatch: true })).release();
+  for (let count = 0; count < 2; count++) await compactFully(replicas, 0);
+  await replicas.copy();
+  replicas.clock.advance(2_000);
+  await replicas.copy();
+  assert.equal(valueIn(await replicas.view(1), 'alice'), null);
+});
+
 test('a deleted key does not return after a snapshot that was compacted before the topic was tiered', async () => {
   await using replicas = await Replicas.open({}, 3);
   await replicas.write('alice', 'old');

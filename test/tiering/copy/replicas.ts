@@ -202,7 +202,8 @@ export class Replicas implements CopiedPartition {
       assert.ok(read.nextOffset > offset, `nothing at ${offset}`);
       const batches = batchesOf(Buffer.concat(read.buffers));
       read.release();
-      fetches.push({ batches, aborted: await log.abortedTransactions(offset, read.nextOffset) });
+      const aborted = read.abortedTransactions?.() ?? (await log.abortedTransactions(offset, read.nextOffset));
+      fetches.push({ batches, aborted });
       offset = read.nextOffset;
     }
     return viewOf(fetches, startOffset, endOffset);
