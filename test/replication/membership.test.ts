@@ -77,6 +77,8 @@ test('two event loops of a node do not vote together, unless one is the only rep
       : step?.kind;
   };
   assert.equal(stepOf(learning, target([4, 1, 2]), 3), 'transfer-leadership');
+  const isCaughtUp = (id: number): boolean => id !== 4;
+  assert.equal(nextMembershipStep(learning, { ...target([4, 1, 2]), twins }, 3, isCaughtUp), undefined);
   assert.deepEqual(stepOf(learning, target([4, 1, 2]), 1), [4, -3]);
   assert.deepEqual(stepOf({ ...plain, learners: [4, 5] }, target([4, 5]), 3), [5, -1, -2]);
   assert.deepEqual(stepOf(learning, { ...target([1, 4]), standIns: [3] }, 1), [4, -2, -3]);
