@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
 import { successorKey } from '../../src/disaster-recovery/format/keys.ts';
+import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
 import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
+import { OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
@@ -136,4 +139,27 @@ test('neither a copy of a store nor a rehearsal in it is restored beside the run
     await silence(rehearsal, source);
     await refused(cluster, `${from} --cluster=${idOf(rehearsal)}`, running);
     assert.deepEqual(await keysOf(store, /successors/), []);
+  }));
+
+test('below feature level 8, the manifests of a restore sort after those of the one that it replaces', (t) =>
+  withSource(async (source, from) => {
+    await lose(t, source);
+    for (const key of await keysOf(source, /^clusters\/.*\/metadata\//)) {
+      const { state, retentionDefaults } = decodeMetadataCopy(await source.get(key));
+      const events = [...state.snapshot()].map((event) =>
+        event.kind === 'feature-level' ? { ...event, level: OPERATIONS_LEVEL } : event,
+      );
+      await source.put(key, await encodeMetadataCopy(events, systemClock, retentionDefaults));
+    }
+    const store = memoryStore();
+    const epochs: number[] = [];
+    for (let count = 0; count < 2; count++) {
+      const cluster = await startCluster(t, store);
+      await done(cluster, from);
+      const { leaderEpoch, highWatermark } = partitionOf(cluster, 'orders').status;
+      assert.equal(highWatermark, 1);
+      epochs.push(leaderEpoch);
+      await silence(cluster, store);
+    }
+    assert.ok(epochs[1]! > epochs[0]! + 1_000, `the epochs are ${epochs}`);
   }));

@@ -90,8 +90,10 @@ export function planRestore({ source, stored, schemaTopic, defaults, otherRestor
   const groups = offsetsOf(facts, source.groups);
   const committed = largestCommitted(groups);
   // Programs that restore the clusters of earlier releases rely on their end offsets.
-  const skips = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL ? 0 : 1 + otherRestores;
-  const [unknownOffsets, unknownEpochs] = [skips * UNKNOWN_OFFSETS, skips * UNKNOWN_EPOCHS];
+  const keepsEnds = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL;
+  const unknownOffsets = keepsEnds ? 0 : (1 + otherRestores) * UNKNOWN_OFFSETS;
+  // At any level, new manifests must sort after those of the other restores.
+  const unknownEpochs = ((keepsEnds ? 0 : 1) + otherRestores) * UNKNOWN_EPOCHS;
   const topics = facts.map((topic): PlannedTopic => {
     const { name, id, replicationFactor } = topic;
     // The records of an attached topic expire at its source.
