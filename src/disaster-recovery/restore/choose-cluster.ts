@@ -1,7 +1,10 @@
 import type { Uuid } from '../../base/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { UNKNOWN } from './succession.ts';
 import type { SurveyedCluster } from './survey.ts';
+
+const ONLY_TOPICS: SurveyedCluster = { clusterId: '', copies: new Map(), successors: [], heirs: [], topics: undefined };
 
 /**
  * Chooses the cluster to restore: the requested one, or else the only one that is neither this cluster nor already
@@ -18,7 +21,7 @@ export function chooseCluster(
   const others = [...clusters.values()].filter(({ clusterId, copies }) => clusterId !== ownId && copies.size > 0);
   if (asked !== '') {
     const found = clusters.get(asked);
-    if (found !== undefined) return found;
+    if (found !== undefined) return asked === UNKNOWN ? ONLY_TOPICS : found;
     throw refuse(
       `${store} has no copies of a cluster ${asked}.${others.length > 0 ? ` It has ${listed(others)}.` : ''}`,
     );
@@ -32,7 +35,7 @@ export function chooseCluster(
       `All clusters in ${store} were restored as others already. Name one with --cluster: ${listed(others)}.`,
     );
   }
-  return lost[0] ?? { clusterId: '', copies: new Map(), successors: [], heirs: [], topics: undefined };
+  return lost[0] ?? ONLY_TOPICS;
 }
 
 function listed(clusters: readonly SurveyedCluster[]): string {

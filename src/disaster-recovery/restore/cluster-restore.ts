@@ -38,6 +38,8 @@ import {
   ownersOf,
   readOwnRestores,
   type Succession,
+  unfinishedRestore,
+  wasSameStore,
   withSuccessors,
 } from './succession.ts';
 import { surveyClusters } from './survey.ts';
@@ -102,6 +104,7 @@ export class ClusterRestore {
       if (!this.#isSameStore) yield* this.#refuseLive(source, withSuccessors(listed, cluster.clusterId), 0);
       yield* this.#refuseLive(store, owners, aheadMs ?? (await clockDifference(store, store, ownId, clock)) ?? 0);
     }
+    const inherited = await this.#inheritedProblems(listed, cluster);
     yield this.#step('reading the copies');
     if (!request.dryRun && earlier === undefined) await this.#takeOver(cluster.clusterId, owners);
     // A restore leaves its marks in the store of the new cluster.
@@ -139,7 +142,7 @@ export class ClusterRestore {
       yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
       yield* this.#each('topics', topics, (topic) => this.#restoreTopic(topic));
     }
-    const unusable = [...lost.problems, ...damage.map(({ text }) => text)];
+    const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text)];
     const notes = [
       ...unusable,
       ...planNotes,
@@ -295,16 +298,28 @@ export class ClusterRestore {
   }
 
   /** What an attempt has copied to this cluster's store looks complete, and is only the start of each log. */
-  #refuseOtherSource(attempts: ReadonlyMap<Uuid, Attempt>, { clusterId, copies }: ListedCluster): void {
+  #refuseOtherSource(attempts: ReadonlyMap<Uuid, Attempt>, cluster: ListedCluster): void {
     const [begunId] = attempts.keys();
     if (begunId === undefined) return;
-    const earlier = attempts.get(clusterId);
-    // Release 0.4 does not say. The snapshots of a cluster are not copied from another store.
-    const wasSameStore = earlier?.isSameStore ?? (clusterId === '' || copies.size > 0);
-    if (earlier !== undefined && (wasSameStore || !this.#isSameStore)) return;
+    const earlier = attempts.get(cluster.clusterId);
+    if (earlier !== undefined && (wasSameStore(earlier, cluster) || !this.#isSameStore)) return;
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
       `This cluster has begun to restore ${begunId || 'topics without their cluster'}. To continue, repeat the command with the same --from${begunId && ` and with --cluster=${begunId}`}. To restore something else, start the nodes with empty data folders.`,
+    );
+  }
+
+  /** What an unfinished restore has left looks complete. Refuses it unless the request names the cluster. */
+  async #inheritedProblems(listed: ReadonlyMap<Uuid, ListedCluster>, cluster: ListedCluster): Promise<string[]> {
+    const { source, metadata, request } = this.#options;
+    const found = await unfinishedRestore(source, listed, cluster, metadata.clusterId);
+    if (found === undefined) return [];
+    const problem = `The cluster ${found.successor} has not finished its restore of ${found.original}, so topics, records and groups may be missing.`;
+    const remedy = `with --cluster=${found.original} and the --from of that restore, if it had one`;
+    if (request.clusterId !== '') return [`${problem} To get them, restore on empty data folders ${remedy}.`];
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `${problem} Repeat the command ${remedy}. To restore only the part that is here, add just --cluster=${cluster.clusterId || found.original}.`,
     );
   }
 

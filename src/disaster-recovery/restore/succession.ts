@@ -7,7 +7,7 @@ import type { Damage } from '../source/stored-partitions.ts';
 import type { LogSource } from './continuation.ts';
 
 /** Placeholder id for a lost cluster of which only topics remain. */
-const UNKNOWN = 'unknown';
+export const UNKNOWN = 'unknown';
 
 /** The losses that an attempt found. Saved because the store no longer shows them once restored topics are uploaded. */
 export type Losses = Pick<RestoreReport, 'partitions' | 'transactions'>;
@@ -77,6 +77,33 @@ export async function readOwnRestores(
     restores.set(clusterId === UNKNOWN ? '' : clusterId, mark);
   }
   return restores;
+}
+
+/** Release 0.4 does not say. The snapshots of a cluster are not copied from another store. */
+export function wasSameStore({ isSameStore }: Attempt, { clusterId, copies }: ListedCluster): boolean {
+  return isSameStore ?? (clusterId === '' || clusterId === UNKNOWN || copies.size > 0);
+}
+
+/**
+ * An unfinished restore whose partial result is what `store` has of `chosen`: its own, or, if it has no snapshots, any
+ * from another store. Rejects with ObjectStoreError.
+ */
+export async function unfinishedRestore(
+  store: ObjectStore,
+  clusters: ReadonlyMap<Uuid, ListedCluster>,
+  chosen: ListedCluster,
+  ownId: Uuid,
+): Promise<{ readonly original: Uuid; readonly successor: Uuid } | undefined> {
+  for (const original of clusters.values()) {
+    for (const successor of original.successors) {
+      const isChosen = successor === chosen.clusterId;
+      if (successor === ownId || (!isChosen && chosen.copies.size > 0)) continue;
+      const mark = await readSuccession(store, original.clusterId, successor);
+      if (mark?.state !== 'begun' || mark.losses === undefined) continue;
+      if (isChosen || !wasSameStore(mark, original)) return { original: original.clusterId, successor };
+    }
+  }
+  return undefined;
 }
 
 /** How far `successor` was restored from `lost`; undefined: not at all. Rejects with ObjectStoreError. */
