@@ -170,7 +170,9 @@ export class NodeState {
       );
     }
     if (known?.isRecovering === true) {
-      throw new ClusterError(`The recovery of node ${nodeId} was interrupted: run the command with --recover again.`);
+      throw new ClusterError(
+        `The recovery of node ${nodeId} was interrupted: run the command with --recover again. Name the same --survivor folders, because each may have the only replica of some partitions.`,
+      );
     }
     const revoked = known && revokedError(known);
     if (revoked !== undefined) throw revoked;
