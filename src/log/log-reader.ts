@@ -80,7 +80,8 @@ export class LogReader {
 
   async #readDisk(request: LogReadRequest): Promise<LogRead> {
     const read = await this.#access.guard(() => this.#readSegments(request), 'records');
-    if (read !== undefined && request.offset >= this.#segments.startOffset) return read;
+    const isInStore = request.offset < this.#segments.startOffset && request.offset >= this.#stored.logStartOffset;
+    if (read !== undefined && !isInStore) return read;
     // The local start has moved meanwhile. The store names the aborted transactions then, and must supply the batches too.
     read?.release();
     return await this.#readRemote(request);
