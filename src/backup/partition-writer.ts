@@ -216,7 +216,7 @@ export class PartitionWriter {
     if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest))) return;
     const key = manifestKey(this.#source, this.#names.next().value);
     await store.put(key, bytes);
-    // Of two runs that have both passed the first check, at least one sees the other now.
+    // Check again after the write, so that at least one of two concurrent backups sees the other's manifest.
     if (await isOvertaken(key)) {
       await store.remove([key]);
       throw anotherBackup(`${topic}-${partition}`);

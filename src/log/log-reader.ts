@@ -162,7 +162,7 @@ export class LogReader {
     const offset = read.nextOffset;
     const next = this.read({ ...request, offset });
     if (offset < this.#segments.startOffset) return next;
-    // The caller would also ask for those of the gap, perhaps in a manifest that is compacted less.
+    // Exclude the aborted transactions of the gap: a less compacted manifest may list some without a marker in this read.
     const named = (found: LogRead): LogRead =>
       this.#withAborted(offset, found, found.abortedTransactions ?? (() => []));
     return next instanceof Promise ? next.then(named) : named(next);
@@ -250,7 +250,10 @@ export class LogReader {
     return this.#stored.segments.abortedTransactions(from, to).then((older) => joinAborted(older, local));
   }
 
-  /** Those that ended before the local start are the store's to name: its copy may have lost their markers. */
+  /**
+   * Aborted transactions that end at or after the local start. Earlier ones come from the object store's indexes,
+   * because compaction may have removed their markers from the stored segments.
+   */
   #localAborted(from: Offset, to: Offset): AbortedTransaction[] {
     return this.#entryLog.state.transactions.abortedIn(Math.max(from, this.#segments.startOffset), to);
   }

@@ -210,7 +210,7 @@ export const protocolRules = {
 
   /** Such a replica does not campaign: its members were given up, and their successors would follow it. */
   endsBeforeForcedChange(term: Term, lastTerm: Term): boolean {
-    // Half of it, since the survivor may have missed elections.
+    // The threshold is half a step, since the survivor may have missed elections.
     return term - lastTerm >= FORCED_TERM_STEP / 2;
   },
 

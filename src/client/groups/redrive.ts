@@ -31,10 +31,10 @@ interface Original {
   readonly isAborted: boolean;
 }
 
-/** By offset. */
+/** Original records by offset. */
 type Originals = ReadonlyMap<number, Original>;
 
-/** What is left of ROUND_BYTES. Reading ends when it is negative. */
+/** Remaining bytes of original records that this round may read; negative once ROUND_BYTES is exceeded. */
 interface Budget {
   bytes: number;
 }

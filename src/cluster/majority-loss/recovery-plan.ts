@@ -58,7 +58,7 @@ export interface PlannedPartition extends LogId {
   readonly log: PartitionLog | undefined;
   /** Replaces the state of that replica, if it may include entries that the replica lacks. */
   readonly retracked?: Retracking | undefined;
-  /** What is wrong with that replica, if no other can repair it. A single one is checked only for a coordinator. */
+  /** Unrepaired damage in the kept replica. A sole survivor is checked only in the coordinators' topics. */
   readonly damage?: string;
   /** Whether a replica crashed while it acknowledged from memory, so that even all of them may lack records. */
   readonly wasCaching?: boolean;

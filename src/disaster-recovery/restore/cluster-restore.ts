@@ -297,7 +297,7 @@ export class ClusterRestore {
     return attempts;
   }
 
-  /** What an attempt has copied to this cluster's store looks complete, and is only the start of each log. */
+  /** An unfinished attempt's manifests in this cluster's store look complete, but cover only the start of each log. */
   #refuseOtherSource(attempts: ReadonlyMap<Uuid, Attempt>, cluster: ListedCluster): void {
     const [begunId] = attempts.keys();
     if (begunId === undefined) return;
@@ -309,7 +309,7 @@ export class ClusterRestore {
     );
   }
 
-  /** What an unfinished restore has left looks complete. Refuses it unless the request names the cluster. */
+  /** Refuses a source cluster whose own restore is unfinished, unless the request names it: its objects look complete. */
   async #inheritedProblems(listed: ReadonlyMap<Uuid, ListedCluster>, cluster: ListedCluster): Promise<string[]> {
     const { source, metadata, request } = this.#options;
     const found = await unfinishedRestore(source, listed, cluster, metadata.clusterId);

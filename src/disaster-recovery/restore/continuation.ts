@@ -5,7 +5,7 @@ import { planLog } from './log-plan.ts';
 import { type RefillOptions, sendBatches } from './refill.ts';
 import type { PlannedPartition, PlannedTopic } from './restore-plan.ts';
 
-/** What an attempt fills the log of a partition from. Saved first, since a log cannot be begun again. */
+/** The source of a partition's restored log. Saved before the log is filled, since that cannot begin again. */
 export interface LogSource {
   /** '': no manifest. */
   readonly manifestKey: string;

@@ -12,7 +12,7 @@ export const UNKNOWN = 'unknown';
 /** The losses that an attempt found. Saved because the store no longer shows them once restored topics are uploaded. */
 export type Losses = Pick<RestoreReport, 'partitions' | 'transactions'>;
 
-/** What an attempt leaves for the next one. */
+/** State that a restore attempt saves for the next attempt. */
 export interface Attempt {
   readonly losses?: Losses;
   /** By topic id and partition. Absent from release 0.4. */

@@ -177,7 +177,7 @@ export class Compactor {
         write: (target) => this.#write(log, group, compactor, target),
         whenReady: () => this.#awaitReaders(log),
         isAllowed,
-        // Above 0 also after an interrupted pass: that tells the receiver of a snapshot that the log is compacted.
+        // A clean offset above 0 tells the receiver of a snapshot that the log is compacted, also after an interrupted pass.
         cleanOffset: group.length === read.length ? endOffset : Math.max(1, segments.cleanOffset),
       });
       if (!isApplied) return;

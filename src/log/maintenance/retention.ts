@@ -234,7 +234,7 @@ interface Limits {
   readonly retentionBytes: number;
   /** Segments with records at or behind this offset stay. */
   readonly removableTo: Offset;
-  /** They concern only the node's copies of stored segments. */
+  /** Whether the limits apply only to the node's copies of stored segments. */
   readonly areLocal: boolean;
 }
 
