@@ -107,6 +107,12 @@ export function hasDeleteHorizon(buffer: Buffer, at: number): boolean {
   return (buffer[at + 22]! & DELETE_HORIZON_BIT) !== 0;
 }
 
+/** Removes the delete horizon and updates the CRC. The records keep their timestamps. */
+export function clearDeleteHorizon(buffer: Buffer, at: number): void {
+  buffer[at + 22] = buffer[at + 22]! & ~DELETE_HORIZON_BIT;
+  updateCrc(buffer, at);
+}
+
 export function lastOffsetDelta(buffer: Buffer, at: number): number {
   return buffer.readInt32BE(at + 23);
 }
