@@ -65,6 +65,8 @@ export class MetadataLog {
   /** Set while a snapshot waits for proposals to finish and is written; later proposals wait for it. */
   #snapshotGate: Promise<void> | undefined;
   #proposalsDrained: (() => void) | undefined;
+  /** End of the damaged events that a snapshot has replaced. */
+  #replacedEnd: Offset = 0;
   #isAtStart = true;
   #startsWithSnapshot = true;
   #rebuilding = false;
@@ -85,6 +87,10 @@ export class MetadataLog {
         else if (!(error instanceof LogError)) throw error;
       });
     });
+    // Without another copy, damaged events would fail the next start, and the snapshot for a node that joins.
+    options.partition.onUnrepaired = (endOffset) => {
+      if (endOffset > this.#replacedEnd) this.#beginSnapshot(endOffset);
+    };
   }
 
   /** Applies all committed events. Rejects if they cannot be read or understood. */
@@ -149,6 +155,7 @@ export class MetadataLog {
 
   close(): void {
     this.#stopListening();
+    this.#options.partition.onUnrepaired = undefined;
     const closed = new ApiError(ErrorCode.NOT_CONTROLLER, 'The server shuts down.');
     for (const giveUp of this.#pendingRejects) giveUp(closed);
     this.#rejectWaiters(closed);
@@ -307,8 +314,11 @@ export class MetadataLog {
   #writeSnapshotIfDue(): void {
     if (this.#snapshotGate !== undefined) return;
     const { snapshotEventsMin, snapshotSize } = this.#options;
-    if (this.#eventsInLog < Math.max(snapshotEventsMin(), 3 * snapshotSize())) return;
-    this.#snapshotGate = this.#writeSnapshot()
+    if (this.#eventsInLog >= Math.max(snapshotEventsMin(), 3 * snapshotSize())) this.#beginSnapshot(this.#replacedEnd);
+  }
+
+  #beginSnapshot(replacedEnd: Offset): void {
+    this.#snapshotGate ??= this.#writeSnapshot(replacedEnd)
       .catch((error: unknown) => {
         this.#options.logger.warn(
           { err: error },
@@ -324,7 +334,7 @@ export class MetadataLog {
    * Writes a snapshot and deletes the log before it. No other event may be between the state and its snapshot in the
    * log, so earlier proposals finish first and later ones wait.
    */
-  async #writeSnapshot(): Promise<void> {
+  async #writeSnapshot(replacedEnd: Offset): Promise<void> {
     if (this.#proposals > 0) {
       await new Promise<void>((resolve) => {
         this.#proposalsDrained = resolve;
@@ -342,6 +352,7 @@ export class MetadataLog {
     const [first] = await Promise.all(appends);
     // Also if the deletion fails: another snapshot would only make the log longer.
     this.#eventsInLog = events.reduce((total, event) => total + weight(event), 0);
+    this.#replacedEnd = replacedEnd;
     await this.#options.partition.deleteRecordsBefore(first!);
   }
 }

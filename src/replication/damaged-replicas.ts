@@ -88,7 +88,8 @@ export class DamagedReplicas {
     after(PAUSE_MS.first, () => void this.#run());
   }
 
-  async #repair({ log, group, membership, target }: RaftPartition, attempts: Attempts): Promise<void> {
+  async #repair(replica: RaftPartition, attempts: Attempts): Promise<void> {
+    const { log, group, membership, target } = replica;
     const { nodeId, disks, clock, logger } = this.#options;
     const { topic, partition } = log.id;
     const { voters, votersOutgoing, learners } = membership;
@@ -105,6 +106,11 @@ export class DamagedReplicas {
         others = (others ?? [...answering]).filter((peer) => answering.has(peer));
       });
       attempts.others = others ?? [];
+      const last = log.damage.ranges.at(-1);
+      if (last !== undefined && replica.isLeader && replica.onUnrepaired !== undefined) {
+        await log.closeSegment();
+        replica.onUnrepaired?.(last.toOffset);
+      }
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
       attempts.hasFailed = true;

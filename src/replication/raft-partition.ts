@@ -270,6 +270,8 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.#snapshots?.lacksRoom(this.group) === true;
   }
 
+  onUnrepaired: Partition['onUnrepaired'];
+
   get damage(): LogDamage {
     return this.log.damage;
   }

@@ -226,6 +226,11 @@ export interface Partition {
   deleteRecordsBefore(offset: Offset): Promise<Offset>;
   /** The damaged records of this replica. */
   readonly damage: Pick<LogDamage, 'find' | 'skip'>;
+  /**
+   * For an owner that can append its whole state again. Called on the leader after each failed repair, with the end of
+   * the damaged records; appends then go to a later segment.
+   */
+  onUnrepaired?: ((endOffset: Offset) => void) | undefined;
 
   /**
    * Asks the leader, on this or another node, to transfer leadership to the voter `to`. Resolves with true when `to`

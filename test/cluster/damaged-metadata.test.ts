@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ResourceType } from '../../src/config/index.ts';
+import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import { TestNodes } from './nodes.ts';
+
+const settings = { 'balancer.enable': 'false', 'metadata.snapshot.min.events': '100' };
+const ONE = { members: [1], foundAlone: true, settings };
+const FIRST_SEGMENT = `${METADATA_TOPIC}-0/00000000000000000000.log`;
+const groupSettings = (node) => node.metadata.dynamicConfigs(ResourceType.Group, 'g');
+
+/** Founds a cluster of one node, and changes a setting until `isEnough`. */
+async function foundWithEvents(t, isEnough) {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(ONE.members, ONE);
+  const { controller, running } = nodes.nodes.get(1)!;
+  for (let at = 0; !isEnough(running.partition.status); at++) {
+    const change = new Map([['consumer.session.timeout.ms', String(45_000 + at)]]);
+    await controller.alterConfigs(ResourceType.Group, 'g', change, { validateOnly: false });
+    await nodes.sleep(20);
+  }
+  await nodes.sleep(1_100);
+  return nodes;
+}
+
+test('a single node whose metadata is damaged only before its snapshot lets another join', async (t) => {
+  const nodes = await foundWithEvents(t, ({ logStartOffset }) => logStartOffset > 0);
+  await nodes.nodes.get(1)!.kill();
+  nodes.rot(1, FIRST_SEGMENT, /^.{70}/s);
+  const first = await nodes.restart(1, ONE);
+
+  const second = await nodes.open(2, { members: [1, 2], settings });
+  let hasJoined = false;
+  second.start().then(
+    () => {
+      hasJoined = true;
+    },
+    () => {},
+  );
+  await nodes.until(() => hasJoined, 'the second node has joined');
+  assert.deepEqual(first.fatal, []);
+  assert.equal(groupSettings(first).size, 1);
+  assert.deepEqual(groupSettings(second), groupSettings(first));
+});
+
+test('a single node that finds its metadata damaged replaces it, and starts again', async (t) => {
+  const nodes = await foundWithEvents(t, ({ logEndOffset }) => logEndOffset > 20);
+  await nodes.nodes.get(1)!.kill();
+  const node = await nodes.restart(1, ONE);
+  const before = groupSettings(node);
+  const { partition } = node.running;
+  nodes.rot(1, FIRST_SEGMENT, /^.{70}/s);
+  assert.equal((await partition.damage.find()).length, 1);
+
+  await nodes.sleep(20_000);
+  const { logStartOffset, logEndOffset } = partition.status;
+  assert.ok(logStartOffset > 20);
+  assert.deepEqual(await partition.damage.find(), []);
+  await nodes.sleep(60_000);
+  assert.equal(partition.status.logEndOffset, logEndOffset);
+  await node.kill();
+  assert.deepEqual(groupSettings(await nodes.restart(1, ONE)), before);
+});
