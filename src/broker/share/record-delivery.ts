@@ -99,9 +99,7 @@ export class RecordDelivery {
         reading ??= this.#read(from, terms);
         if (reading === undefined) return undefined;
         const read: LogRead = await reading;
-        const aborted = this.#needsTransactions(read)
-          ? (read.abortedTransactions?.() ?? (await partition.abortedTransactions(from, read.nextOffset)))
-          : NONE_ABORTED;
+        const aborted = this.#needsTransactions(read) ? await this.#abortedIn(from, read) : NONE_ABORTED;
         if (this.#isClosed || !terms.isWanted()) {
           read.release();
           return undefined;
@@ -161,6 +159,16 @@ export class RecordDelivery {
 
   #needsTransactions(read: LogRead): boolean {
     return this.#options.settings().isReadCommitted && isTransactional(read);
+  }
+
+  /** Releases the read if it rejects. */
+  async #abortedIn(from: Offset, read: LogRead): Promise<readonly AbortedTransaction[]> {
+    try {
+      return read.abortedTransactions?.() ?? (await this.#options.partition.abortedTransactions(from, read.nextOffset));
+    } catch (error) {
+      read.release();
+      throw error;
+    }
   }
 
   /** Releases the read if the consumer gets nothing of it. */
