@@ -1,8 +1,8 @@
 import type { Timer } from '../../base/index.ts';
-import { LogError } from '../../log/index.ts';
+import { LogError, type Offset } from '../../log/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
-import { firstOffset } from './offset-reset.ts';
+import { endOrChange, firstOffset } from './offset-reset.ts';
 import { type Delivery, type DeliveryTerms, RecordDelivery } from './record-delivery.ts';
 import { retryTimes } from './retry-delays.ts';
 import type { SessionPartition } from './sessions.ts';
@@ -168,7 +168,7 @@ export class SharePartition {
   }
 
   async #load(): Promise<void> {
-    const { states, clock, settingsOf } = this.#context;
+    const { states, clock } = this.#context;
     let stored = await states.read(this.key, this.#leaderEpoch);
     while (isPassing(stored) && this.end === undefined) {
       await retryDelay(clock);
@@ -179,8 +179,8 @@ export class SharePartition {
     this.#stateEpoch = stored.stateEpoch;
     const { startOffset, stateBatches } = stored;
     try {
-      const settings = settingsOf(this.key.groupId);
-      const start = startOffset >= 0 ? startOffset : await firstOffset(this.partition, settings, clock);
+      const start = startOffset >= 0 ? startOffset : await this.#chooseStart();
+      if (start === undefined) return;
       this.#deliveries = new Deliveries({ startOffset, batches: stateBatches }, start);
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
@@ -190,6 +190,17 @@ export class SharePartition {
     // The next leader must not choose another start, or the records in between would be lost.
     if (startOffset < 0) await this.settled();
     if (this.end === undefined) this.#serve(this.#deliveries);
+  }
+
+  /** Undefined if the share partition is closed before the start is known. */
+  async #chooseStart(): Promise<Offset | undefined> {
+    const { clock, settingsOf } = this.#context;
+    while (this.end === undefined) {
+      const start = await firstOffset(this.partition, settingsOf(this.key.groupId), clock);
+      if (start !== undefined) return start;
+      await endOrChange(this.partition);
+    }
+    return undefined;
   }
 
   async #confirm(consumer: SessionPartition, deliveries: Deliveries): Promise<void> {
