@@ -48,8 +48,8 @@ interface ClientOptions {
 
 /**
  * Reads and changes the states of share partitions at their coordinators, wherever these are. Each operation may be
- * repeated, because all of them can be executed twice, but only while `isWanted` returns true. They resolve with
- * an error code and never reject.
+ * repeated, because all of them can be executed twice. A request leaves only while `isWanted` returns true. They resolve
+ * with an error code and never reject.
  */
 export class ShareStateClient {
   readonly #options: ClientOptions;
@@ -99,7 +99,7 @@ export class ShareStateClient {
     const startMs = clock.monotonicMs();
     for (let failures = 1; ; failures++) {
       const delayMs = backoffMs(failures, RETRY_DELAY_MS, RETRY_DELAY_MAX_MS);
-      const result = await this.#askOnce(api, key, { ...item, partition: key.partition } as unknown as Item);
+      const result = await this.#askOnce(api, key, { ...item, partition: key.partition } as unknown as Item, isWanted);
       const { errorCode } = result;
       const patienceMs = errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? newTopicMs : PATIENCE_MS;
       const isOver = clock.monotonicMs() + delayMs > startMs + patienceMs;
@@ -113,10 +113,12 @@ export class ShareStateClient {
     api: StateApi<Item, Result>,
     key: SharePartition,
     item: Item,
+    isWanted: () => boolean,
   ): Promise<Result> {
     try {
       const broker = await this.#options.find(coordinatorKey(key));
-      if (broker !== undefined) return await this.#requests.add(broker.nodeId, api, key, item);
+      const result = broker && (await this.#requests.add(broker.nodeId, api, key, item, isWanted));
+      if (result !== undefined) return result;
     } catch (error) {
       if (!(error instanceof NodeRequestError)) throw error;
     }

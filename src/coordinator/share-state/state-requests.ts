@@ -21,7 +21,8 @@ export type StateApi<Item, Result> = Api<
 interface Waiting<Item, Result> {
   readonly key: SharePartition;
   readonly item: Item;
-  readonly resolve: (result: Result) => void;
+  readonly isWanted: () => boolean;
+  readonly resolve: (result: Result | undefined) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -46,13 +47,22 @@ export class StateRequests {
     this.#requests = requests;
   }
 
-  /** Resolves with the result for the partition. Rejects with NodeRequestError if the node does not respond. */
-  add<Item, Result>(nodeId: number, api: StateApi<Item, Result>, key: SharePartition, item: Item): Promise<Result> {
+  /**
+   * Resolves with the result for the partition, or with undefined if it is not wanted when its turn comes. Rejects with
+   * NodeRequestError if the node does not respond.
+   */
+  add<Item, Result>(
+    nodeId: number,
+    api: StateApi<Item, Result>,
+    key: SharePartition,
+    item: Item,
+    isWanted: () => boolean,
+  ): Promise<Result | undefined> {
     const name = `${nodeId}/${api.apiKey}/${key.groupId}`;
     const queue = this.#queues.get(name) ?? { waiting: [], inFlight: 0, isPlanned: false };
     this.#queues.set(name, queue);
     return new Promise((resolve, reject) => {
-      queue.waiting.push({ key, item, resolve, reject } as Waiting<unknown, unknown>);
+      queue.waiting.push({ key, item, isWanted, resolve, reject } as Waiting<unknown, unknown>);
       if (queue.isPlanned || queue.inFlight >= REQUESTS_MAX) return;
       queue.isPlanned = true;
       queueMicrotask(() => void this.#sendWaiting(name, queue, nodeId, api as StateApi<unknown, unknown>));
@@ -63,7 +73,12 @@ export class StateRequests {
     queue.isPlanned = false;
     queue.inFlight++;
     while (queue.waiting.length > 0) {
-      const bundle = queue.waiting.splice(0, PARTITIONS_MAX);
+      const bundle: Waiting<unknown, unknown>[] = [];
+      for (const each of queue.waiting.splice(0, PARTITIONS_MAX)) {
+        if (each.isWanted()) bundle.push(each);
+        else each.resolve(undefined);
+      }
+      if (bundle.length === 0) continue;
       try {
         const answers = await this.#send(nodeId, api, bundle);
         for (const [at, { resolve }] of bundle.entries()) resolve(answers[at]);

@@ -154,10 +154,12 @@ describe('The share-state coordinator', () => {
     const { node, key, begin } = start();
     await begin(4, 0);
     for (const partition of node.partitions) partition.failsWith = ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    const isUnsent = () => node.sent.length === 0;
     for (const change of [
-      () => node.client.initialize(key, { stateEpoch: 0, startOffset: -1 }, () => false),
-      () => node.client.delete({ ...key, partition: 0 }, () => false),
+      () => node.client.initialize(key, { stateEpoch: 0, startOffset: -1 }, isUnsent),
+      () => node.client.delete({ ...key, partition: 0 }, isUnsent),
     ]) {
+      node.sent.length = 0;
       const outcome = change();
       for (let waited = 0; waited < 300; waited += 100) await node.advance(100);
       assert.equal((await outcome).errorCode, ErrorCode.NOT_COORDINATOR);
