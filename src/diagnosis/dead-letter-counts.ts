@@ -80,7 +80,7 @@ export class DeadLetterCounts {
     for (const place of places) {
       const start = starts.get(partitionKey(place))!;
       if (start instanceof KafkaError) throw start;
-      const from = Math.max(start, await resumeOffset(fetcher, place, progress.get(partitionKey(place))));
+      const from = Math.max(start, await resumeOffset(client, fetcher, place, progress.get(partitionKey(place))));
       const { count, isComplete } = await this.#countFrom(fetcher, group, { ...place, offset: from }, budget);
       total.count += count;
       total.isComplete &&= isComplete;

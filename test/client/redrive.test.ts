@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { after, before, test } from 'node:test';
+import { after, before, type TestContext, test } from 'node:test';
 import {
   BrokerUnavailableError,
   commitOffsets,
@@ -282,3 +282,43 @@ test('an original above the high watermark of a new leader is not lost', async (
   assert.deepEqual(await redrive('elected.dead'), [{ origin: 'elected', sent: 1, lost: 0 }]);
   assert.ok(staleCount < 0);
 });
+
+/** The first fetcher that reads the topic stays with a deposed leader, which has none of its records. */
+function deposeLeader(t: TestContext, topic: string, answer: 'out of range' | 'empty' | 'unstable'): void {
+  const { read } = Fetcher.prototype;
+  let misled: Fetcher | undefined;
+  t.mock.method(Fetcher.prototype, 'read', async function (this: Fetcher, ...request: Parameters<typeof read>) {
+    const fetched = await read.apply(this, request);
+    if (request[0].topic !== topic || (misled !== undefined && misled !== this)) return fetched;
+    misled = this;
+    if (answer === 'out of range') throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE);
+    const highWatermark = answer === 'empty' ? 0 : fetched.highWatermark;
+    return { ...fetched, bytes: Buffer.alloc(0), nextOffset: fetched.offset, highWatermark, lastStableOffset: 0 };
+  });
+}
+
+for (const [index, answer] of (['out of range', 'empty', 'unstable'] as const).entries()) {
+  test(`an original is sent although a deposed leader answers: ${answer}`, async (t) => {
+    const topic = `deposed${index}`;
+    const id = await create(topic);
+    await create(`${topic}.dead`);
+    await send(topic, 'job');
+    await send(`${topic}.dead`, null, letterOf(topic, 0, id));
+    deposeLeader(t, topic, answer);
+    assert.deepEqual(await redrive(`${topic}.dead`), [{ origin: topic, sent: 1, lost: 0 }]);
+  });
+
+  test(`progress applies to a restored topic although a deposed leader answers: ${answer}`, async (t) => {
+    const topic = `restored${index}`;
+    await create(topic);
+    await send(topic, 'job', letterOf('absent', 0));
+    await redrive(topic);
+    const { committed, metadata } = (await committedOffsets(kafka, `${topic}.redrive`))[0]!;
+    const row = { partition: 0, after: committed, metadata: metadata!.replace(/^\S+/, 'former-id') };
+    await commitOffsets(kafka, `${topic}.redrive`, topic, [row]);
+    deposeLeader(t, topic, answer);
+    const options = { topic, memory: `${topic}.redrive`, accepts: () => true, isDryRun: true };
+    // The signal ends a run that finds anything to read.
+    assert.deepEqual(await redriveDeadLetters(kafka, { ...options, signal: AbortSignal.abort() }), []);
+  });
+}

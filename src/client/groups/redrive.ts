@@ -131,7 +131,8 @@ class Redrive {
     }
     for (const partition of indexes) {
       const place = { topic, topicId, partition };
-      let offset = isAgain === true ? 0 : await resumeOffset(this.#fetcher, place, progress.get(partitionKey(place)));
+      const earlier = isAgain === true ? undefined : progress.get(partitionKey(place));
+      let offset = await resumeOffset(this.#client, this.#fetcher, place, earlier);
       while (offset < ends.get(partition)!.offset) {
         signal?.throwIfAborted();
         const fetched = await this.#fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
@@ -242,6 +243,7 @@ function seriesOf(letters: readonly DeadLetter[]): DeadLetter[][] {
  * for a restored topic, which has another id but the same batch before that offset.
  */
 export async function resumeOffset(
+  client: KafkaClient,
   fetcher: Fetcher,
   place: Omit<ReadPosition, 'offset'>,
   progress: CommittedOffset | undefined,
@@ -249,7 +251,7 @@ export async function resumeOffset(
   if (progress === undefined) return 0;
   const [topicId, checksum] = progress.metadata?.split(' ') ?? [];
   if (checksum === undefined || topicId === place.topicId) return progress.committed;
-  const last = await readIfPresent(fetcher, { ...place, offset: progress.committed - 1 }, 1);
+  const last = await readExisting(client, fetcher, { ...place, offset: progress.committed - 1 }, 1);
   const isSameBatch = last !== undefined && last.bytes.length > 0 && checksumBefore(last, last.nextOffset) === checksum;
   return isSameBatch ? progress.committed : 0;
 }
@@ -327,9 +329,9 @@ async function recordsAt(
   let next = 0;
   for (const offset of [...offsets].sort((a, b) => a - b)) {
     if (offset < next) continue;
-    const fetched = await readOriginals(client, fetcher, { ...origin, offset });
+    const fetched = await readExisting(client, fetcher, { ...origin, offset }, FETCH_BYTES);
     if (fetched === undefined) break;
-    if (offset >= fetched.lastStableOffset && offset < fetched.highWatermark)
+    if (offset >= fetched.lastStableOffset)
       throw new ExplainedError(
         ErrorCode.CONCURRENT_TRANSACTIONS,
         `a transaction is open at or before offset ${offset} of ${origin.topic}-${origin.partition}: try again when it has ended`,
@@ -350,21 +352,24 @@ async function recordsAt(
 }
 
 /**
- * Undefined for an offset at or beyond the end of the log. A fetch cannot tell that: the high watermark of a new leader
- * or of a follower may be too low. ListOffsets is refused until the leader knows the end.
+ * Undefined for an offset at or beyond the end of the log. A fetch cannot tell that: a new leader, a deposed one or a
+ * follower may report too low an end. ListOffsets goes to the leader of the present metadata, which refuses it until it
+ * knows the end.
  */
-async function readOriginals(
+async function readExisting(
   client: KafkaClient,
   fetcher: Fetcher,
   position: ReadPosition,
+  maxBytes: number,
 ): Promise<Fetched | undefined> {
   const { topic, partition, offset } = position;
-  const fetched = await readIfPresent(fetcher, position, FETCH_BYTES);
-  if (fetched === undefined || offset < fetched.highWatermark) return fetched;
+  const fetched = await readIfPresent(fetcher, position, maxBytes);
+  if (fetched !== undefined && offset < fetched.lastStableOffset) return fetched;
   if (offset >= (await findOffsets(client, topic, [partition], LATEST, true)).get(partition)!.offset) return undefined;
   return client.retry(async () => {
-    const again = await readIfPresent(fetcher, position, FETCH_BYTES);
-    if (again === undefined || offset < again.highWatermark) return again;
+    // A fetcher stays with its leader until that returns an error.
+    const again = await readIfPresent(new Fetcher(client), position, maxBytes);
+    if (again !== undefined && offset < again.highWatermark) return again;
     const message = `offset ${offset} cannot be read yet: try again`;
     throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, message, `${topic}-${partition}`);
   });
@@ -382,7 +387,7 @@ function detached(record: KafkaRecord): KafkaRecord {
   return { ...record, key: copy(record.key), value: copy(record.value), headers };
 }
 
-/** Undefined for an offset beyond the end of the log. */
+/** Undefined for an offset beyond the log of the replica that answers. */
 function readIfPresent(fetcher: Fetcher, position: ReadPosition, maxBytes: number): Promise<Fetched | undefined> {
   return fetcher.read(position, { maxBytes, maxWaitMs: 0 }).catch((error: unknown) => {
     if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE)) return undefined;
