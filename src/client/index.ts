@@ -82,7 +82,8 @@ export {
   groupState,
   partitionNames,
 } from './groups/group-state.ts';
-export { type Redriven, redriveDeadLetters, redriveSelections, resumeOffset } from './groups/redrive.ts';
+export { type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
+export { resumeOffset } from './groups/redrive-progress.ts';
 export {
   type ShareProgress,
   shareGroupState,

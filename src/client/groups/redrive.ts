@@ -1,5 +1,5 @@
 import { counted } from '../../base/index.ts';
-import { batchHeader, ErrorCode, iterateBatches, type KafkaRecord, type RecordInput } from '../../protocol/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import {
@@ -10,34 +10,17 @@ import {
   type TopicPartition,
 } from '../partitions/partition-offsets.ts';
 import { sendValidRecords } from '../partitions/partition-records.ts';
-import { eachRecord, type Fetched, type ReadPosition, visibleRecords } from '../reading/fetched.ts';
+import { eachRecord, type Fetched, visibleRecords } from '../reading/fetched.ts';
 import { Fetcher } from '../reading/fetcher.ts';
-import { type DeadLetter, deadLetterOf, originalHeaders } from './dead-letters.ts';
+import { type DeadLetter, deadLetterOf } from './dead-letters.ts';
 import { commitOffsets } from './group-offsets.ts';
-import { type CommittedOffset, committedOffsets } from './group-state.ts';
+import { committedOffsets } from './group-state.ts';
+import { type Input, type Originals, originalsOf, recordsToSend } from './redrive-originals.ts';
+import { progressMetadata, resumeOffset } from './redrive-progress.ts';
 
 const FETCH_BYTES = 1024 * 1024;
 /** Limit for the originals in memory, unless a single one is larger. */
 const ROUND_BYTES = 16 * 1024 * 1024;
-
-type Content = Pick<KafkaRecord, 'key' | 'value' | 'headers'>;
-/** A record to send, with the offset of its dead letter. */
-type Input = RecordInput & { readonly letterOffset: number };
-
-/** The record that is now at the offset that a letter names. */
-interface Original {
-  readonly topicId: string;
-  readonly record: KafkaRecord;
-  readonly isAborted: boolean;
-}
-
-/** Original records by offset. */
-type Originals = ReadonlyMap<number, Original>;
-
-/** Remaining bytes of original records that this round may read; negative once ROUND_BYTES is exceeded. */
-interface Budget {
-  bytes: number;
-}
 
 /** Dead letters that have their progress in common. */
 interface Selection {
@@ -170,7 +153,7 @@ class Redrive {
       for (let at = 0, count = letters.length; at < letters.length; ) {
         const round = letters.slice(at, at + count);
         const budget = { bytes: round.length === 1 ? Number.POSITIVE_INFINITY : ROUND_BYTES };
-        const originals = await this.#originalsOf(round, budget);
+        const originals = await originalsOf(this.#client, this.#fetcher, round, budget);
         if (budget.bytes < 0) {
           count = Math.ceil(round.length / 2);
           continue;
@@ -186,24 +169,10 @@ class Redrive {
     } finally {
       if (done !== undefined && !this.#options.isDryRun) {
         const { topic, partition } = fetched.position;
-        const metadata = `${fetched.topicId} ${checksumBefore(fetched, done)}`;
+        const metadata = progressMetadata(fetched, done);
         await commitOffsets(this.#client, memory, topic, [{ partition, after: done, metadata }]);
       }
     }
-  }
-
-  /** By partition; without those that do not exist. */
-  async #originalsOf(letters: readonly DeadLetter[], budget: Budget): Promise<ReadonlyMap<string, Originals>> {
-    const originals = new Map<string, Originals>();
-    for (const [key, mine] of Map.groupBy(letters, ({ origin }) => partitionKey(origin))) {
-      const { origin } = mine[0]!;
-      // Only share groups write letters without the complete record.
-      const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
-      if (await exists(this.#client, origin))
-        originals.set(key, await recordsAt(this.#client, this.#fetcher, origin, offsets, budget));
-      if (budget.bytes < 0) break;
-    }
-    return originals;
   }
 
   /** `originals` is undefined if the partition of these letters does not exist. */
@@ -236,161 +205,4 @@ function seriesOf(letters: readonly DeadLetter[]): DeadLetter[][] {
     else all.push([letter]);
   }
   return all;
-}
-
-/**
- * Returns the offset where an earlier run stopped. The offset is valid for the topic id that it was committed with, and
- * for a restored topic, which has another id but the same batch before that offset.
- */
-export async function resumeOffset(
-  client: KafkaClient,
-  fetcher: Fetcher,
-  place: Omit<ReadPosition, 'offset'>,
-  progress: CommittedOffset | undefined,
-): Promise<number> {
-  if (progress === undefined) return 0;
-  const [topicId, checksum] = progress.metadata?.split(' ') ?? [];
-  if (checksum === undefined || topicId === place.topicId) return progress.committed;
-  const last = await readExisting(client, fetcher, { ...place, offset: progress.committed - 1 }, 1);
-  const isSameBatch = last !== undefined && last.bytes.length > 0 && checksumBefore(last, last.nextOffset) === checksum;
-  return isSameBatch ? progress.committed : 0;
-}
-
-/** The checksum of the last batch that begins before `offset`. */
-function checksumBefore({ bytes }: Fetched, offset: number): string {
-  const last = [...iterateBatches(bytes)].findLast((at) => batchHeader.baseOffset(bytes, at) < offset);
-  return last === undefined ? 'none' : String(batchHeader.crc(bytes, last));
-}
-
-async function exists(client: KafkaClient, { topic, partition }: TopicPartition): Promise<boolean> {
-  try {
-    const { errorCode, partitions } = (await existingTopics(client, [topic]))[0]!;
-    // A topic that is being created may not list its partitions yet.
-    return errorCode !== ErrorCode.NONE || (partition >= 0 && partition < partitions.length);
-  } catch (error) {
-    if (error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false;
-    throw error;
-  }
-}
-
-/** Builds the records to send for dead letters from one partition, in order. */
-function recordsToSend(
-  letters: readonly DeadLetter[],
-  originals: Originals,
-): { readonly inputs: Input[]; readonly lost: number; readonly copies: number } {
-  const timestamp = Date.now();
-  const inputs: Input[] = [];
-  let lost = 0;
-  let copies = 0;
-  for (const letter of letters) {
-    const found = letter.source === 'share-group' ? originals.get(letter.offset) : undefined;
-    const original = found !== undefined && isOriginalOf(letter, found) ? found : undefined;
-    // A share group with read_uncommitted also gets records of aborted transactions. They must stay invisible.
-    if (original?.isAborted === true) continue;
-    const content = original?.record ?? copyIn(letter);
-    if (content !== undefined && original === undefined && letter.source === 'share-group') copies++;
-    if (content === undefined) lost++;
-    else {
-      const { key, value, headers } = content;
-      inputs.push({ key, value, headers, timestamp, letterOffset: letter.record.offset });
-    }
-  }
-  return { inputs, lost, copies };
-}
-
-/** False if the letter comes from a deleted topic of the same name, where its offset meant another record. */
-function isOriginalOf(letter: DeadLetter, { topicId, record }: Original): boolean {
-  if (letter.originId === topicId) return true;
-  const copy = copyIn(letter);
-  if (copy !== undefined) return isSame(copy.key, record.key) && isSame(copy.value, record.value);
-  // Letters of Apache Kafka and of release 0.2 have no topic id, but a letter is never older than its original.
-  return letter.originId === undefined && record.timestamp <= letter.record.timestamp;
-}
-
-function isSame(left: Buffer | null, right: Buffer | null): boolean {
-  return left === null || right === null ? left === right : left.equals(right);
-}
-
-function copyIn(letter: DeadLetter): Content | undefined {
-  const { key, value } = letter.record;
-  const isCopy = letter.source !== 'share-group' || key !== null || value !== null;
-  return isCopy ? { key, value, headers: originalHeaders(letter) } : undefined;
-}
-
-/** Reads the records at these offsets that still exist. Throws KafkaError for a record in an open transaction. */
-async function recordsAt(
-  client: KafkaClient,
-  fetcher: Fetcher,
-  origin: TopicPartition,
-  offsets: ReadonlySet<number>,
-  budget: Budget,
-): Promise<Originals> {
-  const found = new Map<number, Original>();
-  let next = 0;
-  for (const offset of [...offsets].sort((a, b) => a - b)) {
-    if (offset < next) continue;
-    const fetched = await readExisting(client, fetcher, { ...origin, offset }, FETCH_BYTES);
-    if (fetched === undefined) break;
-    if (offset >= fetched.lastStableOffset)
-      throw new ExplainedError(
-        ErrorCode.CONCURRENT_TRANSACTIONS,
-        `a transaction is open at or before offset ${offset} of ${origin.topic}-${origin.partition}: try again when it has ended`,
-      );
-    const committed = new Set<number>();
-    for (const record of eachRecord(visibleRecords(fetched)))
-      if (offsets.has(record.offset)) committed.add(record.offset);
-    for (const record of eachRecord(visibleRecords({ ...fetched, aborted: undefined }))) {
-      if (!offsets.has(record.offset)) continue;
-      budget.bytes -= sizeOf(record);
-      if (budget.bytes < 0) return found;
-      const isAborted = !committed.has(record.offset);
-      found.set(record.offset, { topicId: fetched.topicId, record: detached(record), isAborted });
-    }
-    next = fetched.nextOffset;
-  }
-  return found;
-}
-
-/**
- * Undefined for an offset at or beyond the end of the log. A fetch cannot tell that: a new leader, a deposed one or a
- * follower may report too low an end. ListOffsets goes to the leader of the present metadata, which refuses it until it
- * knows the end.
- */
-async function readExisting(
-  client: KafkaClient,
-  fetcher: Fetcher,
-  position: ReadPosition,
-  maxBytes: number,
-): Promise<Fetched | undefined> {
-  const { topic, partition, offset } = position;
-  const fetched = await readIfPresent(fetcher, position, maxBytes);
-  if (fetched !== undefined && offset < fetched.lastStableOffset) return fetched;
-  if (offset >= (await findOffsets(client, topic, [partition], LATEST, true)).get(partition)!.offset) return undefined;
-  return client.retry(async () => {
-    // A fetcher stays with its leader until that returns an error.
-    const again = await readIfPresent(new Fetcher(client), position, maxBytes);
-    if (again !== undefined && offset < again.highWatermark) return again;
-    const message = `offset ${offset} cannot be read yet: try again`;
-    throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, message, `${topic}-${partition}`);
-  });
-}
-
-function sizeOf({ key, value, headers }: Content): number {
-  const ofHeaders = headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), 0);
-  return (key?.length ?? 0) + (value?.length ?? 0) + ofHeaders;
-}
-
-/** A record is a view of its fetch or decompressed batch, and would keep all of that in memory. */
-function detached(record: KafkaRecord): KafkaRecord {
-  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
-  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }));
-  return { ...record, key: copy(record.key), value: copy(record.value), headers };
-}
-
-/** Undefined for an offset beyond the log of the replica that answers. */
-function readIfPresent(fetcher: Fetcher, position: ReadPosition, maxBytes: number): Promise<Fetched | undefined> {
-  return fetcher.read(position, { maxBytes, maxWaitMs: 0 }).catch((error: unknown) => {
-    if (error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE)) return undefined;
-    throw error;
-  });
 }

@@ -1,0 +1,148 @@
+import { ErrorCode, type KafkaRecord, type RecordInput } from '../../protocol/index.ts';
+import { ExplainedError, KafkaError } from '../errors.ts';
+import type { KafkaClient } from '../kafka-client.ts';
+import { existingTopics, partitionKey, type TopicPartition } from '../partitions/partition-offsets.ts';
+import { eachRecord, visibleRecords } from '../reading/fetched.ts';
+import type { Fetcher } from '../reading/fetcher.ts';
+import { readExisting } from '../reading/read-existing.ts';
+import { type DeadLetter, originalHeaders } from './dead-letters.ts';
+
+const FETCH_BYTES = 1024 * 1024;
+
+type Content = Pick<KafkaRecord, 'key' | 'value' | 'headers'>;
+/** A record to send, with the offset of its dead letter. */
+export type Input = RecordInput & { readonly letterOffset: number };
+
+/** The record that is now at the offset that a letter names. */
+interface Original {
+  readonly topicId: string;
+  readonly record: KafkaRecord;
+  readonly isAborted: boolean;
+}
+
+/** Original records by offset. */
+export type Originals = ReadonlyMap<number, Original>;
+
+/** Remaining bytes of original records that this round may read; negative once its limit is exceeded. */
+interface Budget {
+  bytes: number;
+}
+
+/** Reads the originals of dead letters, by partition; without those that do not exist. */
+export async function originalsOf(
+  client: KafkaClient,
+  fetcher: Fetcher,
+  letters: readonly DeadLetter[],
+  budget: Budget,
+): Promise<ReadonlyMap<string, Originals>> {
+  const originals = new Map<string, Originals>();
+  for (const [key, mine] of Map.groupBy(letters, ({ origin }) => partitionKey(origin))) {
+    const { origin } = mine[0]!;
+    // Only share groups write letters without the complete record.
+    const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
+    if (await exists(client, origin)) originals.set(key, await recordsAt(client, fetcher, origin, offsets, budget));
+    if (budget.bytes < 0) break;
+  }
+  return originals;
+}
+
+async function exists(client: KafkaClient, { topic, partition }: TopicPartition): Promise<boolean> {
+  try {
+    const { errorCode, partitions } = (await existingTopics(client, [topic]))[0]!;
+    // A topic that is being created may not list its partitions yet.
+    return errorCode !== ErrorCode.NONE || (partition >= 0 && partition < partitions.length);
+  } catch (error) {
+    if (error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false;
+    throw error;
+  }
+}
+
+/** Builds the records to send for dead letters from one partition, in order. */
+export function recordsToSend(
+  letters: readonly DeadLetter[],
+  originals: Originals,
+): { readonly inputs: Input[]; readonly lost: number; readonly copies: number } {
+  const timestamp = Date.now();
+  const inputs: Input[] = [];
+  let lost = 0;
+  let copies = 0;
+  for (const letter of letters) {
+    const found = letter.source === 'share-group' ? originals.get(letter.offset) : undefined;
+    const original = found !== undefined && isOriginalOf(letter, found) ? found : undefined;
+    // A share group with read_uncommitted also gets records of aborted transactions. They must stay invisible.
+    if (original?.isAborted === true) continue;
+    const content = original?.record ?? copyIn(letter);
+    if (content !== undefined && original === undefined && letter.source === 'share-group') copies++;
+    if (content === undefined) lost++;
+    else {
+      const { key, value, headers } = content;
+      inputs.push({ key, value, headers, timestamp, letterOffset: letter.record.offset });
+    }
+  }
+  return { inputs, lost, copies };
+}
+
+/** False if the letter comes from a deleted topic of the same name, where its offset meant another record. */
+function isOriginalOf(letter: DeadLetter, { topicId, record }: Original): boolean {
+  if (letter.originId === topicId) return true;
+  const copy = copyIn(letter);
+  if (copy !== undefined) return isSame(copy.key, record.key) && isSame(copy.value, record.value);
+  // Letters of Apache Kafka and of release 0.2 have no topic id, but a letter is never older than its original.
+  return letter.originId === undefined && record.timestamp <= letter.record.timestamp;
+}
+
+function isSame(left: Buffer | null, right: Buffer | null): boolean {
+  return left === null || right === null ? left === right : left.equals(right);
+}
+
+function copyIn(letter: DeadLetter): Content | undefined {
+  const { key, value } = letter.record;
+  const isCopy = letter.source !== 'share-group' || key !== null || value !== null;
+  return isCopy ? { key, value, headers: originalHeaders(letter) } : undefined;
+}
+
+/** Reads the records at these offsets that still exist. Throws KafkaError for a record in an open transaction. */
+async function recordsAt(
+  client: KafkaClient,
+  fetcher: Fetcher,
+  origin: TopicPartition,
+  offsets: ReadonlySet<number>,
+  budget: Budget,
+): Promise<Originals> {
+  const found = new Map<number, Original>();
+  let next = 0;
+  for (const offset of [...offsets].sort((a, b) => a - b)) {
+    if (offset < next) continue;
+    const fetched = await readExisting(client, fetcher, { ...origin, offset }, FETCH_BYTES);
+    if (fetched === undefined) break;
+    if (offset >= fetched.lastStableOffset)
+      throw new ExplainedError(
+        ErrorCode.CONCURRENT_TRANSACTIONS,
+        `a transaction is open at or before offset ${offset} of ${origin.topic}-${origin.partition}: try again when it has ended`,
+      );
+    const committed = new Set<number>();
+    for (const record of eachRecord(visibleRecords(fetched)))
+      if (offsets.has(record.offset)) committed.add(record.offset);
+    for (const record of eachRecord(visibleRecords({ ...fetched, aborted: undefined }))) {
+      if (!offsets.has(record.offset)) continue;
+      budget.bytes -= sizeOf(record);
+      if (budget.bytes < 0) return found;
+      const isAborted = !committed.has(record.offset);
+      found.set(record.offset, { topicId: fetched.topicId, record: detached(record), isAborted });
+    }
+    next = fetched.nextOffset;
+  }
+  return found;
+}
+
+function sizeOf({ key, value, headers }: Content): number {
+  const ofHeaders = headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), 0);
+  return (key?.length ?? 0) + (value?.length ?? 0) + ofHeaders;
+}
+
+/** A record is a view of its fetch or decompressed batch, and would keep all of that in memory. */
+function detached(record: KafkaRecord): KafkaRecord {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
+  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }));
+  return { ...record, key: copy(record.key), value: copy(record.value), headers };
+}
