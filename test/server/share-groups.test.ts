@@ -155,15 +155,3 @@ for (const [change, make] of Object.entries({
     for (const client of [admin, frozen.client, next.client]) client.close();
   });
 }
-
-test('a small message.max.bytes does not apply to the records of coordinators', async () => {
-  await using server = await startTestServer({ settings: { 'message.max.bytes': '100' } });
-  const admin = await connect(server);
-  const orders = await createTopic(admin, 'orders');
-  await configureGroup(admin, 'workers', { 'share.auto.offset.reset': 'earliest' });
-  await produce(admin, orders, 'a');
-  const one = await join(server, 'one', orders);
-  assert.deepEqual((await one.fetch(WAIT)).records, ['0=a*1']);
-  assert.equal(await one.acknowledge([[0, 0, Accept]]), 0);
-  for (const client of [admin, one.client]) client.close();
-});

@@ -9,8 +9,6 @@ import type { RecordCodec, TransactionalProducer, TransactionEnd } from './types
 const BATCH_OVERHEAD_BYTES = 61;
 const RECORD_OVERHEAD_BYTES = 32;
 const ENCODER_SLAB_BYTES = 8192;
-/** The default of `message.max.bytes`. A lower value is meant for clients, and must not stop the coordinators. */
-const BATCH_LIMIT_BYTES_MIN = 1_048_588;
 /**
  * Limit for the records of several writes in one batch: building a larger batch would block the event loop for too
  * long.
@@ -134,7 +132,7 @@ export class RecordWriter<Rec> {
   }
 
   get #bytesMax(): number {
-    return Math.max(this.#options.partition.settings.maxMessageBytes, BATCH_LIMIT_BYTES_MIN);
+    return this.#options.partition.settings.maxMessageBytes;
   }
 
   #encode(records: readonly Rec[]): RecordInput[] {

@@ -258,12 +258,13 @@ describe('Group coordinator', () => {
     assert.deepEqual([...cluster.groups.committedOffsets()], []);
   });
 
-  it('a commit is stored although max.message.bytes is too small for it', async () => {
+  it('a commit that is too large for the log is refused and not visible', async () => {
     const cluster = await started();
     await commit(cluster);
     partitionOf(cluster).settings.maxMessageBytes = 100;
-    await commit(cluster, { offset: 99 });
-    assert.equal(await committed(cluster), 99);
+    const refused = await commit(cluster, { offset: 99 });
+    assert.equal(refused.topics[0]!.partitions[0]!.errorCode, ErrorCode.UNKNOWN_SERVER_ERROR);
+    assert.equal(await committed(cluster), 7);
   });
 
   it('a stopping server answers waiting members and completes writes', async () => {

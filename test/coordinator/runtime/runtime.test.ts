@@ -191,22 +191,12 @@ describe('Transactions in a coordinator partition', () => {
   it('are never divided: too many records for one batch are refused', async () => {
     const node = await RegistryNode.start();
     await set(node, 'before');
-    const entries = Array.from({ length: 50 }, (_, at) => ({ key: KEY, value: String(at).padEnd(30_000) }));
+    home(node).settings.maxMessageBytes = 200;
+    const entries = Array.from({ length: 5 }, (_, at) => ({ key: KEY, value: String(at) }));
     const refused = asked(node, (registry, reply) => registry.setInTransaction(PRODUCER, entries, reply));
     assert.equal(await refused, ErrorCode.UNKNOWN_SERVER_ERROR);
     await turn();
     assert.equal(home(node).batches.length, 1);
     assert.equal(await get(node), 'before');
   });
-});
-
-it('a record that is too large for a batch is refused and not visible, until max.message.bytes is raised', async () => {
-  const node = await RegistryNode.start();
-  await set(node, 'before');
-  const large = 'x'.repeat(1_100_000);
-  assert.equal(await set(node, large), ErrorCode.UNKNOWN_SERVER_ERROR);
-  await node.advance(5_000);
-  assert.equal(await get(node), 'before');
-  home(node).settings.maxMessageBytes = 2_000_000;
-  assert.equal(await set(node, large), ErrorCode.NONE);
 });
