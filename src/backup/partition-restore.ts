@@ -69,6 +69,18 @@ export async function checkTarget(
 ): Promise<TargetState> {
   const check = new TargetCheck(manifest, log, target, context);
   if (check.isConfirmed) return target.endOffset > restoredEnd(manifest) ? 'unproven' : 'empty';
+  const state = await stateOf(check, manifest, target, context);
+  if (state !== 'unproven' || check.firstNeeded <= Math.max(target.startOffset, manifest.startOffset)) return state;
+  // The end of the log has only markers and gaps, so the batches before them decide.
+  return stateOf(new TargetCheck(manifest, log, target, context, true), manifest, target, context);
+}
+
+async function stateOf(
+  check: TargetCheck,
+  manifest: RemoteManifest,
+  target: RestoreTarget,
+  context: RestoreContext,
+): Promise<TargetState> {
   for await (const bytes of new SavedBatches(manifest, context).from(check.firstNeeded)) {
     context.signal.throwIfAborted();
     await check.compare(bytes);
@@ -190,15 +202,20 @@ class TargetCheck {
   #next: number;
   #isConfirmed: boolean;
 
-  constructor(manifest: RemoteManifest, log: RawPartition, target: RestoreTarget, context: RestoreContext) {
+  constructor(
+    manifest: RemoteManifest,
+    log: RawPartition,
+    target: RestoreTarget,
+    context: RestoreContext,
+    // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
+    comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset,
+  ) {
     const isEmpty = manifest.startOffset === manifest.endOffset;
     this.#target = target;
     this.#reader = new SourceReader(log, target, context);
     this.#isConfirmed = target.endOffset === 0 || (isEmpty && target.startOffset === manifest.startOffset);
     this.#last = Math.min(target.endOffset, restoredEnd(manifest)) - 1;
     const first = Math.max(target.startOffset, manifest.startOffset);
-    // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
-    const comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset;
     this.firstNeeded = comparesAll
       ? first
       : Math.min(this.#last, Math.max(first, lastRecordsFrom(manifest, this.#last)));
