@@ -53,6 +53,8 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
     let copiedTo = partition.status.logEndOffset;
     for (let at = 0; at < bytes.length; at += batchHeader.sizeBytes(bytes, at)) {
       if (batchHeader.baseOffset(bytes, at) < copiedTo) continue;
+      // The copy may still have the values that these tombstones delete, so their retention begins again.
+      if (batchHeader.hasDeleteHorizon(bytes, at)) batchHeader.clearDeleteHorizon(bytes, at);
       appends.push(append(partition, bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at)), copiedTo));
       copiedTo = batchHeader.lastOffset(bytes, at) + 1;
       if (steps.isOver) await steps.next();
