@@ -169,6 +169,16 @@ export class ClusterRestore {
     const { plan } = await this.#plan(clusterId);
     await topicsToReplace(this.#options, plan, false);
     for (const id of owners) await this.#mark(id, { state: 'begun' });
+    // Of two restores that have both marked the owners and then look again, at least one sees the other.
+    const { store, metadata } = this.#options;
+    const listed = await listClusters(store);
+    const successors = owners.flatMap((id) => listed.get(id)?.successors ?? []);
+    const rival = successors.find((id) => id !== metadata.clusterId && !owners.includes(id));
+    if (rival === undefined) return;
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `The cluster ${rival} has begun the same restore in ${store.description}, and only one can own the objects. Nothing is restored here. To go on with this cluster, stop all nodes of that one and repeat the command.`,
+    );
   }
 
   #isUnfinished(topicId: Uuid): boolean {
