@@ -17,8 +17,7 @@ export interface Round {
 
 /**
  * Uploads the log's records after the end of `contents`, and leaves out expired ones. For logs that are not compacted,
- * so that no segment changes once it is closed. The segments before `neededTo` are uploaded whatever the lag and the
- * limits of a round.
+ * so that no segment changes once it is closed. The segments before `neededTo` are uploaded whatever the lag.
  */
 export async function copyAppended(
   partition: CopiedPartition,
@@ -48,8 +47,7 @@ export async function copyAppended(
           : dueSegments(wanted, behind.sizeBytes, settings, nowMs);
       const nextMs = Math.min(expiry.nextMs, due.nextMs, nextCopyMs(partition, current, nowMs));
       const hasMore = due.count > 0;
-      if (!hasMore || (uploads.isEnough && needed === 0))
-        return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };
+      if (!hasMore || uploads.isEnough) return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };
       const next = wanted.slice(0, objectLength(wanted.slice(0, due.count), settings));
       current = await copyNext(partition, current, next, uploads);
       // Records written meanwhile can wait for the next interval.

@@ -1,7 +1,7 @@
 import type { CopyError } from '../../api/index.ts';
 import { backoffMs } from '../../base/index.ts';
 import { firstHiddenOffset, type Ledger, ledgerOf } from '../../copies/index.ts';
-import type { RemoteHead, TimestampMs } from '../../log/index.ts';
+import type { Offset, RemoteHead, TimestampMs } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import {
   decodeManifest,
@@ -38,6 +38,14 @@ const RETRY_MS_MAX = 3_600_000;
 
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
 
+/** What the rounds of a restored log have uploaded for its first manifest. */
+interface FirstUpload {
+  /** The head, the settings and whether records could expire. After a change, the uploads begin again. */
+  readonly basis: readonly unknown[];
+  readonly contents: RemoteContents;
+  readonly neededTo: Offset;
+}
+
 /**
  * Uploads one partition's segments to the object store and deletes expired ones there, while this node leads it in one
  * term. Each round ends with a head in the partition's log; the round's uploads count only then.
@@ -47,6 +55,7 @@ export class SegmentUploader {
   readonly term: number;
   readonly #services: CopyServices;
   #compacted: CompactedSegments | undefined;
+  #firstUpload: FirstUpload | undefined;
   readonly #idleCheck = new IdleCheck();
   /** Objects that were stored in this term, or that an earlier manifest names: unneeded if the newest one does not. */
   readonly #loose = new Map<string, UnneededObject>();
@@ -173,7 +182,15 @@ export class SegmentUploader {
         this.#compacted = undefined;
         // A restore prefers the first manifest of a restored log to that of the lost cluster, so it must not be shorter.
         const refilled = head?.beginAt === undefined ? [] : partition.log.extentFrom(head.endOffset).closed;
-        round = await copyAppended(partition, previous, uploads, nowMs, mayExpire, refilled.at(-1)?.nextOffset ?? 0);
+        const basis = [head, settings, mayExpire];
+        if (this.#firstUpload?.basis.some((fact, at) => fact !== basis[at])) this.#firstUpload = undefined;
+        const neededTo = this.#firstUpload?.neededTo ?? refilled.at(-1)?.nextOffset ?? 0;
+        const begun = this.#firstUpload?.contents ?? previous;
+        round = await copyAppended(partition, begun, uploads, nowMs, mayExpire, neededTo);
+        if (round.hasMore && round.contents.endOffset < neededTo) {
+          this.#firstUpload = { basis, contents: round.contents, neededTo };
+          return true;
+        }
       }
     } finally {
       this.#note(uploads);

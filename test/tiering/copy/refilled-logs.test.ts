@@ -4,7 +4,7 @@ import type { TopicSettings } from '../../../src/config/index.ts';
 import { EMPTY_LEDGER } from '../../../src/copies/index.ts';
 import { emptyHead, firstHead, keptManifest, type LogPlan } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { findStoredPartitions } from '../../../src/disaster-recovery/source/stored-partitions.ts';
-import { memoryStore } from '../../../src/object-store/index.ts';
+import { memoryStore, ObjectStoreError } from '../../../src/object-store/index.ts';
 import { encodeManifest, manifestKey } from '../../../src/tiering/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 import { DAY_MS, FakePartition, manifestOf, newCopier } from './support.ts';
@@ -65,7 +65,7 @@ async function refilled(segments: number, settings: Partial<TopicSettings>) {
   restored.remoteHead = emptyHead(0, lost.leaderEpoch);
   restored.setLeader(true, lost.leaderEpoch + 2);
   const storedEnd = async () => (await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset;
-  return { restored, storedEnd, run: newCopier(clock, [restored], { store }).run };
+  return { restored, store, clock, storedEnd, run: newCopier(clock, [restored], { store }).run };
 }
 
 test('a restored log that may not upload hides no objects when its start rises', async () => {
@@ -88,4 +88,23 @@ test('the first manifest of a restored log has all its segments, whatever the li
     await run();
     assert.deepEqual(ends, [700]);
   }
+});
+
+test('a failed upload does not repeat the earlier rounds of a restored log', async (t) => {
+  const { restored, store, clock, run } = await refilled(140, {});
+  const upload = store.upload.bind(store);
+  let count = 0;
+  t.mock.method(store, 'upload', (...args: Parameters<typeof upload>) =>
+    ++count % 100 === 0 ? Promise.reject(new ObjectStoreError('busy', 'slow down')) : upload(...args),
+  );
+  const ends: number[] = [];
+  restored.onHead = ({ endOffset }) => ends.push(endOffset) > 0;
+  for (let attempt = 0; attempt < 4; attempt++) {
+    await run();
+    clock.advance(60_000);
+  }
+  assert.deepEqual(ends, [1400]);
+  const { segments } = await manifestOf(store, restored);
+  assert.equal(segments.length, 140);
+  for (const { key } of segments) await store.get(key);
 });
