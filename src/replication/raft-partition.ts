@@ -399,10 +399,6 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   onRole(): void {
-    const start = this.isLeader ? this.log.committedStart : undefined;
-    if (start !== undefined && this.replicas.some((node) => this.#context.disks.isAtReserve(node))) {
-      void this.#deletions?.share(this, start.offset);
-    }
     this.#listeners.stateChanged();
   }
 

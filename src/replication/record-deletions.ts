@@ -2,7 +2,9 @@ import { type Clock, sleep } from '../base/index.ts';
 import type { Offset } from '../log/index.ts';
 import type { NodeId, Term } from '../raft/index.ts';
 import type { GroupId, Transport } from '../transport/index.ts';
+import type { DiskPressure } from './group/disk-pressure.ts';
 import type { RaftPartition } from './raft-partition.ts';
+import type { ReplicaDirectory } from './replica-directory.ts';
 
 const METHOD = 'replication.log-start';
 const TIMEOUT_MS = 2_000;
@@ -15,6 +17,9 @@ interface DeletionRequest extends GroupId {
   readonly offset: Offset;
   readonly leaderEpoch: number;
 }
+
+type Directory = Pick<ReplicaDirectory, 'find' | 'all'>;
+type Disks = Pick<DiskPressure, 'isFullHere' | 'isAtReserve' | 'isAnyPeerFull'>;
 
 /** The newest deletion in a partition, and the nodes that are known to have applied it. */
 interface Deletion {
@@ -39,14 +44,16 @@ interface Deletion {
 export class RecordDeletions {
   readonly #transport: Transport;
   readonly #clock: Clock;
-  readonly #find: (id: GroupId) => RaftPartition | undefined;
+  readonly #directory: Directory;
+  readonly #disks: Disks;
   /** Entries are removed when the partition is closed on this node, or all members have the entry. */
   readonly #deletions = new Map<RaftPartition, Deletion>();
 
-  constructor(transport: Transport, clock: Clock, find: (id: GroupId) => RaftPartition | undefined) {
+  constructor(transport: Transport, clock: Clock, directory: Directory, disks: Disks) {
     this.#transport = transport;
     this.#clock = clock;
-    this.#find = find;
+    this.#directory = directory;
+    this.#disks = disks;
     transport.serve(
       METHOD,
       async (from, payload) => await this.#apply(from, JSON.parse(payload.toString()) as DeletionRequest),
@@ -82,16 +89,27 @@ export class RecordDeletions {
 
   /** Periodic task: tells the members that have not confirmed the deletion yet. */
   retry(): void {
+    if (this.#disks.isAnyPeerFull) for (const partition of this.#directory.all()) this.#rememberForFull(partition);
     for (const [partition, deletion] of this.#deletions) {
       const isCommitted = deletion.offset <= committedOffsetOf(partition);
       const isOver = isCommitted && partition.group.members.every(({ id }) => hasEntry(partition, deletion, id));
-      if (isOver || this.#find(partition) !== partition) {
+      if (isOver || this.#directory.find(partition) !== partition) {
         this.#deletions.delete(partition);
         continue;
       }
       if (!isCommitted) void this.#propose(partition, deletion);
       for (const id of uninformed(partition, deletion)) void this.#send(partition, deletion, id);
     }
+  }
+
+  /** A full follower refuses the records before the entry, so it gets the committed start only by a call. */
+  #rememberForFull(partition: RaftPartition): void {
+    const start = partition.isLeader ? partition.log.committedStart : undefined;
+    if (start === undefined) return;
+    const isLacking = partition.group.members.some(
+      ({ id, match }) => match < start.index && this.#disks.isAtReserve(id),
+    );
+    if (isLacking) this.#remember(partition, start.offset);
   }
 
   async #propose(partition: RaftPartition, deletion: Deletion): Promise<void> {
@@ -139,16 +157,20 @@ export class RecordDeletions {
   }
 
   /**
-   * Applies a deletion completely or not at all: only when everything before `offset` is known to be committed and is
-   * on disk here. The metadata log must begin with the snapshot that is written at `offset`, or its state could not be
-   * rebuilt.
+   * Applies a deletion when everything before `offset` is known to be committed and is on disk here. A full replica
+   * deletes as much as it has, since it needs room for the rest. Internal topics never count as full: their logs must
+   * begin with the snapshot that is written at `offset`.
    */
   async #apply(from: NodeId, { topicId, partition, offset, leaderEpoch }: DeletionRequest): Promise<Buffer> {
     await this.#awaitCommit({ topicId, partition }, offset);
-    const mine = this.#find({ topicId, partition });
+    const mine = this.#directory.find({ topicId, partition });
     if (mine === undefined || mine.leaderEpoch > leaderEpoch) return answer(-1);
     const { log } = mine;
-    if (log.committedOffset < offset || log.durableIndex < log.commitIndex) return answer(-1);
+    if (log.durableIndex < log.commitIndex) return answer(-1);
+    if (log.committedOffset < offset) {
+      if (this.#disks.isFullHere(mine.topic)) await log.deleteRecordsBefore(log.committedOffset);
+      return answer(-1);
+    }
     await log.deleteRecordsBefore(offset);
     const deletion = this.#remember(mine, offset);
     if (deletion.offset === offset) deletion.informed.set(from, 'voter');
@@ -157,7 +179,7 @@ export class RecordDeletions {
 
   /** Waits a moment if this node has the records before `offset`, but does not know yet that they are committed. */
   async #awaitCommit(id: GroupId, offset: Offset): Promise<void> {
-    const mine = this.#find(id);
+    const mine = this.#directory.find(id);
     if (mine === undefined || mine.leaderId === -1) return;
     if (offset <= mine.log.committedOffset || offset > mine.log.logEndOffset) return;
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { ResourceType } from '../../src/config/index.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
-import { TestNodes } from './nodes.ts';
+import type { PartitionStatus } from '../../src/replication/index.ts';
+import { type TestNode, TestNodes } from './nodes.ts';
 
 const settings = { 'balancer.enable': 'false', 'metadata.snapshot.min.events': '100' };
 const ONE = { members: [1], foundAlone: true, settings };
 const FIRST_SEGMENT = `${METADATA_TOPIC}-0/00000000000000000000.log`;
-const groupSettings = (node) => node.metadata.dynamicConfigs(ResourceType.Group, 'g');
+const groupSettings = (node: TestNode) => node.metadata.dynamicConfigs(ResourceType.Group, 'g');
 
 /** Founds a cluster of one node, and changes a setting until `isEnough`. */
-async function foundWithEvents(t, isEnough) {
+async function foundWithEvents(t: TestContext, isEnough: (status: PartitionStatus) => boolean) {
   const nodes = new TestNodes();
   t.after(() => nodes.close());
   await nodes.found(ONE.members, ONE);

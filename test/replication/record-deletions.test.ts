@@ -9,7 +9,7 @@ import { NONE, TestCluster } from './support/cluster.ts';
 
 type Handler = (from: number, payload: Buffer) => Promise<Buffer>;
 
-test('a follower deletes all requested records or none', async () => {
+test('a follower with room deletes all requested records or none', async () => {
   let handler: Handler | undefined;
   const transport = {
     serve: (_method: string, serve: Handler) => {
@@ -26,7 +26,8 @@ test('a follower deletes all requested records or none', async () => {
     },
   };
   const partition = { leaderId: -1, leaderEpoch: 3, log } as unknown as RaftPartition;
-  new RecordDeletions(transport, systemClock, () => partition);
+  const disks = { isFullHere: () => false, isAtReserve: () => false, isAnyPeerFull: false };
+  new RecordDeletions(transport, systemClock, { find: () => partition, *all() {} }, disks);
   const tell = async (offset: number, leaderEpoch = 3): Promise<number> => {
     const start = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, offset, leaderEpoch };
     const { reached } = JSON.parse(`${await handler!(1, Buffer.from(JSON.stringify(start)))}`) as { reached: number };

@@ -40,15 +40,22 @@ export class DiskPressure {
     return node === this.#options.nodeId ? this.#options.space.isAtReserve : this.#isPeerFull(node);
   }
 
+  get isAnyPeerFull(): boolean {
+    return [...this.#fullUntilMs.keys()].some((peer) => this.#isPeerFull(peer));
+  }
+
   /** Whether the node has no room for records of the topic. */
   isFull(node: NodeId, topic: string): boolean {
     return this.isAtReserve(node) && !this.#options.isInternal(topic);
   }
 
+  isFullHere(topic: string): boolean {
+    return this.isFull(this.#options.nodeId, topic);
+  }
+
   /** The nodes whose disks keep this leader from accepting records that `needed` voters must store; mostly none. */
   obstacles(topic: string, voters: readonly NodeId[], needed: number): readonly NodeId[] | undefined {
-    const { nodeId } = this.#options;
-    if (this.isFull(nodeId, topic)) return [nodeId];
+    if (this.isFullHere(topic)) return [this.#options.nodeId];
     if (this.#fullUntilMs.size === 0) return undefined;
     const full = voters.filter((node) => this.isFull(node, topic));
     return full.length > 0 && this.#countWithRoom(topic, voters) < needed ? full : undefined;
@@ -60,8 +67,8 @@ export class DiskPressure {
    * membership changes follow them. That room ends too: the leader may have accepted any amount before it was told.
    */
   refusesAsFollower(topic: string, voters: readonly NodeId[], areCommitted: boolean, bytes: number): boolean {
-    const { nodeId, space } = this.#options;
-    if (!this.isFull(nodeId, topic)) return false;
+    const { space } = this.#options;
+    if (!this.isFullHere(topic)) return false;
     this.#announce();
     const isNeeded = !areCommitted && 2 * this.#countWithRoom(topic, voters) <= voters.length;
     return !(isNeeded ? space.hasLastRoomFor(2 * bytes) : space.hasRoomFor(2 * bytes));
