@@ -19,6 +19,8 @@ export function adoptBatch(batch: Buffer, sequence = batchHeader.baseSequence(ba
     const baseOffset = batchHeader.baseOffset(batch, 0);
     return buildBatch([], { baseOffset, lastOffsetDelta: batchHeader.lastOffsetDelta(batch, 0) });
   }
+  // This log may still have the values that the tombstones delete, so their retention begins again.
+  if (batchHeader.hasDeleteHorizon(batch, 0)) batchHeader.clearDeleteHorizon(batch, 0);
   const id = batchHeader.exactProducerId(batch, 0);
   if (id === NONE) return batch;
   if (!batchHeader.isTransactional(batch, 0)) {

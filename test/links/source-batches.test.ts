@@ -3,7 +3,14 @@ import { test } from 'node:test';
 import { FetchRate } from '../../src/links/copier/fetch-rate.ts';
 import { ABORTED_SEQUENCE, readBatches, type SourceBatches } from '../../src/links/copier/source-batches.ts';
 import { truncationOf, withEpochs } from '../../src/links/copier/source-epochs.ts';
-import { batchHeader, buildBatch, buildTransactionMarker, Compression } from '../../src/protocol/index.ts';
+import {
+  batchHeader,
+  buildBatch,
+  buildTransactionMarker,
+  Compression,
+  readRecords,
+  validateBatch,
+} from '../../src/protocol/index.ts';
 
 const RECORD = { key: null, value: Buffer.from('value'), timestamp: 1 };
 
@@ -28,6 +35,14 @@ test('batches keep their compressed records, and a partial one at the end is lef
   const { batches, stop } = read([batch, buildBatch([RECORD], { baseOffset: 9 }).subarray(0, 40)]);
   assert.deepEqual([batches.length, stop, batchHeader.producerId(batches[0]!, 0)], [1, undefined, -1]);
   assert.deepEqual(batches[0]!.subarray(batchHeader.HEADER_BYTES), batch.subarray(batchHeader.HEADER_BYTES));
+});
+
+test('the retention of mirrored tombstones begins again', () => {
+  const tombstone = { key: Buffer.from('key'), value: null, timestamp: 5 };
+  const [batch] = read([buildBatch([tombstone], { deleteHorizonMs: 9 })]).batches as [Buffer];
+  validateBatch(batch, 0, batch.length);
+  assert.equal(batchHeader.hasDeleteHorizon(batch, 0), false);
+  assert.equal(readRecords(batch, 0, { uncompressedBytesMax: 100 })[0]!.timestamp, 5);
 });
 
 test('only the batches of aborted transactions are marked', () => {

@@ -49,8 +49,6 @@ export async function prepareRestored(
         if (batchHeader.isControl(records, at)) readControlRecord(records, at);
         else inspectRecords(records, at, decompression);
       }
-      // A backup may still have the values that these tombstones delete, so their retention begins again.
-      if (batchHeader.hasDeleteHorizon(records, at)) batchHeader.clearDeleteHorizon(records, at);
       batches.push(adoptBatch(records.subarray(at, at + sizeBytes)));
       next = baseOffset + lastOffsetDelta + 1;
     }
