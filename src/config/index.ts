@@ -30,6 +30,7 @@ export {
   type IcebergSettings,
   type LiveConfig,
   type LogSettings,
+  REPLACING,
   ResourceType,
   type TopicSettings,
   type WriteCaching,

@@ -140,3 +140,6 @@ export interface LiveConfig {
   /** Calls `listener` after each change of broker settings. Returns a function that removes it. */
   onChange(listener: () => void): () => void;
 }
+
+/** Value of `remote.source` that closes a topic to producers until it is deleted, or found to have records. */
+export const REPLACING = 'replace';

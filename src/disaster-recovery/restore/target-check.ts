@@ -1,6 +1,6 @@
 import { type Clock, sleep, type Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
-import { ResourceType } from '../../config/index.ts';
+import { REPLACING, ResourceType } from '../../config/index.ts';
 import { ApiError, type Controller, type Metadata, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
@@ -11,8 +11,6 @@ const NAMED_MAX = 5;
 const METHOD = 'recovery.log-ends';
 const TIMEOUT_MS = 5_000;
 const POLL_MS = 20;
-/** Value of `remote.source` that closes a topic to producers until it is deleted, or found to have records. */
-const REPLACING = 'replace';
 
 interface LogEndsRequest {
   readonly topicIds: readonly Uuid[];

@@ -1,4 +1,5 @@
 import { type Clock, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
+import { REPLACING } from '../../config/index.ts';
 import type { Offset } from '../../log/index.ts';
 import { batchHeader, ErrorCode } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
@@ -9,7 +10,7 @@ import type { AppendOptions, AppendResult, GuardedProducer, Partition, Transacti
 import { stamp, validateAppend } from './append-validation.ts';
 import { refused } from './append-verdict.ts';
 import { FirstGaps } from './first-gaps.ts';
-import { linkVerdict } from './link-checks.ts';
+import { isOwnMarker, linkVerdict } from './link-checks.ts';
 import { isBelowCeiling } from './offset-ceiling.ts';
 import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
 import { TransactionGuards } from './transaction-guards.ts';
@@ -109,6 +110,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
       if (linked === 'needless') return this.#ifStillLeader(this.#appended(-1, -1, -1));
       if (linked !== undefined) return Promise.resolve(this.#refused(linked));
     }
+    // A producer that was refused here aborts its transaction. The marker would take an offset of the source.
+    const { remoteSource } = this.#partition.settings;
+    if (remoteSource !== '' && remoteSource !== REPLACING && isOwnMarker(records, options))
+      return this.#ifStillLeader(this.#appended(-1, -1, -1));
     if (options.baseOffset !== undefined && options.copiedTo !== log.logEndOffset)
       return Promise.resolve(this.#refused(OTHER_END));
 

@@ -21,13 +21,17 @@ const FENCED: WaitEnd = { errorCode: ErrorCode.POLICY_VIOLATION, errorMessage: '
  */
 export function linkVerdict(
   records: Buffer,
-  { origin, isMirrored, baseOffset }: AppendOptions,
+  options: AppendOptions,
   log: PartitionLog,
   isPromoting: boolean,
 ): WaitEnd | 'needless' | undefined {
   const isFenced = log.linkNote?.fence !== undefined;
-  if (isMirrored === true) return isFenced ? FENCED : undefined;
-  if (origin === 'coordinator' && baseOffset === undefined && batchHeader.isControl(records, 0))
-    return isFenced ? undefined : 'needless';
+  if (options.isMirrored === true) return isFenced ? FENCED : undefined;
+  if (isOwnMarker(records, options)) return isFenced ? undefined : 'needless';
   return isFenced || isPromoting ? PROMOTING : READ_ONLY;
+}
+
+/** Whether the batch is a marker of this cluster's transaction coordinator, and not the copy of another log's. */
+export function isOwnMarker(records: Buffer, { origin, baseOffset }: AppendOptions): boolean {
+  return origin === 'coordinator' && baseOffset === undefined && batchHeader.isControl(records, 0);
 }
