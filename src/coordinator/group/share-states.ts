@@ -63,12 +63,12 @@ export class ShareStates {
     return withTimeout(this.#options.runtime.clock, INITIALIZATION_WAIT_MS, running, () => {});
   }
 
-  async #initialize({ group, stateEpochs, partitions }: Initialization): Promise<void> {
+  async #initialize({ group, stateEpochs, partitions, startOffsetOf }: Initialization): Promise<void> {
     const { groupId } = group;
     const created = await forEach(partitions, (topicId, partition) =>
       this.client.initialize(
         { groupId, topicId, partition },
-        { stateEpoch: stateEpochs.get(topicId)!, startOffset: -1 },
+        { stateEpoch: stateEpochs.get(topicId)!, startOffset: startOffsetOf(topicId, partition) },
         () => group.isChangingStates,
       ),
     );

@@ -7,6 +7,7 @@ import { describeShareGroupOffsetsHandler } from '../../../src/coordinator/group
 import { listGroupsHandler } from '../../../src/coordinator/group/handlers/list-groups.ts';
 import { shareGroupDescribeHandler } from '../../../src/coordinator/group/handlers/share-group-describe.ts';
 import { shareGroupHeartbeatHandler } from '../../../src/coordinator/group/handlers/share-group-heartbeat.ts';
+import type { PartitionImage } from '../../../src/metadata/index.ts';
 import { ErrorCode, type ShareGroupHeartbeatRequest } from '../../../src/protocol/index.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import type { FakeShareStates } from '../support/fake-share-states.ts';
@@ -17,14 +18,15 @@ const GROUP = 'g';
 async function start() {
   const cluster = new FakeCluster();
   await cluster.findCoordinator(0, { key: GROUP, keyType: 0, coordinatorKeys: [] });
-  const topicId = cluster.topic('t', 2).id;
+  const topic = cluster.topic('t', 2);
+  const topicId = topic.id;
   const heartbeat = (overrides: Partial<ShareGroupHeartbeatRequest> = {}) =>
     cluster.ask(shareGroupHeartbeatHandler, 1, {
       ...{ groupId: GROUP, memberId: 'm', memberEpoch: 0, rackId: null, subscribedTopicNames: ['t'] },
       ...overrides,
     });
   const states = cluster.shareStates as unknown as FakeShareStates;
-  return { cluster, topicId, heartbeat, states };
+  return { cluster, topic, topicId, heartbeat, states };
 }
 
 function startOffsets({ states }: FakeShareStates): number[] {
@@ -270,5 +272,67 @@ describe('Changes of the states of a share group', () => {
       const errorCode = await finish();
       assert.deepEqual([errorCode, startOffsets(states)], [ErrorCode.NOT_COORDINATOR, left]);
     }
+  });
+});
+
+describe('A partition that is added to a topic', () => {
+  async function growing() {
+    const started = await start();
+    const { cluster, topic, topicId, heartbeat, states } = started;
+    const grow = () => {
+      const partitions = topic.partitions as PartitionImage[];
+      partitions.push({ ...partitions[0]!, partition: partitions.length });
+    };
+    const reset = (partitionIndex: number) =>
+      cluster.ask(alterShareGroupOffsetsHandler, 0, {
+        groupId: GROUP,
+        topics: [{ topicName: 't', partitions: [{ partitionIndex, startOffset: 7 }] }],
+      });
+    /** A heartbeat whose initialization fails, and then a change of the coordinator. */
+    const fail = async () => {
+      states.answersWith = ErrorCode.COORDINATOR_NOT_AVAILABLE;
+      const response = heartbeat();
+      for (let step = 0; step < 8; step++) await cluster.advance(500);
+      await response;
+      states.answersWith = NONE;
+      cluster.restart();
+    };
+    const starts = async () => {
+      await heartbeat();
+      const summaries = [0, 1, 2].map((partition) => states.summarize({ groupId: GROUP, topicId, partition }));
+      return (await Promise.all(summaries)).map(({ startOffset }) => startOffset);
+    };
+    return { ...started, grow, reset, fail, starts };
+  }
+
+  it('is assigned to a running share group, and read from its first record', async () => {
+    const { topicId, heartbeat, grow, starts } = await growing();
+    await heartbeat();
+    grow();
+    assert.deepEqual(await starts(), [-1, -1, 0]);
+    assert.deepEqual((await heartbeat()).assignment?.topicPartitions, [{ topicId, partitions: [0, 1, 2] }]);
+  });
+
+  it('is read from its first record if its initialization is repeated', async () => {
+    const { heartbeat, grow, fail, starts } = await growing();
+    await heartbeat();
+    grow();
+    await fail();
+    assert.deepEqual(await starts(), [-1, -1, 0]);
+  });
+
+  it('is told from those whose first initialization is repeated', async () => {
+    const { grow, fail, starts } = await growing();
+    await fail();
+    grow();
+    assert.deepEqual(await starts(), [-1, -1, 0]);
+  });
+
+  it('is told from those that a reset has left out', async () => {
+    const { grow, reset, starts } = await growing();
+    await reset(0);
+    grow();
+    await reset(0);
+    assert.deepEqual(await starts(), [7, -1, 0]);
   });
 });

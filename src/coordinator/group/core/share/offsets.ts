@@ -38,7 +38,7 @@ export function planShareReset(
   const changes = new Changes(core);
   bumpShareEpoch(core, changes, found);
   const group = core.shareGroup(groupId)!;
-  recordInitializing(changes, group, topics);
+  recordInitializing(core, changes, group, topics);
   group.isResetting = true;
   begin(changes, group, numbersOf(topics), reply);
 }

@@ -11,6 +11,8 @@ type Topics = ReadonlyMap<Uuid, ShareStateTopic>;
 
 /** Lower than any group epoch, so that a state is created only where there is none. */
 const FIRST_STATE_EPOCH = 0;
+/** The start offset that leaves the choice to `share.auto.offset.reset`. */
+const UNDECIDED = -1;
 
 /** Partitions that are to get a state in the share-state coordinator, before members can consume them. */
 export interface Initialization {
@@ -18,6 +20,7 @@ export interface Initialization {
   /** By topic. */
   readonly stateEpochs: ReadonlyMap<Uuid, number>;
   readonly partitions: PartitionsByTopic;
+  readonly startOffsetOf: (topicId: Uuid, partition: number) => number;
 }
 
 /**
@@ -38,18 +41,32 @@ export function beginInitialization(core: GroupCore, changes: Changes, group: Sh
   }
   if (missing.size === 0) return undefined;
   group.isChangingStates = true;
-  recordInitializing(changes, group, missing);
+  recordInitializing(core, changes, group, missing);
   // A state that the group does not know is its progress if its log has lost records, and is kept. Only what an
   // interrupted deletion has left is replaced.
   const epochOf = (topicId: Uuid): number =>
     group.states.deleting.has(topicId) ? group.groupEpoch : FIRST_STATE_EPOCH;
   const stateEpochs = new Map([...missing.keys()].map((topicId) => [topicId, epochOf(topicId)]));
-  return { group, stateEpochs, partitions: numbersOf(missing) };
+  // A partition that was added later is read from its beginning: producers may be faster than the group (KAFKA-20742).
+  const original = new Map([...group.states.initializing].map(([id, { partitions }]) => [id, new Set(partitions)]));
+  const startOffsetOf = (topicId: Uuid, partition: number): number =>
+    original.get(topicId)?.has(partition) === true ? UNDECIDED : 0;
+  return { group, stateEpochs, partitions: numbersOf(missing), startOffsetOf };
 }
 
-/** Records that partitions are to get a state. */
-export function recordInitializing(changes: Changes, group: ShareGroup, topics: Topics): void {
-  const value = { ...group.states, initializing: union(group.states.initializing, topics) };
+/**
+ * Records all present partitions of those topics that are new to the group. Partitions that are added later are not
+ * recorded until they have a state, which tells them apart also after a failure.
+ */
+export function recordInitializing(core: GroupCore, changes: Changes, group: ShareGroup, topics: Topics): void {
+  const { initializing, initialized, deleting } = group.states;
+  const fresh = new Map<Uuid, ShareStateTopic>();
+  for (const [topicId, { name }] of topics) {
+    if ((initializing.has(topicId) || initialized.has(topicId)) && !deleting.has(topicId)) continue;
+    const count = core.env.topics.byId(topicId)?.partitionCount ?? 0;
+    fresh.set(topicId, { name, partitions: [...Array(count).keys()] });
+  }
+  const value = { ...group.states, initializing: union(initializing, without(fresh, initialized)) };
   changes.add({ kind: 'share-states', groupId: group.groupId, value });
 }
 
@@ -67,10 +84,9 @@ export function endInitialization(
     const { initializing, initialized, deleting } = group.states;
     // Meanwhile, a topic may have been deleted.
     const moved = new Map<Uuid, ShareStateTopic>();
-    for (const [topicId, { name, partitions }] of initializing) {
-      const numbers = new Set(done.get(topicId));
-      const both = partitions.filter((partition) => numbers.has(partition));
-      if (both.length > 0) moved.set(topicId, { name, partitions: both });
+    for (const [topicId, partitions] of done) {
+      const topic = initializing.get(topicId) ?? initialized.get(topicId);
+      if (topic !== undefined) moved.set(topicId, { name: topic.name, partitions });
     }
     if (moved.size === 0) return;
     const all = union(initialized, moved);
