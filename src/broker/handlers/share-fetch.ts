@@ -80,7 +80,7 @@ function openSession(
     partitions.some(({ acknowledgementBatches }) => acknowledgementBatches.length > 0),
   );
   if (acknowledges) return ErrorCode.INVALID_REQUEST;
-  return groups.sessions.open(groupId, memberId, context.signal) ?? ErrorCode.SHARE_SESSION_LIMIT_REACHED;
+  return groups.sessions.open(groupId, memberId, context.signal);
 }
 
 /** Returns false if all sessions together have too many partitions. */

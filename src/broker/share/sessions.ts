@@ -76,13 +76,14 @@ export class ShareSessions {
   }
 
   /**
-   * Opens a session, which ends with the connection, and replaces an earlier one of the same consumer. Undefined if
-   * there are too many.
+   * Opens a session, which ends with the connection, and replaces an earlier one of the same consumer. Returns the
+   * error code if there are too many, or if the connection has closed while the request waited.
    */
-  open(groupId: string, memberId: string, connection: AbortSignal): ShareSession | undefined {
+  open(groupId: string, memberId: string, connection: AbortSignal): ShareSession | number {
+    if (connection.aborted) return ErrorCode.SHARE_SESSION_NOT_FOUND;
     const earlier = this.#groups.get(groupId)?.get(memberId);
     if (earlier !== undefined) this.#remove(earlier);
-    else if (this.#count >= this.#sessionsMax()) return undefined;
+    else if (this.#count >= this.#sessionsMax()) return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
     const session = new ShareSession(groupId, memberId);
     const onGone = (): void => this.close(session);
     connection.addEventListener('abort', onGone);
