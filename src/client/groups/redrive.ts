@@ -24,7 +24,7 @@ const ROUND_BYTES = 16 * 1024 * 1024;
 
 /** Dead letters that have their progress in common. */
 interface Selection {
-  /** The group whose committed offsets record the progress, so that nothing is sent twice. */
+  /** The group whose committed offsets record the progress, so that a later run sends nothing twice. */
   readonly memory: string;
   readonly accepts: (letter: DeadLetter) => boolean;
 }

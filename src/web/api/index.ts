@@ -16,6 +16,7 @@ export { Instances } from './instances.ts';
 export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
 export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
+export { redriveAlone } from './redrive-alone.ts';
 export { requestUtf8 } from './request-text.ts';
 export type { SearchablePartition } from './searchable.ts';
 export type {

@@ -7,7 +7,7 @@ import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead', 'mixed'] });
+  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead', 'mixed', 'busy'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -75,4 +75,29 @@ test('an error tells what happened to the letters of earlier groups', async (t) 
   const { status, body } = await web.request('/_api/topics/mixed/redrive', { method: 'POST' });
   assert.equal(status, 403);
   assert.match(body.error, /skipped 1 dead letter/);
+});
+
+test('a redrive is refused while another one sends the letters of the topic', async (t) => {
+  await sendRecords(web.services.kafka, { topic: 'busy', partition: 0 }, [
+    {
+      value: Buffer.from('once'),
+      headers: headers('__connect.errors.', { topic: 'payments', partition: '0', offset: '9' }),
+    },
+  ]);
+  const redrive = (query = '') => web.request(`/_api/topics/busy/redrive${query}`, { method: 'POST' });
+  const [began, mayGoOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { coordinator } = KafkaClient.prototype;
+  const { mock } = t.mock.method(KafkaClient.prototype, 'coordinator');
+  mock.mockImplementationOnce(async function (this: KafkaClient, ...request: Parameters<typeof coordinator>) {
+    began.resolve();
+    await mayGoOn.promise;
+    return coordinator.apply(this, request);
+  });
+  const first = redrive();
+  await began.promise;
+  const statuses = [(await redrive()).status, (await redrive('?dryRun=true')).status];
+  mayGoOn.resolve();
+  assert.deepEqual(statuses, [409, 200]);
+  assert.deepEqual((await first).body.effects, ['1 record sent to payments']);
+  assert.deepEqual((await redrive()).body.effects, []);
 });
