@@ -39,7 +39,7 @@ test('an operator finds the transaction that holds back a partition, and aborts 
   assert.match((await chronik('list', '--state', 'Ongoing')).stdout, new RegExp(`payments +ONGOING +${producerId} +`));
   assert.deepEqual(await json('find-hanging', '--older-than', '0s'), [], 'its coordinator will end it');
 
-  assert.match((await chronik('abort', 'payments')).stderr, /aborted the transaction of payments/);
+  assert.match((await chronik('abort', 'payments')).stderr, /aborted the transaction of payments, unless .* committed/);
   assert.deepEqual(await json('producers', 'orders'), []);
   assert.equal(await producer.end(true), ErrorCode.PRODUCER_FENCED);
   assert.match((await chronik('abort', 'payments')).stderr, /payments has no open transaction: its state is EMPTY/);

@@ -21,7 +21,9 @@ export async function abortTransaction(transactionalId: string, options: GlobalO
     }
     await fenceProducer(client, transaction);
     const { partitions } = transaction;
-    report(options.output, { aborted: transactionalId, partitions }, `aborted the transaction of ${transactionalId}`);
+    // Kafka's protocol cannot fence on condition that a transaction is open, nor does it tell how that one ended.
+    const text = `aborted the transaction of ${transactionalId}, unless its producer committed it while this command ran`;
+    report(options.output, { aborted: transactionalId, partitions }, text);
   });
 }
 
