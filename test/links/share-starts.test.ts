@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { writeShareOffsets } from '../../src/client/index.ts';
 import { offsetsOf } from '../../src/links/source/source-group.ts';
 import { describeShareGroupOffsetsApi } from '../../src/protocol/generated/describe-share-group-offsets.ts';
+import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { QUICK, Side } from './linked-pair.ts';
 
@@ -19,9 +20,10 @@ test('a share group without lag continues at the end, although Kafka reports an 
   const coordinator = await client.coordinator('workers');
   const ask = coordinator.ask.bind(coordinator) as (...parameters: unknown[]) => unknown;
   let lags: number[] = [];
+  const failures: object[] = [];
   t.mock.method(coordinator, 'ask', async (api: unknown, ...rest: unknown[]) => {
     if (api !== describeShareGroupOffsetsApi) return ask(api, ...rest);
-    const partitions = [{ partitionIndex: 0, startOffset: 2, lag: lags.shift() }];
+    const partitions = [failures.shift() ?? { partitionIndex: 0, errorCode: 0, startOffset: 2, lag: lags.shift() }];
     return { groups: [{ errorCode: 0, topics: [{ topicName: 'jobs', partitions }] }] };
   });
   const startWith = async (...answers: number[]): Promise<number | undefined> => {
@@ -32,4 +34,6 @@ test('a share group without lag continues at the end, although Kafka reports an 
   assert.equal(await startWith(0, 1), 2, 'a record has arrived before the end was read');
   assert.equal(await startWith(3), 2);
   assert.equal(await startWith(-1), 2, 'the source does not tell the lag');
+  failures.push({ partitionIndex: 0, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, startOffset: 0, lag: -1 });
+  assert.equal(await startWith(3), 2, 'the start offset beside an error means nothing');
 });

@@ -14,7 +14,7 @@ import { byTopicAndPartition, type CommittedOffset } from './group-state.ts';
 const { NONE, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP } = ErrorCode;
 
 export interface ShareProgress extends TopicPartition {
-  /** The first offset that is not finished; null before the group has consumed anything. */
+  /** The first offset that is not finished; null before the group has consumed anything, or if its state is unavailable. */
   readonly start: number | null;
   /** Records that are not finished; null if that is unknown. */
   readonly lag: number | null;
@@ -47,7 +47,9 @@ export function shareProgress(client: KafkaClient, group: string): Promise<Share
     if (errorCode !== NONE) throw new KafkaError(errorCode, errorMessage);
     const known = (value: number): number | null => (value < 0 ? null : value);
     const progress = topics.flatMap(({ topicName: topic, partitions }) =>
-      partitions.map(({ partitionIndex: partition, startOffset, lag }) => {
+      partitions.map(({ partitionIndex: partition, startOffset, lag, errorCode, errorMessage }) => {
+        // Kafka reports the start offset 0 beside an error.
+        if (errorCode !== NONE) throw new KafkaError(errorCode, errorMessage, `${topic}-${partition}`);
         return { topic, partition, start: known(startOffset), lag: known(lag) };
       }),
     );
