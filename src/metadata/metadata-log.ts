@@ -15,6 +15,7 @@ const READ_BYTES = 1_048_576;
 const PROPOSALS_MAX = 10_000;
 /** Events in one batch of a snapshot. */
 const SNAPSHOT_BATCH_EVENTS = 500;
+const NO_CHANGE: MetadataEvent = { kind: 'producer-ids-allocated', next: 0 };
 
 export interface MetadataLogOptions {
   readonly partition: Partition;
@@ -343,7 +344,10 @@ export class MetadataLog {
     }
     // A proposal that timed out may still be committed. The snapshot must not miss events that are in the log but not
     // applied.
-    if (this.#applied < this.#options.partition.status.logEndOffset) return;
+    const isAllApplied = (): boolean => this.#applied >= this.#options.partition.status.logEndOffset;
+    // A replay takes two snapshots for one, unless another event is between them.
+    if (replacedEnd > this.#replacedEnd && isAllApplied()) await this.#append([NO_CHANGE], false);
+    if (!isAllApplied()) return;
     const events = [...this.#options.snapshot()];
     const appends: Promise<Offset>[] = [];
     for (let from = 0; from < events.length; from += SNAPSHOT_BATCH_EVENTS) {
@@ -352,8 +356,8 @@ export class MetadataLog {
     const [first] = await Promise.all(appends);
     // Also if the deletion fails: another snapshot would only make the log longer.
     this.#eventsInLog = events.reduce((total, event) => total + weight(event), 0);
-    this.#replacedEnd = replacedEnd;
     await this.#options.partition.deleteRecordsBefore(first!);
+    this.#replacedEnd = replacedEnd;
   }
 }
 

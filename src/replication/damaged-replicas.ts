@@ -122,12 +122,12 @@ export class DamagedReplicas {
 
   /** If the damage stays: has the replica rebuilt, or leaves its readers to another leader. */
   async #stepAside(replica: RaftPartition, attempts: Attempts): Promise<void> {
-    const { metadataTopic, transport, clock } = this.#options;
+    const { metadataTopic, clock } = this.#options;
     const { damage } = replica.log;
     if (damage.ranges.length === 0) return;
     const isWanted = damage.refusedReads > attempts.refusedReads;
     attempts.refusedReads = damage.refusedReads;
-    const isLate = transport === undefined || clock.monotonicMs() - attempts.sinceMs >= METADATA_PATIENCE_MS;
+    const isLate = clock.monotonicMs() - attempts.sinceMs >= METADATA_PATIENCE_MS;
     // Deleted events are read only for the snapshot of another node.
     const isNeeded = damage.ranges.some(({ toOffset }) => toOffset > replica.log.logStartOffset);
     if (replica.topic === metadataTopic && isWanted && isLate && isNeeded) damage.giveUp();

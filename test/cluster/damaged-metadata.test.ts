@@ -7,6 +7,7 @@ import { type TestNode, TestNodes } from './nodes.ts';
 
 const settings = { 'balancer.enable': 'false', 'metadata.snapshot.min.events': '100' };
 const ONE = { members: [1], foundAlone: true, settings };
+const ALONE = { ...ONE, alone: true };
 const FIRST_SEGMENT = `${METADATA_TOPIC}-0/00000000000000000000.log`;
 const groupSettings = (node: TestNode) => node.metadata.dynamicConfigs(ResourceType.Group, 'g');
 
@@ -62,4 +63,61 @@ test('a single node that finds its metadata damaged replaces it, and starts agai
   assert.equal(partition.status.logEndOffset, logEndOffset);
   await node.kill();
   assert.deepEqual(groupSettings(await nodes.restart(1, ONE)), before);
+});
+
+test('a standalone server replaces damaged metadata that a reader meets', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await (await nodes.open(1, ALONE)).start();
+  await nodes.createTopic('orders', [1]);
+  await nodes.sleep(1_100);
+  const { partition } = (await nodes.restart(1, ALONE)).running;
+  nodes.rot(1, FIRST_SEGMENT, /^.{70}/s);
+  await assert.rejects(async () => await partition.read(0, 1_000, true, false));
+  await nodes.sleep(20_000);
+  assert.notEqual((await nodes.restart(1, ALONE)).metadata.topic('orders'), undefined);
+});
+
+test('a power loss between two snapshots in a row and the deletion leaves readable metadata', async (t) => {
+  const nodes = await foundWithEvents(t, () => true);
+  await nodes.createTopic('orders', [1]);
+  await nodes.sleep(1_100);
+  const node = await nodes.restart(1, ONE);
+  await nodes.sleep(2_000);
+  const { partition } = node.running;
+  const { logStartOffset } = partition.status;
+  while (partition.status.logStartOffset === logStartOffset) {
+    await node.metadata.propose([{ kind: 'producer-ids-allocated', next: 0 }]);
+    await nodes.sleep(50);
+  }
+  await nodes.sleep(500);
+  const { logEndOffset } = partition.status;
+  nodes.rot(1, FIRST_SEGMENT, /^.{70}/s);
+  let losePower: (() => void) | undefined;
+  partition.onAdvance(() => {
+    if (partition.status.highWatermark > logEndOffset + 1) losePower ??= nodes.snapshot(1);
+  });
+  await partition.damage.find();
+  await nodes.sleep(3_000);
+  await node.kill();
+  losePower!();
+  assert.notEqual((await nodes.restart(1, ONE)).metadata.topic('orders'), undefined);
+});
+
+test('the replacement of damaged metadata is repeated if a full disk refuses the deletion', async (t) => {
+  const nodes = await foundWithEvents(t, ({ logEndOffset }) => logEndOffset > 20);
+  const node = await nodes.restart(1, ONE);
+  await nodes.sleep(2_000);
+  const { partition } = node.running;
+  const { logEndOffset } = partition.status;
+  nodes.rot(1, FIRST_SEGMENT, /^.{70}/s);
+  let makeRoom: (() => void) | undefined;
+  partition.onAdvance(() => {
+    if (partition.status.highWatermark > logEndOffset + 1) makeRoom ??= nodes.refuseWrites(1);
+  });
+  await partition.damage.find();
+  await nodes.sleep(5_000);
+  makeRoom!();
+  await nodes.sleep(60_000);
+  assert.equal(groupSettings(await nodes.restart(1, ONE)).size, 1);
 });
