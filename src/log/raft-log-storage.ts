@@ -205,8 +205,9 @@ export interface RaftLogStorage {
   /**
    * Exports the log for another node, up to some index at or above firstIndex - 1 and membershipIndex. Rejects with
    * LogError('busy') before the first commit, and while `setMembership` has not been called for a committed ConfChange.
+   * `isWhole`: with all committed entries that are durable here, and not only those in segments.
    */
-  exportSnapshot(): Promise<LogSnapshot>;
+  exportSnapshot(isWhole?: boolean): Promise<LogSnapshot>;
   /** Keeps retention and compaction from the entries from `from` on, until the returned function is called once. */
   keepEntries(from: Index): () => void;
   /**

@@ -208,8 +208,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return holdEntries(entries);
   }
 
-  exportSnapshot(): Promise<LogSnapshot> {
-    return this.snapshots.export();
+  exportSnapshot(isWhole = false): Promise<LogSnapshot> {
+    return this.snapshots.export(isWhole);
   }
 
   keepEntries(from: Index): () => void {

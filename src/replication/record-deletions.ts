@@ -16,14 +16,23 @@ const REPEAT_MS = 50;
 interface DeletionRequest extends GroupId {
   readonly offset: Offset;
   readonly leaderEpoch: number;
+  /** See Deletion. Absent from release 0.4. */
+  readonly neededEnd?: Offset;
 }
 
-type Directory = Pick<ReplicaDirectory, 'find' | 'all'>;
-type Disks = Pick<DiskPressure, 'isFullHere' | 'isAtReserve' | 'isAnyPeerFull'>;
+export interface RecordDeletionsOptions {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly directory: Pick<ReplicaDirectory, 'find' | 'all'>;
+  readonly disks: Pick<DiskPressure, 'isFullHere' | 'isAtReserve' | 'isAnyPeerFull'>;
+  readonly isInternal: (topic: string) => boolean;
+}
 
 /** The newest deletion in a partition, and the nodes that are known to have applied it. */
 interface Deletion {
   readonly offset: Offset;
+  /** A replica needs the records up to here first. In internal topics, a snapshot behind `offset` replaces the others. */
+  readonly neededEnd: Offset;
   /** The epoch in which `told` is valid: a replica may have been rebuilt since. */
   leaderEpoch: Term;
   /**
@@ -42,19 +51,13 @@ interface Deletion {
  * new leader is informed by the members that know. The leader commits the entry as soon as it can, which ends all that.
  */
 export class RecordDeletions {
-  readonly #transport: Transport;
-  readonly #clock: Clock;
-  readonly #directory: Directory;
-  readonly #disks: Disks;
+  readonly #options: RecordDeletionsOptions;
   /** Entries are removed when the partition is closed on this node, or all members have the entry. */
   readonly #deletions = new Map<RaftPartition, Deletion>();
 
-  constructor(transport: Transport, clock: Clock, directory: Directory, disks: Disks) {
-    this.#transport = transport;
-    this.#clock = clock;
-    this.#directory = directory;
-    this.#disks = disks;
-    transport.serve(
+  constructor(options: RecordDeletionsOptions) {
+    this.#options = options;
+    options.transport.serve(
       METHOD,
       async (from, payload) => await this.#apply(from, JSON.parse(payload.toString()) as DeletionRequest),
     );
@@ -77,23 +80,24 @@ export class RecordDeletions {
    * deletion has not reached a majority within `TIMEOUT_MS`.
    */
   async share(partition: RaftPartition, offset: Offset): Promise<boolean> {
-    const deadlineMs = this.#clock.monotonicMs() + TIMEOUT_MS;
+    const deadlineMs = this.#options.clock.monotonicMs() + TIMEOUT_MS;
     const deletion = this.#remember(partition, offset);
     for (;;) {
       await Promise.all(uninformed(partition, deletion).map((id) => this.#send(partition, deletion, id)));
       if (offset <= committedOffsetOf(partition) || hasMajority(partition, deletion)) return true;
-      if (this.#clock.monotonicMs() >= deadlineMs) return false;
-      await sleep(this.#clock, REPEAT_MS);
+      if (this.#options.clock.monotonicMs() >= deadlineMs) return false;
+      await sleep(this.#options.clock, REPEAT_MS);
     }
   }
 
   /** Periodic task: tells the members that have not confirmed the deletion yet. */
   retry(): void {
-    if (this.#disks.isAnyPeerFull) for (const partition of this.#directory.all()) this.#rememberForFull(partition);
+    if (this.#options.disks.isAnyPeerFull)
+      for (const partition of this.#options.directory.all()) this.#rememberForFull(partition);
     for (const [partition, deletion] of this.#deletions) {
       const isCommitted = deletion.offset <= committedOffsetOf(partition);
       const isOver = isCommitted && partition.group.members.every(({ id }) => hasEntry(partition, deletion, id));
-      if (isOver || this.#directory.find(partition) !== partition) {
+      if (isOver || this.#options.directory.find(partition) !== partition) {
         this.#deletions.delete(partition);
         continue;
       }
@@ -107,7 +111,7 @@ export class RecordDeletions {
     const start = partition.isLeader ? partition.log.committedStart : undefined;
     if (start === undefined) return;
     const isLacking = partition.group.members.some(
-      ({ id, match }) => match < start.index && this.#disks.isAtReserve(id),
+      ({ id, match }) => match < start.index && this.#options.disks.isAtReserve(id),
     );
     if (isLacking) this.#remember(partition, start.offset);
   }
@@ -122,8 +126,9 @@ export class RecordDeletions {
   #remember(partition: RaftPartition, offset: Offset): Deletion {
     const known = this.#deletions.get(partition);
     if (known !== undefined && known.offset >= offset) return known;
-    const { leaderEpoch } = partition;
-    const deletion = { offset, leaderEpoch, informed: new Map(), calls: new Map(), isProposed: false };
+    const { leaderEpoch, topic, log } = partition;
+    const neededEnd = this.#options.isInternal(topic) ? Math.max(offset, log.committedOffset) : offset;
+    const deletion = { offset, neededEnd, leaderEpoch, informed: new Map(), calls: new Map(), isProposed: false };
     this.#deletions.set(partition, deletion);
     return deletion;
   }
@@ -136,17 +141,18 @@ export class RecordDeletions {
     return call;
   }
 
-  async #call(partition: RaftPartition, { offset, informed }: Deletion, to: NodeId): Promise<void> {
-    if (this.#transport.peer(to).state !== 'up') return;
+  async #call(partition: RaftPartition, { offset, neededEnd, informed }: Deletion, to: NodeId): Promise<void> {
+    if (this.#options.transport.peer(to).state !== 'up') return;
     const role = roleOf(partition, to);
     const start: DeletionRequest = {
       topicId: partition.topicId,
       partition: partition.partition,
       offset,
+      neededEnd,
       leaderEpoch: partition.leaderEpoch,
     };
     try {
-      const answer = await this.#transport.call(to, METHOD, Buffer.from(JSON.stringify(start)), {
+      const answer = await this.#options.transport.call(to, METHOD, Buffer.from(JSON.stringify(start)), {
         timeoutMs: TIMEOUT_MS,
       });
       const { reached } = JSON.parse(answer.toString()) as { readonly reached: Offset };
@@ -157,18 +163,19 @@ export class RecordDeletions {
   }
 
   /**
-   * Applies a deletion when everything before `offset` is known to be committed and is on disk here. A full replica
-   * deletes as much as it has, since it needs room for the rest. Internal topics never count as full: their logs must
-   * begin with the snapshot that is written at `offset`.
+   * Applies a deletion when everything before `neededEnd` is known to be committed and is on disk here. A full replica
+   * deletes as much as it has, since it needs room for the rest. Internal topics never count as full.
    */
-  async #apply(from: NodeId, { topicId, partition, offset, leaderEpoch }: DeletionRequest): Promise<Buffer> {
-    await this.#awaitCommit({ topicId, partition }, offset);
-    const mine = this.#directory.find({ topicId, partition });
+  async #apply(from: NodeId, request: DeletionRequest): Promise<Buffer> {
+    const { topicId, partition, offset, leaderEpoch, neededEnd = offset } = request;
+    await this.#awaitCommit({ topicId, partition }, neededEnd);
+    const mine = this.#options.directory.find({ topicId, partition });
     if (mine === undefined || mine.leaderEpoch > leaderEpoch) return answer(-1);
     const { log } = mine;
     if (log.durableIndex < log.commitIndex) return answer(-1);
-    if (log.committedOffset < offset) {
-      if (this.#disks.isFullHere(mine.topic)) await log.deleteRecordsBefore(log.committedOffset);
+    if (log.committedOffset < neededEnd) {
+      if (this.#options.disks.isFullHere(mine.topic))
+        await log.deleteRecordsBefore(Math.min(offset, log.committedOffset));
       return answer(-1);
     }
     await log.deleteRecordsBefore(offset);
@@ -179,11 +186,11 @@ export class RecordDeletions {
 
   /** Waits a moment if this node has the records before `offset`, but does not know yet that they are committed. */
   async #awaitCommit(id: GroupId, offset: Offset): Promise<void> {
-    const mine = this.#directory.find(id);
+    const mine = this.#options.directory.find(id);
     if (mine === undefined || mine.leaderId === -1) return;
     if (offset <= mine.log.committedOffset || offset > mine.log.logEndOffset) return;
     const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = this.#clock.setTimer(COMMIT_WAIT_MS, resolve);
+    const timer = this.#options.clock.setTimer(COMMIT_WAIT_MS, resolve);
     const stop = mine.onAdvance(() => {
       if (offset <= mine.log.committedOffset) resolve();
     });

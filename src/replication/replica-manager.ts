@@ -125,7 +125,7 @@ export class ReplicaManager implements PartitionDirectory {
     this.#held = new HeldMessages(clock);
     if (transport !== undefined) {
       const bytesPerSecondMax = (): number => this.#replication().snapshotBytesPerSecondMax;
-      this.#deletions = new RecordDeletions(transport, clock, this.#directory, disks);
+      this.#deletions = new RecordDeletions({ transport, clock, directory: this.#directory, disks, isInternal });
       this.#snapshots = new SnapshotExchange({
         transport,
         disks,

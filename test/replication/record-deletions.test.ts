@@ -27,7 +27,13 @@ test('a follower with room deletes all requested records or none', async () => {
   };
   const partition = { leaderId: -1, leaderEpoch: 3, log } as unknown as RaftPartition;
   const disks = { isFullHere: () => false, isAtReserve: () => false, isAnyPeerFull: false };
-  new RecordDeletions(transport, systemClock, { find: () => partition, *all() {} }, disks);
+  new RecordDeletions({
+    transport,
+    clock: systemClock,
+    directory: { find: () => partition, *all() {} },
+    disks,
+    isInternal: () => false,
+  });
   const tell = async (offset: number, leaderEpoch = 3): Promise<number> => {
     const start = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, offset, leaderEpoch };
     const { reached } = JSON.parse(`${await handler!(1, Buffer.from(JSON.stringify(start)))}`) as { reached: number };

@@ -17,6 +17,7 @@ function leader() {
     firstIndex: 1,
     lastIndex: 100,
     membershipIndex: 1,
+    id: { topic: 'orders' },
     exportSnapshot: async () => snapshot,
     keepEntries: (from: number) => {
       const pin = { from };

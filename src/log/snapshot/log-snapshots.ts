@@ -67,13 +67,13 @@ export class LogSnapshots {
   // --- for another node ---
 
   /** See RaftLogStorage.exportSnapshot. */
-  async export(): Promise<LogSnapshot> {
+  async export(isWhole: boolean): Promise<LogSnapshot> {
     const { entryLog, owner, access } = this.#log;
     entryLog.throwIfFailed();
     const whole = owner.pin();
     try {
       await owner.settled();
-      const { manifest, files } = await this.#context.maintain(() => this.#describe());
+      const { manifest, files } = await this.#context.maintain(() => this.#describe(isWhole));
       const encoded = await encodeManifest(manifest, this.#newSteps());
       // Otherwise one snapshot after another would keep expired segments for good.
       const pin = owner.pin(files[0]?.baseOffset ?? manifest.endOffset);
@@ -93,13 +93,15 @@ export class LogSnapshots {
   }
 
   /** Returns the state of the log as far as it is flushed, and its segments. */
-  async #describe(): Promise<{ readonly manifest: SnapshotManifest; readonly files: readonly Segment[] }> {
+  async #describe(
+    isWhole = false,
+  ): Promise<{ readonly manifest: SnapshotManifest; readonly files: readonly Segment[] }> {
     const { entryLog, segments } = this.#log;
     const { members, producers } = entryLog.state;
     entryLog.throwIfFailed();
     // If all records in segments are deleted, the log starts behind the flushed ones.
     const isBehind = entryLog.flushedOffset < segments.startOffset;
-    if (isBehind || entryLog.flushedIndex < Math.max(members.index, segments.firstIndex - 1, 1)) {
+    if (isWhole || isBehind || entryLog.flushedIndex < Math.max(members.index, segments.firstIndex - 1, 1)) {
       await this.#context.writer.flush(this.#log);
     }
     const change = members.newestChange?.index ?? Number.POSITIVE_INFINITY;

@@ -110,7 +110,7 @@ export class SnapshotOffers {
     }
     const isPaused = this.#options.clock.monotonicMs() < (this.#pauses.get(group)?.untilMs ?? Number.NEGATIVE_INFINITY);
     // A node that joins waits for the metadata, which must not wait for moves.
-    const hasPlace = this.#offers.size + this.#making.size < OFFERS_MAX || !this.#options.moves.appliesTo(log.id.topic);
+    const hasPlace = this.#offers.size + this.#making.size < OFFERS_MAX || this.#isMetadata(group);
     if (hasPlace && !isPaused && !this.#making.has(group)) void this.#make(group);
     return undefined;
   }
@@ -158,12 +158,17 @@ export class SnapshotOffers {
     }
   }
 
+  #isMetadata({ log }: SnapshotGroup): boolean {
+    return !this.#options.moves.appliesTo(log.id.topic);
+  }
+
   async #make(group: SnapshotGroup): Promise<void> {
     this.#making.add(group);
     const { clock, logger } = this.#options;
     const startedMs = clock.monotonicMs();
     try {
-      const content = await group.log.exportSnapshot();
+      // A follower takes what it receives for the whole metadata, so that must not end inside the metadata's own snapshot.
+      const content = await group.log.exportSnapshot(this.#isMetadata(group));
       if (!this.#making.has(group) || !group.isLeader) {
         content.release();
         return;
