@@ -1,4 +1,4 @@
-import { assert, BufferPool } from '../base/index.ts';
+import { BufferPool } from '../base/index.ts';
 import { CheckpointWriter } from './checkpoint/checkpoint-writer.ts';
 import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
 import { Compactor } from './compaction/compactor.ts';
@@ -222,7 +222,7 @@ class NodeLogManager implements LogManager {
   }
 
   async open(id: LogId, settings: LogSettings, replicaId = 0): Promise<PartitionLog> {
-    assert(!this.#closed, 'logs are not opened after close');
+    if (this.#closed) throw new LogError('closed', 'the node is stopping');
     if (replicaId > 0 && this.#logs.find(id) === undefined) await this.excludeRelease4();
     let log = this.#logs.find(id);
     if (log === undefined || this.#deleting.size > 0 || this.#logs.inFolder(log.segments.folder) !== log) {
