@@ -150,6 +150,8 @@ const busyMove: Story = (_random, { nodes, settings, load }, atMs) => {
       'replica.move.max.bytes.per.second': 8_000,
     },
     faults: [join(nodes), move(atMs + 2_000, EXPIRING, replicas)],
+    // Producers write about twice the limit, so each second that a fault delays the copy costs several more.
+    settleMs: 120_000,
   };
 };
 
