@@ -31,16 +31,12 @@ interface FinishRequest extends PartitionRequest {
 }
 
 export interface RefilledPartitions {
-  get(topic: string, partition: number): RefilledPartition | undefined;
-}
-
-interface RefilledPartition extends Partition {
-  closeSegment(): Promise<void>;
+  get(topic: string, partition: number): Partition | undefined;
 }
 
 /** Lets other nodes write the batches of another log to partitions that this node leads. They keep their offsets. */
 export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, clock: Clock): void {
-  const led = ({ topic, topicId, partition: number }: PartitionRequest): RefilledPartition => {
+  const led = ({ topic, topicId, partition: number }: PartitionRequest): Partition => {
     const partition = partitions.get(topic, number);
     if (partition?.topicId === topicId && partition.status.isLeader) return partition;
     throw new ApiError(ErrorCode.NOT_LEADER_OR_FOLLOWER, `This node does not lead ${topic}-${number}.`);
@@ -74,9 +70,6 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
       const { logStartOffset, highWatermark } = partition.status;
       const startOffset = Math.min(request.startOffset, highWatermark);
       if (startOffset > logStartOffset) await partition.deleteRecordsBefore(startOffset);
-      // Close the segment: only closed ones are uploaded, and the source objects of these batches are about to be
-      // deleted.
-      await partition.closeSegment();
     } catch (error) {
       if (!(error instanceof LogError)) throw error;
       throw new ApiError(ErrorCode.KAFKA_STORAGE_ERROR, error.message);

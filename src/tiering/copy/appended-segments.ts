@@ -17,7 +17,7 @@ export interface Round {
 
 /**
  * Uploads the log's records after the end of `contents`, and leaves out expired ones. For logs that are not compacted,
- * so that no segment changes once it is closed. The segments before `neededTo` are uploaded whatever the lag.
+ * so that no segment changes once it is closed. The records before `neededTo` are uploaded whatever the lag.
  */
 export async function copyAppended(
   partition: CopiedPartition,
@@ -29,7 +29,7 @@ export async function copyAppended(
 ): Promise<Round> {
   const { log, settings } = partition;
   let current = contents;
-  let isOverdue = nextCopyMs(partition, contents, nowMs) <= nowMs;
+  let isOverdue = contents.endOffset < neededTo || nextCopyMs(partition, contents, nowMs) <= nowMs;
   for (;;) {
     // Held only while one object is written: retention and compaction wait for it.
     const copies = mayCopy(settings) ? await log.copySegments(current.endOffset, isOverdue) : NO_COPIES;
@@ -40,11 +40,9 @@ export async function copyAppended(
       const expiry = expiryOf(retained, behind.sizeBytesMin, settings, mayExpire ? nowMs : undefined);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
-      const needed = wanted.filter(({ nextOffset }) => nextOffset <= neededTo).length;
-      const due =
-        isOverdue || needed > 0
-          ? { count: isOverdue ? wanted.length : needed, nextMs: Number.POSITIVE_INFINITY }
-          : dueSegments(wanted, behind.sizeBytes, settings, nowMs);
+      const due = isOverdue
+        ? { count: wanted.length, nextMs: Number.POSITIVE_INFINITY }
+        : dueSegments(wanted, behind.sizeBytes, settings, nowMs);
       const nextMs = Math.min(expiry.nextMs, due.nextMs, nextCopyMs(partition, current, nowMs));
       const hasMore = due.count > 0;
       if (!hasMore || uploads.isEnough) return { contents: current, hasMore, nextMs, expiryMs: expiry.nextMs };

@@ -3,7 +3,7 @@ import { indexBytesFor, type RemoteSegment } from '../format/index.ts';
 import { from, nextCopyMs, type Round } from './appended-segments.ts';
 import { mergeStart } from './copy-plan.ts';
 import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
-import { type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
+import { awaitsFirstUpload, type CopiedPartition, mayCopy, type RemoteContents } from './types.ts';
 import type { Uploads } from './uploads.ts';
 
 /** Average rate limit per partition for uploading segments again that compaction has rewritten. */
@@ -52,7 +52,8 @@ export class CompactedSegments {
     }
     // A restore would hide that transaction, although compaction may have removed the values that it has replaced.
     const needsRest = hiddenFrom < this.#closedTo && log.lastStableOffset > contents.endOffset;
-    let isOverdue = needsRest || nextCopyMs(this.#partition, contents, nowMs) <= nowMs;
+    let isOverdue =
+      needsRest || awaitsFirstUpload(this.#partition) || nextCopyMs(this.#partition, contents, nowMs) <= nowMs;
     let copiedTo = contents.endOffset;
     for (;;) {
       const { localStartOffset } = log;

@@ -2,7 +2,7 @@ import type { TopicSettings } from '../../config/index.ts';
 import type { RemoteHead, TimestampMs } from '../../log/index.ts';
 import type { Round } from './appended-segments.ts';
 import { dueIn, endOfInterval } from './copy-plan.ts';
-import { type CopiedPartition, isCopiedWhole, mayCopy } from './types.ts';
+import { awaitsFirstUpload, type CopiedPartition, isCopiedWhole, mayCopy } from './types.ts';
 
 /**
  * Caches the values that decide whether a partition has something to upload or to delete, so that the manifest need not
@@ -35,7 +35,7 @@ export class IdleCheck {
     const behind = log.extentFrom(head.endOffset);
     const excessBytes = head.sizeBytes + behind.sizeBytesMin - retentionBytes;
     const isTooLarge = cleanupDelete && retentionBytes >= 0 && excessBytes >= this.#oldestBytes;
-    if (isTooLarge || log.logStartOffset > head.startOffset) return undefined;
+    if (isTooLarge || log.logStartOffset > head.startOffset || awaitsFirstUpload(partition)) return undefined;
     let nextMs = this.#expiryMs;
     if (mayCopy(settings)) {
       const due = dueIn(behind, settings, nowMs);

@@ -22,6 +22,7 @@ import type { UnneededObject } from './object-removals.ts';
 import { epochsOf } from './remote-epochs.ts';
 import {
   type AgreedContents,
+  awaitsFirstUpload,
   type CopiedPartition,
   type CopyServices,
   isCopiedWhole,
@@ -98,7 +99,7 @@ export class SegmentUploader {
   get #isSearchDue(): boolean {
     const { settings } = this.partition;
     const mayDelete = mayCopy(settings) || (!settings.remoteEnabled && settings.remoteDeleteOnDisable);
-    return mayDelete && this.#services.clock.monotonicMs() >= this.#searchMs && !this.#awaitsFirstUpload;
+    return mayDelete && this.#services.clock.monotonicMs() >= this.#searchMs && !awaitsFirstUpload(this.partition);
   }
 
   /** Whether the last round failed because of this partition. */
@@ -142,12 +143,6 @@ export class SegmentUploader {
     return hasMore;
   }
 
-  get #awaitsFirstUpload(): boolean {
-    const { settings, remoteHead, log } = this.partition;
-    if (remoteHead === undefined || (remoteHead.manifest !== '' && remoteHead.beginAt === undefined)) return false;
-    return mayCopy(settings) && log.extentFrom(remoteHead.endOffset).closed.length > 0;
-  }
-
   #look(): readonly unknown[] {
     const { settings, remoteHead, log } = this.partition;
     const { highWatermark, logStartOffset, localStartOffset, sizeBytes } = log;
@@ -180,11 +175,10 @@ export class SegmentUploader {
         round = await this.#compacted.copy(previous, uploads, nowMs, mayExpire, firstHiddenOffset(ledgerOf(previous)));
       } else {
         this.#compacted = undefined;
-        // A restore prefers the first manifest of a restored log to that of the lost cluster, so it must not be shorter.
-        const refilled = head?.beginAt === undefined ? [] : partition.log.extentFrom(head.endOffset).closed;
+        const refilledTo = awaitsFirstUpload(partition) ? partition.log.lastStableOffset : 0;
         const basis = [head, settings, mayExpire];
         if (this.#firstUpload?.basis.some((fact, at) => fact !== basis[at])) this.#firstUpload = undefined;
-        const neededTo = this.#firstUpload?.neededTo ?? refilled.at(-1)?.nextOffset ?? 0;
+        const neededTo = this.#firstUpload?.neededTo ?? refilledTo;
         const begun = this.#firstUpload?.contents ?? previous;
         round = await copyAppended(partition, begun, uploads, nowMs, mayExpire, neededTo);
         if (round.hasMore && round.contents.endOffset < neededTo) {

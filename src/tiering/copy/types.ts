@@ -61,6 +61,15 @@ export function mayCopy({ remoteEnabled, remoteCopyDisabled }: TopicSettings): b
 }
 
 /**
+ * Whether the log may have restored records that its own objects lack. Its next manifest hides that of the lost cluster,
+ * so it needs them all. That includes the open segment, since each replica closes its segments at other offsets.
+ */
+export function awaitsFirstUpload({ settings, log, remoteHead: head }: CopiedPartition): boolean {
+  if (head === undefined || (head.manifest !== '' && head.beginAt === undefined)) return false;
+  return mayCopy(settings) && log.highWatermark > head.endOffset;
+}
+
+/**
  * Whether the log must be uploaded as a whole. Also after its policy has changed: segments that were compacted may lack
  * the tombstones for values in the store, so they cannot be appended to these.
  */

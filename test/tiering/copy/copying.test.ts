@@ -245,7 +245,7 @@ test('a topic that no longer uses the store keeps its objects unless its setting
   assert.deepEqual(await keysOf(store), []);
   partition.settings = { ...partition.settings, remoteEnabled: true };
   await run();
-  assert.deepEqual(await checkCopies(store, partition), ['10-19']);
+  assert.deepEqual(await checkCopies(store, partition), ['10-19', '20-20']);
 });
 
 test('a store that fails is asked again later, by one partition first, with one warning', async () => {

@@ -134,7 +134,7 @@ test('manifests of later terms are deleted only by a leader without a successor'
   }
 });
 
-test('what a first copy has left is deleted although nothing else is copied, but not beside an empty log', async () => {
+test('what a first copy has left is deleted although no segment is closed, but not beside an empty log', async () => {
   const clock = new ManualClock(NOW_MS);
   const partition = new FakePartition(clock, SEPARATE);
   const { store, run } = newCopier(clock, [partition]);
@@ -147,10 +147,10 @@ test('what a first copy has left is deleted although nothing else is copied, but
   partition.append();
   clock.advance(DAY_MS);
   await run();
-  assert.deepEqual(await keysOf(store), []);
+  assert.ok(!(await keysOf(store)).includes(orphan));
   partition.fill(1);
   await run();
-  assert.deepEqual(await checkCopies(store, partition), ['0-19']);
+  assert.deepEqual(await checkCopies(store, partition), ['0-9', '10-19']);
 });
 
 test('after the loss of a manifest, a partition can begin anew', async () => {
@@ -172,7 +172,7 @@ test('after the loss of a manifest, a partition can begin anew', async () => {
   assert.deepEqual(await keysOf(store), []);
   partition.settings = settings;
   await next.run();
-  assert.deepEqual(await checkCopies(store, partition), ['0-9', '10-19']);
+  assert.deepEqual(await checkCopies(store, partition), ['0-9', '10-19', '20-30']);
 });
 
 test('the objects of a deleted topic are removed, and once more after late uploads', async () => {

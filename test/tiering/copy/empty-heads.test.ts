@@ -30,11 +30,11 @@ test('the objects from which a compacted log was restored stay until it is copie
     restorableEnds.push((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset);
   };
   await run();
-  assert.deepEqual(restorableEnds, [40, 40, 40, 40]);
+  assert.deepEqual(restorableEnds, [40, 40, 40, 40, 40]);
 
   clock.advance(2 * DAY_MS);
   await run();
-  assert.deepEqual(await checkCopies(store, restored), ['0-9', '10-19', '20-29', '30-39']);
+  assert.deepEqual(await checkCopies(store, restored), ['0-9', '10-19', '20-29', '30-39', '40-40']);
 });
 
 test('a partition with an empty head is not copied to a store that lacks the older ones', async () => {

@@ -34,7 +34,7 @@ test('the objects from which the end of a log was restored stay while its own co
   await run();
   clock.advance(30 * 60_000);
   await run();
-  assert.equal((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset, 40);
+  assert.equal((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset, 41);
 });
 
 test('the objects from which a log was restored stay while its own copy is not due', async () => {
@@ -51,7 +51,7 @@ test('the objects from which a log was restored stay while its own copy is not d
   await run();
   clock.advance(30 * 60_000);
   await run();
-  assert.equal((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset, 40);
+  assert.equal((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset, 41);
 });
 
 /** A log that was restored from all segments of a lost one, and has not uploaded any. */
@@ -86,7 +86,7 @@ test('the first manifest of a restored log has all its segments, whatever the li
     const ends: number[] = [];
     restored.onHead = ({ endOffset }) => ends.push(endOffset) > 0;
     await run();
-    assert.deepEqual(ends, [700]);
+    assert.deepEqual(ends, [701]);
   }
 });
 
@@ -103,8 +103,26 @@ test('a failed upload does not repeat the earlier rounds of a restored log', asy
     await run();
     clock.advance(60_000);
   }
-  assert.deepEqual(ends, [1400]);
+  assert.deepEqual(ends, [1401]);
   const { segments } = await manifestOf(store, restored);
-  assert.equal(segments.length, 140);
+  assert.equal(segments.length, 141);
   for (const { key } of segments) await store.get(key);
+});
+
+test('a leader that has restored records in its open segment uploads them before it deletes their source', async () => {
+  for (const cleanupCompact of [true, false]) {
+    for (const closed of [0, 2]) {
+      const { restored, clock, storedEnd, run } = await refilled(4, { cleanupCompact });
+      restored.segments = [];
+      for (let batch = 1; batch <= 4; batch++) {
+        restored.append();
+        if (batch <= closed) restored.roll();
+      }
+      await run();
+      clock.advance(30 * 60_000);
+      await run();
+      await run();
+      assert.equal(await storedEnd(), 40);
+    }
+  }
 });
