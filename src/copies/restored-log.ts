@@ -33,7 +33,7 @@ export class RestoredLog {
   #nextOffset: number;
   #timestampMs: number;
   /**
-   * Committed transactions without a marker that the ledger does not know: they may lack records. Set by {@link end}.
+   * Committed transactions whose marker was never seen: they may lack records. Set by {@link end}.
    */
   unverified: readonly Transaction[] = [];
 
@@ -85,7 +85,7 @@ export class RestoredLog {
     const batches = this.#markersBefore(endOffset);
     const known = new Map(this.#ledger.open.map((each) => [each.producerId, each]));
     const unknown = this.#tracker.ledger.open.filter(({ producerId }) => !known.has(producerId)).map(asItEnded);
-    this.unverified = unknown.filter(isCommit);
+    this.unverified = [...this.#ledger.open.filter(({ nextOffset }) => nextOffset === -1), ...unknown].filter(isCommit);
     const endings = [...known.values(), ...unknown].sort((a, b) => a.producerId - b.producerId);
     if (endings.length > 0) this.#nextOffset = Math.max(this.#nextOffset, endOffset);
     for (const each of endings) batches.push(this.#marker(each));

@@ -94,9 +94,12 @@ export class TransactionTracker {
         else if (open.outcome === 'whole') open.outcome = 'partial';
       }
     }
-    // All these transactions are decided in the source, so a missing marker means that compaction removed their records
-    // too.
-    for (const producerId of wanted.keys()) this.#open.delete(producerId);
+    // An attached topic can end before the marker, and compaction removes markers. The source shows these transactions
+    // as decided, and has no further records of them.
+    for (const open of wanted.values()) {
+      open.nextOffset = -1;
+      if (open.outcome !== 'aborted') open.outcome = 'whole';
+    }
   }
 
   #addMarker(bytes: Buffer, at: number): void {

@@ -106,3 +106,22 @@ test('a manifest keeps its ledger, and one without a ledger stays without', asyn
   for (const each of [manifest, { ...manifest, ledger }])
     assert.deepEqual(decodeManifest(encodeManifest(each), 'key'), each);
 });
+
+test('a transaction whose marker the source does not have yet keeps its outcome', async () => {
+  const ledger = await ledgerAfter(['0:1', '1:2'], [], [{ producerId: 1, firstOffset: 0 }]);
+  // A resumed restore does not read their records again.
+  const resumed = new RestoredLog(ledger, 2, 0);
+  assert.deepEqual(wordsOf(resumed.end(2)), ['2:1 abort', '3:2 commit']);
+  assert.deepEqual(
+    resumed.unverified.map(({ producerId }) => producerId),
+    [2],
+  );
+
+  const continued = new TransactionTracker(ledger);
+  continued.skip(2, 4);
+  const later = batchesOf('4:1', '5:1 commit');
+  continued.addAll(later);
+  const log = new RestoredLog(continued.ledger, 0, 0);
+  log.add(batchesOf('0:1', '1:2'));
+  assert.deepEqual(wordsOf(log.add(later)), ['2:1 abort', '3:2 commit', '4:1', '5:1 commit']);
+});

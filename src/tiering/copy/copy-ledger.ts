@@ -36,8 +36,9 @@ export async function extendLedger(
     tracker.addAll(batches);
   }
   await tracker.lookAhead(to, (offset) => read(offset, log.highWatermark));
-  // Unlike a backup, the store keeps nothing from before deleted records.
-  return { ...tracker.ledger, broken: [] };
+  // Unlike a backup, the store keeps no records that the log has lost, and a marker goes only after its records.
+  const extended = tracker.ledger;
+  return { ...extended, open: extended.open.filter(({ nextOffset }) => nextOffset !== -1), broken: [] };
 }
 
 /** A copy of the batches from an offset on, or from the log start if that is later. Empty if there are none. */
