@@ -211,3 +211,22 @@ test('a cluster with fewer topics than the one it was restored from is no full r
   await markSuccessor(store, 'lost', 'next', { state: 'begun' });
   await assert.rejects(chosen, /several clusters/);
 });
+
+test('a committed offset that no log can have reached does not count as its end', () => {
+  const watermarks = new Watermarks();
+  watermarks.note(ORDERS, 0, { leaderEpoch: 9, startOffset: 0, highWatermark: 50 });
+  const groups = [60, 1_800_000_000_000, 2 ** 63].map((offset) => ({
+    group: `at-${offset}`,
+    offsets: [0, 1].map((partition) => {
+      return { topic: 'orders', topicId: ORDERS, partition, offset, leaderEpoch: 1, metadata: '' };
+    }),
+  }));
+  const stored = { partitions: [], problems: [] };
+  const plan = planRestore({ source: source({ watermarks, groups }), stored, schemaTopic: '_schemas', defaults });
+  const { partitions } = plan.topics.find(({ name }) => name === 'orders')!;
+  assert.deepEqual(
+    partitions.map(({ lastKnownEnd }) => lastKnownEnd),
+    [60, 1_800_000_000_000],
+  );
+  assert.equal(plan.groups.length, 3);
+});

@@ -61,6 +61,10 @@ export interface RestorePlan {
 const LATE = 'The last records were not copied yet.';
 /** The keys of a backup have its time in seconds in place of a term. */
 const BACKUP_TERM_MIN = 1_000_000_000;
+/** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
+const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
+/** Without a watermark: leaves room for the skipped offsets and new records below 2^53. */
+const END_MAX = 2 ** 52;
 
 /** Description of a topic, from the metadata snapshot or, without one, from its manifests. */
 interface TopicInfo {
@@ -88,7 +92,7 @@ export function planRestore({ source, stored, schemaTopic, defaults, otherRestor
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
   const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const groups = offsetsOf(facts, source.groups);
-  const committed = largestCommitted(groups);
+  const committed = largestCommitted(groups, facts, source);
   // Programs that restore the clusters of earlier releases rely on their end offsets.
   const keepsEnds = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL;
   const unknownOffsets = keepsEnds ? 0 : (1 + otherRestores) * UNKNOWN_OFFSETS;
@@ -217,12 +221,22 @@ function offsetsOf(topics: readonly TopicInfo[], groups: readonly GroupOffsets[]
     .filter(({ offsets }) => offsets.length > 0);
 }
 
-/** The highest committed offset of each partition, which may be newer than the saved high watermark. */
-function largestCommitted(groups: readonly GroupOffsets[]): ReadonlyMap<string, Offset> {
+/**
+ * The highest committed offset of each partition, which may be newer than the saved high watermark. Clients can commit
+ * any number, so those that the log cannot have reached do not count.
+ */
+function largestCommitted(
+  groups: readonly GroupOffsets[],
+  topics: readonly TopicInfo[],
+  { watermarks }: ClusterSource,
+): ReadonlyMap<string, Offset> {
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
   const largest = new Map<string, Offset>();
   const note = ({ topic, partition, offset }: CopiedOffset): void => {
     const key = `${topic}/${partition}`;
-    if (offset > (largest.get(key) ?? 0)) largest.set(key, offset);
+    const saved = watermarks.get(ids.get(topic)!, partition)?.highWatermark;
+    const reachable = saved === undefined ? END_MAX : saved + GROWTH_MAX;
+    if (offset <= reachable && offset > (largest.get(key) ?? 0)) largest.set(key, offset);
   };
   for (const { offsets } of groups) offsets.forEach(note);
   return largest;
