@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
-import { savedEnd } from './disasters.ts';
+import { partitionOf, savedEnd, uploaded } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
 test('two restores that begin together in one store do not both get its objects', async (t) => {
@@ -9,6 +9,7 @@ test('two restores that begin together in one store do not both get its objects'
   const lost = await startCluster(t, store);
   await done(lost, 'topic create orders --partitions 1 --config remote.storage.enable=true');
   await done(lost, 'produce orders', 'one\n');
+  await uploaded(partitionOf(lost, 'orders'), 1);
   await savedEnd(store, 'orders', 0, 1);
   await lost.stop();
   const clusters = [await startCluster(t, store), await startCluster(t, store)] as const;
