@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
 import { NodeCalls } from '../../src/cluster/node-calls.ts';
 import { type RefilledPartitions, sendBatches, serveRefill } from '../../src/disaster-recovery/restore/refill.ts';
-import { batchHeader, buildBatch, iterateBatches } from '../../src/protocol/index.ts';
+import { batchHeader, buildBatch, buildEmptyBatch, iterateBatches } from '../../src/protocol/index.ts';
 import { TestNodes } from '../cluster/nodes.ts';
 
 test('a repeated request of a restore does not count batches that only the leader has', async (t) => {
@@ -36,4 +36,19 @@ test('a repeated request of a restore does not count batches that only the leade
     Array.from(iterateBatches(bytes), (at) => batchHeader.baseOffset(bytes, at)),
     [0, 1],
   );
+});
+
+test('a batch whose first offsets the log has already is refused, unless it has no records', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const { metadata, replicas } = (await nodes.found([1, 2, 3]))[0]!;
+  const topic = { name: 't', id: await nodes.createTopic('t', [1]) };
+  const calls = new NodeCalls(1, undefined);
+  serveRefill(calls, replicas as RefilledPartitions, systemClock);
+  const send = (batch: Buffer) => sendBatches({ calls, metadata, clock: nodes.network.clock }, topic, 0, batch);
+  const record = { value: Buffer.from('x') };
+
+  assert.equal(await send(buildBatch([record])), 1);
+  await assert.rejects(send(buildBatch([record, record])), /t-0 ends at offset 1, within/);
+  assert.equal(await send(buildEmptyBatch(0, 5)), 1);
 });

@@ -48,7 +48,14 @@ export function serveRefill(calls: NodeCalls, partitions: RefilledPartitions, cl
     const appends: Promise<AppendResult>[] = [];
     let copiedTo = partition.status.logEndOffset;
     for (let at = 0; at < bytes.length; at += batchHeader.sizeBytes(bytes, at)) {
-      if (batchHeader.baseOffset(bytes, at) < copiedTo) continue;
+      if (batchHeader.baseOffset(bytes, at) < copiedTo) {
+        // The rest of a batch for lost offsets is added when the log is finished.
+        if (batchHeader.lastOffset(bytes, at) < copiedTo || batchHeader.recordsCount(bytes, at) === 0) continue;
+        throw new ApiError(
+          ErrorCode.INVALID_REQUEST,
+          `${request.topic}-${request.partition} ends at offset ${copiedTo}, within a batch that is to be restored, so it cannot be completed. Delete the topic, or restore on empty data folders.`,
+        );
+      }
       // The copy may still have the values that these tombstones delete, so their retention begins again.
       if (batchHeader.hasDeleteHorizon(bytes, at)) batchHeader.clearDeleteHorizon(bytes, at);
       appends.push(append(partition, bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at)), copiedTo));
