@@ -122,24 +122,33 @@ export class ClusterRestore {
     const unfinished = new Set(topics.filter(({ id }) => this.#isUnfinished(id)).map(({ name }) => name));
     const losses = (): Losses =>
       lossesOf(lost, plan, this.#unverified, present, unfinished, earlier?.losses, abandoned);
+    // The operator may have deleted or reset what an earlier attempt has restored.
+    const hasSettings = earlier?.hasSettings === true;
+    const restoredGroups = new Set(earlier?.groups);
+    let attempt: Attempt = {};
+    const save = (progress: Attempt): Promise<void> => {
+      attempt = { ...attempt, ...progress, groups: [...restoredGroups] };
+      return this.#mark(cluster.clusterId, { ...attempt, state: 'begun' });
+    };
     if (!request.dryRun) {
       this.#total = topics.length + plan.groups.length + 1;
       const sources = {
         ...begun,
         ...Object.fromEntries(topics.map(({ id, partitions }) => [id, partitions.map(sourceOf)])),
       };
-      const isSameStore = this.#isSameStore;
-      await this.#mark(cluster.clusterId, { state: 'begun', losses: losses(), sources, damage, isSameStore });
+      await save({ losses: losses(), sources, damage, isSameStore: this.#isSameStore, hasSettings });
     }
-    const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun);
+    const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun || hasSettings);
     if (!request.dryRun) {
+      if (!hasSettings && lost.metadata !== undefined) await save({ hasSettings: true });
       // Moves the counter away from the lost cluster's ids now, since a controller of an older release would not.
       await controller.allocateProducerIds(1);
       this.#done++;
       // Delete before groups are restored, since deleting a topic also deletes the committed offsets for its name.
       await deleteReplaced(this.#options, await topicsToReplace(this.#options, plan, earlier !== undefined));
       // Restore groups before topics, so that no consumer finds a topic without its offsets.
-      yield* this.#each('groups', plan.groups, (offsets) => restoreGroup(this.#options, offsets));
+      yield* this.#restoreGroups(plan, restoredGroups, present);
+      if (plan.groups.length > 0) await save({});
       yield* this.#each('topics', topics, (topic) => this.#restoreTopic(topic));
     }
     const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text)];
@@ -342,6 +351,16 @@ export class ClusterRestore {
         `The restore of another cluster has replaced this one, and owns the objects: see ${key} in ${store.description}. Go on with that cluster, or start the nodes with empty data folders.`,
       );
     }
+  }
+
+  /** Updates the `restored` groups. `present`: the topics that an earlier attempt has created. */
+  #restoreGroups(plan: RestorePlan, restored: Set<string>, present: ReadonlySet<string>): AsyncIterable<RestoreStep> {
+    return this.#each('groups', plan.groups, async ({ group, offsets }) => {
+      // The offsets of other topics may have been deleted with a topic of the same name.
+      const missing = restored.delete(group) ? offsets.filter(({ topic }) => !present.has(topic)) : offsets;
+      if (missing.length > 0) await restoreGroup(this.#options, { group, offsets: missing });
+      restored.add(group);
+    });
   }
 
   async #restoreTopic(topic: PlannedTopic): Promise<void> {

@@ -22,7 +22,7 @@ export async function restoreSettings(
   lost: MetadataState | undefined,
   metadata: Metadata,
   controller: Controller,
-  isDryRun: boolean,
+  onlyCounts: boolean,
 ): Promise<SettingCounts> {
   const counts = { users: 0, acls: 0, quotas: 0, settings: 0 };
   for (const event of lost?.snapshot() ?? []) {
@@ -39,7 +39,7 @@ export async function restoreSettings(
     const kind = KINDS.get(resourceType) ?? 'settings';
     // The entry with an empty user name holds a cluster secret, not a user.
     if (resourceType !== PrivateResource.Audit && (kind !== 'users' || resourceName !== '')) counts[kind]++;
-    if (isDryRun) continue;
+    if (onlyCounts) continue;
     const present = metadata.dynamicConfigs(resourceType, resourceName);
     const changes = new Map(Object.entries(event.changes).filter(([name]) => !present.has(name)));
     if (changes.size > 0) await controller.alterConfigs(resourceType, resourceName, changes, { validateOnly: false });

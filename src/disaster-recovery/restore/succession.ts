@@ -21,6 +21,10 @@ export interface Attempt {
   readonly damage?: readonly Damage[];
   /** Whether the source is the store of the new cluster. Absent from release 0.4. */
   readonly isSameStore?: boolean;
+  /** Whether users, ACLs, quotas and settings are restored. Absent from release 0.4. */
+  readonly hasSettings?: boolean;
+  /** The groups whose offsets are restored. Absent from release 0.4. */
+  readonly groups?: readonly string[];
 }
 
 /**
