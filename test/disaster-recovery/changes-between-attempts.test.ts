@@ -56,3 +56,16 @@ test('a repeated restore commits offsets again that were deleted with a topic th
 
   assert.match(await done(cluster, 'group describe of-orders'), /orders +0 +1 /);
 });
+
+test('an unexpected error in one topic names it, and the others are restored', async (t) => {
+  const { store, cluster } = await afterDisaster(t);
+  const get = store.get.bind(store);
+  t.mock.method(store, 'get', (...args: Parameters<typeof get>) =>
+    /orders.*segments/.test(args[0]) ? Promise.reject(new RangeError('out of range')) : get(...args),
+  );
+  const { code, stderr } = await run(cluster, 'cluster restore');
+
+  assert.equal(code, 1);
+  assert.match(stderr, /the topic orders could not be restored.*out of range/);
+  assert.equal(await done(cluster, 'consume state'), 'one\n');
+});

@@ -391,11 +391,13 @@ export class ClusterRestore {
     }
   }
 
-  /** Throws an error that does not concern this topic or group alone. */
+  /** Throws the error if the restore was interrupted. */
   #fail(name: string, error: unknown): void {
+    const { signal, logger } = this.#options;
+    if (signal.aborted) throw error;
     const reason = asApiError(error)?.message;
-    if (reason === undefined || this.#options.signal.aborted) throw error;
-    this.#failures.push({ name, reason });
+    if (reason === undefined) logger.error({ err: error }, `unexpected error in the restore of ${name}`);
+    this.#failures.push({ name, reason: reason ?? `Unexpected error, see the controller's log: ${String(error)}.` });
   }
 
   #missingMetadataNote({ topics }: RestorePlan): string {
