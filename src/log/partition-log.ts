@@ -1,4 +1,3 @@
-import type { Index } from '../raft/index.ts';
 import type { LogDamage } from './damage/types.ts';
 import type { DamageReports } from './damage-reports.ts';
 import type { DiskSize } from './disk/disk.ts';
@@ -11,7 +10,7 @@ import type { RecordLog } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
 import type { Retracking } from './state/retracking.ts';
-import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs } from './types.ts';
+import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs, TrackedEnd } from './types.ts';
 
 /**
  * The log of one partition: a Raft log whose data entries are Kafka record batches. Raft reads it by index,
@@ -69,7 +68,7 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    * The last index that the state of the log includes, and the first offset beyond its transactions and start. After a
    * crash or a snapshot, that covers committed entries which the log has yet to get. No batch may take their place.
    */
-  readonly trackedEnd: { readonly index: Index; readonly offset: Offset };
+  readonly trackedEnd: TrackedEnd;
   /** Undefined unless the state may include entries that the log lacks. Only for a log that no Raft node uses. */
   retracking(): Retracking | undefined;
   /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */

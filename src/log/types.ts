@@ -1,6 +1,6 @@
 import type { Uuid } from '../base/index.ts';
 import type { LogSettings } from '../config/index.ts';
-import type { Term } from '../raft/index.ts';
+import type { Index, Term } from '../raft/index.ts';
 
 export type { LogSettings };
 
@@ -52,4 +52,12 @@ export class LogError extends Error {
     super(message, options);
     this.reason = reason;
   }
+}
+
+/** See PartitionLog.trackedEnd. */
+export interface TrackedEnd {
+  readonly index: Index;
+  readonly offset: Offset;
+  /** The log start that is committed up to there. */
+  readonly startOffset: Offset;
 }

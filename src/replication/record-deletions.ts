@@ -127,7 +127,7 @@ export class RecordDeletions {
     const known = this.#deletions.get(partition);
     if (known !== undefined && known.offset >= offset) return known;
     const { leaderEpoch, topic, log } = partition;
-    const neededEnd = this.#options.isInternal(topic) ? Math.max(offset, log.committedOffset) : offset;
+    const neededEnd = this.#options.isInternal(topic) ? log.logEndOffset : offset;
     const deletion = { offset, neededEnd, leaderEpoch, informed: new Map(), calls: new Map(), isProposed: false };
     this.#deletions.set(partition, deletion);
     return deletion;

@@ -4,9 +4,10 @@ import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { METADATA_ID } from '../../src/cluster/data-folder/metadata-opener.ts';
 import { forceSoleVoter } from '../../src/cluster/majority-loss/forced-log.ts';
-import { DEFAULT_LOG_SETTINGS, logKey } from '../../src/log/index.ts';
+import { DEFAULT_LOG_SETTINGS, encodeLinkNote, logKey } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { EntryKind } from '../../src/raft/index.ts';
 import { type batch, marker } from '../log/batches.ts';
 import { ID, openOn, SMALL, Writer } from '../log/opened.ts';
 import { MEMBERS, receive, send } from '../log/snapshot-parts.ts';
@@ -81,4 +82,27 @@ test('a survivor keeps its metadata if it knows of a log start, but lacks the sn
   } finally {
     await nodes.close();
   }
+});
+
+test('a survivor that has the fence of a mirror from a snapshot, but not the records before it, forgets the fence', async () => {
+  const leaderManager = await openOn(new SimulatedDisk({ random: new SeededRandom(1) }).mount(), SMALL);
+  const leader = await Writer.open(leaderManager);
+  await leader.append({ values: ['v'] });
+  leader.log.setMembership(1, MEMBERS);
+  await leader.log.closeSegment();
+  await leader.append({ values: ['v'] });
+  const note = { startOffset: 0, epochs: [], completeMs: 0 };
+  const data = encodeLinkNote({ ...note, fence: { endOffset: 2, sourceEndOffset: 2, splitOffsets: [] } });
+  leader.log.append([{ index: leader.log.lastIndex + 1, term: 1, kind: EntryKind.Remote, data }]);
+  await leader.append({ values: ['v'] });
+  const sent = await send(await leader.log.exportSnapshot());
+  await leaderManager.close();
+
+  const manager = await openOn(new SimulatedDisk({ random: new SeededRandom(2) }).mount(), SMALL);
+  const log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
+  await receive(log, sent);
+  assert.deepEqual([log.logEndOffset, log.linkNote?.fence?.endOffset], [1, 2]);
+  await forceSoleVoter(log, 1, TERM);
+  assert.deepEqual(log.linkNote, note);
+  await manager.close();
 });

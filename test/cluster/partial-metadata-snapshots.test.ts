@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { SimulatedDisk } from '../../sim/disk.ts';
 import { ResourceType } from '../../src/config/index.ts';
-import type { MetadataEvent } from '../../src/metadata/index.ts';
-import { TestNodes } from './nodes.ts';
+import { type MetadataEvent, SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { type TestNode, TestNodes } from './nodes.ts';
 
 const settings = { 'balancer.enable': 'false', 'metadata.snapshot.min.events': '100' };
+const optionsAt = (max: number) => ({ members: [1, 2, 3], settings, featureLevel: { min: 1, max } });
 const change = (resourceName: string): MetadataEvent => ({
   kind: 'configs-changed',
   resourceType: ResourceType.Group,
@@ -12,19 +14,18 @@ const change = (resourceName: string): MetadataEvent => ({
   changes: { 'consumer.session.timeout.ms': '45000' },
 });
 
-async function found(t: TestContext) {
+async function found(t: TestContext, max = SAFETY_LEVEL) {
   const nodes = new TestNodes();
   t.after(() => nodes.close());
-  const all = await nodes.found([1, 2, 3], { members: [1, 2, 3], settings });
+  const all = await nodes.found([1, 2, 3], optionsAt(max));
   await nodes.createTopic('orders', [1, 2, 3]);
   await nodes.sleep(1_000);
   const controller = nodes.controller();
   return { nodes, all, controller, follower: all.find((each) => each !== controller)! };
 }
 
-test('a follower keeps its old events until it has the snapshot that replaces them', async (t) => {
-  const { nodes, all, controller, follower } = await found(t);
-  const transport = controller.transport!;
+function withholdSnapshot(sender: TestNode, follower: TestNode): void {
+  const transport = sender.transport!;
   const send = transport.send.bind(transport);
   transport.send = (group, message, done) => {
     const isSnapshot =
@@ -33,6 +34,11 @@ test('a follower keeps its old events until it has the snapshot that replaces th
     done?.();
     return true;
   };
+}
+
+test('a follower keeps its old events until it has the snapshot that replaces them', async (t) => {
+  const { nodes, all, controller, follower } = await found(t);
+  withholdSnapshot(controller, follower);
   await controller.metadata.propose(Array.from({ length: 200 }, () => change('g')));
   await nodes.sleep(1_500);
   assert.ok(controller.running.partition.status.logStartOffset > 0);
@@ -71,3 +77,76 @@ test('a node that returns gets all of the snapshot at once', async (t) => {
   await nodes.sleep(5_000);
   assert.ok(ends[0]! >= logEndOffset, `${ends[0]} of ${logEndOffset} events`);
 });
+
+test('below level 8, a leader that has crashed does not make such a follower delete them either', async (t) => {
+  const { nodes, all, controller, follower } = await found(t, SAFETY_LEVEL - 1);
+  withholdSnapshot(controller, follower);
+  await controller.metadata.propose(Array.from({ length: 200 }, () => change('g')));
+  await nodes.sleep(300);
+  const losePower = nodes.snapshot(controller.nodeId);
+  await Promise.all(all.filter((each) => each !== follower).map((each) => each.kill()));
+  losePower();
+  const again = await nodes.open(controller.nodeId, optionsAt(SAFETY_LEVEL - 1));
+  withholdSnapshot(again, follower);
+  again.start().catch(() => {});
+  await nodes.sleep(3_000);
+  assert.equal(follower.running.partition.status.logStartOffset, 0);
+});
+
+/** Returns the function that makes the writes to a node's write-ahead log wait for `until`. */
+function withSlowDisks(t: TestContext): (nodeId: number, until: Promise<void>) => void {
+  const waits: Promise<void>[] = [];
+  const { mount } = SimulatedDisk.prototype;
+  let count = 0;
+  t.mock.method(SimulatedDisk.prototype, 'mount', function (this: SimulatedDisk) {
+    const nodeId = ++count;
+    const disk = mount.call(this);
+    const open = disk.open.bind(disk);
+    disk.open = async (path, options) => {
+      const file = await open(path, options);
+      const write = file.write.bind(file);
+      file.write = async (...given) => {
+        if (path.includes('wal')) await waits[nodeId];
+        return await write(...given);
+      };
+      return file;
+    };
+    return disk;
+  });
+  return (nodeId, until) => {
+    waits[nodeId] = until;
+  };
+}
+
+for (const storedBatches of [0, 1]) {
+  test(`a recovery keeps the metadata of a survivor that knows a log start, and ${storedBatches} batches of its snapshot`, async (t) => {
+    const holdWrites = withSlowDisks(t);
+    const { nodes, all, controller, follower } = await found(t);
+    await controller.metadata.propose(Array.from({ length: 520 }, (_, at) => change(`g${at}`)));
+    await nodes.sleep(1_000);
+    const replica = controller.replicas.get(controller.running.partition.topic, 0)!;
+    const append = replica.append.bind(replica);
+    const held = Promise.withResolvers<void>();
+    let batches = 0;
+    replica.append = async (records, options) => {
+      const isSnapshot = records.includes('snapshot:');
+      const at = isSnapshot ? batches++ : -1;
+      if (isSnapshot) await nodes.sleep(30 * (at + 1));
+      if (at === storedBatches) holdWrites(follower.nodeId, held.promise);
+      return await append(records, options);
+    };
+    await controller.metadata.propose(Array.from({ length: 2_000 }, () => change('g0')));
+    await nodes.sleep(300);
+    for (const node of all) if (node !== follower) await node.kill();
+    await follower.logs.checkpoint();
+    const losePower = nodes.snapshot(follower.nodeId);
+    held.resolve();
+    await follower.kill();
+    losePower();
+
+    await nodes.recover([follower.nodeId], () => true);
+    const { metadata } = await nodes.restart(follower.nodeId, optionsAt(SAFETY_LEVEL));
+    assert.notEqual(metadata.topic('orders'), undefined);
+    assert.equal(metadata.dynamicConfigs(ResourceType.Group, 'g519').size, 1);
+  });
+}

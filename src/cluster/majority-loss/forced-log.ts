@@ -1,4 +1,4 @@
-import type { PartitionLog } from '../../log/index.ts';
+import { encodeLinkNote, encodeLogStart, type PartitionLog } from '../../log/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
   changesToSoleVoter,
@@ -14,12 +14,14 @@ import {
  * Makes `survivor` the only member of a log's group, appends the batches, and commits the whole log in `term`. Entries
  * that were not known to be committed are kept, because the lost leader may have acknowledged them. No Raft node may
  * use the log meanwhile. May be repeated with a higher term after a crash. Rejects with LogError.
+ * `replacesRecords`: the log starts with the batches.
  */
 export async function forceSoleVoter(
   log: PartitionLog,
   survivor: NodeId,
   term: Term,
   batches: readonly Buffer[] = [],
+  replacesRecords = false,
 ): Promise<void> {
   const entries: Entry[] = [];
   const add = (kind: EntryKind, data: Buffer): void => {
@@ -41,6 +43,12 @@ export async function forceSoleVoter(
     batchHeader.setPartitionLeaderEpoch(batch, 0, term);
     offset = batchHeader.lastOffset(batch, 0) + 1;
     add(EntryKind.Data, batch);
+  }
+  if (replacesRecords) add(EntryKind.Remote, encodeLogStart(trackedEnd.offset));
+  // A snapshot can bring the fence of a mirror without the records before it. The mirror would wait for them.
+  if (log.linkNote?.fence !== undefined && log.linkNote.fence.endOffset > offset) {
+    const { fence: _, ...note } = log.linkNote;
+    add(EntryKind.Remote, encodeLinkNote(note));
   }
   const commit = log.lastIndex + entries.length;
   await new Promise<void>((resolve, reject) => {

@@ -149,12 +149,12 @@ export class SurvivorRecovery {
     const batches = [...slices(factors), ...slices(assignments), last].map((events) =>
       encodeEventBatch(events, false, nowMs),
     );
-    // The log is about to start at a snapshot that it never got.
-    const lacksSnapshot = log.trackedEnd.offset > log.logEndOffset;
+    // The log is about to start at a snapshot, of which it may have only a part, or nothing.
+    const lacksSnapshot = log.trackedEnd.startOffset > log.logStartOffset;
     const snapshot = [...slices(lacksSnapshot ? [...state.snapshot()] : [])].map((events) =>
       encodeEventBatch(events, true, nowMs),
     );
-    await forceSoleVoter(log, nodeId, this.termFor(log, 0), [...snapshot, ...batches]);
+    await forceSoleVoter(log, nodeId, this.termFor(log, 0), [...snapshot, ...batches], lacksSnapshot);
   }
 
   /** The kept log keeps its replica id, which may be newer or older than the one in the surviving metadata. */

@@ -1,6 +1,6 @@
 import { batchHeader } from '../../protocol/index.ts';
 import { type Entry, EntryKind, type Index } from '../../raft/index.ts';
-import type { Offset } from '../types.ts';
+import type { Offset, TrackedEnd } from '../types.ts';
 import type { LogFacts, LogImage } from './log-image.ts';
 import { MembershipRecord, NO_MEMBERSHIP } from './membership-record.ts';
 import { ProducerTable, type TableLimit } from './producer-table.ts';
@@ -56,12 +56,12 @@ export class DerivedState {
   }
 
   /** See PartitionLog.trackedEnd. */
-  trackedEnd(lastIndex: Index, endOffset: Offset): { readonly index: Index; readonly offset: Offset } {
+  trackedEnd(lastIndex: Index, endOffset: Offset): TrackedEnd {
     const { open } = this.transactions.image(Number.POSITIVE_INFINITY);
     const lastAborted = this.transactions.abortedRanges(endOffset, Number.POSITIVE_INFINITY).at(-1)?.lastOffset ?? -1;
     const startOffset = this.remote.image?.start?.offset ?? 0;
     const offset = Math.max(endOffset, startOffset, lastAborted + 1, (open.at(-1)?.firstOffset ?? -1) + 1);
-    return { index: Math.max(lastIndex, this.#trackedIndex), offset };
+    return { index: Math.max(lastIndex, this.#trackedIndex), offset, startOffset };
   }
 
   /** Applies an appended entry. `nextRecordOffset`: the log end offset before it. */
