@@ -14,7 +14,7 @@ import { byTopicAndPartition, type CommittedOffset } from './group-state.ts';
 const { NONE, GROUP_ID_NOT_FOUND, NON_EMPTY_GROUP } = ErrorCode;
 
 export interface ShareProgress extends TopicPartition {
-  /** The first offset that is not finished; null before the group has consumed anything, or if its state is unavailable. */
+  /** The first offset that is not finished; null before the group has consumed anything, or if Kafka cannot read its state. */
   readonly start: number | null;
   /** Records that are not finished; null if that is unknown. */
   readonly lag: number | null;

@@ -174,6 +174,23 @@ describe('The APIs of share groups', () => {
     assert.equal((await remove()).responses[0]?.errorCode, UNKNOWN_TOPIC_OR_PARTITION);
   });
 
+  it('tell a state that cannot be read from one that does not exist', async (t) => {
+    const { cluster, heartbeat, states } = await start();
+    await heartbeat();
+    for (const errorCode of [ErrorCode.NOT_COORDINATOR, UNKNOWN_TOPIC_OR_PARTITION]) {
+      t.mock.method(states, 'summarize', async () => ({ errorCode, errorMessage: null }));
+      const request = { groups: [{ groupId: GROUP, topics: [{ topicName: 't', partitions: [0, 2] }] }] };
+      const { groups } = await cluster.ask(describeShareGroupOffsetsHandler, 1, request);
+      assert.deepEqual(
+        groups[0]!.topics[0]!.partitions.map((each) => [each.startOffset, each.errorCode]),
+        [
+          [-1, ErrorCode.COORDINATOR_NOT_AVAILABLE],
+          [-1, NONE],
+        ],
+      );
+    }
+  });
+
   it('do not confirm a reset that the group has not recorded', async (t) => {
     const { cluster, states } = await start();
     const initialize = states.initialize.bind(states);

@@ -82,16 +82,19 @@ async function describeTopic(
   groupId: string,
   { topicName, partitions }: DescribeShareGroupOffsetsRequestTopic,
 ): Promise<DescribeShareGroupOffsetsResponseTopicInput> {
-  const topicId = topics.byName(topicName)?.id;
+  const topic = topics.byName(topicName);
   // As for committed offsets, there is nothing to tell about a topic that does not exist, which is no error.
-  if (topicId === undefined) return failedTopic({ topicName, partitions }, ErrorCode.NONE);
+  if (topic === undefined) return failedTopic({ topicName, partitions }, ErrorCode.NONE);
+  const { id: topicId, partitionCount } = topic;
   const summaries = await Promise.all(
     partitions.map((partition) => shareStates.client.summarize({ groupId, topicId, partition })),
   );
   const consumed = summaries.filter(hasProgress).map(({ partition }) => ({ topic: topicName, partition }));
   const ends = await shareStates.endOffsets(consumed);
   const described = partitions.map((partition, at) =>
-    describePartition(partition, summaries[at]!, ends.get(`${topicName}/${partition}`)),
+    partition >= 0 && partition < partitionCount
+      ? describePartition(partition, summaries[at]!, ends.get(`${topicName}/${partition}`))
+      : unknownPartition(partition, ErrorCode.NONE),
   );
   return { topicName, topicId, partitions: described };
 }
@@ -106,7 +109,11 @@ function describePartition(
   endOffset: number | undefined,
 ): DescribeShareGroupOffsetsResponsePartitionInput {
   const { startOffset, leaderEpoch, deliveryCompleteCount } = summary;
-  if (summary.errorCode !== ErrorCode.NONE) return unknownPartition(partitionIndex, ErrorCode.NONE);
+  // Kafka reports no error here, but a caller that copies offsets would take that for a group without progress.
+  if (summary.errorCode !== ErrorCode.NONE) {
+    const errorMessage = 'The state of the share partition cannot be read; try again.';
+    return { ...unknownPartition(partitionIndex, ErrorCode.COORDINATOR_NOT_AVAILABLE), errorMessage };
+  }
   const lag =
     hasProgress(summary) && endOffset !== undefined
       ? Math.max(0, endOffset - startOffset - deliveryCompleteCount)
