@@ -57,23 +57,26 @@ export function* coordinatedGroups(runtime: GroupRuntime): Iterable<CoordinatedG
 
 /**
  * Commits the offsets of a group that has none for these partitions; its own are kept. The topics need not exist yet.
- * Resolves with the error code for the caller.
+ * Resolves with the error code for the caller; UNSTABLE_OFFSET_COMMIT if it must call again after a transaction.
  */
 export function restoreOffsets(runtime: GroupRuntime, { group, offsets }: GroupOffsets): Promise<number> {
   const fail = (errorCode: number): number => errorCode;
   return ask(runtime, group, fail, (core, reply) => {
     const commitTimestampMs = core.env.wallMs();
-    const records = offsets
-      .filter(({ topic, topicId, partition }) => {
-        const own = core.offsets.get(group, topic, partition);
-        // An offset for a topic that the restore has replaced is about to be deleted.
-        return own === undefined || (own.topicId !== topicId && ![own.topicId, topicId].includes(ZERO_UUID));
-      })
+    const missing = offsets.filter(({ topic, topicId, partition }) => {
+      const own = core.offsets.get(group, topic, partition);
+      // An offset for a topic that the restore has replaced is about to be deleted.
+      return own === undefined || (own.topicId !== topicId && ![own.topicId, topicId].includes(ZERO_UUID));
+    });
+    // A later record would replace the offset of an open transaction, and none would be left if that aborts.
+    const records = missing
+      .filter(({ topic, partition }) => !core.pendingOffsets.has(group, topic, partition))
       .map(({ topic, partition, ...rest }): GroupRecord => {
         const value = { ...rest, commitTimestampMs, expireTimestampMs: -1 };
         return { kind: 'offset-commit', groupId: group, topic, partition, value };
       });
-    if (records.length === 0) reply(ErrorCode.NONE);
-    else core.persist(records, reply);
+    const result = records.length < missing.length ? ErrorCode.UNSTABLE_OFFSET_COMMIT : ErrorCode.NONE;
+    if (records.length === 0) reply(result);
+    else core.persist(records, (errorCode) => reply(errorCode === ErrorCode.NONE ? result : errorCode));
   });
 }

@@ -187,3 +187,22 @@ describe('TxnOffsetCommit', () => {
     assert.equal(await transactions.end(true), ErrorCode.NOT_LEADER_OR_FOLLOWER);
   });
 });
+
+describe('A restored offset', () => {
+  for (const commits of [true, false])
+    it(`waits for a transaction with an offset of its partition, which ${commits ? 'commits' : 'aborts'}`, async () => {
+      const transactions = await Transactions.start();
+      const { groups } = transactions.cluster;
+      const topicId = groups.topics.byName('t')!.id;
+      const offsets = [{ topic: 't', topicId, partition: 0, offset: 2, leaderEpoch: -1, metadata: '' }];
+      await transactions.commit();
+      assert.equal(await groups.restoreOffsets({ group: GROUP, offsets }), ErrorCode.UNSTABLE_OFFSET_COMMIT);
+      await transactions.end(commits);
+      assert.equal(await groups.restoreOffsets({ group: GROUP, offsets }), ErrorCode.NONE);
+      const stored = [...groups.runtime.serving()].flatMap(({ core }) => [...core.offsets.ofGroup(GROUP)]);
+      assert.deepEqual(
+        stored.map(({ value }) => value.offset),
+        [commits ? 5 : 2],
+      );
+    });
+});
