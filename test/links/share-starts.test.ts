@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeShareOffsets } from '../../src/client/index.ts';
+import { addPartitions, shareProgress, writeShareOffsets } from '../../src/client/index.ts';
 import { offsetsOf } from '../../src/links/source/source-group.ts';
 import { describeShareGroupOffsetsApi } from '../../src/protocol/generated/describe-share-group-offsets.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
-import { QUICK, Side } from './linked-pair.ts';
+import { linkedPair, QUICK, Side } from './linked-pair.ts';
 
 test('a share group without lag continues at the end, although Kafka reports an older start offset', async (t) => {
   const server = await Chronik.start({ settings: QUICK });
@@ -36,4 +36,21 @@ test('a share group without lag continues at the end, although Kafka reports an 
   assert.equal(await startWith(-1), 2, 'the source does not tell the lag');
   failures.push({ partitionIndex: 0, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, startOffset: 0, lag: -1 });
   assert.equal(await startWith(3), 2, 'the start offset beside an error means nothing');
+});
+
+test('a share group begins at offset 0 of a partition that was added while it had no members', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('jobs', 10);
+  await addPartitions(source.client, 'jobs', 2);
+  const undecided = { partition: 1, after: -1 };
+  await writeShareOffsets(source.client, 'workers', 'jobs', [{ partition: 0, after: 2 }, undecided]);
+  await addPartitions(source.client, 'jobs', 3);
+  await pair.create();
+  await here.caughtUp('move', 10);
+  await here.done('link promote move --quiet-seconds 0');
+  assert.deepEqual(
+    (await shareProgress(here.client, 'workers')).map(({ partition, start }) => `${partition}: ${start}`),
+    ['0: 2', '2: 0'],
+  );
 });

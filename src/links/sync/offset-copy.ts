@@ -5,6 +5,7 @@ import {
   LATEST,
   offsetsAt,
   partitionKey,
+  shareProgress,
   type TopicPartition,
   writeShareOffsets,
 } from '../../client/index.ts';
@@ -191,10 +192,11 @@ export async function writeOffsets<Change extends OffsetChange>(
 
 /** Writes a share group's start offsets. They only advance, because copied ones cannot be told from its own. */
 async function writeShareStarts<Change extends OffsetChange>(
-  { here }: Sides,
+  sides: Sides,
   name: GroupName,
   changes: readonly Change[],
 ): Promise<Written<Change>> {
+  const { here } = sides;
   const isRunning = await hasMembers(here, name);
   const present = new Map(await offsetsHere({ here }, name));
   const advancing = changes.filter((each) => {
@@ -206,7 +208,33 @@ async function writeShareStarts<Change extends OffsetChange>(
     await writeShareOffsets(here, name.group, topic, rows);
     for (const each of same) present.set(partitionKey(each), each.offset);
   }
+  if (!isRunning) await startAddedPartitions(sides, name.group, new Set(changes.map(({ topic }) => topic)), present);
   return asFound(changes, present, isRunning);
+}
+
+/**
+ * The source lists no partition that was added while the group had no members, and would read it from offset 0. Here it
+ * is as old as the group, so `share.auto.offset.reset` would apply. A state that cannot be read is listed.
+ */
+async function startAddedPartitions(
+  sides: Sides,
+  group: string,
+  topics: ReadonlySet<string>,
+  present: ReadonlyMap<string, number>,
+): Promise<void> {
+  const mirrors = [...sides.topics().values()].filter(({ name }) => topics.has(name));
+  const unstarted = mirrors
+    .flatMap(({ name: topic, promotion, image }) =>
+      (promotion ?? image).partitions.map((_, partition) => ({ topic, partition, after: 0 })),
+    )
+    .filter((each) => !present.has(partitionKey(each)));
+  if (unstarted.length === 0) return;
+  const listed = Map.groupBy(await shareProgress(sides.source, group), ({ topic }) => topic);
+  for (const [topic, rows] of Map.groupBy(unstarted, (each) => each.topic)) {
+    const known = new Set(listed.get(topic)?.map(({ partition }) => partition));
+    const added = rows.filter(({ partition }) => !known.has(partition));
+    if (known.size > 0 && added.length > 0) await writeShareOffsets(sides.here, group, topic, added);
+  }
 }
 
 /**
