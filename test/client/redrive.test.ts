@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, type TestContext, test } from 'node:test';
+import { restoreGroups } from '../../src/backup/restore-groups.ts';
 import {
   BrokerUnavailableError,
   commitOffsets,
@@ -15,7 +16,8 @@ import {
   sendRecords,
   visibleRecords,
 } from '../../src/client/index.ts';
-import { ApiKey, ErrorCode, type OffsetCommitRequest } from '../../src/protocol/index.ts';
+import { sendBatch } from '../../src/client/partitions/partition-records.ts';
+import { ApiKey, buildBatch, ErrorCode, type OffsetCommitRequest } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { eventually } from '../support/patience.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
@@ -104,6 +106,55 @@ test('progress applies to a restored copy of the dead-letter topic, but not to a
     await redrive('c.dead');
   }
   assert.deepEqual(await values('c'), ['first', 'second']);
+});
+
+/** Creates the topic again, and returns a function that restores the progress of its redrives. */
+async function replace(topic: string, change = (metadata: string) => metadata) {
+  const group = `${topic}.redrive`;
+  const offsets = (await committedOffsets(kafka, group)).map((each) => ({ ...each, metadata: change(each.metadata!) }));
+  await create(topic, true);
+  return (endOffset: number) =>
+    restoreGroups(kafka, [
+      { name: topic, groups: [{ group, offsets, savedMs: 0 }], partitions: [{ endOffset, wasEmpty: true }] },
+    ]);
+}
+
+const lettersFor = (topic: string, ...texts: string[]) =>
+  texts.map((text) => ({ value: Buffer.from(text), headers: letterOf(topic, 99), timestamp: 1_000 }));
+
+test('progress applies to a copy that has the same letters in other batches', async (t) => {
+  await create('moved');
+  await create('moved.dead');
+  const place = { topic: 'moved.dead', partition: 0 };
+  const letters = lettersFor('moved', 'a', 'b', 'c', 'd');
+  await sendBatch(kafka, place, buildBatch(letters.slice(0, 2), { producerId: 77, producerEpoch: 0, baseSequence: 0 }));
+  await redrive('moved.dead');
+  // The next run finds only an aborted letter and its marker.
+  const producer = await TransactionalClient.start(chronik.port, 'moved', 2);
+  t.after(() => producer.close());
+  await producer.produce('moved.dead', 0, 'aborted');
+  await producer.end(false);
+  await eventually(async () => {
+    await redrive('moved.dead');
+    return (await committedOffsets(kafka, 'moved.dead.redrive'))[0]!.committed === 4;
+  }, 'the marker');
+  const restore = await replace('moved.dead');
+  await sendRecords(kafka, place, letters);
+  await restore(4);
+  await redrive('moved.dead');
+  assert.deepEqual(await values('moved'), ['a', 'b', 'c', 'd']);
+});
+
+test('progress without the checksum of a record applies to a copy with the same batch', async () => {
+  await create('former');
+  await create('former.dead');
+  const fill = () => sendRecords(kafka, { topic: 'former.dead', partition: 0 }, lettersFor('former', 'a'));
+  await fill();
+  await redrive('former.dead');
+  const restore = await replace('former.dead', (metadata) => metadata.split(' ').slice(0, 2).join(' '));
+  await fill();
+  await restore(1);
+  assert.deepEqual(await redrive('former.dead'), []);
 });
 
 test('a record that its topic refuses is reported, and neither blocks nor repeats the others', async () => {

@@ -1,5 +1,5 @@
 import { counted } from '../../base/index.ts';
-import { ErrorCode } from '../../protocol/index.ts';
+import { ErrorCode, type KafkaRecord } from '../../protocol/index.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import {
@@ -16,7 +16,7 @@ import { type DeadLetter, deadLetterOf } from './dead-letters.ts';
 import { commitOffsets } from './group-offsets.ts';
 import { committedOffsets } from './group-state.ts';
 import { type Input, type Originals, originalsOf, recordsToSend } from './redrive-originals.ts';
-import { progressMetadata, resumeOffset } from './redrive-progress.ts';
+import { markIn, markOf, progressMetadata, resumeOffset } from './redrive-progress.ts';
 
 const FETCH_BYTES = 1024 * 1024;
 /** Limit for the originals in memory, unless a single one is larger. */
@@ -116,10 +116,11 @@ class Redrive {
       const place = { topic, topicId, partition };
       const earlier = isAgain === true ? undefined : progress.get(partitionKey(place));
       let offset = await resumeOffset(this.#client, this.#fetcher, place, earlier);
+      let mark = offset > 0 ? markIn(earlier) : undefined;
       while (offset < ends.get(partition)!.offset) {
         signal?.throwIfAborted();
         const fetched = await this.#fetcher.read({ ...place, offset }, { maxBytes: FETCH_BYTES });
-        await this.#sendFetched(fetched, selection);
+        mark = await this.#sendFetched(fetched, selection, mark);
         offset = fetched.nextOffset;
       }
     }
@@ -140,14 +141,20 @@ class Redrive {
     return [...this.counts.values()].reduce((sum, each) => sum + each[field], 0);
   }
 
-  /** Sends in the order of the letters, since the progress is one offset. */
-  async #sendFetched(fetched: Fetched, { memory, accepts }: Selection): Promise<void> {
+  /** Sends in the order of the letters, since the progress is one offset. Takes and returns the mark of the last record. */
+  async #sendFetched(
+    fetched: Fetched,
+    { memory, accepts }: Selection,
+    earlierMark: string | undefined,
+  ): Promise<string | undefined> {
     const letters: DeadLetter[] = [];
+    let last: KafkaRecord | undefined;
     for (const record of eachRecord(visibleRecords(fetched))) {
+      last = record;
       const letter = deadLetterOf(record);
       if (letter !== undefined && accepts(letter)) letters.push(letter);
     }
-    let done: number | undefined;
+    let done: { readonly after: number; readonly mark: string | undefined } | undefined;
     try {
       // The sizes of the originals are unknown until they are read, so the number of letters in a round adapts.
       for (let at = 0, count = letters.length; at < letters.length; ) {
@@ -160,17 +167,19 @@ class Redrive {
         }
         for (const series of seriesOf(round)) {
           await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)));
-          done = series.at(-1)!.record.offset + 1;
+          const { record } = series.at(-1)!;
+          done = { after: record.offset + 1, mark: markOf(record) };
         }
         at += round.length;
         if (budget.bytes > ROUND_BYTES / 2) count = 2 * round.length;
       }
-      done = fetched.nextOffset;
+      done = { after: fetched.nextOffset, mark: last === undefined ? earlierMark : markOf(last) };
+      return done.mark;
     } finally {
       if (done !== undefined && !this.#options.isDryRun) {
         const { topic, partition } = fetched.position;
-        const metadata = progressMetadata(fetched, done);
-        await commitOffsets(this.#client, memory, topic, [{ partition, after: done, metadata }]);
+        const metadata = progressMetadata(fetched, done.after, done.mark);
+        await commitOffsets(this.#client, memory, topic, [{ partition, after: done.after, metadata }]);
       }
     }
   }
