@@ -37,7 +37,10 @@ export async function restoreGroups(client: KafkaClient, topics: readonly TopicW
           if (endOffset === undefined) return [];
           const after = Math.min(committed, endOffset);
           const present = own.get(partitionKey({ topic: topic.name, partition }));
-          if (present === undefined || wasEmpty) return [{ partition, after, metadata, isSetBack: after < committed }];
+          const isSetBack = after < committed;
+          // The metadata describes the position that was saved.
+          if (present === undefined || wasEmpty)
+            return [{ partition, after, metadata: isSetBack ? '' : metadata, isSetBack }];
           if (present !== after) result.kept++;
           return [];
         });

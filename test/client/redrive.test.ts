@@ -157,6 +157,18 @@ test('progress without the checksum of a record applies to a copy with the same 
   assert.deepEqual(await redrive('former.dead'), []);
 });
 
+test('nothing is sent again from a backup that ends before the progress', async () => {
+  await create('short');
+  await create('short.dead');
+  const place = { topic: 'short.dead', partition: 0 };
+  await sendRecords(kafka, place, lettersFor('short', 'a', 'b'));
+  await redrive('short.dead');
+  const restore = await replace('short.dead');
+  await sendRecords(kafka, place, lettersFor('short', 'a'));
+  await restore(1);
+  assert.deepEqual(await redrive('short.dead'), []);
+});
+
 test('a record that its topic refuses is reported, and neither blocks nor repeats the others', async () => {
   await create('open');
   await create('mixed.dead');
