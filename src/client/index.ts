@@ -100,6 +100,7 @@ export {
   type OpenProducer,
   openProducers,
   partitionsOf,
+  withoutMirrors,
 } from './partitions/open-producers.ts';
 export {
   EARLIEST,

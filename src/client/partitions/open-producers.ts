@@ -1,11 +1,14 @@
 import { describeProducersApi } from '../../protocol/generated/describe-producers.ts';
 import { writeTxnMarkersApi } from '../../protocol/generated/write-txn-markers.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { describeSettings, ResourceType } from '../admin/resource-settings.ts';
 import { transactionState } from '../admin/transactions.ts';
-import { KafkaError } from '../errors.ts';
+import { ExplainedError, KafkaError } from '../errors.ts';
 import { byTopicAndPartition } from '../groups/group-state.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import { existingTopics, groupByLeader, groupByTopic, type TopicPartition } from './partition-offsets.ts';
+
+const LINK_SOURCE = 'link.source';
 
 /** A producer with an open transaction in a partition. */
 export interface OpenProducer extends TopicPartition {
@@ -64,6 +67,23 @@ export async function isCoordinated(
   );
 }
 
+/** Leaves out the transactions of mirrors, which their link ends, unless the client may not read the topic's settings. */
+export async function withoutMirrors<Open extends TopicPartition>(
+  client: KafkaClient,
+  open: readonly Open[],
+): Promise<Open[]> {
+  const mirrors = new Set<string>();
+  for (const topic of new Set(open.map((each) => each.topic))) {
+    const resource = { resourceType: ResourceType.Topic, resourceName: topic };
+    const [settings] = await describeSettings(client, [resource], [LINK_SOURCE]).catch((error: unknown) => {
+      if (error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED)) return [];
+      throw error;
+    });
+    if (settings?.some(({ name, value }) => name === LINK_SOURCE && (value ?? '') !== '')) mirrors.add(topic);
+  }
+  return open.filter(({ topic }) => !mirrors.has(topic));
+}
+
 /** Aborts a hanging transaction in one partition by writing the marker that its coordinator will not send. */
 export function abortInPartition(client: KafkaClient, producer: OpenProducer): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = producer;
@@ -78,6 +98,11 @@ export function abortInPartition(client: KafkaClient, producer: OpenProducer): P
     const markers = [{ ...marker, coordinatorEpoch: Math.max(0, coordinatorEpoch) }];
     const answer = await leader.ask(writeTxnMarkersApi, { markers });
     const { errorCode } = answer.markers[0]!.topics[0]!.partitions[0]!;
+    if (errorCode === ErrorCode.POLICY_VIOLATION)
+      throw new ExplainedError(
+        errorCode,
+        `${topic}-${partition} is a read-only copy: its link or restore ends the transaction, with the outcome that it has at the source`,
+      );
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, `${topic}-${partition}`);
   });
 }

@@ -10,7 +10,7 @@ import type { AppendOptions, AppendResult, GuardedProducer, Partition, Transacti
 import { stamp, validateAppend } from './append-validation.ts';
 import { refused } from './append-verdict.ts';
 import { FirstGaps } from './first-gaps.ts';
-import { isOwnMarker, linkVerdict } from './link-checks.ts';
+import { isOwnMarker, linkVerdict, markerVerdict } from './link-checks.ts';
 import { isBelowCeiling } from './offset-ceiling.ts';
 import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
 import { TransactionGuards } from './transaction-guards.ts';
@@ -104,16 +104,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const group = this.#group;
     const { log } = group;
     group.writeAppended();
-    if (this.#partition.settings.isLinked || options.isMirrored === true) {
-      const linked = linkVerdict(records, options, log, this.isPromoting);
-      // A leader that was deposed may not know that the topic has been promoted.
-      if (linked === 'needless') return this.#ifStillLeader(this.#appended(-1, -1, -1));
-      if (linked !== undefined) return Promise.resolve(this.#refused(linked));
-    }
-    // A producer that was refused here aborts its transaction. The marker would take an offset of the source.
-    const { remoteSource } = this.#partition.settings;
-    if (remoteSource !== '' && remoteSource !== REPLACING && isOwnMarker(records, options))
-      return this.#ifStillLeader(this.#appended(-1, -1, -1));
+    const ofCopy = this.#verdictOfCopy(records, options);
+    // A leader that was deposed may not know that the topic has become writable.
+    if (ofCopy === 'needless') return this.#ifStillLeader(this.#appended(-1, -1, -1));
+    if (ofCopy !== undefined) return Promise.resolve(this.#refused(ofCopy));
     if (options.baseOffset !== undefined && options.copiedTo !== log.logEndOffset)
       return Promise.resolve(this.#refused(OTHER_END));
 
@@ -252,6 +246,16 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     if (this.#group.term <= FIRST_LEADER_TERM || !this.#isReplicated) return undefined;
     this.#gaps ??= new FirstGaps();
     return this.#gaps;
+  }
+
+  /** Undefined unless the partition is a read-only copy that does not take the batch. */
+  #verdictOfCopy(records: Buffer, options: AppendOptions): WaitEnd | 'needless' | undefined {
+    const { log } = this.#group;
+    const { isLinked, remoteSource } = this.#partition.settings;
+    if (isLinked || options.isMirrored === true) return linkVerdict(records, options, log, this.isPromoting);
+    // A producer that was refused here aborts its transaction.
+    const hasSource = remoteSource !== '' && remoteSource !== REPLACING;
+    return hasSource && isOwnMarker(records, options) ? markerVerdict(records, log) : undefined;
   }
 
   #refusal({ acks, origin }: AppendOptions): WaitEnd | undefined {

@@ -5,6 +5,7 @@ import {
   type OpenProducer,
   openProducers,
   partitionsOf,
+  withoutMirrors,
 } from '../../../client/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
@@ -43,7 +44,9 @@ export async function findHanging(options: HangingOptions): Promise<void> {
     const names = options.topic === undefined ? await allTopics(client) : [options.topic];
     const producers = await openProducers(client, await partitionsOf(client, names));
     const old = producers.filter(({ lastWriteMs }) => Date.now() - lastWriteMs > options.olderThan);
-    const hanging = (await hangingAmong(client, old)).map(({ producer, id }) => row(producer, id));
+    const hanging = (await hangingAmong(client, await withoutMirrors(client, old))).map(({ producer, id }) =>
+      row(producer, id),
+    );
     printRecords(options.output, hanging, COLUMNS);
     if (options.output === 'table' && hanging.length > 0) {
       note('abort one with chronik transaction abort --topic TOPIC --partition PARTITION --start-offset START');

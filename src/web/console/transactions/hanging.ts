@@ -1,4 +1,4 @@
-import { type KafkaClient, openProducers } from '../../../client/index.ts';
+import { type KafkaClient, openProducers, withoutMirrors } from '../../../client/index.ts';
 import type { ClusterSnapshot } from '../snapshot/index.ts';
 import { type OpenPartition, openPartitions, type Transactions } from './open-transactions.ts';
 
@@ -29,10 +29,11 @@ export async function findHanging(
     ),
   );
   const ids = new Map([...open, ...idle].map(({ producerId, transactionalId }) => [producerId, transactionalId]));
-  return openPartitions(await openProducers(client, partitions), snapshot)
+  const hanging = openPartitions(await openProducers(client, partitions), snapshot)
     .filter(
       ({ producerId, topic, partition, lastWriteMs }) =>
         nowMs - lastWriteMs > olderThanMs && !coordinated.has(`${producerId}:${topic}:${partition}`),
     )
     .map((each) => ({ ...each, transactionalId: ids.get(each.producerId) ?? null }));
+  return withoutMirrors(client, hanging);
 }
