@@ -42,7 +42,7 @@ export async function redrive(name: string, options: RedriveOptions): Promise<vo
       );
     else report(options.output, { topic, sent, lost }, `sent ${records} back from ${topic}`);
     if (lost === 0) return;
-    const text = `${lost} more cannot be sent: the dead letters have no copy, and their originals are deleted, or their topic was deleted, created again or restored under a new id`;
+    const text = `${lost} more cannot be sent: the dead letters have no copy, and their originals are deleted, or their topic was deleted, or has a new id because it was created again, restored or moved by a link`;
     if (options.dryRun !== true) throw new CommandError(text);
     note(text);
   });

@@ -35,7 +35,7 @@ export async function redriveGroup(
         .filter(({ lost }) => lost > 0)
         .map(
           ({ origin, lost }) =>
-            `${counted(lost, 'record')} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy, or their partition no longer exists`,
+            `${counted(lost, 'record')} of ${origin} cannot be sent: their partition no longer exists, or the dead letters have no copy and the originals are deleted, or in a topic that has a new id after a restore or a move by a link`,
         ),
     ],
     command: chronikCommand(node.facts, 'share-group', 'redrive', group),

@@ -75,7 +75,7 @@ function describe(redriven: readonly Redriven[]): { readonly effects: string[]; 
       .filter(({ lost }) => lost > 0)
       .map(
         ({ origin, lost }) =>
-          `${records(lost)} of ${origin} cannot be sent: the originals are deleted, and the dead letters have no copy, or their partition no longer exists`,
+          `${records(lost)} of ${origin} cannot be sent: their partition no longer exists, or the dead letters have no copy and the originals are deleted, or in a topic that has a new id after a restore or a move by a link`,
       ),
   };
 }
