@@ -172,9 +172,9 @@ export class RecordDeletions {
     const mine = this.#options.directory.find({ topicId, partition });
     if (mine === undefined || mine.leaderEpoch > leaderEpoch) return answer(-1);
     const { log } = mine;
-    if (log.durableIndex < log.commitIndex) return answer(-1);
-    if (log.committedOffset < neededEnd) {
-      if (this.#options.disks.isFullHere(mine.topic))
+    if (log.durableIndex < log.commitIndex || log.committedOffset < neededEnd) {
+      const { disks, isInternal } = this.#options;
+      if (disks.isFullHere(mine.topic) || (log.isDiskFull && !isInternal(mine.topic)))
         await log.deleteRecordsBefore(Math.min(offset, log.committedOffset));
       return answer(-1);
     }

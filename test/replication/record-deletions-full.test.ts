@@ -61,3 +61,28 @@ test('a full follower that was down during a deletion and an election is told by
   await cluster.runFor(60_000);
   assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).logEndOffset], [250, HELD + 5]);
 });
+
+for (const reserveBytes of [0, 1_000_000]) {
+  test(`a follower whose write found no room, with a reserve of ${reserveBytes} bytes, catches up after a deletion`, async () => {
+    const cluster = new TestCluster(3, {
+      nodes: [1, 2, 3],
+      settings: { ...settings, segmentBytesMax: 200_000 },
+      commitsLogStart: () => true,
+      tailBytesMax: 1 << 20,
+      reserveBytes,
+    });
+    await cluster.until(() => cluster.leader() === 1);
+    await append(cluster, 300);
+    await cluster.runFor(2_000);
+    const heal = cluster.isolate(3);
+    await append(cluster, 200);
+    const disk = cluster.world.disk(3);
+    disk.capacityBytes = disk.usedBytes + reserveBytes + 150_000;
+    heal();
+    await cluster.runFor(10_000);
+    assert.ok(cluster.log(3).isDiskFull);
+    await deleteBefore(cluster, 490);
+    await cluster.runFor(60_000);
+    assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).logEndOffset], [490, 500]);
+  });
+}
