@@ -100,12 +100,15 @@ export class LogSnapshots {
     const { members, producers } = entryLog.state;
     entryLog.throwIfFailed();
     // If all records in segments are deleted, the log starts behind the flushed ones.
-    const isBehind = entryLog.flushedOffset < segments.startOffset;
+    const { startOffset } = segments;
+    const isBehind = entryLog.flushedOffset < startOffset;
     if (isWhole || isBehind || entryLog.flushedIndex < Math.max(members.index, segments.firstIndex - 1, 1)) {
       await this.#context.writer.flush(this.#log);
     }
     const change = members.newestChange?.index ?? Number.POSITIVE_INFINITY;
-    if (entryLog.flushedIndex < Math.max(members.index, 1) || change <= entryLog.flushedIndex) {
+    // The flush lacks the records that have permitted a newer start.
+    const isOvertaken = isWhole && segments.startOffset > startOffset;
+    if (isOvertaken || entryLog.flushedIndex < Math.max(members.index, 1) || change <= entryLog.flushedIndex) {
       throw new LogError('busy', `${entryLog.name} cannot be exported at the moment`);
     }
     const manifest = manifestOf(this.#log.facts(), producers.committed(), members.config, this.#copiedTo);
