@@ -5,8 +5,9 @@ import type { GroupCoordinator } from '../../coordinator/index.ts';
 import { ApiError, type Metadata } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
+import { CLUSTERS, parseCopyKey } from '../format/keys.ts';
 import { ControllerCopies } from './controller-copies.ts';
-import type { SeriesStore } from './copy-series.ts';
+import type { ListedKeys, SeriesStore } from './copy-series.ts';
 import { OffsetCopies } from './offset-copies.ts';
 import type { OwnedStore } from './owned-store.ts';
 import { serveRetentionDefaults } from './retention-defaults.ts';
@@ -15,6 +16,8 @@ import { serveWatermarks } from './watermark-reports.ts';
 
 /** Time limit for the last snapshots of a stopping node. */
 const LAST_WRITE_MS = 2_000;
+/** One round in this many looks for snapshots that were deleted, or written below a disk that was mounted later. */
+const LIST_EVERY_ROUNDS = 5;
 
 export interface ClusterCopiesOptions {
   readonly store: OwnedStore;
@@ -44,6 +47,8 @@ export class ClusterCopies {
   #controller: { readonly term: number; readonly copies: ControllerCopies } | undefined;
   #closed: Promise<void> | undefined;
   #isFailing = false;
+  /** Since the last round that has shown a listing to every series. */
+  #rounds = 0;
 
   constructor(options: ClusterCopiesOptions) {
     const { store, calls, partitions, metadata, clock, election, config } = options;
@@ -108,9 +113,11 @@ export class ClusterCopies {
       if ((await store.lookForOwner()) !== undefined || store.isTakingOver) return;
       try {
         if (this.#closed === undefined) await this.#renewToken(signal);
-        await this.#controllerCopies()?.write(signal);
-        await this.#offsets.write(signal);
-        await this.#schemas.write(signal);
+        const listed = await this.#listIfDue();
+        await this.#controllerCopies()?.write(signal, listed);
+        await this.#offsets.write(signal, listed);
+        await this.#schemas.write(signal, listed);
+        if (listed !== undefined) this.#rounds = 0;
       } finally {
         await this.#removeOld();
       }
@@ -125,6 +132,18 @@ export class ClusterCopies {
         `metadata and offsets are not copied to the object store, and would be missing after a disaster: ${reason}`,
       );
     }
+  }
+
+  /** One request for all series. A listing that lags only causes a needless write. */
+  async #listIfDue(): Promise<ListedKeys> {
+    this.#rounds++;
+    if (this.#closed === undefined && this.#rounds < LIST_EVERY_ROUNDS) return undefined;
+    const { store, metadata } = this.#options;
+    const keys: string[] = [];
+    for await (const { key } of store.list(`${CLUSTERS}${metadata.clusterId}/`)) {
+      if (parseCopyKey(key) !== undefined) keys.push(key);
+    }
+    return keys;
   }
 
   async #renewToken(signal: AbortSignal): Promise<void> {

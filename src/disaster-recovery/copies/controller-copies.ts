@@ -11,7 +11,7 @@ import { type CopyKind, copyPrefix, parseCopyKey } from '../format/keys.ts';
 import { encodeMetadataCopy } from '../format/metadata-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
-import { CopySeries, leaderOf, type SeriesStore } from './copy-series.ts';
+import { CopySeries, type ListedKeys, leaderOf, type SeriesStore } from './copy-series.ts';
 import { askForRetentionDefaults, commonDefaults, retentionDefaultsOf } from './retention-defaults.ts';
 import { askForWatermarks } from './watermark-reports.ts';
 
@@ -49,10 +49,12 @@ export class ControllerCopies {
     this.#watermarkCopies = series('watermarks');
   }
 
-  /** Writes the snapshots whose content has changed. Rejects with ObjectStoreError. */
-  async write(signal: AbortSignal): Promise<void> {
+  /** Writes the snapshots that have changed or are lost. Rejects with ObjectStoreError. */
+  async write(signal: AbortSignal, listed?: ListedKeys): Promise<void> {
     const { metadata, clock, intervalMs } = this.#options;
     const { clusterId } = metadata;
+    if (this.#metadataCopies.noticeLoss(listed)) this.#copied = '';
+    if (this.#watermarkCopies.noticeLoss(listed)) this.#areWatermarksCopied = false;
     await this.#alive.write(encodeAlive({ clusterId, writtenMs: clock.wallMs(), intervalMs: intervalMs() }), signal);
     // The metadata does not wait for other nodes, which may be unreachable. Their answers rarely change it.
     await this.#writeMetadata(signal);

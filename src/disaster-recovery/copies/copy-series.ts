@@ -7,6 +7,9 @@ export interface SeriesStore extends Pick<ObjectStore, 'get' | 'list' | 'put' | 
   readonly isStarting?: boolean;
 }
 
+/** The keys of the cluster's snapshots before a round; undefined if the round has not listed them. */
+export type ListedKeys = readonly string[] | undefined;
+
 /** Old versions are listed again after this many writes, since a delayed write may have arrived late. */
 const RELIST_AFTER_WRITES = 100;
 
@@ -45,6 +48,8 @@ export class CopySeries {
   #term: number;
   #counter = 0;
   #old: string[] = [];
+  /** The key of the last write that succeeded, until it is found to be lost. */
+  #stored: string | undefined;
   /** The last listing had a version that a restore prefers to this writer's. */
   #isHidden = false;
 
@@ -62,16 +67,29 @@ export class CopySeries {
    * Rejects with ObjectStoreError; the next call tries again under another name.
    */
   async write(body: Buffer, signal: AbortSignal): Promise<boolean> {
-    if (this.#isHidden || this.#counter % this.#relistAfter === 0) await this.#findOld();
+    if (this.#stored === undefined || this.#isHidden || this.#counter % this.#relistAfter === 0) await this.#findOld();
     const key = this.#nextKey;
     this.#counter++;
     // The object may be stored even if the request fails.
     this.#old.push(key);
     await this.#store.put(key, body, signal);
+    this.#stored = key;
     const old = this.#old.filter((each) => each !== key);
     if (old.length > 0) await this.#store.remove(old);
     this.#old = [key];
     return !this.#isHidden;
+  }
+
+  /**
+   * Returns true if `listed` shows that the store lacks the last version: the caller must write again, also without a
+   * change. A later version is no loss, or two writers would replace each other's for ever.
+   */
+  noticeLoss(listed: ListedKeys): boolean {
+    const stored = this.#stored;
+    if (listed === undefined || stored === undefined) return false;
+    if (listed.some((key) => key.startsWith(this.#prefix) && key >= stored)) return false;
+    this.#stored = undefined;
+    return true;
   }
 
   /** Whether the store has no version, by any writer. Rejects with ObjectStoreError. */

@@ -4,7 +4,7 @@ import { CONSUMER_OFFSETS, type MetadataView } from '../../metadata/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { copyPrefix } from '../format/keys.ts';
 import { encodeOffsetsCopy } from '../format/offsets-copy.ts';
-import { CopySeries, leaderOf, type SeriesStore } from './copy-series.ts';
+import { CopySeries, type ListedKeys, leaderOf, type SeriesStore } from './copy-series.ts';
 
 export interface OffsetCopiesOptions {
   readonly store: SeriesStore;
@@ -30,11 +30,12 @@ export class OffsetCopies {
     this.#options = options;
   }
 
-  /** Writes the snapshots whose offsets have changed. Rejects with ObjectStoreError. */
-  async write(signal: AbortSignal): Promise<void> {
+  /** Writes the snapshots that have changed or are lost. Rejects with ObjectStoreError. */
+  async write(signal: AbortSignal, listed?: ListedKeys): Promise<void> {
     const all = [...this.#options.groups.coordinatedGroups()];
     const present = new Set(all.map(({ partition }) => partition));
     for (const partition of this.#copied.keys()) if (!present.has(partition)) this.#copied.delete(partition);
+    for (const copied of this.#copied.values()) if (copied.series.noticeLoss(listed)) copied.highWatermark = -1;
     for (const each of all) await this.#write(each, signal);
   }
 

@@ -2,7 +2,7 @@ import type { Offset } from '../../log/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import type { Partition, PartitionDirectory } from '../../replication/index.ts';
 import { copyPrefix, schemasNumber } from '../format/keys.ts';
-import { CopySeries, leaderOf, type SeriesStore } from './copy-series.ts';
+import { CopySeries, type ListedKeys, leaderOf, type SeriesStore } from './copy-series.ts';
 
 const READ_BYTES = 1_048_576;
 /** Maximum snapshot size; a larger topic needs `remote.storage.enable`. Thousands of schemas take a few megabytes. */
@@ -32,8 +32,9 @@ export class SchemaCopies {
   }
 
   /** Rejects with ObjectStoreError or LogError. */
-  async write(signal: AbortSignal): Promise<void> {
+  async write(signal: AbortSignal, listed?: ListedKeys): Promise<void> {
     const { store, metadata, partitions, schemaTopic } = this.#options;
+    if (this.#series?.noticeLoss(listed) === true) this.#copiedEnd = -1;
     const partition = partitions.get(schemaTopic, 0);
     if (partition?.status.isLeader !== true) return;
     const { leaderEpoch } = partition.status;
