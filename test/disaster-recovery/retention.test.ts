@@ -133,7 +133,7 @@ test('the limit in a manifest may be outdated, and deletes nothing', async (t) =
   await lost.stop();
   await store.remove(await metadataKeys(store));
   const cluster = await startCluster(t, store);
-  await done(cluster, 'cluster restore');
+  assert.match((await run(cluster, 'cluster restore')).stderr, /^restored what is usable/m);
   assert.deepEqual(await ownSettings(cluster, 'events'), { 'retention.ms': '-1', 'cleanup.policy': 'delete' });
 });
 

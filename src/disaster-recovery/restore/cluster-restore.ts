@@ -18,7 +18,7 @@ import { askForRetentionDefaults, commonDefaults } from '../copies/retention-def
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
-import { type ClusterSource, readClusterSource } from '../source/cluster-source.ts';
+import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
 import { abandonedFindings } from './abandoned.ts';
 import { chooseCluster } from './choose-cluster.ts';
@@ -224,11 +224,8 @@ export class ClusterRestore {
     const { source, config, calls } = this.#options;
     const schemaTopic = config.string('kafkastore.topic');
     const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
-    const lost = await readClusterSource(
-      source,
-      listed ?? { clusterId, copies: new Map(), successors: [] },
-      schemaTopic,
-    );
+    const cluster = listed ?? { clusterId, copies: new Map(), successors: [] };
+    const lost = await readClusterSource(source, cluster, schemaTopic);
     const { metadata } = lost;
     const unknown = new Set<string>();
     const isWanted = ({ topic, topicId }: Pick<LogId, 'topic' | 'topicId'>): boolean => {
@@ -246,7 +243,7 @@ export class ClusterRestore {
     const whole = planRestore({ source: lost, stored, schemaTopic, defaults, otherRestores });
     const deleted = whole.topics.filter(({ id }) => isDeletedRestore(this.#options.metadata, id));
     const plan = withoutTopics(whole, new Set(deleted.map(({ name }) => name)));
-    const notes: string[] = [];
+    const notes = missingCopyNotes(cluster, lost);
     for (const { name, id } of deleted) {
       notes.push(
         `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --generation ${id}" restores its records, without the offsets of groups.`,

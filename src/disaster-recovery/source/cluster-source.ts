@@ -1,7 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import type { GroupOffsets } from '../../coordinator/index.ts';
 import type { RetentionDefaults } from '../../copies/index.ts';
-import type { MetadataState } from '../../metadata/index.ts';
+import { CONSUMER_OFFSETS, type MetadataState } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { dynamicDefaultsOf } from '../copies/retention-defaults.ts';
 import { schemasNumber } from '../format/keys.ts';
@@ -23,7 +23,7 @@ export interface ClusterSource {
   readonly groups: readonly GroupOffsets[];
   /** The batches of the schema registry's topic. */
   readonly schemas: Buffer | undefined;
-  /** One sentence for each snapshot that cannot be read. */
+  /** One sentence for each snapshot that cannot be read, or is certainly missing. */
   readonly problems: readonly string[];
 }
 
@@ -37,6 +37,9 @@ export async function readClusterSource(
   const newest = <Value>(series: string, decode: (body: Buffer) => Value) =>
     newestUsable(store, cluster.copies.get(series), decode, problems);
   const metadata = await readMetadataCopy(store, cluster, problems);
+  // The first round of snapshots has the metadata. A store without any snapshots may just hold backups.
+  if (cluster.copies.size > 0 && !cluster.copies.has('metadata'))
+    problems.push(`The store has copies of the cluster ${cluster.clusterId}, but none of its metadata.`);
   const state = metadata?.value.state;
   const groups: GroupOffsets[] = [];
   for (const series of cluster.copies.keys()) {
@@ -52,6 +55,24 @@ export async function readClusterSource(
     schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id), (body) => body))?.value,
     problems,
   };
+}
+
+/** Sentences about snapshots that others imply. They need not be lost: the cluster may have ended before their turn. */
+export function missingCopyNotes({ copies }: ListedCluster, { metadata, watermarks }: ClusterSource): string[] {
+  if (metadata === undefined) return [];
+  if (!copies.has('watermarks'))
+    return ['The store has no copy of the high watermarks, so more records may be lost than the report shows.'];
+  const topic = metadata.topic(CONSUMER_OFFSETS);
+  if (topic === undefined) return [];
+  const missing = [...topic.partitions.keys()].filter(
+    (partition) =>
+      (watermarks.get(topic.id, partition)?.highWatermark ?? 0) > 0 &&
+      !copies.has(seriesOf({ kind: 'offsets', partition })),
+  );
+  if (missing.length === 0) return [];
+  return [
+    `The store has no copy of the committed offsets in these partitions of ${CONSUMER_OFFSETS}, although they had records: ${missing.join(', ')}. Their groups are not restored, and start where auto.offset.reset says.`,
+  ];
 }
 
 /** The snapshot series of the topic with this id, or else the most recently written series. */
