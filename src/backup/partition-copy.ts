@@ -93,7 +93,7 @@ class PartitionBackup {
       this.#transfer.expect(writer.nextOffset - startOffset);
       return undefined;
     }
-    await writer.finish((offset) => reader.pending(offset));
+    await writer.finish((offset) => reader.following(offset));
     return {
       partition,
       startOffset: writer.startOffset,

@@ -70,9 +70,22 @@ export class SourceReader {
 
   /** Batches from an offset on, also those of open transactions; none at the high watermark. */
   pending(offset: number, bytesMax = FETCH_BYTES): Promise<Buffer> {
+    return this.#pending(offset, bytesMax, 0);
+  }
+
+  /**
+   * Like `pending`, but none only if the leader has decided every transaction of the range. The high watermark of a new
+   * leader may still be before their last records.
+   */
+  following(offset: number): Promise<Buffer> {
+    return this.#pending(offset, FETCH_BYTES, this.endOffset);
+  }
+
+  #pending(offset: number, bytesMax: number, stableMin: number): Promise<Buffer> {
     return this.#patiently(offset, async () => {
       const { bytes, lastStableOffset } = await this.#log.fetch(offset, bytesMax, false);
-      return bytes.length > 0 || offset >= lastStableOffset ? bytes : undefined;
+      const isEnd = offset >= lastStableOffset && lastStableOffset >= stableMin;
+      return bytes.length > 0 || isEnd ? bytes : undefined;
     });
   }
 
