@@ -106,3 +106,19 @@ test('a survivor that has the fence of a mirror from a snapshot, but not the rec
   assert.deepEqual(log.linkNote, note);
   await manager.close();
 });
+
+test('a forced log commits its new entries only after all of them are durable', async (t) => {
+  const manager = await openOn(new SimulatedDisk({ random: new SeededRandom(1) }).mount(), SMALL);
+  const writer = await Writer.open(manager);
+  const { log } = writer;
+  await writer.append({ values: ['v'] });
+  log.setMembership(1, MEMBERS);
+  const append = t.mock.method(log, 'append');
+  await forceSoleVoter(log, 1, TERM);
+  const appends = append.mock.calls.map(({ arguments: [entries, state] }) => [entries.length > 0, state?.commit]);
+  assert.deepEqual(appends, [
+    [true, 1],
+    [false, log.lastIndex],
+  ]);
+  await manager.close();
+});

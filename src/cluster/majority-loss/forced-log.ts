@@ -53,10 +53,12 @@ export async function forceSoleVoter(
   const commit = log.lastIndex + entries.length;
   await new Promise<void>((resolve, reject) => {
     const onDurable = (): void => {
-      if (log.durableIndex >= commit) resolve();
+      if (log.durableHardState.commit >= commit) resolve();
     };
     log.setProgressListener({ onWritten: () => {}, onDurable, onFailed: reject });
-    log.append(entries, { term, vote: 0, commit });
+    // The WAL can split an append. After a crash, a part of it must not count as committed.
+    log.append(entries, { term, vote: 0, commit: log.commitIndex });
+    log.append([], { term, vote: 0, commit });
   });
   log.commitTo(commit);
 }
