@@ -254,7 +254,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     if (offset > this.log.committedOffset && offset <= this.log.highWatermark) await this.#untilCommitted(offset);
     const mayCommit = offset > this.log.logStartOffset && offset <= this.log.committedOffset;
     const isCommitted = mayCommit && (await this.#commitStart(offset));
-    if (!isCommitted) await this.log.deleteRecordsBefore(offset);
+    if (!isCommitted) {
+      // A write that failed may have held the snapshot that replaces the records of an internal topic.
+      if (this.group.failure !== undefined && this.#context.isInternal(this.topic)) throw this.group.failure;
+      await this.log.deleteRecordsBefore(offset);
+    }
     if ((await this.#deletions?.share(this, offset)) === false) {
       throw new LogError('busy', `the deletion has not reached a majority of ${this.topic}-${this.partition} yet`);
     }

@@ -150,3 +150,25 @@ for (const storedBatches of [0, 1]) {
     assert.equal(metadata.dynamicConfigs(ResourceType.Group, 'g519').size, 1);
   });
 }
+
+test('a controller whose write of a snapshot finds no room keeps its old events', async (t) => {
+  const holdWrites = withSlowDisks(t);
+  const { nodes, all, controller } = await found(t);
+  const { nodeId } = controller;
+  const replica = controller.replicas.get(controller.running.partition.topic, 0)!;
+  const held = Promise.withResolvers<void>();
+  holdWrites(nodeId, held.promise);
+  const proposeStart = replica.proposeStart.bind(replica);
+  replica.proposeStart = (offset) => {
+    void nodes.sleep(1).then(nodes.refuseWrites(nodeId));
+    held.resolve();
+    return proposeStart(offset);
+  };
+  await controller.metadata.propose(Array.from({ length: 200 }, () => change('g')));
+  await nodes.sleep(300);
+  for (const node of all) await node.kill();
+  await nodes.recover([nodeId], (plan) => {
+    assert.notEqual(plan.state.topic('orders'), undefined);
+    return true;
+  });
+});
