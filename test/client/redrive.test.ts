@@ -230,6 +230,25 @@ test('letters for a topic or partition that no longer exists are lost, and the o
   assert.deepEqual(await values('left'), ['first', 'last']);
 });
 
+for (const errorCode of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NONE]) {
+  const missing = errorCode === ErrorCode.NONE ? 'partition' : 'topic';
+  test(`a letter is not lost because one node does not know its ${missing} yet`, async (t) => {
+    const topic = `new-${missing}`;
+    await create(topic);
+    await create(`${topic}.dead`);
+    await send(`${topic}.dead`, 'job', letterOf(topic, 99));
+    const metadata = kafka.metadata.bind(kafka);
+    const lagging = t.mock.method(kafka, 'metadata', async (...request: Parameters<typeof metadata>) => {
+      const answer = await metadata(...request);
+      if (request[0]?.includes(topic) !== true) return answer;
+      return { ...answer, topics: answer.topics.map((each) => ({ ...each, errorCode, partitions: [] })) };
+    });
+    await assert.rejects(redrive(`${topic}.dead`), { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
+    lagging.mock.restore();
+    assert.deepEqual(await redrive(`${topic}.dead`), [{ origin: topic, sent: 1, lost: 0 }]);
+  });
+}
+
 test('nothing is sent twice because the original of another letter cannot be read yet', async (t) => {
   await create('ready');
   const id = await create('pending');

@@ -1,7 +1,8 @@
-import { ErrorCode, type KafkaRecord, type RecordInput } from '../../protocol/index.ts';
+import { metadataApi } from '../../protocol/generated/metadata.ts';
+import { ErrorCode, type KafkaRecord, type MetadataResponse, type RecordInput } from '../../protocol/index.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
-import { existingTopics, partitionKey, type TopicPartition } from '../partitions/partition-offsets.ts';
+import { partitionKey, type TopicPartition } from '../partitions/partition-offsets.ts';
 import { eachRecord, visibleRecords } from '../reading/fetched.ts';
 import type { Fetcher } from '../reading/fetcher.ts';
 import { readExisting } from '../reading/read-existing.ts';
@@ -46,15 +47,23 @@ export async function originalsOf(
   return originals;
 }
 
-async function exists(client: KafkaClient, { topic, partition }: TopicPartition): Promise<boolean> {
-  try {
-    const { errorCode, partitions } = (await existingTopics(client, [topic]))[0]!;
+/** Asks all brokers before it gives up a partition, since the one that answers first may lag behind. */
+function exists(client: KafkaClient, { topic, partition }: TopicPartition): Promise<boolean> {
+  const isIn = ({ topics }: MetadataResponse): boolean => {
+    const { errorCode, partitions } = topics[0]!;
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return false;
     // A topic that is being created may not list its partitions yet.
-    return errorCode !== ErrorCode.NONE || (partition >= 0 && partition < partitions.length);
-  } catch (error) {
-    if (error instanceof KafkaError && error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return false;
-    throw error;
-  }
+    if (errorCode === ErrorCode.LEADER_NOT_AVAILABLE) return true;
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, topic);
+    return partition >= 0 && partition < partitions.length;
+  };
+  return client.retry(async () => {
+    const first = await client.metadata([topic]);
+    if (isIn(first)) return true;
+    const request = { topics: [{ name: topic }], allowAutoTopicCreation: false };
+    const answers = first.brokers.map(async (broker) => (await client.broker(broker)).ask(metadataApi, request));
+    return (await Promise.all(answers)).some(isIn);
+  });
 }
 
 /** Builds the records to send for dead letters from one partition, in order. */
