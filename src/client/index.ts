@@ -83,7 +83,7 @@ export {
   partitionNames,
 } from './groups/group-state.ts';
 export { type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
-export { resumeOffset } from './groups/redrive-progress.ts';
+export { isRedriveProgress, resumeOffset } from './groups/redrive-progress.ts';
 export {
   type ShareProgress,
   shareGroupState,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BrokerConnection, sendRecords } from '../../src/client/index.ts';
+import { BrokerConnection, commitOffsets, committedOffsets, sendRecords } from '../../src/client/index.ts';
 import type { ListOffsetsResponse } from '../../src/protocol/index.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
 import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
@@ -141,4 +141,28 @@ test('records that arrive during the way back fail it; an aborted transaction do
   await write(here, 'd');
   meanwhile = () => write(here, 'e');
   assert.match((await here.run('link return move --yes')).stdout, /failed .* more records meanwhile/);
+});
+
+test('a redrive continues at a source that gives the returned letters new timestamps', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders');
+  await source.topic('dead', 0, { 'message.timestamp.type': 'LogAppendTime' });
+  const headers = Object.entries({ topic: 'orders', partition: 0, offset: 99, group: 'workers' }).map(
+    ([key, value]) => ({ key: `__dlq.errors.${key}`, value: Buffer.from(`${value}`) }),
+  );
+  const redrive = async (side: Side, text: string): Promise<void> => {
+    const letter = { value: Buffer.from(text), headers, timestamp: Date.now() };
+    await sendRecords(side.client, { topic: 'dead', partition: 0 }, [letter]);
+    await side.done('share-group redrive workers --from dead');
+  };
+  await redrive(source, 'a');
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  await redrive(here, 'b');
+  await commitOffsets(here.client, 'audit', 'dead', [{ partition: 0, after: 2, metadata: 'its own state' }]);
+  await here.done('link return move --yes');
+  await redrive(source, 'c');
+  assert.equal(await values(source), 'a,b,c,');
+  assert.equal((await committedOffsets(source.client, 'audit'))[0]!.metadata, 'its own state');
 });

@@ -14,6 +14,11 @@ export function progressMetadata(fetched: Fetched, offset: number, mark: string 
   return `${fetched.topicId} ${checksumBefore(fetched, offset)}${mark === undefined ? '' : ` ${mark}`}`;
 }
 
+/** Whether the metadata of an offset is that of a redrive, which has read the topic with this id. */
+export function isRedriveProgress(metadata: string, topicId: string): boolean {
+  return /^(\S+) (?:\d+|none)(?: \d+:[0-9a-f]{16})?$/.exec(metadata)?.[1] === topicId;
+}
+
 export function markIn(progress: CommittedOffset | undefined): string | undefined {
   return progress?.metadata?.split(' ')[2];
 }

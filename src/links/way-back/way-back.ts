@@ -5,6 +5,7 @@ import {
   EARLIEST,
   existingTopics,
   findOffsets,
+  isRedriveProgress,
   type KafkaClient,
   KafkaError,
   LATEST,
@@ -70,6 +71,12 @@ interface GroupHere extends GroupName {
   readonly offsets: readonly CommittedOffset[];
 }
 
+/** A partition whose records the source has. */
+interface Returned {
+  readonly task: ReturnedPartition;
+  readonly matching: Matching;
+}
+
 /**
  * Sends the new records of promoted topics to the source, verifies them there, and moves the group offsets. Checks for
  * known obstacles first, and then rejects before changing anything.
@@ -93,7 +100,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     throw new Error(
       `both registries have new schemas, so an id can name different ones: register those of this cluster at the source, encode their records again, and leave out ${scope.schemasTopic} with --topics`,
     );
-  const matchings = new Map<string, Matching>();
+  const returned = new Map<string, Returned>();
   const returnOne = async ({ task, before }: (typeof planned)[number]): Promise<ReturnedRecords> => {
     const { topic, partition, from, to } = task;
     const row = { topic, partition, from, to, records: before.found, sent: 0 };
@@ -102,7 +109,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       const after = before.lacking === undefined ? before : await matchAt(task);
       row.records = after.found;
       if (after.lacking !== undefined) throw new Error(`the source lacks the record of offset ${after.lacking}`);
-      matchings.set(partitionKey(task), after);
+      returned.set(partitionKey(task), { task, matching: after });
       const start = await offsetAt(clients.copy, task, EARLIEST);
       const remarks = [
         start > from && `offsets ${from} to ${start - 1} were deleted here before`,
@@ -131,7 +138,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     return { ...row, result: 'failed', message: 'it has got more records meanwhile: stop its producers' };
   });
   if (partitions.some(({ result }) => result === 'failed')) return { partitions, groups: [] };
-  return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, matchings))).flat() };
+  return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, returned))).flat() };
 }
 
 async function groupsHere(options: WayBackOptions, deadlineMs: number): Promise<GroupHere[]> {
@@ -239,7 +246,7 @@ async function offsetAt(client: KafkaClient, { topic, partition }: TopicPartitio
 async function returnGroup(
   { clients: { source }, diverged }: WayBackOptions,
   name: GroupHere,
-  matchings: ReadonlyMap<string, Matching>,
+  returned: ReadonlyMap<string, Returned>,
 ): Promise<ReturnedOffset[]> {
   const { group, isShare } = name;
   const read = async (): Promise<ReadonlyMap<string, number>> =>
@@ -252,12 +259,12 @@ async function returnGroup(
   try {
     before = await read();
     const targets = name.offsets.map((each) => {
-      const matching = matchings.get(partitionKey(each));
+      const { task, matching } = returned.get(partitionKey(each)) ?? {};
       const same = matching?.offsetAtSource(each.committed) ?? each.committed;
       const known = before.get(partitionKey(each));
       const after = Math.min(same, matching?.otherFrom(known ?? 0) ?? same);
       // Keep the metadata only for an unchanged offset, since it describes the position in this cluster.
-      const metadata = after === each.committed ? (each.metadata ?? '') : '';
+      const metadata = after === each.committed && !namesChangedRecord(each, task) ? (each.metadata ?? '') : '';
       return { ...each, after, metadata, isHeldBack: after < same, advances: after > (known ?? -1) };
     });
     const advancing = targets.filter(({ advances }) => advances);
@@ -276,4 +283,13 @@ async function returnGroup(
   } catch (error) {
     return name.offsets.map((each) => ({ ...rowOf(each), result: 'failed', message: reasonOf(error) }));
   }
+}
+
+/** A redrive that finds its last letter with another timestamp starts over. Without metadata it trusts the offset. */
+function namesChangedRecord(
+  { committed, metadata = '' }: CommittedOffset,
+  task: ReturnedPartition | undefined,
+): boolean {
+  if (task === undefined || task.keepsTimestamps) return false;
+  return committed > task.from && isRedriveProgress(metadata, task.topicIds.copy);
 }
