@@ -49,8 +49,36 @@ test('a share group begins at offset 0 of a partition that was added while it ha
   await pair.create();
   await here.caughtUp('move', 10);
   await here.done('link promote move --quiet-seconds 0');
-  assert.deepEqual(
-    (await shareProgress(here.client, 'workers')).map(({ partition, start }) => `${partition}: ${start}`),
-    ['0: 2', '2: 0'],
-  );
+  assert.deepEqual(await starts(here), ['0: 2', '2: 0']);
 });
+
+test('a share group that goes back begins at offset 0 of a partition that was added here', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('jobs', 3);
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  await writeShareOffsets(here.client, 'workers', 'jobs', [{ partition: 0, after: 3 }]);
+  await addPartitions(here.client, 'jobs', 3);
+  await addPartitions(source.client, 'jobs', 2);
+  await here.done('link return move --yes');
+  assert.deepEqual(await starts(source), ['0: 3', '1: 0']);
+});
+
+test('the way back leaves the start of a share group alone where either side lists the partition', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('jobs', 3);
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  for (const { client } of [here, source]) await addPartitions(client, 'jobs', 4);
+  const rows = (...pairs: [number, number][]) => pairs.map(([partition, after]) => ({ partition, after }));
+  await writeShareOffsets(here.client, 'workers', 'jobs', rows([0, 3], [1, -1]));
+  await writeShareOffsets(source.client, 'workers', 'jobs', rows([2, -1], [3, 5]));
+  await here.done('link return move --yes');
+  assert.deepEqual(await starts(source), ['0: 3', '2: null', '3: 5']);
+});
+
+async function starts({ client }: Side): Promise<string[]> {
+  return (await shareProgress(client, 'workers')).map(({ partition, start }) => `${partition}: ${start}`);
+}

@@ -11,6 +11,8 @@ import {
   LATEST,
   partitionKey,
   ResourceType,
+  shareGroupState,
+  shareProgress,
   type TopicPartition,
   writeShareOffsets,
 } from '../../client/index.ts';
@@ -244,10 +246,11 @@ async function offsetAt(client: KafkaClient, { topic, partition }: TopicPartitio
 
 /** Moves a group's offsets to the source. They only advance, and never past a record that only the source has. */
 async function returnGroup(
-  { clients: { source }, diverged }: WayBackOptions,
+  { clients, diverged }: WayBackOptions,
   name: GroupHere,
   returned: ReadonlyMap<string, Returned>,
 ): Promise<ReturnedOffset[]> {
+  const { source } = clients;
   const { group, isShare } = name;
   const read = async (): Promise<ReadonlyMap<string, number>> =>
     new Map((await offsetsOf(source, name, false)).map((each) => [partitionKey(each), each.committed]));
@@ -271,8 +274,10 @@ async function returnGroup(
     if (advancing.length > 0 && diverged.has(group))
       throw new Error('its offsets here do not continue those of the source: delete the group here, or reset it there');
     if (advancing.length > 0 && (await hasMembers(source, name))) throw new Error('it has members at the source');
-    for (const [topic, rows] of Map.groupBy(advancing, (each) => each.topic))
-      await (isShare ? writeShareOffsets : commitOffsets)(source, group, topic, rows);
+    for (const [topic, rows] of Map.groupBy(advancing, (each) => each.topic)) {
+      if (!isShare) await commitOffsets(source, group, topic, rows);
+      else await writeShareOffsets(source, group, topic, [...rows, ...(await addedStarts(clients, group, topic))]);
+    }
     const stored = advancing.length === 0 ? before : await read();
     return targets.map((each) => {
       const row = { ...rowOf(each), after: stored.get(partitionKey(each)) ?? null };
@@ -283,6 +288,23 @@ async function returnGroup(
   } catch (error) {
     return name.offsets.map((each) => ({ ...rowOf(each), result: 'failed', message: reasonOf(error) }));
   }
+}
+
+/**
+ * A share group does not list a partition that was added while it had no members, and reads it from offset 0. If the
+ * topic is new to the group at the source, `share.auto.offset.reset` would apply there instead.
+ */
+async function addedStarts(
+  { copy, source }: WayBackOptions['clients'],
+  group: string,
+  topic: string,
+): Promise<{ readonly partition: number; readonly after: number }[]> {
+  const theirs = (await shareGroupState(source, group)) === undefined ? [] : await shareProgress(source, group);
+  const listed = new Set([...theirs, ...(await shareProgress(copy, group))].map(partitionKey));
+  const { partitions } = (await existingTopics(source, [topic]))[0]!;
+  return [...partitions.keys()]
+    .filter((partition) => !listed.has(partitionKey({ topic, partition })))
+    .map((partition) => ({ partition, after: 0 }));
 }
 
 /** A redrive that finds its last letter with another timestamp starts over. Without metadata it trusts the offset. */
