@@ -141,6 +141,9 @@ export class MetadataLog {
     }
     const { partition } = this.#options;
     const { leaderEpoch } = partition.status;
+    // A request may have waited since an earlier epoch, and was then validated without the events of other controllers.
+    if (this.appliedEnd < partition.endOffsetForEpoch(leaderEpoch - 1).endOffset)
+      throw this.#errorOf(ErrorCode.NOT_LEADER_OR_FOLLOWER, null);
     while (this.#snapshotGate !== undefined) await this.#snapshotGate;
     // The events were validated without the changes of another controller, which may have got the same request.
     if (partition.status.leaderEpoch !== leaderEpoch) throw this.#errorOf(ErrorCode.NOT_LEADER_OR_FOLLOWER, null);

@@ -80,10 +80,15 @@ export class ActiveController {
     });
     this.#serveTopics(options.channel);
     this.#serveMembers(options.channel, metadata);
+    // A node with a full disk is fenced, but keeps its replicas.
+    const isRunning = (node: NodeId): boolean =>
+      node === nodeId || metadata.state.brokers.has(node) || transport?.peer(node).state === 'up';
     options.channel.serve('controller.restart-partition', (request: RestartRequest) =>
       queue.run(assignmentKey(request), async () => {
-        const empty = await emptyHolders(request, metadata.state, options.calls);
-        await metadata.propose(planRestart(request, metadata.state, empty));
+        const empty = await emptyHolders(request, metadata.state, options.calls, isRunning);
+        await metadata.propose(
+          planRestart(request, metadata.state, (node) => isRunning(node) && !empty.includes(node)),
+        );
         const { topic, partition: number, offset } = request;
         logger.warn({ topic, partition: number }, `${topic}-${number} was restarted empty, at offset ${offset}`);
       }),
@@ -116,12 +121,14 @@ export class ActiveController {
     channel.serve('controller.create-partitions', ({ name, count, assignments, options }: PartitionsRequest) =>
       topics.createPartitions(name, count, assignments, options),
     );
-    channel.serve('controller.alter-configs', (request: ConfigsRequest) => {
+    channel.serveConfirmed('controller.alter-configs', (request: ConfigsRequest) => {
       const { resourceType, resourceName, changes, validateOnly, basis = [] } = request;
       return topics.alterConfigs(resourceType, resourceName, new Map(changes), { validateOnly, basis: new Map(basis) });
     });
     channel.serve('controller.producer-ids', ({ count }: { count: number }) => topics.allocateProducerIds(count));
-    channel.serve('controller.reassign', ({ moves, options }: ReassignRequest) => topics.reassign(moves, options));
+    channel.serveConfirmed('controller.reassign', ({ moves, options }: ReassignRequest) =>
+      topics.reassign(moves, options),
+    );
   }
 
   #serveMembers(channel: ControllerChannel, metadata: Metadata): void {
@@ -136,7 +143,7 @@ export class ActiveController {
     channel.serve('controller.stopping', ({ nodeId, reason }: { nodeId: NodeId; reason?: string }) =>
       members.fence(nodeId, reason ?? 'it is stopping'),
     );
-    channel.serve('controller.drain', ({ nodeId, draining }: { nodeId: NodeId; draining: boolean }) =>
+    channel.serveConfirmed('controller.drain', ({ nodeId, draining }: { nodeId: NodeId; draining: boolean }) =>
       members.setDraining(nodeId, draining),
     );
     channel.serve('controller.leaders', (request: LeaderReports, from) => reports.handle(from, request));

@@ -53,12 +53,25 @@ export class ControllerChannel {
     const { calls, election, metadata } = this.#options;
     calls.serve(method, async (request: Request, from): Promise<Positioned<Result>> => {
       // Without a cluster id, the members are not known yet: the first controller is about to write them.
-      if (!election.isActive || metadata.clusterId === '') {
-        throw new ApiError(ErrorCode.NOT_CONTROLLER, `Node ${this.#options.nodeId} is not the controller now.`);
-      }
+      if (!election.isActive || metadata.clusterId === '') throw this.#notController();
       const value = await handler(request, from);
       return { value, end: metadata.appliedEnd };
     });
+  }
+
+  /**
+   * Like `serve`, for a request that writes nothing if the state is as wanted already. The state of a deposed
+   * controller does not prove that.
+   */
+  serveConfirmed<Request, Result>(method: string, handler: (request: Request) => Promise<Result>): void {
+    this.serve(method, async (request: Request) => {
+      if (!(await this.#options.election.confirm())) throw this.#notController();
+      return await handler(request);
+    });
+  }
+
+  #notController(): ApiError {
+    return new ApiError(ErrorCode.NOT_CONTROLLER, `Node ${this.#options.nodeId} is not the controller now.`);
   }
 
   /** Rejects with ApiError. */

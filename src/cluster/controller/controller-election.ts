@@ -47,6 +47,11 @@ export class ControllerElection {
     return this.#leaderId;
   }
 
+  /** Resolves with whether this node is the controller, and a majority has confirmed that after the call. */
+  async confirm(): Promise<boolean> {
+    return (await this.#partition.confirmLeadership()) && this.#isActive;
+  }
+
   /** Adds a task; only before `start`. */
   whileActive(task: ControllerTask): void {
     this.#tasks.push(task);

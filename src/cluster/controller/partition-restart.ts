@@ -23,22 +23,23 @@ export async function emptyHolders(
   { topic, partition }: TopicPartition,
   state: MetadataState,
   calls: NodeCalls,
+  isRunning: (node: NodeId) => boolean,
 ): Promise<readonly NodeId[]> {
   const topicId = state.topic(topic)?.id;
   const assignment = topicId === undefined ? undefined : state.assignment(topicId, partition);
   if (topicId === undefined || assignment === undefined) return [];
-  const running = without(assignment.holders, assignment.lost).filter((node) => state.brokers.has(node));
+  const running = without(assignment.holders, assignment.lost).filter(isRunning);
   return await emptyReplicas(calls, { topic, topicId, partition }, running);
 }
 
 /**
- * Returns the events that restart a partition empty, if no running node has its records. `empty`: see `emptyHolders`.
- * Throws ApiError.
+ * Returns the events that restart a partition empty, if no running node has its records. `mayHaveRecords`: a holder
+ * runs, and is not among the `emptyHolders`. Throws ApiError.
  */
 export function planRestart(
   { topic, partition, offset }: RestartRequest,
   state: MetadataState,
-  empty: readonly NodeId[],
+  mayHaveRecords: (node: NodeId) => boolean,
 ): MetadataEvent[] {
   const name = `${topic}-${partition}`;
   const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_REQUEST, message);
@@ -52,7 +53,7 @@ export function planRestart(
     throw refuse(`Restarting a partition needs feature level ${OPERATIONS_LEVEL}: upgrade all nodes, and finalize.`);
   }
   const { holders, lost } = state.assignment(found.id, partition)!;
-  const running = without(holders, [...lost, ...empty]).find((node) => state.brokers.has(node));
+  const running = without(holders, lost).find(mayHaveRecords);
   if (running !== undefined) {
     throw refuse(`Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty.`);
   }

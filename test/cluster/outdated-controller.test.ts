@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ResourceType } from '../../src/config/index.ts';
+import { ErrorCode } from '../../src/protocol/index.ts';
+import { MessageType } from '../../src/raft/index.ts';
+import { type TestNode, TestNodes } from './nodes.ts';
+
+test('a deposed controller does not acknowledge a setting that only its own state has', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const settings = { 'raft.heartbeat.interval.ms': '100', 'raft.election.timeout.ms': '1000' };
+  const all = await nodes.found([1, 2, 3], { settings });
+  await nodes.createTopic('orders', [1, 2, 3], { 'retention.ms': '-1' });
+  await nodes.sleep(3_000);
+  const former = nodes.controller();
+  const next = () => all.find((node) => node !== former && node.running.election.isActive);
+  const retain = ({ controller }: TestNode, ms: string) =>
+    controller.alterConfigs(ResourceType.Topic, 'orders', new Map([['retention.ms', ms]]), { validateOnly: false });
+  nodes.network.isolate(former.nodeId);
+  await nodes.until(() => next() !== undefined, 'another node is the controller');
+  await retain(next()!, '60000');
+
+  assert.ok(former.running.election.isActive);
+  const changed = retain(former, '-1');
+  await nodes.sleep(3_000);
+  nodes.network.heal();
+  await changed;
+  await nodes.sleep(1_000);
+  assert.deepEqual(
+    all.map(({ metadata }) => metadata.topic('orders')!.configs.get('retention.ms')),
+    ['-1', '-1', '-1'],
+  );
+});
+
+test('a new leader refuses changes until it has applied the events of the former one', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const all = await nodes.found([1, 2, 3]);
+  const id = await nodes.createTopic('orders', [1, 2, 3]);
+  await nodes.sleep(1_000);
+  const former = nodes.controller();
+  const others = all.filter((node) => node !== former);
+  let isDelayed = true;
+  for (const { transport } of others) {
+    const send = transport!.send.bind(transport);
+    transport!.send = (group, message, done) => {
+      if (!isDelayed || message.type !== MessageType.AppendResponse) return send(group, message, done);
+      done?.();
+      return true;
+    };
+  }
+  former.controller.deleteTopic(id).catch(() => {});
+  await nodes.sleep(20);
+  await former.kill();
+  const leader = () => others.find(({ running }) => running.partition.status.isLeader);
+  await nodes.until(() => leader() !== undefined, 'another node leads');
+
+  const { metadata } = leader()!;
+  assert.notEqual(metadata.topic('orders'), undefined);
+  const repeated = metadata.propose([{ kind: 'topic-deleted', id }]);
+  isDelayed = false;
+  await assert.rejects(repeated, { code: ErrorCode.NOT_CONTROLLER });
+});
+
+test('a partition is not restarted while its replica is on a node that a full disk has fenced', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const [first] = await nodes.found([1, 2, 3], { settings: { 'balancer.enable': 'false' } });
+  await nodes.createTopic('orders', [3]);
+  await nodes.write('orders', 5, 100);
+  const makeRoom = nodes.refuseWrites(3);
+  await nodes.createTopic('other', [1, 2]);
+  await nodes.until(() => first!.metadata.fencedBrokers.has(3), 'node 3 is fenced');
+  await assert.rejects(
+    first!.running.admin.restartPartition({ topic: 'orders', partition: 0 }, 1_000),
+    /Node 3 is running/,
+  );
+  makeRoom();
+});
