@@ -31,6 +31,8 @@ import { replicationThrottles } from './replicas/replication-throttles.ts';
 const STARTING = 'the node is starting';
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */
 const POSITION_TIMEOUT_MS = 5_000;
+const REMOVED =
+  'The other nodes do not know this one as a member. If it was removed, start it with an empty data folder.';
 const STOPPING_TIMEOUT_MS = 2_000;
 /** How often a stopping node checks whether its peers are stopping too. */
 const CHECK_PEERS_MS = 50;
@@ -271,17 +273,17 @@ export class Cluster {
   /** Waits until this node has applied everything that the controller has applied. */
   async #catchUp({ channel, watch }: ClusterComponents): Promise<void> {
     const { logger } = this.#options;
-    for (;;) {
+    for (let isRemoved = false; ; ) {
       if (this.#disposers.disposed) throw stoppedError();
       try {
         await channel.call('controller.position', null, { timeoutMs: POSITION_TIMEOUT_MS, idempotent: true });
         return;
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        this.#waitingFor = `waiting for the controller of the cluster: ${error.message}`;
+        this.#waitingFor = `waiting for the controller of the cluster: ${isRemoved ? REMOVED : error.message}`;
         logger.info({}, this.#waitingFor);
         // Rejects if no controller will ever send to this log.
-        await watch.isRemoved();
+        isRemoved = await watch.isRemoved();
       }
     }
   }
