@@ -71,7 +71,7 @@ export class GroupCoordinator {
     this.#random = random;
     const effects = { topics: this.topics, newId: () => this.newId() };
     this.runtime = new CoordinatorRuntime(
-      groupDefinition(config, metadata, this.settings, this.patterns, effects),
+      groupDefinition(config, options, this.settings, this.patterns, effects),
       options,
     );
     this.#metadata = metadata;

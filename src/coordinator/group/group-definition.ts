@@ -1,6 +1,7 @@
 import type { LiveConfig } from '../../config/index.ts';
-import { CONSUMER_OFFSETS, consumerOffsetsTopic, type MetadataView, SAFETY_LEVEL } from '../../metadata/index.ts';
-import type { CoordinatorDefinition, CoordinatorRuntime } from '../runtime/index.ts';
+import { CONSUMER_OFFSETS, consumerOffsetsTopic, SAFETY_LEVEL } from '../../metadata/index.ts';
+import type { CoordinatorDefinition, CoordinatorRuntime, RuntimeOptions } from '../runtime/index.ts';
+import { catchUpWithState } from './catch-up.ts';
 import {
   deleteOffsetsOfTopics,
   type Environment,
@@ -20,7 +21,7 @@ export type GroupRuntime = CoordinatorRuntime<GroupCore, GroupRecord>;
 /** Describes the group coordinator to the runtime. */
 export function groupDefinition(
   config: LiveConfig,
-  metadata: Pick<MetadataView, 'featureLevel'>,
+  node: Pick<RuntimeOptions, 'metadata' | 'controller' | 'clock'>,
   settings: LiveGroupSettings,
   regexes: RegexEngine,
   effects: Pick<Environment, 'topics' | 'newId'>,
@@ -31,7 +32,7 @@ export function groupDefinition(
     topic: CONSUMER_OFFSETS,
     contents: 'groups and offsets',
     codec: {
-      encode: (record, writer) => encodeRecord(record, writer, metadata.featureLevel >= SAFETY_LEVEL),
+      encode: (record, writer) => encodeRecord(record, writer, node.metadata.featureLevel >= SAFETY_LEVEL),
       decode: decodeRecord,
     },
     newTopic: () => consumerOffsetsTopic(config),
@@ -42,7 +43,10 @@ export function groupDefinition(
       else core.applyInTransaction(record, transaction);
     },
     replayTransactionEnd: (core, end) => core.applyTransactionEnd(end),
-    prepare: (core) => (usesPatterns(core) ? regexes.load() : Promise.resolve()),
+    async prepare(core) {
+      if (usesPatterns(core)) await regexes.load();
+      await catchUpWithState(core, node);
+    },
     onLoaded: startSessions,
     onUnloaded: endSessions,
     *onTopicsDeleted(core, topics) {

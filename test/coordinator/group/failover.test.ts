@@ -382,6 +382,44 @@ describe('Offsets that were committed with a retention time', () => {
   });
 });
 
+describe('A new coordinator whose metadata may be old', () => {
+  /** Commits an offset for a topic that was created again, and moves to a node that still has the deleted one. */
+  async function lagging() {
+    const cluster = await started();
+    const old = cluster.topic('t', 2);
+    const current = cluster.topic('t', 2);
+    await commit(cluster, 42);
+    cluster.setTopic(old);
+    const controller = Promise.withResolvers<void>();
+    cluster.onCatchUp = () => controller.promise.then(() => cluster.setTopic(current));
+    failOver(cluster);
+    const early = committed(cluster);
+    await cluster.advance(500);
+    assert.equal(await early, `error ${ErrorCode.COORDINATOR_LOAD_IN_PROGRESS}`);
+    return { cluster, controller };
+  }
+
+  it('catches up before it returns offsets, if one has an unknown topic id', async () => {
+    const { cluster, controller } = await lagging();
+    controller.resolve();
+    assert.equal(await committed(cluster), 42);
+  });
+
+  it('serves its groups after 5 s without a controller', async () => {
+    const { cluster } = await lagging();
+    await cluster.advance(4500);
+    assert.equal(await commit(cluster, 43), ErrorCode.NONE);
+  });
+
+  it('needs no controller if it knows all topics', async () => {
+    const cluster = await started();
+    await commit(cluster, 42);
+    cluster.onCatchUp = () => assert.fail('the controller was asked');
+    failOver(cluster);
+    assert.equal(await committed(cluster), 42);
+  });
+});
+
 describe('Restored offsets without a topic id', () => {
   it('survive a failover before their topic exists, and are deleted with it', async () => {
     const cluster = await started();

@@ -42,6 +42,21 @@ describe('The APIs of share groups', () => {
     assert.deepEqual(startOffsets(states), [-1, -1]);
   });
 
+  it('describe all start offsets at a new coordinator that has not heard of a partition yet', async () => {
+    const { cluster, topic, heartbeat, states } = await start();
+    await heartbeat();
+    for (const [key, state] of states.states) states.states.set(key, { ...state, startOffset: 7 });
+    cluster.setTopic({ ...topic, partitions: topic.partitions.slice(0, 1) });
+    cluster.onCatchUp = async () => cluster.setTopic(topic);
+    cluster.restart();
+    const request = { groups: [{ groupId: GROUP, topics: null }] };
+    const { groups } = await cluster.ask(describeShareGroupOffsetsHandler, 0, request);
+    assert.deepEqual(
+      groups[0]!.topics[0]!.partitions.map(({ startOffset }) => startOffset),
+      [7, 7],
+    );
+  });
+
   it('give a new member its partitions if their record has survived a timeout', async (t) => {
     const { cluster, topicId, heartbeat } = await start();
     let appends = 0;

@@ -23,6 +23,8 @@ export class FakeNode {
   featureLevel: number = TRANSACTIONS_LEVEL;
   /** Can refuse a new topic by throwing. */
   onCreateTopic: (topic: NewTopic) => void = () => {};
+  /** Runs when the node catches up with the controller. */
+  onCatchUp: () => Promise<void> = async () => {};
   #ids = 0;
 
   constructor(coordinatorTopic: string, partitionCount: number) {
@@ -47,6 +49,11 @@ export class FakeNode {
     this.#topics.set(name, image);
     this.#tell({ kind: 'topic-created', topic: image });
     return image;
+  }
+
+  /** Replaces a topic without an event, as on another node whose metadata is older or newer. */
+  setTopic(image: TopicImage): void {
+    this.#topics.set(image.name, image);
   }
 
   /** Gives all partitions of a topic another leader. */
@@ -123,7 +130,7 @@ export class FakeNode {
       }
       return this.topic(topic.name, count);
     };
-    return { createTopic } as unknown as Controller;
+    return { createTopic, catchUp: () => this.onCatchUp() } as unknown as Controller;
   }
 
   #tell(change: MetadataChange): void {
