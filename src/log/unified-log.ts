@@ -439,7 +439,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.#isApplyingStart = true;
     try {
       for (let start = this.#startToApply; start !== undefined; start = this.#startToApply) {
-        await this.owner.raiseStart(start.offset, true, this.#durableRemoteIndex);
+        await this.owner.raiseStart(start.offset, true, this.#durableCommit);
         this.#noteStart(true);
       }
     } finally {
@@ -454,12 +454,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   /**
-   * After a restart, the entries of kind `Remote` up to this one must count at once. Without its head, the records in
-   * the object store would seem to be deleted. A checkpoint can name an entry that a crash has taken, and the log then
-   * has uncommitted ones at its index.
+   * Stored with a log start, since the entries that permit it must count at once after a restart: a head, without which
+   * the records in the object store would seem to be deleted, or the snapshot of the metadata.
    */
-  get #durableRemoteIndex(): Index {
-    return Math.min(this.entryLog.state.remote.image?.index ?? 0, this.durableIndex, this.commitIndex);
+  get #durableCommit(): Index {
+    return Math.min(this.durableIndex, this.commitIndex);
   }
 
   async #raiseStart(offset: Offset, present: Offset, isDeletion: boolean): Promise<void> {
@@ -472,7 +471,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     // Not beyond what is written: entries that others committed, but this disk refused, would be missing after a crash.
     const reached = Math.min(offset, entryLog.writtenOffset);
     if (reached <= present) return;
-    await this.owner.raiseStart(reached, isDeletion, this.#durableRemoteIndex);
+    await this.owner.raiseStart(reached, isDeletion, this.#durableCommit);
     this.#noteStart(isDeletion);
   }
 

@@ -172,3 +172,23 @@ test('a controller whose write of a snapshot finds no room keeps its old events'
     return true;
   });
 });
+
+test('below level 8, a node that crashes after a snapshot finds the members that are not among its peers', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const optionsOf = (id: number) => ({
+    ...optionsAt(SAFETY_LEVEL - 1),
+    members: [...new Set([1, id])],
+    foundAlone: id === 1,
+  });
+  for (const id of [1, 2, 3]) await (await nodes.open(id, optionsOf(id))).start();
+  await nodes.sleep(5_000);
+  await nodes.controller().metadata.propose(Array.from({ length: 200 }, () => change('g')));
+  await nodes.sleep(20_000);
+  const losePower = nodes.snapshot(1);
+  await nodes.nodes.get(1)!.kill();
+  losePower();
+  const node = await nodes.open(1, optionsOf(1));
+  node.start().catch(() => {});
+  await nodes.until(() => node.featureLevel > 0, 'node 1 has started');
+});
