@@ -62,8 +62,13 @@ test('a full follower that was down during a deletion and an election is told by
   assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).logEndOffset], [250, HELD + 5]);
 });
 
-for (const reserveBytes of [0, 1_000_000]) {
-  test(`a follower whose write found no room, with a reserve of ${reserveBytes} bytes, catches up after a deletion`, async () => {
+for (const [reserveBytes, missesCall] of [
+  [0, false],
+  [1_000_000, false],
+  [0, true],
+] as const) {
+  const missed = missesCall ? ' that it has missed' : '';
+  test(`a follower whose write found no room, with a reserve of ${reserveBytes} bytes, catches up after a deletion${missed}`, async () => {
     const cluster = new TestCluster(3, {
       nodes: [1, 2, 3],
       settings: { ...settings, segmentBytesMax: 200_000 },
@@ -81,7 +86,16 @@ for (const reserveBytes of [0, 1_000_000]) {
     heal();
     await cluster.runFor(10_000);
     assert.ok(cluster.log(3).isDiskFull);
+    const reconnect = missesCall ? cluster.isolate(3) : undefined;
+    if (missesCall) await cluster.runFor(5_000);
     await deleteBefore(cluster, 490);
+    if (missesCall) {
+      await cluster.runFor(1_000);
+      cluster.kill(1);
+      cluster.restart(1);
+      await cluster.runFor(10_000);
+    }
+    reconnect?.();
     await cluster.runFor(60_000);
     assert.deepEqual([cluster.log(3).logStartOffset, cluster.log(3).logEndOffset], [490, 500]);
   });

@@ -93,7 +93,9 @@ export class DiskPressure {
   #announce(): void {
     const { nodeId, space, clock, transport, peers } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (transport === undefined || !space.isAtReserve || nowMs - this.#announcedMs < ANNOUNCE_MS_MIN) return;
+    // A quota does not show in the free space.
+    const lacksRoom = space.isAtReserve || space.isFull;
+    if (transport === undefined || !lacksRoom || nowMs - this.#announcedMs < ANNOUNCE_MS_MIN) return;
     this.#announcedMs = nowMs;
     for (const peer of peers()) {
       if (peer !== nodeId) transport.call(peer, METHOD, NOTHING, { timeoutMs: ANNOUNCE_MS_MIN }).catch(() => {});
