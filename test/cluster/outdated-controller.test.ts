@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ResourceType } from '../../src/config/index.ts';
+import { ApiError } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { MessageType } from '../../src/raft/index.ts';
 import { type TestNode, TestNodes } from './nodes.ts';
@@ -76,4 +77,24 @@ test('a partition is not restarted while its replica is on a node that a full di
     /Node 3 is running/,
   );
   makeRoom();
+});
+
+test('a move ends although the controller refused its last step during a transfer that failed', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found([1, 2, 3], { settings: { 'balancer.enable': 'false' } });
+  const id = await nodes.createTopic('orders', [1, 2, 3]);
+  const { metadata, controller } = nodes.controller();
+  const propose = metadata.propose.bind(metadata);
+  let isTransferring = true;
+  metadata.propose = async (events) => {
+    if (isTransferring && events[0]!.kind === 'reassignment-completed')
+      throw new ApiError(ErrorCode.NOT_CONTROLLER, 'transfer');
+    await propose(events);
+  };
+  await controller.reassign([{ topic: 'orders', partition: 0, replicas: [1, 2] }]);
+  await nodes.sleep(5_000);
+  assert.notEqual(metadata.state.assignment(id, 0)!.target, undefined);
+  isTransferring = false;
+  await nodes.until(() => metadata.state.assignment(id, 0)!.target === undefined, 'the move has ended');
 });

@@ -166,8 +166,8 @@ export class LeaderReportHandler implements ControllerTask {
     this.#write(id, partition).catch((error: unknown) => {
       if (!(error instanceof ApiError)) throw error;
       this.#logger.debug({ topicId: id, partition, err: error }, 'cannot write the next step of a reassignment');
-      // If the controller has changed, leaders report to the new one.
-      if (error.code === ErrorCode.REQUEST_TIMED_OUT) this.#retryLater(id, partition);
+      // Leaders report again only to a new controller, and a transfer that refuses writes may fail.
+      if (this.#groups.has(key)) this.#retryLater(id, partition);
     });
   }
 
