@@ -6,6 +6,7 @@ import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts'
 import { ErrorCode } from '../../protocol/index.ts';
 import { decodeManifest, manifestKey, RemoteFormatError, type RemoteManifest } from '../../tiering/index.ts';
 import { emptyHead } from '../restore/log-plan.ts';
+import { backupProblem, isBackupKey } from '../source/backups.ts';
 import { findTieredTopic } from '../source/tiered-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
@@ -66,6 +67,8 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
   const id = topic.id ?? newUuid(random);
   const partitions = await findPartitions(await sources.open(url), source);
   const heads = new Map<number, RemoteHead>();
+  const written: string[] = [];
+  const ofBackup: RemoteManifest[] = [];
   for (const partition of partitions) {
     const found = await newestManifest(await sources.open(url), { ...source, partition });
     if (found === undefined) continue;
@@ -76,11 +79,20 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
         `${source.topic} in ${url} is an attached topic itself. Attach it from the store that has its records.`,
       );
     }
+    if (isBackupKey(found.key)) ofBackup.push(manifest);
     await store.put(key, found.bytes);
+    written.push(key);
     const head = headOf(manifest, key);
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
+  // A refusal would keep the restore of a whole cluster from ending.
+  const problem =
+    isRestored || ofBackup.length === 0 ? undefined : await backupProblem(await sources.open(url), source, ofBackup);
+  if (problem !== undefined) {
+    await store.remove(written).catch(() => {});
+    throw refuse(problem);
+  }
   const tiered = await findTieredTopic(await sources.open(url), source.topicId);
   const count = Math.max(partitions.at(-1)! + 1, tiered?.partitions ?? 0);
   const epochOf = (head: RemoteHead | null | undefined): number => head?.epochs.at(-1)?.[0] ?? 0;

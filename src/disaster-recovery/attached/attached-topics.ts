@@ -6,6 +6,7 @@ import type { Metadata, MetadataChange } from '../../metadata/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { decodeManifest, manifestKey, manifestsPrefix, topicPrefix } from '../../tiering/index.ts';
 import type { OwnedStore } from '../copies/owned-store.ts';
+import { isBackupKey, lacksMarkers } from '../source/backups.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
@@ -85,7 +86,10 @@ export class AttachedTopics {
     }
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
     const key = manifestKey(own, { term: leaderEpoch, counter: this.#counter++ });
-    const head = headOf(decodeManifest(found.bytes, found.key), key, partition.status.logEndOffset);
+    const manifest = decodeManifest(found.bytes, found.key);
+    if (isBackupKey(found.key) && lacksMarkers(manifest))
+      throw new Error('it is a backup with a gap in which transactions may have ended: use "chronik restore"');
+    const head = headOf(manifest, key, partition.status.logEndOffset);
     if (head.endOffset < partition.status.logEndOffset) return;
     await store.put(key, found.bytes);
     if (!(await partition.proposeRemoteHead(head))) return;

@@ -17,6 +17,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
+import { backupProblem } from '../source/backups.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
@@ -242,7 +243,31 @@ export class ClusterRestore {
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
     const whole = planRestore({ source: lost, stored, schemaTopic, defaults, otherRestores });
     const deleted = whole.topics.filter(({ id }) => isDeletedRestore(this.#options.metadata, id));
-    const plan = withoutTopics(whole, new Set(deleted.map(({ name }) => name)));
+    const leftOut = new Set(deleted.map(({ name }) => name));
+    const refused: Damage[] = [];
+    const ids = new Map(whole.topics.map(({ name, id }) => [name, id]));
+    const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
+    for (const backup of stored.backups) {
+      const { topic, topicId } = backup;
+      if ((ids.get(topic) ?? topicId) !== topicId || this.#options.metadata.topicById(topicId) !== undefined) continue;
+      const problem = await backupProblem(
+        source,
+        backup,
+        partitionsOf.get(topicId)?.map(({ manifest }) => manifest) ?? [],
+      );
+      if (problem === undefined) continue;
+      refused.push({ topicId, text: `Not restored: ${problem}` });
+      leftOut.add(topic);
+    }
+    const plan = withoutTopics(whole, leftOut);
+    if (metadata === undefined && plan.topics.length === 0 && refused.length > 0)
+      throw new ApiError(
+        ErrorCode.INVALID_REQUEST,
+        refused
+          .slice(0, NAMED_MAX)
+          .map(({ text }) => text)
+          .join(' '),
+      );
     const notes = missingCopyNotes(cluster, lost);
     for (const { name, id } of deleted) {
       notes.push(
@@ -259,7 +284,7 @@ export class ClusterRestore {
         `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
       );
     }
-    return { lost, plan, problems: stored.problems, notes };
+    return { lost, plan, problems: [...stored.problems, ...refused], notes };
   }
 
   #incomplete(): ApiError {

@@ -17,6 +17,7 @@ import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import { parseObjectKey } from '../../tiering/index.ts';
+import { isBackupKey } from '../source/backups.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import { type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
@@ -59,8 +60,6 @@ export interface RestorePlan {
 }
 
 const LATE = 'The last records were not copied yet.';
-/** The keys of a backup have its time in seconds in place of a term. */
-const BACKUP_TERM_MIN = 1_000_000_000;
 /** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
 const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
 /** Without a watermark: leaves room for the skipped offsets and new records below 2^53. */
@@ -147,8 +146,8 @@ export function withoutTopics({ topics, groups }: RestorePlan, names: ReadonlySe
 
 /** The term of the leader that wrote the manifest, which may be far above the epochs of its records. */
 function termOf(stored: StoredPartition | undefined): LeaderEpoch {
-  const term = parseObjectKey(stored?.manifestKey ?? '')?.term ?? 0;
-  return term < BACKUP_TERM_MIN ? term : 0;
+  const key = stored?.manifestKey ?? '';
+  return isBackupKey(key) ? 0 : (parseObjectKey(key)?.term ?? 0);
 }
 
 function largestBytes(partitions: readonly StoredPartition[]): number {

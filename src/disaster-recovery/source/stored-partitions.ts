@@ -4,11 +4,13 @@ import type { ObjectStore } from '../../object-store/index.ts';
 import {
   decodeManifest,
   parseObjectKey,
+  parseTopicKey,
   RemoteFormatError,
   type RemoteManifest,
   TOPICS_PREFIX,
   topicPrefix,
 } from '../../tiering/index.ts';
+import { backupNoteKey } from './backups.ts';
 
 /** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
@@ -53,7 +55,8 @@ export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
   { topic, lastManifest }: Selection = {},
-): Promise<StoredTopics> {
+): Promise<StoredTopics & { readonly backups: readonly Pick<LogId, 'topic' | 'topicId'>[] }> {
+  const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
   const reads = new Limiter(READS_AT_ONCE);
   const problems: Damage[] = [];
   const found: Promise<StoredPartition | undefined>[] = [];
@@ -63,19 +66,31 @@ export async function findStoredPartitions(
     found.push(newestUsable(store, listing, lastManifest?.(listing.id), problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
-  for await (const listing of listPartitions(store, topic === undefined ? TOPICS_PREFIX : topicPrefix(topic))) {
+  for await (const listing of listPartitions(
+    store,
+    topic === undefined ? TOPICS_PREFIX : topicPrefix(topic),
+    backups,
+  )) {
     if (isWanted(listing.id)) await read(listing);
   }
   const partitions = (await Promise.all(found)).filter((each) => each !== undefined);
-  return { partitions, problems };
+  return { partitions, problems, backups: backups.filter(isWanted) };
 }
 
-/** The store lists keys in order, so the objects of a partition follow each other. */
-async function* listPartitions(store: ObjectStore, prefix: string): AsyncIterable<Listing> {
+/** The store lists keys in order, so the objects of a partition follow each other. Adds to `backups`. */
+async function* listPartitions(
+  store: ObjectStore,
+  prefix: string,
+  backups: Pick<LogId, 'topic' | 'topicId'>[],
+): AsyncIterable<Listing> {
   let current: Listing | undefined;
   for await (const { key, sizeBytes } of store.list(prefix)) {
     const name = parseObjectKey(key);
-    if (name === undefined) continue;
+    if (name === undefined) {
+      const topic = parseTopicKey(key);
+      if (topic !== undefined && key === backupNoteKey(topic)) backups.push(topic);
+      continue;
+    }
     if (current?.id.topicId !== name.id.topicId || current.id.partition !== name.id.partition) {
       if (current !== undefined) yield current;
       current = { id: name.id, manifests: [], segments: new Map() };

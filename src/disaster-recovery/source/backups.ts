@@ -1,0 +1,68 @@
+import { ledgerOf } from '../../copies/index.ts';
+import type { LogId } from '../../log/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { parseObjectKey, type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
+
+const BACKUP_TERM_MIN = 1_000_000_000;
+
+/** The fields of a backup's description of a topic that its manifests do not tell. */
+interface Note {
+  readonly partitions?: number;
+  readonly configs?: Readonly<Record<string, string>>;
+  readonly ranges?: readonly { readonly startOffset: number; readonly endOffset: number }[];
+}
+
+/** The keys of a backup have its time in seconds in place of a term. */
+export function isBackupKey(key: string): boolean {
+  return (parseObjectKey(key)?.term ?? 0) >= BACKUP_TERM_MIN;
+}
+
+export function backupNoteKey(topic: Pick<LogId, 'topic' | 'topicId'>): string {
+  return `${topicPrefix(topic)}topic.json`;
+}
+
+/**
+ * Says why a topic of `chronik backup` would be wrong if it were read like a tiered one; undefined if it would be right.
+ * Rejects with ObjectStoreError.
+ */
+export async function backupProblem(
+  store: ObjectStore,
+  id: Pick<LogId, 'topic' | 'topicId'>,
+  manifests: readonly RemoteManifest[],
+): Promise<string | undefined> {
+  const reason = reasonOf(await readNote(store, id), manifests);
+  return reason && `${id.topic} is a backup ${reason}. Use "chronik restore ${id.topic} --from ${store.description}".`;
+}
+
+/** Whether the marker of a transaction may be in a gap of a backup. Stored segments cannot get it back. */
+export function lacksMarkers(manifest: RemoteManifest): boolean {
+  const { segments, configs } = manifest;
+  const { broken, knownFrom } = ledgerOf(manifest);
+  const isUnknownGap = ({ nextOffset }: RemoteManifest['segments'][number], at: number): boolean =>
+    nextOffset <= knownFrom && nextOffset < (segments[at + 1]?.baseOffset ?? 0);
+  return broken.length > 0 || (!isCompacted(configs) && segments.some(isUnknownGap));
+}
+
+function reasonOf({ partitions = 0, configs, ranges }: Note, manifests: readonly RemoteManifest[]): string | undefined {
+  const isShort = ({ partition, endOffset }: RemoteManifest): boolean =>
+    endOffset < (ranges?.[partition]?.endOffset ?? 0);
+  const hasDeleted = ({ partition, startOffset }: RemoteManifest): boolean =>
+    startOffset < (ranges?.[partition]?.startOffset ?? 0);
+  if (manifests.length < partitions || manifests.some(isShort)) return 'whose last run has not finished';
+  if (isCompacted(configs) && manifests.some(hasDeleted)) return 'of a compacted topic, with records that were deleted';
+  return manifests.some(lacksMarkers) ? 'with a gap in which transactions may have ended' : undefined;
+}
+
+function isCompacted(configs: Note['configs']): boolean {
+  return configs?.['cleanup.policy']?.includes('compact') === true;
+}
+
+/** Without a readable note, only the manifests decide. */
+async function readNote(store: ObjectStore, id: Pick<LogId, 'topic' | 'topicId'>): Promise<Note> {
+  try {
+    return Object(JSON.parse((await store.get(backupNoteKey(id))).toString()));
+  } catch (error) {
+    if (error instanceof SyntaxError || (error instanceof ObjectStoreError && error.reason === 'missing')) return {};
+    throw error;
+  }
+}

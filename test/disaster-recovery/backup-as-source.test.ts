@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { readdirSync, rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import { partitionOf } from './disasters.ts';
+import { done, run, startCluster } from './lab.ts';
+
+test('cluster restore and topic attach refuse only those topics of a backup that they would get wrong', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    for (const topic of ['plain', 'broken', 'unbegun']) await done(source, `topic create ${topic} --partitions 1`);
+    await done(source, 'topic create short --partitions 2');
+    await done(source, 'topic create table --partitions 1 --config cleanup.policy=compact,delete');
+    const port = Number(source.bootstrapServers.split(':')[1]);
+    const [p, q] = [await TransactionalClient.start(port, 'p', 2), await TransactionalClient.start(port, 'q', 2)];
+    t.after(() => [p, q].map((each) => each.close()));
+    for (const each of [p, q]) await eventually(async () => (await each.produce('broken', 0, 'v')) === 0, 'a record');
+    const reach = (end: number) =>
+      eventually(() => partitionOf(source, 'broken').status.highWatermark >= end, 'a marker');
+    await p.end(false);
+    await reach(3);
+    const backUp = async (value: string): Promise<void> => {
+      for (const topic of ['plain', 'table', 'short'])
+        await done(source, `produce ${topic} --key ${value}`, `${value}\n`);
+      await done(source, `backup plain broken unbegun short table --to ${folder}`);
+    };
+    await backUp('old');
+    await q.end(true);
+    await reach(4);
+    await done(source, 'produce plain', 'gap\n');
+    for (const topic of ['plain', 'broken', 'table']) await done(source, `topic delete-records ${topic} --all --yes`);
+    await backUp('new');
+    for (const topic of ['short', 'unbegun']) {
+      const path = `${folder}/backup/topics/${topic}`;
+      rmSync(`${path}/${readdirSync(path)[0]}/0`, { recursive: true });
+    }
+
+    const from = `--from ${pathToFileURL(`${folder}/backup`).href}`;
+    const [restored, reader] = [await startCluster(t, memoryStore()), await startCluster(t, memoryStore())];
+    const { code, stdout, stderr } = await run(restored, `cluster restore ${from}`);
+    assert.notEqual(code, 0);
+    assert.match(stdout + stderr, /unbegun is a backup whose last run/);
+    for (const [topic, reason] of [
+      ['broken', 'with a gap'],
+      ['short', 'whose last run'],
+      ['table', 'of a compacted'],
+    ]) {
+      const advice = new RegExp(`${topic} is a backup ${reason}[^"]*"chronik restore ${topic} `);
+      assert.match(stdout + stderr, advice);
+      assert.equal(restored.servers[0]!.partitions.get(topic!, 0), undefined);
+      assert.match((await run(reader, `topic attach ${topic} ${from}`)).stderr, advice);
+    }
+    await done(reader, `topic attach plain ${from}`);
+    for (const cluster of [restored, reader])
+      assert.equal(await done(cluster, 'consume plain --format %v,'), 'old,new,');
+  }));
