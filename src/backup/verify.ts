@@ -121,7 +121,8 @@ async function verifyPartition(
   let [next, records, bytesRead, missingOffsets] = [startOffset, 0, 0, 0];
   let error: string | null = null;
   try {
-    for (const segment of segments) {
+    // After a restore, manifests of releases up to 0.4.0 can name objects before their start, which nobody reads.
+    for (const segment of segments.filter(({ nextOffset }) => nextOffset > startOffset)) {
       const places = new SegmentIndexBuilder();
       let position = 0;
       for await (const bytes of readSegment(store, segment, signal)) {

@@ -87,10 +87,12 @@ function withSegment(contents: RemoteContents, added: RemoteContents['segments']
   return { ...contents, segments: [...kept, added], endOffset: added.nextOffset };
 }
 
-/** Drops everything before `startOffset`, which may be beyond the end. */
-export function from(contents: RemoteContents, startOffset: number): RemoteContents {
-  if (startOffset <= contents.startOffset) return contents;
-  if (startOffset >= contents.endOffset) return { startOffset, endOffset: startOffset, segments: [] };
+/** Drops everything before `offset`, which may be beyond the end. */
+export function from(contents: RemoteContents, offset: number): RemoteContents {
+  const startOffset = Math.max(offset, contents.startOffset);
+  if (offset > contents.startOffset && offset >= contents.endOffset)
+    return { startOffset, endOffset: startOffset, segments: [] };
+  // Even if the start stays: the head of a restored log can begin later than its manifest.
   const segments = contents.segments.filter(({ nextOffset }) => nextOffset > startOffset);
   return { ...contents, startOffset, segments };
 }
