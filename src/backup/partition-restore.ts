@@ -180,12 +180,20 @@ class SavedBatches {
           log.expect((await readIndex(store, segment, signal)).abortedTransactions);
           hasIndex = true;
         }
-        yield log.add(bytes);
+        const batches = log.add(bytes);
+        if (log.unaborted !== undefined) throw cannotAbort(this.#manifest, log.unaborted);
+        yield batches;
       }
     }
     yield log.end(endOffset);
     this.unverified = log.unverified;
   }
+}
+
+function cannotAbort({ topic, partition }: RemoteManifest, { firstOffset }: Transaction): BackupError {
+  return new BackupError(
+    `${topic}-${partition}: the backup lacks the end of the aborted transaction at offset ${firstOffset}, and has no free offset for its marker. Restore it under another name with --without-deleted`,
+  );
 }
 
 /** Verifies that a non-empty target log holds the backup's records, from an interrupted or completed restore. */

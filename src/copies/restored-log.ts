@@ -15,6 +15,8 @@ export function offsetsToSkip(epochs: number): number {
   return (1 + Math.floor(Math.max(0, epochs) / UNKNOWN_EPOCHS)) * UNKNOWN_OFFSETS;
 }
 
+const URGENCY: readonly Outcome[] = ['aborted', 'whole', 'partial'];
+
 interface Ending extends Transaction {
   readonly outcome: Outcome;
 }
@@ -36,6 +38,8 @@ export class RestoredLog {
    * Committed transactions whose marker was never seen: they may lack records. Set by {@link end}.
    */
   unverified: readonly Transaction[] = [];
+  /** An aborted transaction for whose marker a gap had no room. The batches after the gap could commit it. */
+  unaborted: Transaction | undefined;
 
   /** `from`: the base offset of the first batch. `timestampMs`: for markers that follow no batch. */
   constructor(ledger: Ledger, from: number, timestampMs: number) {
@@ -102,10 +106,12 @@ export class RestoredLog {
     const reached = this.#broken.filter(({ gapOffset }) => gapOffset < offset);
     if (reached.length > 0) this.#broken = this.#broken.filter(({ gapOffset }) => gapOffset >= offset);
     for (const each of reached) this.#due.set(each.producerId, each);
-    for (const each of this.#due.values()) {
-      if (this.#nextOffset >= offset) break;
-      markers.push(this.#marker(each));
-    }
+    const due = [...this.#due.values()];
+    const room = offset - this.#nextOffset;
+    // A transaction without a marker shares the outcome of its producer's next one.
+    if (due.length > room) due.sort((a, b) => URGENCY.indexOf(a.outcome) - URGENCY.indexOf(b.outcome));
+    for (const each of due.slice(0, room)) markers.push(this.#marker(each));
+    this.unaborted ??= reached.find(({ outcome, producerId }) => outcome === 'aborted' && this.#due.has(producerId));
     return markers;
   }
 
