@@ -41,6 +41,7 @@ export async function readClusterSource(
   if (cluster.copies.size > 0 && !cluster.copies.has('metadata'))
     problems.push(`The store has copies of the cluster ${cluster.clusterId}, but none of its metadata.`);
   const state = metadata?.value.state;
+  const copiedMs = metadata?.copy.modifiedMs ?? -1;
   const groups: GroupOffsets[] = [];
   for (const series of cluster.copies.keys()) {
     if (series.startsWith('offsets/')) groups.push(...((await newest(series, decodeOffsetsCopy))?.value ?? []));
@@ -49,10 +50,10 @@ export async function readClusterSource(
     clusterId: cluster.clusterId,
     metadata: state,
     retentionDefaults: metadata?.value.retentionDefaults ?? (state === undefined ? {} : dynamicDefaultsOf(state)),
-    copiedMs: metadata?.copy.modifiedMs ?? -1,
+    copiedMs,
     watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
     groups,
-    schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id), (body) => body))?.value,
+    schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs), (body) => body))?.value,
     problems,
   };
 }
@@ -75,11 +76,16 @@ export function missingCopyNotes({ copies }: ListedCluster, { metadata, watermar
   ];
 }
 
-/** The snapshot series of the topic with this id, or else the most recently written series. */
-function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined): string {
+/**
+ * The snapshot series of the topic with this id, or else the most recently written series. One of another id that is
+ * older than the metadata, `copiedMs`, is of a deleted topic. That of release 0.2 has no id.
+ */
+function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined, copiedMs: number): string {
   const own = topicId === undefined ? '' : seriesOf({ kind: 'schemas', partition: schemasNumber(topicId) });
   if (copies.has(own)) return own;
-  const all = [...copies].filter(([series]) => series.startsWith('schemas'));
+  const all = [...copies].filter(
+    ([series, [newest]]) => series === 'schemas' || (series.startsWith('schemas/') && newest!.modifiedMs >= copiedMs),
+  );
   return all.sort(([, [a]], [, [b]]) => b!.modifiedMs - a!.modifiedMs)[0]?.[0] ?? '';
 }
 
