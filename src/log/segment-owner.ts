@@ -92,7 +92,7 @@ export class SegmentOwner {
 
   /**
    * Raises the start of the local segments, durably. `isDeletion`: an object store must not serve the records before it
-   * either. `commitIndex`: a committed, durable entry that allows this start, or 0. Errors: LogError.
+   * either. `commitIndex`: a committed entry that is written before this start, or 0. Errors: LogError.
    */
   raiseStart(offset: Offset, isDeletion: boolean, commitIndex: Index): Promise<void> {
     const entryLog = this.#entryLog;

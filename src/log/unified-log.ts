@@ -439,7 +439,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.#isApplyingStart = true;
     try {
       for (let start = this.#startToApply; start !== undefined; start = this.#startToApply) {
-        await this.owner.raiseStart(start.offset, true, this.#durableCommit);
+        await this.owner.raiseStart(start.offset, true, this.#writtenCommit);
         this.#noteStart(true);
       }
     } finally {
@@ -457,8 +457,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
    * Stored with a log start, since the entries that permit it must count at once after a restart: a head, without which
    * the records in the object store would seem to be deleted, or the snapshot of the metadata.
    */
-  get #durableCommit(): Index {
-    return Math.min(this.durableIndex, this.commitIndex);
+  get #writtenCommit(): Index {
+    return Math.min(this.entryLog.writtenIndex, this.commitIndex);
   }
 
   async #raiseStart(offset: Offset, present: Offset, isDeletion: boolean): Promise<void> {
@@ -471,7 +471,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     // Not beyond what is written: entries that others committed, but this disk refused, would be missing after a crash.
     const reached = Math.min(offset, entryLog.writtenOffset);
     if (reached <= present) return;
-    await this.owner.raiseStart(reached, isDeletion, this.#durableCommit);
+    await this.owner.raiseStart(reached, isDeletion, this.#writtenCommit);
     this.#noteStart(isDeletion);
   }
 

@@ -174,6 +174,7 @@ test('a controller whose write of a snapshot finds no room keeps its old events'
 });
 
 test('below level 8, a node that crashes after a snapshot finds the members that are not among its peers', async (t) => {
+  const holdWrites = withSlowDisks(t);
   const nodes = new TestNodes();
   t.after(() => nodes.close());
   const optionsOf = (id: number) => ({
@@ -183,6 +184,8 @@ test('below level 8, a node that crashes after a snapshot finds the members that
   });
   for (const id of [1, 2, 3]) await (await nodes.open(id, optionsOf(id))).start();
   await nodes.sleep(5_000);
+  // The followers commit the snapshot before node 1 has written it.
+  holdWrites(1, nodes.sleep(300));
   await nodes.controller().metadata.propose(Array.from({ length: 200 }, () => change('g')));
   await nodes.sleep(20_000);
   const losePower = nodes.snapshot(1);

@@ -189,6 +189,10 @@ export class EntryLog implements WalOwner {
   get writtenOffset(): Offset {
     return this.#missing.firstOffset ?? this.logEndOffset;
   }
+  /** The last entry of which the same holds. */
+  get writtenIndex(): Index {
+    return (this.#missing.firstIndex ?? this.lastIndex + 1) - 1;
+  }
 
   setProgressListener(listener: LogProgress): void {
     this.#listener = listener;

@@ -32,6 +32,10 @@ export class MissingFrames {
     this.#queue = queue;
   }
 
+  get firstIndex(): number | undefined {
+    return this.#entries[0]?.index;
+  }
+
   /** Offset of the first missing record; undefined if there is none. */
   get firstOffset(): Offset | undefined {
     return this.#entries[0]?.baseOffset;
