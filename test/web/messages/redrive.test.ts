@@ -7,7 +7,7 @@ import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead', 'mixed', 'busy'] });
+  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead', 'mixed', 'busy', 'namesake'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -100,4 +100,23 @@ test('a redrive is refused while another one sends the letters of the topic', as
   assert.deepEqual(statuses, [409, 200]);
   assert.deepEqual((await first).body.effects, ['1 record sent to payments']);
   assert.deepEqual((await redrive()).body.effects, []);
+});
+
+test('a redrive is refused if a share group and other letters would share their progress', async () => {
+  const send = (prefix: string) =>
+    sendRecords(web.services.kafka, { topic: 'namesake', partition: 0 }, [
+      {
+        value: Buffer.from('letter'),
+        headers: headers(prefix, { topic: 'payments', partition: '0', offset: '99', group: 'namesake' }),
+      },
+    ]);
+  const redrive = (query = '') => web.request(`/_api/topics/namesake/redrive${query}`, { method: 'POST' });
+  await send('__dlq.errors.');
+  assert.equal((await redrive('?dryRun=true')).status, 200, 'the name alone does no harm');
+  await send('__connect.errors.');
+  for (const query of ['?dryRun=true', '']) {
+    const { status, body } = await redrive(query);
+    assert.equal(status, 409);
+    assert.match(body.error, /chronik share-group redrive namesake/);
+  }
 });

@@ -1,4 +1,5 @@
 import type { FastifyInstance } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
 import {
   type DeadLetter,
   type KafkaClient,
@@ -59,6 +60,11 @@ async function redriveAll(
   };
   const common = { topic, signal };
   await redriveDeadLetters(kafka, { ...common, memory: '', accepts: look, isAgain: true, isDryRun: true });
+  if (hasOthers && groups.has(topic))
+    throw new HttpError(
+      409,
+      `${topic} has dead letters of a share group of the same name, and of Spring or Connect. Both would keep their progress in the group ${topic}.redrive, and letters would be skipped. Send those of the share group with chronik share-group redrive ${topic}, and give the others a dead-letter topic of their own`,
+    );
   const selections = [...groups].map((group) => ({
     memory: `${group}.redrive`,
     accepts: ({ source, name }: DeadLetter) => source === 'share-group' && name === group,
