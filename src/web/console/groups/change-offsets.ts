@@ -26,16 +26,16 @@ export async function previewChange(
   change: OffsetChange,
 ) {
   const reading = await readGroup(kafka, group);
-  const moved = movedOnly(await planChange(kafka, reading, change));
+  const { type, members } = reading.description;
+  const moved = toWrite(type, await planChange(kafka, reading, change));
   const records = await Promise.all(
     moved.map((each, index) =>
       index < RECORDS_MAX && each.after < each.endOffset ? recordAt(kafka, decoder, each, each.after) : null,
     ),
   );
   const skipped = await Promise.all(moved.slice(0, RECORDS_MAX).map((each) => firstSkipped(kafka, decoder, each)));
-  const { type, members } = reading.description;
   return {
-    effects: effectsOf(moved),
+    effects: effectsOf(type, moved),
     warnings: warningsOf(moved, change),
     ...(members.length === 0 ? {} : { refusal: howToStop(group, type, members) }),
     command: commandsOf(node.facts, group, type, change, moved),
@@ -58,7 +58,7 @@ export async function changeOffsets({ kafka }: WebServices, group: string, chang
   const reading = await readGroup(kafka, group);
   const { type, members } = reading.description;
   if (members.length > 0) throw new HttpError(409, howToStop(group, type, members));
-  const moved = movedOnly(await planChange(kafka, reading, change));
+  const moved = toWrite(type, await planChange(kafka, reading, change));
   const write = type === 'share' ? writeShareOffsets : commitOffsets;
   const done: string[] = [];
   for (const [topic, rows] of Map.groupBy(moved, (each) => each.topic)) {
@@ -74,11 +74,12 @@ export async function changeOffsets({ kafka }: WebServices, group: string, chang
   return { changes: moved.map(({ topic, partition, before, after }) => ({ topic, partition, before, after })) };
 }
 
-function movedOnly(planned: readonly PlannedOffset[]): PlannedOffset[] {
-  return planned.filter(({ before, after }) => before !== after);
+/** A share group's reset also clears acknowledgements and delivery counts, so it matters where the offset stays. */
+function toWrite(type: string, planned: readonly PlannedOffset[]): PlannedOffset[] {
+  return planned.filter(({ before, after }) => type === 'share' || before !== after);
 }
 
-function effectsOf(moved: readonly PlannedOffset[]): string[] {
+function effectsOf(type: string, moved: readonly PlannedOffset[]): string[] {
   const effects = [...Map.groupBy(moved, ({ topic }) => topic)].flatMap(([topic, all]) => {
     const place =
       all.length === 1 ? `${topic}-${all[0]!.partition}` : `${counted(all.length, 'partition')} of ${topic}`;
@@ -92,6 +93,7 @@ function effectsOf(moved: readonly PlannedOffset[]): string[] {
             `${place}: ${counted(fresh.reduce(sumToRead, 0), 'record')} will be read; until now ${fresh.length === 1 ? 'it has' : 'they have'} no committed offset`,
           ]
         : []),
+      ...(type === 'share' ? [`${place}: acknowledgements and delivery counts are cleared`] : []),
     ];
   });
   return effects;
