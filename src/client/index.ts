@@ -85,6 +85,7 @@ export {
 export { type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
 export { isRedriveProgress, resumeOffset } from './groups/redrive-progress.ts';
 export {
+  addedPartitions,
   type ShareProgress,
   shareGroupState,
   shareOffsets,

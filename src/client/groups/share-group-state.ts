@@ -7,7 +7,7 @@ import {
 import { ErrorCode } from '../../protocol/index.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
-import type { TopicPartition } from '../partitions/partition-offsets.ts';
+import { partitionKey, type TopicPartition } from '../partitions/partition-offsets.ts';
 import { hasMembers } from './group-deletion.ts';
 import { byTopicAndPartition, type CommittedOffset } from './group-state.ts';
 
@@ -57,10 +57,31 @@ export function shareProgress(client: KafkaClient, group: string): Promise<Share
   });
 }
 
-/** Returns a share group's start offsets in the format of {@link committedOffsets}. */
-export async function shareOffsets(client: KafkaClient, group: string): Promise<readonly CommittedOffset[]> {
+/**
+ * Those of `partitions` that were added to a topic while its share group had no members. The group does not list them
+ * in its `progress`, and will read them from offset 0. A state that cannot be read is listed.
+ */
+export function addedPartitions<Partition extends TopicPartition>(
+  progress: readonly TopicPartition[],
+  partitions: readonly Partition[],
+): Partition[] {
+  const topics = new Set(progress.map(({ topic }) => topic));
+  const listed = new Set(progress.map(partitionKey));
+  return partitions.filter((each) => topics.has(each.topic) && !listed.has(partitionKey(each)));
+}
+
+/**
+ * Returns a share group's start offsets in the format of {@link committedOffsets}, with 0 for the
+ * {@link addedPartitions} among `candidates`.
+ */
+export async function shareOffsets(
+  client: KafkaClient,
+  group: string,
+  candidates: readonly TopicPartition[] = [],
+): Promise<readonly CommittedOffset[]> {
   const progress = await shareProgress(client, group);
-  return progress.flatMap(({ topic, partition, start }) =>
+  const added = addedPartitions(progress, candidates).map((each) => ({ ...each, start: 0 }));
+  return [...progress, ...added].flatMap(({ topic, partition, start }) =>
     start === null ? [] : [{ topic, partition, committed: start }],
   );
 }

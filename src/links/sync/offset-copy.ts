@@ -1,4 +1,5 @@
 import {
+  addedPartitions,
   type CommittedOffset,
   EARLIEST,
   KafkaError,
@@ -212,10 +213,7 @@ async function writeShareStarts<Change extends OffsetChange>(
   return asFound(changes, present, isRunning);
 }
 
-/**
- * The source lists no partition that was added while the group had no members, and would read it from offset 0. Here it
- * is as old as the group, so `share.auto.offset.reset` would apply. A state that cannot be read is listed.
- */
+/** Here the source's {@link addedPartitions} are as old as the group, so `share.auto.offset.reset` would apply. */
 async function startAddedPartitions(
   sides: Sides,
   group: string,
@@ -229,12 +227,9 @@ async function startAddedPartitions(
     )
     .filter((each) => !present.has(partitionKey(each)));
   if (unstarted.length === 0) return;
-  const listed = Map.groupBy(await shareProgress(sides.source, group), ({ topic }) => topic);
-  for (const [topic, rows] of Map.groupBy(unstarted, (each) => each.topic)) {
-    const known = new Set(listed.get(topic)?.map(({ partition }) => partition));
-    const added = rows.filter(({ partition }) => !known.has(partition));
-    if (known.size > 0 && added.length > 0) await writeShareOffsets(sides.here, group, topic, added);
-  }
+  const added = addedPartitions(await shareProgress(sides.source, group), unstarted);
+  for (const [topic, rows] of Map.groupBy(added, (each) => each.topic))
+    await writeShareOffsets(sides.here, group, topic, rows);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { Limiter, sleep } from '../../base/index.ts';
 import {
+  addedPartitions,
   type CommittedOffset,
   commitOffsets,
   EARLIEST,
@@ -290,21 +291,17 @@ async function returnGroup(
   }
 }
 
-/**
- * A share group does not list a partition that was added while it had no members, and reads it from offset 0. If the
- * topic is new to the group at the source, `share.auto.offset.reset` would apply there instead.
- */
+/** If the topic is new to the group at the source, `share.auto.offset.reset` would apply to {@link addedPartitions}. */
 async function addedStarts(
   { copy, source }: WayBackOptions['clients'],
   group: string,
   topic: string,
 ): Promise<{ readonly partition: number; readonly after: number }[]> {
   const theirs = (await shareGroupState(source, group)) === undefined ? [] : await shareProgress(source, group);
-  const listed = new Set([...theirs, ...(await shareProgress(copy, group))].map(partitionKey));
+  const listed = [...theirs, ...(await shareProgress(copy, group))];
   const { partitions } = (await existingTopics(source, [topic]))[0]!;
-  return [...partitions.keys()]
-    .filter((partition) => !listed.has(partitionKey({ topic, partition })))
-    .map((partition) => ({ partition, after: 0 }));
+  const starts = partitions.map((_, partition) => ({ topic, partition, after: 0 }));
+  return addedPartitions(listed, starts);
 }
 
 /** A redrive that finds its last letter with another timestamp starts over. Without metadata it trusts the offset. */

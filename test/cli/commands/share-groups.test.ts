@@ -130,3 +130,16 @@ test('share groups are consumed, described, reset, redriven and deleted', async 
   assert.match((await chronik('share-group', 'describe', 'jobs')).stderr, /share group jobs does not exist/);
   assert.match((await chronik('share-group', 'delete', 'jobs')).stderr, /group jobs does not exist/);
 });
+
+test('a reset shifts a partition that was added while the group had no members from offset 0', async () => {
+  await done('topic', 'create', 'grown', '--partitions', '1');
+  await done('share-group', 'reset', 'idle', '--topic', 'grown', '--to-earliest');
+  await done('topic', 'alter', 'grown', '--partitions', '2');
+  const rows = await json<readonly { readonly before: number }[]>(
+    ...['share-group', 'reset', 'idle', '--topic', 'grown', '--shift-by', '1'],
+  );
+  assert.deepEqual(
+    rows.map(({ before }) => before),
+    [0, 0],
+  );
+});

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { sendRecords, writeShareOffsets } from '../../../src/client/index.ts';
+import { addPartitions, sendRecords, shareProgress, writeShareOffsets } from '../../../src/client/index.ts';
 import { groupsModule } from '../../../src/web/console/index.ts';
 import { WireClient } from '../../support/wire-client.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
@@ -43,4 +43,30 @@ test('a reset to the present start offset delivers finished records again', asyn
   await reset('workers', { to: 'earliest' });
   const second = await joinShareGroup(wire, 'workers', 'jobs');
   assert.equal((await second.fetch({ maxWaitMs: 5_000 })).records.length, 3);
+});
+
+test('a partition that was added while a share group had no members counts as starting at offset 0', async () => {
+  const { kafka } = web.services;
+  await send('grown', 0);
+  for (const group of ['ended', 'shifted', 'source'])
+    await writeShareOffsets(kafka, group, 'grown', [{ partition: 0, after: 1 }]);
+  await addPartitions(kafka, 'grown', 2);
+  await send('grown', 1);
+  await writeShareOffsets(kafka, 'copy', 'grown', [{ partition: 1, after: 3 }]);
+  const startsAfter = async (group: string, change: object) => {
+    await reset(group, change);
+    return (await shareProgress(kafka, group)).map(({ start }) => start);
+  };
+  assert.deepEqual(
+    [
+      await startsAfter('ended', { to: 'latest' }),
+      await startsAfter('shifted', { topic: 'grown', to: 'shift', by: 1 }),
+      await startsAfter('copy', { topic: 'grown', to: 'group', group: 'source' }),
+    ],
+    [
+      [3, 3],
+      [2, 1],
+      [1, 0],
+    ],
+  );
 });

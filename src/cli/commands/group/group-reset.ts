@@ -7,6 +7,7 @@ import {
   type OffsetTarget,
   partitionKey,
   planOffsets,
+  type TopicPartition,
 } from '../../../client/index.ts';
 import { moment } from '../../arguments.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
@@ -27,7 +28,11 @@ export interface ResetOptions extends GlobalOptions {
 
 /** Reads and writes the offsets of one type of group. */
 export interface GroupOffsets {
-  readonly read: (client: KafkaClient, group: string) => Promise<readonly CommittedOffset[]>;
+  readonly read: (
+    client: KafkaClient,
+    group: string,
+    chosen: readonly TopicPartition[],
+  ) => Promise<readonly CommittedOffset[]>;
   readonly write: (
     client: KafkaClient,
     group: string,
@@ -44,10 +49,8 @@ export async function resetOffsets(
 ): Promise<void> {
   const target = parseTarget(options);
   await withKafka(options, async (client) => {
-    const [partitions, committed] = await Promise.all([
-      chosenPartitions(client, options.topic, options.partitions),
-      offsets.read(client, name),
-    ]);
+    const partitions = await chosenPartitions(client, options.topic, options.partitions);
+    const committed = await offsets.read(client, name, partitions);
     const before = new Map(committed.map((each) => [partitionKey(each), each.committed]));
     const planned = await planOffsets(client, partitions, target, before);
     const rows = planned.map(({ topic, partition, before, after }) => ({ topic, partition, before, after }));

@@ -1,8 +1,10 @@
 import { HttpError } from '../../../base/index.ts';
 import {
+  addedPartitions,
   chosenPartitions,
   committedOffsets,
   ExplainedError,
+  existingTopics,
   type KafkaClient,
   noGroup,
   type OffsetTarget,
@@ -51,13 +53,16 @@ export const offsetChangeSchema = {
 /** The new offsets of all partitions of a change, also of those that stay where they are. */
 export async function planChange(
   client: KafkaClient,
-  { partitions: known }: GroupReading,
+  { partitions: known, description }: GroupReading,
   change: OffsetChange,
 ): Promise<readonly PlannedOffset[]> {
   const committed = new Map(
     known.flatMap((each) => (each.committed === null ? [] : [[partitionKey(each), each.committed] as const])),
   );
-  const chosen = change.topic === undefined ? known : await chosenPartitions(client, change.topic, change.partitions);
+  const isShare = description.type === 'share';
+  const all = async () => (isShare ? allOfTheirTopics(client, known) : known);
+  const chosen = await (change.topic === undefined ? all() : chosenPartitions(client, change.topic, change.partitions));
+  if (isShare) for (const each of addedPartitions(known, chosen)) committed.set(partitionKey(each), 0);
   if (change.topic === undefined && change.partitions !== undefined)
     throw new HttpError(400, 'partitions need a topic: say which one they belong to');
   if (chosen.length === 0) throw new HttpError(409, 'the group reads no topic yet: choose one');
@@ -66,6 +71,12 @@ export async function planChange(
   const movable =
     change.to === 'shift' && chosen.length > 1 ? chosen.filter((each) => committed.has(partitionKey(each))) : chosen;
   return planOffsets(client, movable, targetOf(change), committed);
+}
+
+async function allOfTheirTopics(client: KafkaClient, known: readonly TopicPartition[]): Promise<TopicPartition[]> {
+  const names = [...new Set(known.map(({ topic }) => topic))];
+  const topics = await existingTopics(client, names);
+  return names.flatMap((topic, at) => topics[at]!.partitions.map((_, partition) => ({ topic, partition })));
 }
 
 function targetOf({ to, offset, timestampMs, by }: OffsetChange): OffsetTarget {
@@ -88,7 +99,7 @@ async function copied(
   committed: ReadonlyMap<string, number>,
 ): Promise<PlannedOffset[]> {
   const offsets = await committedOffsets(client, source);
-  const found = offsets.length > 0 ? offsets : await shareOffsets(client, source).catch(() => []);
+  const found = offsets.length > 0 ? offsets : await shareOffsets(client, source, chosen).catch(() => []);
   if (found.length === 0) throw noGroup(source);
   const theirs = new Map(found.map((each) => [partitionKey(each), each.committed]));
   const common = chosen.filter((each) => theirs.has(partitionKey(each)));
