@@ -9,6 +9,8 @@ import { TransactionalClient } from '../support/transactional-client.ts';
 import { partitionOf } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
+const fromBackup = (folder: string): string => `--from ${pathToFileURL(`${folder}/backup`).href}`;
+
 test('cluster restore and topic attach refuse only those topics of a backup that they would get wrong', (t) =>
   withFolder(async (folder) => {
     const source = await startCluster(t, memoryStore());
@@ -39,7 +41,7 @@ test('cluster restore and topic attach refuse only those topics of a backup that
       rmSync(`${path}/${readdirSync(path)[0]}/0`, { recursive: true });
     }
 
-    const from = `--from ${pathToFileURL(`${folder}/backup`).href}`;
+    const from = fromBackup(folder);
     const [restored, reader] = [await startCluster(t, memoryStore()), await startCluster(t, memoryStore())];
     const { code, stdout, stderr } = await run(restored, `cluster restore ${from}`);
     assert.notEqual(code, 0);
@@ -57,4 +59,18 @@ test('cluster restore and topic attach refuse only those topics of a backup that
     await done(reader, `topic attach plain ${from}`);
     for (const cluster of [restored, reader])
       assert.equal(await done(cluster, 'consume plain --format %v,'), 'old,new,');
+  }));
+
+test('cluster restore leaves out the setting that would delete the restored segments', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create left --partitions 1 --config remote.log.delete.on.disable=true');
+    await done(source, 'produce left', 'a\nb\n');
+    await done(source, `backup left --to ${folder}`);
+    const restored = await startCluster(t, memoryStore());
+    const { code, stdout, stderr } = await run(restored, `cluster restore ${fromBackup(folder)}`);
+    assert.equal(code, 0);
+    assert.equal(partitionOf(restored, 'left').settings.remoteDeleteOnDisable, false);
+    assert.match(stdout + stderr, /left is restored without remote.log.delete.on.disable/);
+    assert.equal(await done(restored, 'consume left --format %v,'), 'a,b,');
   }));

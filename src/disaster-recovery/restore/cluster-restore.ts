@@ -275,6 +275,8 @@ export class ClusterRestore {
       );
     }
     notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
+    for (const { name } of plan.topics.filter((each) => each.dropsDeleteOnDisable))
+      notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
     const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
     if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
     if (metadata === undefined) notes.push(this.#missingMetadataNote(plan));

@@ -51,6 +51,8 @@ export interface PlannedTopic {
   /** The topic's own settings, and those of `retention`. */
   readonly configs: ReadonlyMap<string, string>;
   readonly retention: KeptRetention;
+  /** Whether `remote.log.delete.on.disable` is left out of `configs`. */
+  readonly dropsDeleteOnDisable: boolean;
   readonly partitions: readonly PlannedPartition[];
 }
 
@@ -59,6 +61,7 @@ export interface RestorePlan {
   readonly groups: readonly GroupOffsets[];
 }
 
+const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 const LATE = 'The last records were not copied yet.';
 /** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
 const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
@@ -109,6 +112,12 @@ export function planRestore({ source, stored, schemaTopic, defaults, otherRestor
           largestBytes(partitionsOf.get(id) ?? []),
         );
     const configs = new Map([...topic.configs, ...Object.entries({ ...retention.known, ...retention.unknown })]);
+    // With tiering off, which may be the default here, the uploader would delete the segments that are restored.
+    const dropsDeleteOnDisable =
+      partitionsOf.get(id)?.some(({ manifest }) => manifest.segments.length > 0) === true &&
+      isTrue(configs.get(DELETE_ON_DISABLE)) &&
+      !isTrue(configs.get('remote.storage.enable'));
+    if (dropsDeleteOnDisable) configs.delete(DELETE_ON_DISABLE);
     const isCompacted = (configs.get('cleanup.policy') ?? defaults['cleanup.policy'])?.includes('compact') === true;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
     // Partitions may have been added after the metadata snapshot.
@@ -130,7 +139,7 @@ export function planRestore({ source, stored, schemaTopic, defaults, otherRestor
       const isWhole = ofSegments.log !== undefined && ofSegments.lostAtStart === 0;
       return isWhole && ofSegments.endOffset > ofSnapshot.endOffset ? ofSegments : ofSnapshot;
     });
-    return { name, id, replicationFactor, configs, retention, partitions };
+    return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, partitions };
   });
   return { topics, groups };
 }
