@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { memoryStore } from '../../src/object-store/index.ts';
@@ -73,4 +73,19 @@ test('cluster restore leaves out the setting that would delete the restored segm
     assert.equal(partitionOf(restored, 'left').settings.remoteDeleteOnDisable, false);
     assert.match(stdout + stderr, /left is restored without remote.log.delete.on.disable/);
     assert.equal(await done(restored, 'consume left --format %v,'), 'a,b,');
+  }));
+
+test('a backup with a damaged description is refused', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create a --partitions 1');
+    await done(source, 'produce a', 'a\n');
+    await done(source, `backup a --to ${folder}`);
+    const path = `${folder}/backup/topics/a/${readdirSync(`${folder}/backup/topics/a`)[0]}/topic.json`;
+    const reader = await startCluster(t, memoryStore());
+    for (const damaged of ['{', readFileSync(path, 'utf8').replace('ranges', 'rangez')]) {
+      writeFileSync(path, damaged);
+      for (const command of ['topic attach a', 'cluster restore'])
+        assert.match((await run(reader, `${command} ${fromBackup(folder)}`)).stderr, /topic.json is damaged/);
+    }
   }));

@@ -1,3 +1,4 @@
+import { crc32c } from '@node-rs/crc32';
 import { ledgerOf } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
@@ -30,7 +31,10 @@ export async function backupProblem(
   id: Pick<LogId, 'topic' | 'topicId'>,
   manifests: readonly RemoteManifest[],
 ): Promise<string | undefined> {
-  const reason = reasonOf(await readNote(store, id), manifests);
+  const note = await readNote<Note>(store, backupNoteKey(id));
+  if (note === undefined)
+    return `${id.topic} is a backup whose ${backupNoteKey(id)} is damaged. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description}".`;
+  const reason = reasonOf(note, manifests);
   return reason && `${id.topic} is a backup ${reason}. Use "chronik restore ${id.topic} --from ${store.description}".`;
 }
 
@@ -57,12 +61,14 @@ function isCompacted(configs: Note['configs']): boolean {
   return configs?.['cleanup.policy']?.includes('compact') === true;
 }
 
-/** Without a readable note, only the manifests decide. */
-async function readNote(store: ObjectStore, id: Pick<LogId, 'topic' | 'topicId'>): Promise<Note> {
+/** Undefined if the note is damaged, and empty if it is missing. */
+async function readNote<Fields>(store: ObjectStore, key: string): Promise<Partial<Fields> | undefined> {
   try {
-    return Object(JSON.parse((await store.get(backupNoteKey(id))).toString()));
+    const { crc32c: crc, ...content } = Object(JSON.parse((await store.get(key)).toString()));
+    return crc === crc32c(JSON.stringify(content)) ? content : undefined;
   } catch (error) {
-    if (error instanceof SyntaxError || (error instanceof ObjectStoreError && error.reason === 'missing')) return {};
+    if (error instanceof SyntaxError) return undefined;
+    if (error instanceof ObjectStoreError && error.reason === 'missing') return {};
     throw error;
   }
 }
