@@ -89,3 +89,25 @@ test('a backup with a damaged description is refused', (t) =>
         assert.match((await run(reader, `${command} ${fromBackup(folder)}`)).stderr, /topic.json is damaged/);
     }
   }));
+
+test('cluster restore does not take a deleted topic for its empty or unfinished successor', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    const names = ['empty', 'unbegun'];
+    for (const topic of names) {
+      await done(source, `topic create ${topic} --partitions 1`);
+      await done(source, `produce ${topic}`, 'deleted\n');
+    }
+    await done(source, `backup empty unbegun --to ${folder}`);
+    for (const topic of names) {
+      await done(source, `topic delete ${topic}`);
+      await done(source, `topic create ${topic} --partitions 1`);
+    }
+    await done(source, `backup empty unbegun --to ${folder}`);
+    rmSync(`${folder}/backup/topics/unbegun/${partitionOf(source, 'unbegun').topicId}/0`, { recursive: true });
+    const restored = await startCluster(t, memoryStore());
+    const { stdout, stderr } = await run(restored, `cluster restore ${fromBackup(folder)}`);
+    assert.equal(partitionOf(restored, 'empty').topicId, partitionOf(source, 'empty').topicId);
+    assert.match(stdout + stderr, /unbegun is a backup whose last run/);
+    assert.equal(restored.servers[0]!.partitions.get('unbegun', 0), undefined);
+  }));

@@ -17,7 +17,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
-import { backupProblem } from '../source/backups.ts';
+import { backupProblem, replacedBackups } from '../source/backups.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
@@ -237,7 +237,13 @@ export class ClusterRestore {
     };
     // A newer manifest may lack the markers and tombstones for records that are appended already.
     const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
-    const stored = await findStoredPartitions(source, isWanted, { lastManifest });
+    const found = await findStoredPartitions(source, isWanted, { lastManifest });
+    const replaced = await replacedBackups(source, found.backups);
+    const stored = {
+      partitions: found.partitions.filter(({ id }) => !replaced.has(id.topicId)),
+      problems: found.problems,
+      backups: found.backups.filter(({ topicId }) => !replaced.has(topicId)),
+    };
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));

@@ -1,5 +1,6 @@
 import { crc32c } from '@node-rs/crc32';
-import { ledgerOf } from '../../copies/index.ts';
+import type { Uuid } from '../../base/index.ts';
+import { generationsByName, ledgerOf } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { parseObjectKey, type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
@@ -8,6 +9,7 @@ const BACKUP_TERM_MIN = 1_000_000_000;
 
 /** The fields of a backup's description of a topic that its manifests do not tell. */
 interface Note {
+  readonly savedMs?: number;
   readonly partitions?: number;
   readonly configs?: Readonly<Record<string, string>>;
   readonly ranges?: readonly { readonly startOffset: number; readonly endOffset: number }[];
@@ -36,6 +38,25 @@ export async function backupProblem(
     return `${id.topic} is a backup whose ${backupNoteKey(id)} is damaged. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description}".`;
   const reason = reasonOf(note, manifests);
   return reason && `${id.topic} is a backup ${reason}. Use "chronik restore ${id.topic} --from ${store.description}".`;
+}
+
+/**
+ * The ids of the backups whose name a later topic has taken. Manifests cannot tell, since that one may have no segments.
+ * Rejects with ObjectStoreError.
+ */
+export async function replacedBackups(
+  store: ObjectStore,
+  backups: readonly Pick<LogId, 'topic' | 'topicId'>[],
+): Promise<ReadonlySet<Uuid>> {
+  const rivals = [...Map.groupBy(backups, ({ topic }) => topic).values()].filter(({ length }) => length > 1).flat();
+  const dated = [];
+  for (const id of rivals) {
+    // One with a damaged note may be the newest, so it is chosen, and then refused.
+    const copiedMs = (await readNote<Note>(store, backupNoteKey(id)))?.savedMs ?? Number.MAX_SAFE_INTEGER;
+    dated.push({ ...id, copiedMs });
+  }
+  const replaced = [...generationsByName(dated).values()].flatMap((generations) => generations.slice(0, -1));
+  return new Set(replaced.map(({ topicId }) => topicId));
 }
 
 /** Whether the marker of a transaction may be in a gap of a backup. Stored segments cannot get it back. */
