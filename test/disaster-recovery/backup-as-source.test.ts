@@ -111,3 +111,33 @@ test('cluster restore does not take a deleted topic for its empty or unfinished 
     assert.match(stdout + stderr, /unbegun is a backup whose last run/);
     assert.equal(restored.servers[0]!.partitions.get('unbegun', 0), undefined);
   }));
+
+test('neither following nor a restore shows a state of a backup that topic attach refuses', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create table --partitions 1 --config cleanup.policy=compact,delete');
+    await done(source, 'topic create plain --partitions 2');
+    const backUp = async (value: string, topics: string[]): Promise<void> => {
+      for (const topic of topics) await done(source, `produce ${topic} --key k --partition 0`, `${value}\n`);
+      await done(source, `backup table plain --to ${folder}`);
+    };
+    await backUp('old', ['table', 'plain']);
+    const store = memoryStore();
+    const reader = await startCluster(t, store);
+    for (const topic of ['table', 'plain']) await done(reader, `topic attach ${topic} ${fromBackup(folder)}`);
+    await done(source, 'topic delete-records table --all --yes');
+    // The second round begins after the first has passed all partitions.
+    for (const end of [2, 3]) {
+      await backUp('new', ['table', 'plain']);
+      await eventually(() => partitionOf(reader, 'plain').status.highWatermark === end, 'the other topic follows');
+    }
+    assert.equal(await done(reader, 'consume table --format %v,'), 'old,');
+    await reader.stop();
+
+    const restored = await startCluster(t, store);
+    const { code, stdout, stderr } = await run(restored, 'cluster restore');
+    assert.equal(code, 1);
+    assert.match(stdout + stderr, /table is attached again, but records are missing: .*"chronik restore table /);
+    assert.equal(await done(restored, 'consume table --format %v,'), '');
+    assert.equal(await done(restored, 'consume plain --format %v,'), 'old,new,new,');
+  }));

@@ -29,11 +29,16 @@ export interface AttachOptions {
   readonly random: Random;
 }
 
+export interface AttachedTopic extends NewTopic {
+  /** Why a topic that is being restored begins without the records of its source. */
+  readonly problem?: string;
+}
+
 /**
  * Completes a new topic that has `remote.source` with the source's current partitions and records. Writes a manifest
  * for each partition to this cluster's store. Rejects with ApiError.
  */
-export async function attachTopic(options: AttachOptions, topic: NewTopic): Promise<NewTopic> {
+export async function attachTopic(options: AttachOptions, topic: NewTopic): Promise<AttachedTopic> {
   try {
     return await attach(options, topic);
   } catch (error) {
@@ -42,7 +47,7 @@ export async function attachTopic(options: AttachOptions, topic: NewTopic): Prom
   }
 }
 
-async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic> {
+async function attach(options: AttachOptions, topic: NewTopic): Promise<AttachedTopic> {
   const { store, sources, metadata, random } = options;
   const text = topic.configs.get('remote.source') ?? '';
   const hash = text.lastIndexOf('#');
@@ -86,11 +91,11 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<NewTopic
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
-  // A refusal would keep the restore of a whole cluster from ending.
-  const problem =
-    isRestored || ofBackup.length === 0 ? undefined : await backupProblem(await sources.open(url), source, ofBackup);
+  const problem = ofBackup.length === 0 ? undefined : await backupProblem(await sources.open(url), source, ofBackup);
   if (problem !== undefined) {
     await store.remove(written).catch(() => {});
+    // A refusal would keep the restore of a whole cluster from ending.
+    if (isRestored) return { ...topic, problem };
     throw refuse(problem);
   }
   const tiered = await findTieredTopic(await sources.open(url), source.topicId);

@@ -6,7 +6,7 @@ import type { Metadata, MetadataChange } from '../../metadata/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { decodeManifest, manifestKey, manifestsPrefix, topicPrefix } from '../../tiering/index.ts';
 import type { OwnedStore } from '../copies/owned-store.ts';
-import { isBackupKey, lacksMarkers } from '../source/backups.ts';
+import { backupProblem, isBackupKey } from '../source/backups.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { parseSourceAddress } from './source-address.ts';
@@ -87,8 +87,8 @@ export class AttachedTopics {
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
     const key = manifestKey(own, { term: leaderEpoch, counter: this.#counter++ });
     const manifest = decodeManifest(found.bytes, found.key);
-    if (isBackupKey(found.key) && lacksMarkers(manifest))
-      throw new Error('it is a backup with a gap in which transactions may have ended: use "chronik restore"');
+    const problem = isBackupKey(found.key) && (await backupProblem(sourceStore, id, [manifest], { isWhole: false }));
+    if (problem) throw new Error(problem);
     const head = headOf(manifest, key, partition.status.logEndOffset);
     if (head.endOffset < partition.status.logEndOffset) return;
     await store.put(key, found.bytes);

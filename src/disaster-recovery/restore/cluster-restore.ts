@@ -14,6 +14,7 @@ import {
 } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
@@ -62,7 +63,7 @@ export interface ClusterRestoreOptions {
   readonly metadata: Metadata;
   readonly controller: Controller;
   /** Completes a topic with `remote.source`. */
-  readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
+  readonly attachTopic: (topic: NewTopic) => Promise<AttachedTopic>;
   readonly calls: NodeCalls;
   readonly groups: Pick<GroupCoordinator, 'findNode'>;
   readonly config: LiveConfig;
@@ -80,6 +81,7 @@ export class ClusterRestore {
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
   /** By topic id and partition. */
   readonly #unverified = new Map<Uuid, readonly (readonly Transaction[])[]>();
+  readonly #topicProblems: string[] = [];
   #done = 0;
   #total = 0;
 
@@ -152,7 +154,7 @@ export class ClusterRestore {
       if (plan.groups.length > 0) await save({});
       yield* this.#each('topics', topics, (topic) => this.#restoreTopic(topic));
     }
-    const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text)];
+    const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text), ...this.#topicProblems];
     const notes = [
       ...unusable,
       ...planNotes,
@@ -395,7 +397,8 @@ export class ClusterRestore {
 
   async #restoreTopic(topic: PlannedTopic): Promise<void> {
     const { source, store } = this.#options;
-    const options = { ...this.#options, store: source, ownStore: store, isSameStore: this.#isSameStore };
+    const onProblem = (text: string): void => void this.#topicProblems.push(text);
+    const options = { ...this.#options, store: source, ownStore: store, isSameStore: this.#isSameStore, onProblem };
     this.#unverified.set(topic.id, await restoreTopic(options, topic));
   }
 

@@ -4,6 +4,7 @@ import type { RemoteHead } from '../../log/index.ts';
 import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { encodeManifest, manifestKey, splitBatches } from '../../tiering/index.ts';
+import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { type FillOptions, fillLog } from './fill-log.ts';
 import { emptyHead, firstHead, keptManifest } from './log-plan.ts';
 import { finishLog, sendBatches } from './refill.ts';
@@ -14,7 +15,9 @@ export interface RestoreTopicOptions extends FillOptions {
   readonly metadata: Metadata;
   readonly controller: Controller;
   /** Completes a topic with `remote.source`. */
-  readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
+  readonly attachTopic: (topic: NewTopic) => Promise<AttachedTopic>;
+  /** Takes a sentence about records that are left out. */
+  readonly onProblem: (text: string) => void;
   readonly ownStore: ObjectStore;
   /** Whether the store of this cluster is the one with the segments. */
   readonly isSameStore: boolean;
@@ -34,8 +37,9 @@ export async function restoreTopic(
     const firstHeads: RemoteHead[] = [];
     for (const partition of partitions) firstHeads.push(await prepareHead(options, partition));
     const wanted = newTopicOf(topic, firstHeads, metadata);
-    const complete = configs.has('remote.source') ? await attachTopic(wanted) : wanted;
+    const { problem, ...complete }: AttachedTopic = configs.has('remote.source') ? await attachTopic(wanted) : wanted;
     await controller.createTopic(complete, { validateOnly: false });
+    if (problem !== undefined) options.onProblem(`${name} is attached again, but records are missing: ${problem}`);
   }
   if (metadata.topicById(id)?.configs.get('remote.source') !== RESTORING) return [];
   const unverified: (readonly Transaction[])[] = [];

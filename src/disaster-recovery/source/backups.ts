@@ -26,17 +26,18 @@ export function backupNoteKey(topic: Pick<LogId, 'topic' | 'topicId'>): string {
 
 /**
  * Says why a topic of `chronik backup` would be wrong if it were read like a tiered one; undefined if it would be right.
- * Rejects with ObjectStoreError.
+ * `isWhole`: the manifests are those of all partitions. Rejects with ObjectStoreError.
  */
 export async function backupProblem(
   store: ObjectStore,
   id: Pick<LogId, 'topic' | 'topicId'>,
   manifests: readonly RemoteManifest[],
+  { isWhole = true } = {},
 ): Promise<string | undefined> {
   const note = await readNote<Note>(store, backupNoteKey(id));
   if (note === undefined)
     return `${id.topic} is a backup whose ${backupNoteKey(id)} is damaged. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description}".`;
-  const reason = reasonOf(note, manifests);
+  const reason = reasonOf(isWhole ? note : { ...note, partitions: 0 }, manifests);
   return reason && `${id.topic} is a backup ${reason}. Use "chronik restore ${id.topic} --from ${store.description}".`;
 }
 
@@ -60,7 +61,7 @@ export async function replacedBackups(
 }
 
 /** Whether the marker of a transaction may be in a gap of a backup. Stored segments cannot get it back. */
-export function lacksMarkers(manifest: RemoteManifest): boolean {
+function lacksMarkers(manifest: RemoteManifest): boolean {
   const { segments, configs } = manifest;
   const { broken, knownFrom } = ledgerOf(manifest);
   const isUnknownGap = ({ nextOffset }: RemoteManifest['segments'][number], at: number): boolean =>
