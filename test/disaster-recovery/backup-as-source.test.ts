@@ -141,3 +141,17 @@ test('neither following nor a restore shows a state of a backup that topic attac
     assert.equal(await done(restored, 'consume table --format %v,'), '');
     assert.equal(await done(restored, 'consume plain --format %v,'), 'old,new,new,');
   }));
+
+test('cluster restore names the groups of a backup, whose offsets it does not restore', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create a --partitions 1');
+    await done(source, 'produce a', 'a\n');
+    await done(source, 'group reset-offsets billing --topic a --to-latest');
+    await done(source, `backup a --groups billing --to ${folder}`);
+    const restored = await startCluster(t, memoryStore());
+    const { code, stdout, stderr } = await run(restored, `cluster restore ${fromBackup(folder)}`);
+    assert.equal(code, 1);
+    assert.match(stdout + stderr, /offsets of billing in the backup of a\. .*"chronik restore a /);
+    assert.equal(await done(restored, 'consume a --format %v,'), 'a,');
+  }));

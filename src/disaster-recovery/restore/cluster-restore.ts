@@ -18,7 +18,7 @@ import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
-import { backupProblem, replacedBackups } from '../source/backups.ts';
+import { backupProblem, replacedBackups, savedGroupProblems } from '../source/backups.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
@@ -276,6 +276,8 @@ export class ClusterRestore {
           .map(({ text }) => text)
           .join(' '),
       );
+    const planned = stored.backups.filter(({ topic, topicId }) => ids.get(topic) === topicId && !leftOut.has(topic));
+    const groupProblems = await savedGroupProblems(source, planned);
     const notes = missingCopyNotes(cluster, lost);
     for (const { name, id } of deleted) {
       notes.push(
@@ -294,7 +296,7 @@ export class ClusterRestore {
         `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
       );
     }
-    return { lost, plan, problems: [...stored.problems, ...refused], notes };
+    return { lost, plan, problems: [...stored.problems, ...refused, ...groupProblems], notes };
   }
 
   #incomplete(): ApiError {

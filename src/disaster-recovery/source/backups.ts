@@ -6,6 +6,7 @@ import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts'
 import { parseObjectKey, type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
 
 const BACKUP_TERM_MIN = 1_000_000_000;
+const GROUPS_PREFIX = 'groups/';
 
 /** The fields of a backup's description of a topic that its manifests do not tell. */
 interface Note {
@@ -13,6 +14,13 @@ interface Note {
   readonly partitions?: number;
   readonly configs?: Readonly<Record<string, string>>;
   readonly ranges?: readonly { readonly startOffset: number; readonly endOffset: number }[];
+}
+
+interface GroupNote {
+  readonly group: string;
+  /** Absent in notes of release 0.2. */
+  readonly topicId: Uuid;
+  readonly offsets: readonly { readonly topic: string }[];
 }
 
 /** The keys of a backup have its time in seconds in place of a term. */
@@ -58,6 +66,26 @@ export async function replacedBackups(
   }
   const replaced = [...generationsByName(dated).values()].flatMap((generations) => generations.slice(0, -1));
   return new Set(replaced.map(({ topicId }) => topicId));
+}
+
+/** Names, for each of these backups, the groups whose offsets were saved with it. Rejects with ObjectStoreError. */
+export async function savedGroupProblems(
+  store: ObjectStore,
+  backups: readonly Pick<LogId, 'topic' | 'topicId'>[],
+): Promise<{ topicId: Uuid; text: string }[]> {
+  if (backups.length === 0) return [];
+  const saved: { of: string; group: string }[] = [];
+  for await (const { key } of store.list(GROUPS_PREFIX)) {
+    const { group = '', topicId, offsets = [] } = (await readNote<GroupNote>(store, key)) ?? {};
+    for (const of of new Set(offsets.map(({ topic }) => topicId ?? topic))) saved.push({ of, group });
+  }
+  const savedOf = Map.groupBy(saved, ({ of }) => of);
+  return backups.flatMap(({ topic, topicId }) => {
+    const groups = new Set([topicId, topic].flatMap((of) => savedOf.get(of) ?? []).map(({ group }) => group));
+    if (groups.size === 0) return [];
+    const text = `Not restored: the offsets of ${[...groups].sort().join(', ')} in the backup of ${topic}. To get them, restore that topic with "chronik restore ${topic} --from ${store.description}" instead.`;
+    return [{ topicId, text }];
+  });
 }
 
 /** Whether the marker of a transaction may be in a gap of a backup. Stored segments cannot get it back. */
