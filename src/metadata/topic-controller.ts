@@ -33,7 +33,7 @@ const RANDOM_PRODUCER_IDS = { first: 2 ** 41, count: 2 ** 45 };
 
 interface GuardedReassignOptions extends ReassignOptions {
   /** Called when no other change of the partition is in progress. False refuses the move. */
-  readonly onlyIf?: () => boolean;
+  readonly onlyIf?: (move: PartitionMove) => boolean;
 }
 
 export interface TopicControllerOptions {
@@ -230,7 +230,7 @@ export class TopicController implements TopicChanges {
   ): Promise<PartitionOutcome> {
     const { topic, partition } = move;
     try {
-      if (onlyIf?.() === false) throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has changed.`);
+      if (onlyIf?.(move) === false) throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has changed.`);
       const { state } = this.#metadata;
       const event = planReassignment(move, state, allowReplicationFactorChange);
       const { id } = state.topic(topic)!;

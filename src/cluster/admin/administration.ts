@@ -16,6 +16,7 @@ import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { planLayout } from '../balance/planner.ts';
 import { inSteps, type Surveyor } from '../balance/survey.ts';
+import { wantedReplicas } from '../balance/wanted-replicas.ts';
 import type { ControllerChannel } from '../controller/controller-channel.ts';
 import { isIn } from '../controller/metadata-voters.ts';
 import type { MembershipWatch } from '../members/membership-watch.ts';
@@ -223,6 +224,17 @@ export class Administration implements ClusterAdmin {
 
   async #move(moves: readonly PlannedMove[]): Promise<void> {
     if (moves.length === 0) return;
+    const { state } = this.#options.metadata;
+    // The plan may be hours old, and must not undo a change of the replication factor.
+    const changed = moves.find(
+      (move) => ![0, move.from.length, move.to.length].includes(wantedReplicas(state, move).length),
+    );
+    if (changed !== undefined) {
+      throw new ApiError(
+        ErrorCode.INVALID_REQUEST,
+        `The replication factor of ${changed.topic}-${changed.partition} has changed during the rebalance. Repeat the command.`,
+      );
+    }
     const asked = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }));
     const outcomes = await this.#options.controller.reassign(asked, { isPlanned: true });
     const failed = outcomes.find(

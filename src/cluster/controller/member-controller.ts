@@ -169,8 +169,9 @@ export class MemberController {
       const events = members
         .filter((each) => each.draining !== draining)
         .map((each) => ({ kind: 'broker-draining', nodeId: each.nodeId, draining }) as const);
-      if (events.length > 0) await metadata.propose(events);
+      // Before the flag is cleared: after a crash, nothing would add a member that has left the group again.
       if (!draining) for (const each of members) await this.#addToMetadata(each.nodeId);
+      if (events.length > 0) await metadata.propose(events);
     });
   }
 

@@ -1,11 +1,12 @@
 import type { Clock, Logger, Timer } from '../../base/index.ts';
 import type { Assignment, Metadata, PlacementNode, TopicController } from '../../metadata/index.ts';
-import { ApiError, countNodes, type PartitionMove, without } from '../../metadata/index.ts';
+import { ApiError, countNodes, type PartitionMove, sameOrder, without } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { isAdvancing } from '../balance/guards.ts';
 import { nodeForReplica } from '../balance/layout.ts';
 import type { Surveyor } from '../balance/survey.ts';
+import { wantedReplicas } from '../balance/wanted-replicas.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { MemberController } from './member-controller.ts';
 import { isIn } from './metadata-voters.ts';
@@ -106,7 +107,11 @@ export class NodeRemoval implements ControllerTask {
     const { metadata, partition, topics, members, logger } = this.#options;
     const moves = this.#movesAwayFrom(nodeId, room);
     if (moves.length > 0) {
-      const outcomes = await topics.reassign(moves, { isPlanned: true });
+      // A move can wait behind a user's reassignment of its partition. The next check then plans again.
+      const planned = new Map(moves.map((move) => [move, wantedReplicas(metadata.state, move)]));
+      const onlyIf = (move: PartitionMove): boolean =>
+        sameOrder(wantedReplicas(metadata.state, move), planned.get(move)!);
+      const outcomes = await topics.reassign(moves, { isPlanned: true, onlyIf });
       for (const { topic, partition: number, errorCode, errorMessage } of outcomes) {
         if (errorCode !== 0)
           logger.warn({ topic, partition: number }, `cannot move ${topic}-${number} away: ${errorMessage}`);

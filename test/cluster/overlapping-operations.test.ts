@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { ClusterComponents } from '../../src/cluster/cluster-node.ts';
+import { type TestNode, TestNodes } from './nodes.ts';
+
+const settings = { 'balancer.enable': 'false' };
+
+async function found(t: TestContext, members: number[]) {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(members, { settings });
+  await nodes.sleep(2_000);
+  const node = nodes.controller();
+  return { nodes, node, other: members.findLast((id) => id !== node.nodeId)! };
+}
+
+function drain({ running }: TestNode, nodeId: number, draining: boolean): Promise<unknown> {
+  return (running as ClusterComponents).channel.call(
+    'controller.drain',
+    { nodeId, draining },
+    { timeoutMs: 5_000, idempotent: true },
+  );
+}
+
+/** Creates a topic whose partitions are all on one node. */
+async function createOn(node: TestNode, nodeId: number, count: number) {
+  const partitions = Array.from({ length: count }, (_, partition) => partition);
+  const assignments = new Map(partitions.map((partition) => [partition, [nodeId]]));
+  const topic = { name: 'orders', numPartitions: -1, replicationFactor: -1, configs: new Map(), assignments };
+  const { id } = await node.controller.createTopic(topic, { validateOnly: false });
+  return {
+    moveTo: (replicas: number[]) =>
+      node.controller.reassign(partitions.map((partition) => ({ topic: 'orders', partition, replicas }))),
+    factors: () =>
+      new Set(partitions.map((partition) => node.metadata.state.assignment(id, partition)!.replicas.length)),
+  };
+}
+
+test('a rebalance does not undo a replication factor that was raised since its plan', async (t) => {
+  const { nodes, node } = await found(t, [1, 2, 3]);
+  const { moveTo, factors } = await createOn(node, 1, 36);
+  await nodes.sleep(2_000);
+  const progress = node.running.admin.rebalance({}, new AbortController().signal)[Symbol.asyncIterator]();
+  await progress.next();
+  await moveTo([1, 2, 3]);
+  await nodes.sleep(5_000);
+  await assert.rejects(async () => {
+    while (!(await progress.next()).done);
+  }, /replication factor of orders-\d+ has changed during the rebalance/);
+  assert.deepEqual(factors(), new Set([3]));
+});
+
+test('the removal of a node does not undo a reassignment that was being written', async (t) => {
+  const { nodes, node, other } = await found(t, [1, 2, 3, 4]);
+  const { moveTo, factors } = await createOn(node, other, 20);
+  await nodes.sleep(2_000);
+  await Promise.all([moveTo([1, 2, 3, 4].filter((id) => id !== other)), drain(node, other, true)]);
+  await nodes.sleep(10_000);
+  assert.deepEqual(factors(), new Set([3]));
+});
+
+test('a removal whose cancellation is interrupted leaves no member outside the group of the metadata', async (t) => {
+  const { nodes, node, other } = await found(t, [1, 2, 3, 4]);
+  await drain(node, other, true);
+  await nodes.until(() => {
+    const { voters, votersOutgoing } = node.running.partition.status.membership;
+    return ![...voters, ...votersOutgoing].includes(other);
+  }, 'the node has left the group');
+  const propose = node.metadata.propose.bind(node.metadata);
+  node.metadata.propose = async (events) => {
+    await propose(events);
+    if (events.some((event) => event.kind === 'broker-draining' && !event.draining)) await node.kill();
+  };
+  await drain(node, other, false).catch(() => {});
+  await nodes.restart(node.nodeId, { members: [1, 2, 3, 4], settings });
+  await nodes.sleep(30_000);
+  const { members, metadataMembers } = nodes.controller().metadata.state;
+  assert.equal(members.get(other)!.draining, false);
+  assert.ok([...metadataMembers.voters, ...metadataMembers.learners].includes(other));
+});
