@@ -35,7 +35,7 @@ export async function followRestore(
   if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
   if (last!.done < last!.total) {
     throw new CommandError(
-      'objects in the store are missing or damaged: the report says what is lost. The rest is restored and ready',
+      'objects in the store are missing or damaged, or need "chronik restore": the report says what is left out. The rest is restored and ready',
     );
   }
 }
