@@ -227,8 +227,8 @@ export interface Partition {
   /** The damaged records of this replica. */
   readonly damage: Pick<LogDamage, 'find' | 'skip'>;
   /**
-   * For an owner that can append its whole state again. Called on the leader after each failed repair, with the end of
-   * the damaged records; appends then go to a later segment.
+   * Lets the owner of the log replace damaged records by appending its whole state. Called on the leader after each
+   * failed repair, with the end of the damaged records; appends then go to a later segment.
    */
   onUnrepaired?: ((endOffset: Offset) => void) | undefined;
 

@@ -189,7 +189,7 @@ export class EntryLog implements WalOwner {
   get writtenOffset(): Offset {
     return this.#missing.firstOffset ?? this.logEndOffset;
   }
-  /** The last entry of which the same holds. */
+  /** Index of the last entry that is on disk, or will be there before anything that is queued from now on. */
   get writtenIndex(): Index {
     return (this.#missing.firstIndex ?? this.lastIndex + 1) - 1;
   }
