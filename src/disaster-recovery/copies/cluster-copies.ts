@@ -47,7 +47,7 @@ export class ClusterCopies {
   #controller: { readonly term: number; readonly copies: ControllerCopies } | undefined;
   #closed: Promise<void> | undefined;
   #isFailing = false;
-  /** Since the last round that has shown a listing to every series. */
+  /** Number of rounds since every series was last compared with a listing. */
   #rounds = 0;
 
   constructor(options: ClusterCopiesOptions) {
@@ -134,7 +134,7 @@ export class ClusterCopies {
     }
   }
 
-  /** One request for all series. A listing that lags only causes a needless write. */
+  /** Lists the snapshots of all series in one request. A listing that lags only causes a needless write. */
   async #listIfDue(): Promise<ListedKeys> {
     this.#rounds++;
     if (this.#closed === undefined && this.#rounds < LIST_EVERY_ROUNDS) return undefined;

@@ -65,7 +65,7 @@ const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 const LATE = 'The last records were not copied yet.';
 /** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
 const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
-/** Without a watermark: leaves room for the skipped offsets and new records below 2^53. */
+/** Maximum log end without a watermark; leaves room for the skipped offsets and new records below 2^53. */
 const END_MAX = 2 ** 52;
 
 /** Description of a topic, from the metadata snapshot or, without one, from its manifests. */

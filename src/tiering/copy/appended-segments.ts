@@ -92,7 +92,7 @@ export function from(contents: RemoteContents, offset: number): RemoteContents {
   const startOffset = Math.max(offset, contents.startOffset);
   if (offset > contents.startOffset && offset >= contents.endOffset)
     return { startOffset, endOffset: startOffset, segments: [] };
-  // Even if the start stays: the head of a restored log can begin later than its manifest.
+  // Segments are dropped even if the start stays: the head of a restored log can begin later than its manifest.
   const segments = contents.segments.filter(({ nextOffset }) => nextOffset > startOffset);
   return { ...contents, startOffset, segments };
 }
