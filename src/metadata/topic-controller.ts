@@ -6,7 +6,7 @@ import type { MetadataEvent } from './events.ts';
 import { checkSettingsSupported, OBJECT_STORE_LEVEL } from './feature-level.ts';
 import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
-import { placedByHand } from './placed-by-hand.ts';
+import { isPlacedByHand, placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
 import { deletedRestore, isDeletedRestore, RESTORING } from './restoring.ts';
 import { METADATA_TOPIC } from './topic-names.ts';
@@ -226,7 +226,7 @@ export class TopicController implements TopicChanges {
 
   async #reassignOne(
     move: PartitionMove,
-    { allowReplicationFactorChange = true, isPlanned = false, onlyIf }: GuardedReassignOptions,
+    { allowReplicationFactorChange = true, isPlanned = false, keepsPlacements, onlyIf }: GuardedReassignOptions,
   ): Promise<PartitionOutcome> {
     const { topic, partition } = move;
     try {
@@ -234,6 +234,8 @@ export class TopicController implements TopicChanges {
       const { state } = this.#metadata;
       const event = planReassignment(move, state, allowReplicationFactorChange);
       const { id } = state.topic(topic)!;
+      if (keepsPlacements === true && isPlacedByHand(state, id, partition))
+        throw new ApiError(ErrorCode.INVALID_REQUEST, 'It was reassigned meanwhile. Repeat the command.');
       const events: MetadataEvent[] = isPlanned ? [] : placedByHand(state, id, partition, 1);
       if (!isPlanned && move.replicas !== null) events.push(...forgetFactor(state, id, partition));
       if (event !== undefined) events.push(event);

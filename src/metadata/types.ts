@@ -184,6 +184,8 @@ export interface ReassignOptions {
   readonly allowReplicationFactorChange?: boolean;
   /** The cluster has chosen the replicas. Those that a user chooses are left alone by the balancer. */
   readonly isPlanned?: boolean;
+  /** Refuses the move of a partition that a user has placed. Release 0.4 ignores it. */
+  readonly keepsPlacements?: boolean;
 }
 
 /** The result for one partition of a request: a Kafka error code, 0 for success. */

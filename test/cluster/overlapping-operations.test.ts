@@ -22,6 +22,11 @@ function drain({ running }: TestNode, nodeId: number, draining: boolean): Promis
   );
 }
 
+async function rebalanceOn({ running }: TestNode, replicationFactor?: number): Promise<void> {
+  const options = replicationFactor === undefined ? {} : { replicationFactor };
+  for await (const _ of running.admin.rebalance(options, new AbortController().signal));
+}
+
 /** Creates a topic whose partitions are all on one node. */
 async function createOn(node: TestNode, nodeId: number, count: number) {
   const partitions = Array.from({ length: count }, (_, partition) => partition);
@@ -77,4 +82,46 @@ test('a removal whose cancellation is interrupted leaves no member outside the g
   const { members, metadataMembers } = nodes.controller().metadata.state;
   assert.equal(members.get(other)!.draining, false);
   assert.ok([...metadataMembers.voters, ...metadataMembers.learners].includes(other));
+});
+
+test('a rebalance does not undo a reassignment that was being written', async (t) => {
+  const { nodes, node } = await found(t, [1, 2, 3]);
+  const { moveTo, factors } = await createOn(node, 1, 24);
+  await nodes.sleep(2_000);
+  const reassign = node.controller.reassign.bind(node.controller);
+  let byHand: Promise<unknown> | undefined;
+  node.controller.reassign = (moves, options) => {
+    if (options?.isPlanned === true) byHand ??= moveTo([1, 2, 3]);
+    return reassign(moves, options);
+  };
+  const rebalance = rebalanceOn(node);
+  await assert.rejects(rebalance, /reassigned meanwhile/);
+  await byHand;
+  await nodes.sleep(5_000);
+  assert.deepEqual(factors(), new Set([3]));
+});
+
+test('a rebalance whose moves are cancelled does not report the new replication factor', async (t) => {
+  const { nodes, node } = await found(t, [1, 2, 3]);
+  await createOn(node, 1, 1);
+  await nodes.sleep(2_000);
+  const reassign = node.controller.reassign.bind(node.controller);
+  node.controller.reassign = async (moves, options) => {
+    const cancellations = moves.map((move) => ({ ...move, replicas: null }));
+    return (await Promise.all([reassign(moves, options), reassign(cancellations)]))[0];
+  };
+  const rebalance = rebalanceOn(node, 3);
+  await assert.rejects(rebalance, /has changed during the rebalance/);
+});
+
+test('no move begins after a removal is cancelled', async (t) => {
+  const { nodes, node, other } = await found(t, [1, 2, 3]);
+  const { moveTo, factors } = await createOn(node, 1, 20);
+  await moveTo([1, 2, 3]);
+  await nodes.sleep(5_000);
+  await drain(node, other, true);
+  await nodes.until(() => node.controller.listReassignments().length > 0, 'the first move');
+  await drain(node, other, false);
+  await nodes.sleep(5_000);
+  assert.ok(factors().has(3));
 });

@@ -210,7 +210,9 @@ export class Administration implements ClusterAdmin {
       yield* inPart;
       moving = moving.filter((move) => this.#isMoving(move));
     }
-    if (shortfall !== undefined && !signal.aborted) throw shortfall;
+    if (signal.aborted) return;
+    this.#checkFactors(moves, ({ to }) => [to.length]);
+    if (shortfall !== undefined) throw shortfall;
   }
 
   /** Returns the partitions that were placed by hand to the balancer. */
@@ -224,19 +226,10 @@ export class Administration implements ClusterAdmin {
 
   async #move(moves: readonly PlannedMove[]): Promise<void> {
     if (moves.length === 0) return;
-    const { state } = this.#options.metadata;
-    // The plan may be hours old, and must not undo a change of the replication factor.
-    const changed = moves.find(
-      (move) => ![0, move.from.length, move.to.length].includes(wantedReplicas(state, move).length),
-    );
-    if (changed !== undefined) {
-      throw new ApiError(
-        ErrorCode.INVALID_REQUEST,
-        `The replication factor of ${changed.topic}-${changed.partition} has changed during the rebalance. Repeat the command.`,
-      );
-    }
+    // The plan may be hours old, and must not undo what users have changed since.
+    this.#checkFactors(moves, ({ from, to }) => [from.length, to.length]);
     const asked = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }));
-    const outcomes = await this.#options.controller.reassign(asked, { isPlanned: true });
+    const outcomes = await this.#options.controller.reassign(asked, { isPlanned: true, keepsPlacements: true });
     const failed = outcomes.find(
       ({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
     );
@@ -246,6 +239,17 @@ export class Administration implements ClusterAdmin {
         `${failed.topic}-${failed.partition} cannot be moved: ${failed.errorMessage}`,
       );
     }
+  }
+
+  /** Throws ApiError if a partition that still exists has none of the `expected` replication factors. */
+  #checkFactors(moves: readonly PlannedMove[], expected: (move: PlannedMove) => readonly number[]): void {
+    const { state } = this.#options.metadata;
+    const changed = moves.find((move) => ![0, ...expected(move)].includes(wantedReplicas(state, move).length));
+    if (changed === undefined) return;
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `The replication factor of ${changed.topic}-${changed.partition} has changed during the rebalance. Repeat the command.`,
+    );
   }
 
   #isMoving({ topic, partition }: TopicPartition): boolean {

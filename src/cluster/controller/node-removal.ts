@@ -107,10 +107,10 @@ export class NodeRemoval implements ControllerTask {
     const { metadata, partition, topics, members, logger } = this.#options;
     const moves = this.#movesAwayFrom(nodeId, room);
     if (moves.length > 0) {
-      // A move can wait behind a user's reassignment of its partition. The next check then plans again.
+      // While a move waits, a user can reassign its partition or cancel the removal. The next check plans again.
       const planned = new Map(moves.map((move) => [move, wantedReplicas(metadata.state, move)]));
       const onlyIf = (move: PartitionMove): boolean =>
-        sameOrder(wantedReplicas(metadata.state, move), planned.get(move)!);
+        this.#draining().includes(nodeId) && sameOrder(wantedReplicas(metadata.state, move), planned.get(move)!);
       const outcomes = await topics.reassign(moves, { isPlanned: true, onlyIf });
       for (const { topic, partition: number, errorCode, errorMessage } of outcomes) {
         if (errorCode !== 0)
