@@ -40,6 +40,8 @@ export class SharePartition {
   #deliveries: Deliveries | undefined;
   /** Undefined until records may be delivered. */
   #delivery: RecordDelivery | undefined;
+  readonly #loading: Promise<void>;
+  #hasAdmitted = false;
   #lockTimer: Timer | undefined;
   #lockTimerMs = 0;
   #sendingLetters: Promise<void> | undefined;
@@ -69,7 +71,7 @@ export class SharePartition {
       onRefused: (outcome) => this.close(outcome),
     });
     this.#endStateWatch = partition.onStateChange(() => this.checkLeadership());
-    void this.#load();
+    this.#loading = this.#load();
   }
 
   /** The records in delivery; undefined until the state is loaded. */
@@ -83,8 +85,11 @@ export class SharePartition {
    */
   admit(consumer: SessionPartition): void {
     if (this.#consumers.has(consumer)) return;
-    this.#consumers.set(consumer, this.#deliveries === undefined);
-    if (this.#deliveries !== undefined) void this.#confirm(consumer, this.#deliveries);
+    // Only the consumer that has begun the load is certainly older than the state that is read.
+    const hasBegunLoad = !this.#hasAdmitted && this.#deliveries === undefined;
+    this.#hasAdmitted = true;
+    this.#consumers.set(consumer, hasBegunLoad);
+    if (!hasBegunLoad) void this.#confirm(consumer);
   }
 
   canDeliverTo(consumer: SessionPartition): boolean {
@@ -203,8 +208,10 @@ export class SharePartition {
     return undefined;
   }
 
-  async #confirm(consumer: SessionPartition, deliveries: Deliveries): Promise<void> {
-    deliveries.storeAgain();
+  async #confirm(consumer: SessionPartition): Promise<void> {
+    if (this.#deliveries === undefined) await this.#loading;
+    if (this.#deliveries === undefined) return;
+    this.#deliveries.storeAgain();
     let outcome = await this.#writer.stored();
     while (isPassing(outcome) && this.end === undefined) outcome = await this.#writer.stored();
     this.#consumers.set(consumer, outcome.errorCode === ErrorCode.NONE);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import type { SessionPartition } from '../../../src/broker/share/sessions.ts';
 import { SharePartition } from '../../../src/broker/share/share-partition.ts';
 import type { Deliveries } from '../../../src/broker/share/state/deliveries.ts';
 import type { Run } from '../../../src/broker/share/state/record-ranges.ts';
@@ -45,4 +46,26 @@ test('a dead letter is sent only when the coordinator knows that its record was 
   states.resume();
   await share.settled();
   assert.deepEqual(sent, [0, 2]);
+});
+
+test('a consumer that joins during the load gets no records from the state before a reset', async () => {
+  const partition = new FakePartition('t', 'id-of-t', 0);
+  partition.replicate(batchOf('a', 'b', 'c'));
+  const states = new MemoryStates();
+  const key = { groupId: 'g', topicId: partition.topicId, partition: 0 };
+  states.initialize(key, 1, 0);
+  const read = states.read.bind(states);
+  const response = Promise.withResolvers<void>();
+  states.read = async (...given) => (await Promise.all([read(...given), response.promise]))[0];
+  const context = { clock: new VirtualClock(), states, settingsOf: () => SETTINGS, retries: { take: () => undefined } };
+  const share = new SharePartition('g', partition, context as unknown as ShareContext, () => {});
+  const [former, joined] = [{}, {}] as [SessionPartition, SessionPartition];
+  share.admit(former);
+  await setImmediate();
+  states.initialize(key, 2, 3);
+  share.admit(joined);
+  response.resolve();
+  await setImmediate();
+  assert.equal(share.canDeliverTo(joined), false);
+  assert.notEqual(share.end, undefined);
 });
