@@ -10,7 +10,7 @@ import {
   TOPICS_PREFIX,
   topicPrefix,
 } from '../../tiering/index.ts';
-import { backupNoteKey } from './backups.ts';
+import { backupNoteKey, isBackupKey } from './backups.ts';
 
 /** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
@@ -126,8 +126,8 @@ async function newestUsable(
 ): Promise<StoredPartition | undefined> {
   const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
   let partial: StoredPartition | undefined;
-  for (const manifestKey of manifests.reverse()) {
-    if (lastKey !== undefined && manifestKey > lastKey) continue;
+  for (const manifestKey of manifests.sort(byAge).reverse()) {
+    if (lastKey !== undefined && byAge(manifestKey, lastKey) > 0) continue;
     try {
       const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
       const startOffset = completeFrom(manifest, segments);
@@ -150,6 +150,15 @@ async function newestUsable(
     report(`the store has ${segments.size} segments and no manifest, so they cannot be used.`);
   }
   return partial;
+}
+
+/**
+ * Oldest first. The keys of a backup sort last, but a cluster that was restored from it in the same store continues it.
+ * Term 0 is the part that a restore has left in the store.
+ */
+function byAge(a: string, b: string): number {
+  const isOfLeader = (key: string): boolean => (parseObjectKey(key)?.term ?? 0) > 0 && !isBackupKey(key);
+  return Number(isOfLeader(a)) - Number(isOfLeader(b)) || Number(a > b) - Number(a < b);
 }
 
 /** The offset from which all segment objects exist and are complete. */
