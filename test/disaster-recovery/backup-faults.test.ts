@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
@@ -8,10 +9,13 @@ import { copiedTopic } from './copied-topic.ts';
 import { partitionOf, uploaded } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
+const from = (folder: string): string => `--from ${pathToFileURL(`${folder}/backup`).href}`;
 const keysOf = (folder: string): string[] =>
   readdirSync(`${folder}/backup`, { recursive: true, encoding: 'utf8' }).filter((key) =>
     statSync(`${folder}/backup/${key}`).isFile(),
   );
+const pathOf = (folder: string, key: RegExp): string =>
+  `${folder}/backup/${keysOf(folder).find((each) => key.test(each))}`;
 
 test('cluster restore prefers the uploads of a cluster to the backup that it was restored from', (t) =>
   withFolder(async (folder) => {
@@ -32,3 +36,31 @@ test('cluster restore prefers the uploads of a cluster to the backup that it was
     await done(second, 'cluster restore');
     assert.equal(await done(second, 'consume a --format %v,'), 'old,new,');
   }));
+
+for (const [partitions, changed] of [
+  [1, 0],
+  [2, 0],
+  [2, 1],
+] as const) {
+  test(`cluster restore refuses a begun topic after a backup has replaced partition ${changed} of ${partitions}`, (t) =>
+    withFolder(async (folder) => {
+      const source = await startCluster(t, memoryStore());
+      await done(source, 'topic create other --partitions 1');
+      await done(source, `topic create a --partitions ${partitions} --config cleanup.policy=compact`);
+      for (let at = 0; at < partitions; at++) await done(source, `produce a --key k --partition ${at}`, 'v\n');
+      await done(source, `backup a other --to ${folder}`);
+      const path = pathOf(folder, new RegExp(`^topics/a/.*/${changed}/segments/`));
+      const good = readFileSync(path);
+      writeFileSync(path, Buffer.alloc(good.length));
+      const cluster = await startCluster(t, memoryStore());
+      const restore = `cluster restore ${from(folder)}`;
+      assert.equal((await run(cluster, restore)).code, 1);
+      writeFileSync(path, good);
+      await done(source, `produce a --key later --partition ${changed}`, 'later\n');
+      await done(source, `backup a other --to ${folder}`);
+      for (let attempt = 0; attempt < 2; attempt++)
+        assert.match((await run(cluster, restore)).stderr, /topic a could not be restored. The store no longer has/);
+      await done(cluster, 'topic delete a');
+      await done(cluster, restore);
+    }));
+}

@@ -52,6 +52,8 @@ const AT_ONCE = 8;
 const NAMED_MAX = 10;
 const UNKNOWN_POLICY =
   'The former default of cleanup.policy is not known. If it was compact, set that before producers continue, or topics without a policy of their own are not compacted, and lose records when they grow beyond retention.bytes.';
+const SOURCE_GONE =
+  'The store no longer has the state that it was begun with, perhaps because a backup has run since. Put its objects back, or start the nodes with empty data folders to restore the present state, or delete the topic to go on without it.';
 
 type Sources = NonNullable<Attempt['sources']>;
 
@@ -114,8 +116,8 @@ export class ClusterRestore {
     const marked = source === store ? [clusters] : [clusters, await listClusters(store)];
     const others = new Set(marked.flatMap((each) => otherSuccessors(each, cluster.clusterId, ownId)));
     const begun = Object.fromEntries(Object.entries(earlier?.sources ?? {}).filter(([id]) => this.#isUnfinished(id)));
-    const { lost, plan, problems, notes: planNotes } = await this.#plan(cluster.clusterId, begun, others.size);
-    const topics = await this.#continuable(plan, begun);
+    const { lost, plan, problems, superseded, ...planned } = await this.#plan(cluster.clusterId, begun, others.size);
+    const topics = await this.#continuable(plan, begun, superseded);
     const remaining = topics.filter(({ id }) => metadata.topicById(id) === undefined || this.#isUnfinished(id));
     const abandoned = await abandonedFindings(source, lost, others, remaining);
     const damage = this.#damageOf(topics, [...abandoned.damage, ...problems], earlier?.damage ?? []);
@@ -157,7 +159,7 @@ export class ClusterRestore {
     const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text), ...this.#topicProblems];
     const notes = [
       ...unusable,
-      ...planNotes,
+      ...planned.notes,
       ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`),
     ];
     const report = clusterReport(lost, plan, losses(), counts, notes);
@@ -198,9 +200,17 @@ export class ClusterRestore {
   }
 
   /** The topics of the plan, fitted to the logs that are begun. Those that do not fit are failures. */
-  async #continuable({ topics }: RestorePlan, begun: Sources): Promise<PlannedTopic[]> {
+  async #continuable({ topics }: RestorePlan, begun: Sources, superseded: readonly LogId[]): Promise<PlannedTopic[]> {
+    const lengths = new Map(topics.map(({ id, partitions }) => [id, partitions.length]));
+    const gone = new Set(superseded.map(({ topicId }) => topicId));
+    for (const [id, { length }] of Object.entries(begun)) if ((lengths.get(id) ?? 0) < length) gone.add(id);
+    for (const id of gone)
+      this.#failures.push({
+        name: `the topic ${this.#options.metadata.topicById(id)?.name ?? id}`,
+        reason: SOURCE_GONE,
+      });
     const fitted: PlannedTopic[] = [];
-    for (const topic of topics) {
+    for (const topic of topics.filter(({ id }) => !gone.has(id))) {
       await continued(this.#options, topic, begun[topic.id] ?? []).then(
         (each) => fitted.push(each),
         (error: unknown) => this.#fail(`the topic ${topic.name}`, error),
@@ -223,7 +233,13 @@ export class ClusterRestore {
     clusterId: Uuid,
     begun: Sources = {},
     otherRestores = 0,
-  ): Promise<{ lost: ClusterSource; plan: RestorePlan; problems: readonly Damage[]; notes: readonly string[] }> {
+  ): Promise<{
+    lost: ClusterSource;
+    plan: RestorePlan;
+    problems: readonly Damage[];
+    notes: readonly string[];
+    superseded: readonly LogId[];
+  }> {
     const { source, config, calls } = this.#options;
     const schemaTopic = config.string('kafkastore.topic');
     const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
@@ -289,14 +305,20 @@ export class ClusterRestore {
       notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
     const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
     if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
-    if (metadata === undefined) notes.push(this.#missingMetadataNote(plan));
+    if (metadata === undefined) notes.push(this.#missingMetadataNote(plan, begun));
     else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
     if (unknown.size > 0) {
       notes.push(
         `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
       );
     }
-    return { lost, plan, problems: [...stored.problems, ...refused, ...groupProblems], notes };
+    return {
+      lost,
+      plan,
+      problems: [...stored.problems, ...refused, ...groupProblems],
+      notes,
+      superseded: found.superseded,
+    };
   }
 
   #incomplete(): ApiError {
@@ -435,9 +457,9 @@ export class ClusterRestore {
     this.#failures.push({ name, reason: reason ?? `Unexpected error, see the controller's log: ${String(error)}.` });
   }
 
-  #missingMetadataNote({ topics }: RestorePlan): string {
+  #missingMetadataNote({ topics }: RestorePlan, begun: Sources): string {
     const { source } = this.#options;
-    if (topics.length === 0) {
+    if (topics.length === 0 && Object.keys(begun).length === 0) {
       throw new ApiError(ErrorCode.INVALID_REQUEST, `${source.description} has neither a cluster nor topics.`);
     }
     return 'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.';

@@ -42,6 +42,13 @@ export interface StoredTopics {
   readonly problems: readonly Damage[];
 }
 
+interface Found extends StoredTopics {
+  /** The topics that have the description of a backup. */
+  readonly backups: readonly Pick<LogId, 'topic' | 'topicId'>[];
+  /** The partitions that have only manifests after their `lastManifest`. */
+  readonly superseded: readonly LogId[];
+}
+
 interface Selection {
   readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
   readonly lastManifest?: (id: LogId) => string | undefined;
@@ -55,7 +62,8 @@ export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
   { topic, lastManifest }: Selection = {},
-): Promise<StoredTopics & { readonly backups: readonly Pick<LogId, 'topic' | 'topicId'>[] }> {
+): Promise<Found> {
+  const superseded: LogId[] = [];
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
   const reads = new Limiter(READS_AT_ONCE);
   const problems: Damage[] = [];
@@ -63,7 +71,10 @@ export async function findStoredPartitions(
   const read = async (listing: Listing): Promise<void> => {
     // Waits before more is listed, so that only a few listings are in memory.
     await reads.enter();
-    found.push(newestUsable(store, listing, lastManifest?.(listing.id), problems).finally(() => reads.leave()));
+    const { id, manifests } = listing;
+    const lastKey = lastManifest?.(id);
+    if (lastKey && manifests.length > 0 && manifests.every((key) => byAge(key, lastKey) > 0)) superseded.push(id);
+    found.push(newestUsable(store, listing, lastKey, problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
   for await (const listing of listPartitions(
@@ -74,7 +85,7 @@ export async function findStoredPartitions(
     if (isWanted(listing.id)) await read(listing);
   }
   const partitions = (await Promise.all(found)).filter((each) => each !== undefined);
-  return { partitions, problems, backups: backups.filter(isWanted) };
+  return { partitions, problems, backups: backups.filter(isWanted), superseded };
 }
 
 /** The store lists keys in order, so the objects of a partition follow each other. Adds to `backups`. */
