@@ -64,3 +64,15 @@ for (const [partitions, changed] of [
       await done(cluster, restore);
     }));
 }
+
+test('cluster restore names damaged group offsets of a backup', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create a --partitions 1');
+    await done(source, 'group reset-offsets billing --topic a --to-latest');
+    await done(source, `backup a --groups billing --to ${folder}`);
+    writeFileSync(pathOf(folder, /^groups/), '{');
+    const { code, stdout, stderr } = await run(await startCluster(t, memoryStore()), `cluster restore ${from(folder)}`);
+    assert.equal(code, 1);
+    assert.match(stdout + stderr, /group offsets in groups\/.*damaged/);
+  }));

@@ -75,17 +75,25 @@ export async function savedGroupProblems(
 ): Promise<{ topicId: Uuid; text: string }[]> {
   if (backups.length === 0) return [];
   const saved: { of: string; group: string }[] = [];
+  const damaged: string[] = [];
   for await (const { key } of store.list(GROUPS_PREFIX)) {
-    const { group = '', topicId, offsets = [] } = (await readNote<GroupNote>(store, key)) ?? {};
+    const note = await readNote<GroupNote>(store, key);
+    if (note === undefined && key.endsWith('.json')) damaged.push(key);
+    const { group = '', topicId, offsets = [] } = note ?? {};
     for (const of of new Set(offsets.map(({ topic }) => topicId ?? topic))) saved.push({ of, group });
   }
   const savedOf = Map.groupBy(saved, ({ of }) => of);
-  return backups.flatMap(({ topic, topicId }) => {
+  const unrestored = backups.flatMap(({ topic, topicId }) => {
     const groups = new Set([topicId, topic].flatMap((of) => savedOf.get(of) ?? []).map(({ group }) => group));
     if (groups.size === 0) return [];
     const text = `Not restored: the offsets of ${[...groups].sort().join(', ')} in the backup of ${topic}. To get them, restore that topic with "chronik restore ${topic} --from ${store.description}" instead.`;
     return [{ topicId, text }];
   });
+  if (damaged.length === 0) return unrestored;
+  const more = damaged.length > 1 ? ` and ${damaged.length - 1} more` : '';
+  const text = `Not restored: the group offsets in ${damaged[0]}${more}, which are damaged. Set the offsets of these groups before their consumers start.`;
+  // A damaged note may belong to any of the topics.
+  return [...unrestored, ...backups.map(({ topicId }) => ({ topicId, text }))];
 }
 
 /** Whether the marker of a transaction may be in a gap of a backup. Stored segments cannot get it back. */
