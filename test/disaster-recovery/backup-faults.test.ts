@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 import { copiedTopic } from './copied-topic.ts';
 import { partitionOf, uploaded } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
@@ -75,4 +76,26 @@ test('cluster restore names damaged group offsets of a backup', (t) =>
     const { code, stdout, stderr } = await run(await startCluster(t, memoryStore()), `cluster restore ${from(folder)}`);
     assert.equal(code, 1);
     assert.match(stdout + stderr, /group offsets in groups\/.*damaged/);
+  }));
+
+test('cluster restore refuses a backup that lacks markers, also without its description', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create a --partitions 1');
+    const port = Number(source.bootstrapServers.split(':')[1]);
+    const [p, q] = [await TransactionalClient.start(port, 'p', 2), await TransactionalClient.start(port, 'q', 2)];
+    t.after(() => [p, q].map((each) => each.close()));
+    for (const each of [p, q]) await eventually(async () => (await each.produce('a', 0, 'v')) === 0, 'a record');
+    const reach = (end: number) => eventually(() => partitionOf(source, 'a').status.highWatermark >= end, 'a marker');
+    await p.end(false);
+    await reach(3);
+    await done(source, `backup a --to ${folder}`);
+    await q.end(true);
+    await reach(4);
+    await done(source, 'topic delete-records a --all --yes');
+    await done(source, 'produce a', 'new\n');
+    await done(source, `backup a --to ${folder}`);
+    rmSync(pathOf(folder, /topic\.json$/));
+    const { stderr } = await run(await startCluster(t, memoryStore()), `cluster restore ${from(folder)}`);
+    assert.match(stderr, /a is a backup with a gap/);
   }));

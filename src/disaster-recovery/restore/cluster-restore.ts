@@ -18,10 +18,10 @@ import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
-import { backupProblem, replacedBackups, savedGroupProblems } from '../source/backups.ts';
+import { backupProblem, isBackupKey, replacedBackups, savedGroupProblems } from '../source/backups.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
-import { type Damage, findStoredPartitions } from '../source/stored-partitions.ts';
+import { type Damage, type Found, findStoredPartitions } from '../source/stored-partitions.ts';
 import { abandonedFindings } from './abandoned.ts';
 import { chooseCluster } from './choose-cluster.ts';
 import { clusterReport, lossesOf } from './cluster-report.ts';
@@ -255,13 +255,7 @@ export class ClusterRestore {
     };
     // A newer manifest may lack the markers and tombstones for records that are appended already.
     const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
-    const found = await findStoredPartitions(source, isWanted, { lastManifest });
-    const replaced = await replacedBackups(source, found.backups);
-    const stored = {
-      partitions: found.partitions.filter(({ id }) => !replaced.has(id.topicId)),
-      problems: found.problems,
-      backups: found.backups.filter(({ topicId }) => !replaced.has(topicId)),
-    };
+    const stored = await withCurrentBackups(source, await findStoredPartitions(source, isWanted, { lastManifest }));
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
@@ -317,7 +311,7 @@ export class ClusterRestore {
       plan,
       problems: [...stored.problems, ...refused, ...groupProblems],
       notes,
-      superseded: found.superseded,
+      superseded: stored.superseded,
     };
   }
 
@@ -468,4 +462,14 @@ export class ClusterRestore {
   #step(message: string): RestoreStep {
     return { message, done: this.#done, total: Math.max(this.#total, this.#done + 1), report: undefined };
   }
+}
+
+/** Drops the backups that later topics have replaced, and adds those that have lost their description. */
+async function withCurrentBackups(source: ObjectStore, found: Found): Promise<Found> {
+  // Only a description has the time by which one backup replaces another.
+  const replaced = await replacedBackups(source, found.backups);
+  const partitions = found.partitions.filter(({ id }) => !replaced.has(id.topicId));
+  const ofKeys = partitions.filter(({ manifestKey }) => isBackupKey(manifestKey)).map(({ id }) => id);
+  const backups = new Map([...ofKeys, ...found.backups].map((each) => [each.topicId, each]));
+  return { ...found, partitions, backups: [...backups.values()].filter(({ topicId }) => !replaced.has(topicId)) };
 }

@@ -42,7 +42,7 @@ export interface StoredTopics {
   readonly problems: readonly Damage[];
 }
 
-interface Found extends StoredTopics {
+export interface Found extends StoredTopics {
   /** The topics that have the description of a backup. */
   readonly backups: readonly Pick<LogId, 'topic' | 'topicId'>[];
   /** The partitions that have only manifests after their `lastManifest`. */
