@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { memoryStore } from '../../src/object-store/index.ts';
+import { memoryStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
@@ -135,6 +135,12 @@ test('neither following nor a restore shows a state of a backup that topic attac
     await reader.stop();
 
     const restored = await startCluster(t, store);
+    // The problem must outlast an attempt that fails at its end.
+    const put = store.put.bind(store);
+    store.put = (key, body, signal) =>
+      String(body) === 'done\n' ? Promise.reject(new ObjectStoreError('busy', 'no answer')) : put(key, body, signal);
+    assert.match((await run(restored, 'cluster restore')).stderr, /no answer/);
+    store.put = put;
     const { code, stdout, stderr } = await run(restored, 'cluster restore');
     assert.equal(code, 1);
     assert.match(stdout + stderr, /table is attached again, but records are missing: .*"chronik restore table /);

@@ -83,7 +83,7 @@ export class ClusterRestore {
   readonly #failures: { readonly name: string; readonly reason: string }[] = [];
   /** By topic id and partition. */
   readonly #unverified = new Map<Uuid, readonly (readonly Transaction[])[]>();
-  readonly #topicProblems: string[] = [];
+  readonly #topicProblems: Damage[] = [];
   #done = 0;
   #total = 0;
 
@@ -154,9 +154,9 @@ export class ClusterRestore {
       // Restore groups before topics, so that no consumer finds a topic without its offsets.
       yield* this.#restoreGroups(plan, restoredGroups, present);
       if (plan.groups.length > 0) await save({});
-      yield* this.#each('topics', topics, (topic) => this.#restoreTopic(topic));
+      yield* this.#restoreTopics(topics, damage, () => save({ damage }));
     }
-    const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text), ...this.#topicProblems];
+    const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text)];
     const notes = [
       ...unusable,
       ...planned.notes,
@@ -413,9 +413,27 @@ export class ClusterRestore {
     });
   }
 
+  /** Adds their problems to `damage` and saves it, since another attempt skips the topics that exist. */
+  async *#restoreTopics(
+    topics: readonly PlannedTopic[],
+    damage: Damage[],
+    save: () => Promise<void>,
+  ): AsyncIterable<RestoreStep> {
+    const saveProblems = async (): Promise<void> => {
+      if (this.#topicProblems.length === 0) return;
+      damage.push(...this.#topicProblems.splice(0));
+      await save();
+    };
+    for await (const step of this.#each('topics', topics, (topic) => this.#restoreTopic(topic))) {
+      await saveProblems();
+      yield step;
+    }
+    await saveProblems();
+  }
+
   async #restoreTopic(topic: PlannedTopic): Promise<void> {
     const { source, store } = this.#options;
-    const onProblem = (text: string): void => void this.#topicProblems.push(text);
+    const onProblem = (text: string): void => void this.#topicProblems.push({ topicId: topic.id, text });
     const options = { ...this.#options, store: source, ownStore: store, isSameStore: this.#isSameStore, onProblem };
     this.#unverified.set(topic.id, await restoreTopic(options, topic));
   }
