@@ -12,6 +12,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/cluster/replica-ids.test.ts',
   'test/cluster/snapshots.test.ts',
   'test/disaster-recovery/backup-as-source.test.ts',
+  'test/disaster-recovery/backup-faults.test.ts',
   'test/disaster-recovery/restore.test.ts',
   'test/disaster-recovery/retention.test.ts',
   'test/links/sync.test.ts',
