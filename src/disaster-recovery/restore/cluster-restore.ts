@@ -413,7 +413,7 @@ export class ClusterRestore {
     });
   }
 
-  /** Adds their problems to `damage` and saves it, since another attempt skips the topics that exist. */
+  /** Adds the topics' problems to `damage` and saves it, since another attempt skips the topics that exist. */
   async *#restoreTopics(
     topics: readonly PlannedTopic[],
     damage: Damage[],
