@@ -5,7 +5,10 @@ import type { ObjectStore } from '../../src/object-store/index.ts';
 
 /** A topic as the newest snapshot of the metadata has it, in the store of one cluster. */
 export async function copiedTopic(store: ObjectStore, name: string): Promise<TopicImage | undefined> {
-  const [cluster] = (await listClusters(store)).values();
-  const copy = cluster && (await readMetadataCopy(store, cluster, []));
-  return copy?.value.state.topics().find((topic) => topic.name === name);
+  // A restore from a backup also leaves a mark for a cluster without snapshots.
+  for (const cluster of (await listClusters(store)).values()) {
+    const copy = await readMetadataCopy(store, cluster, []);
+    if (copy !== undefined) return copy.value.state.topics().find((topic) => topic.name === name);
+  }
+  return undefined;
 }

@@ -11,6 +11,7 @@ import {
   memoryDisk,
   type PartitionLog,
 } from '../../src/log/index.ts';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { type Entry, EntryKind } from '../../src/raft/index.ts';
 import { batch, dataEntry, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -261,7 +262,8 @@ test('after a restart, the high watermark is not below the log start', async () 
   log.append([data(1, 0), data(2, 1), noOp(3, 1), data(4, 2), data(5, 3)], { term: 1, vote: 0, commit: 0 });
   await settle();
   log.commitTo(5);
-  await log.deleteRecordsBefore(3);
+  // Release 0.4 stores no commit index with the start.
+  await (log as UnifiedLog).owner.raiseStart(3, true, 0);
   disk.crash();
   manager = await openOn(disk.mount(), SMALL);
   log = await openLog(manager);
