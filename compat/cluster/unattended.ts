@@ -32,6 +32,10 @@ async function statusOf({ nodes }: Cluster): Promise<Status> {
   return JSON.parse(await chronikCluster(nodes, ['status', '--output', 'json'])) as Status;
 }
 
+function leadersOf({ members }: Status): readonly number[] {
+  return members.filter(({ state }) => state === 'up').map(({ partitionsLed }) => partitionsLed);
+}
+
 function partitionsOn(node: ClusterNode): readonly string[] {
   return readdirSync(join(folderOf(node), 'data')).filter((name) => new RegExp(`^${TOPIC}-\\d+$`).test(name));
 }
@@ -93,13 +97,15 @@ async function survive(stage: Stage, cluster: Cluster): Promise<void> {
 
   await stage.settle(cluster, load);
   await stage.verify(cluster, stored.options);
-  const { healthy, members } = await statusOf(cluster);
-  expect(healthy, 'the cluster is not healthy');
+  // Preferred leaders take over by a periodic check, which can come after the balancer is idle.
+  await step('the leaders are even', async () => unevenness(leadersOf(await statusOf(cluster))) <= 0.1);
+  const status = await statusOf(cluster);
+  expect(status.healthy, 'the cluster is not healthy');
   const chronik = join(repositoryRoot, 'bin', 'chronik');
   const { output } = await runProgram(chronik, ['audit', '--kind', 'move', 'repair', '-b', cluster.bootstrap]);
   contains(output, [/Node:balancer.*repair.*stored-\d+: /]);
   const bytes = cluster.nodes.map((node) => sum(partitionsOn(node).flatMap((name) => segmentsOf(node, name))));
-  const leaders = members.filter(({ state }) => state === 'up').map(({ partitionsLed }) => partitionsLed);
+  const leaders = leadersOf(status);
   stage.tell(`${bytes.map((each) => (each / 1e6).toFixed(1))} MB, ${leaders} leaders`);
   expect(unevenness(bytes) <= 0.1 && unevenness(leaders) <= 0.1, 'the cluster is not within 10 % of balance');
 }
