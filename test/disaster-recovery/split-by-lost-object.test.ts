@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { runInProcess } from '../support/run-command.ts';
-import { keysOf, partitionOf, savedEnd, startProducer, TIERED, upload } from './disasters.ts';
+import { keysOf, partitionOf, savedEnd, startProducer, TIERED, upload, uploaded } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
 test('a restore names the transaction whose first records were in a lost object', async (t) => {
@@ -15,6 +15,8 @@ test('a restore names the transaction whose first records were in a lost object'
   await orders.closeSegment();
   await producer.write(0, 'credit');
   await producer.commit();
+  // Segments that are due together become one object.
+  await uploaded(orders, 1);
   await upload(orders, 3);
   await savedEnd(store, 'orders', 0, 3);
   await store.remove(await keysOf(store, /\/segments\/0{20}-/));
