@@ -106,7 +106,9 @@ export class DeadLetterCounts {
         if (letter?.source === 'share-group' && letter.name === group) count++;
       }
       budget.bytes -= fetched.bytes.length;
-      isComplete = fetched.nextOffset === next || fetched.nextOffset >= fetched.lastStableOffset;
+      isComplete = fetched.nextOffset >= fetched.lastStableOffset;
+      // The object store has not delivered the records yet.
+      if (fetched.nextOffset === next) break;
       next = fetched.nextOffset;
       this.#known.set(key, { from, next, count });
     }

@@ -72,7 +72,8 @@ export class PartitionLoader<Core, Rec> {
       try {
         for (const buffer of read.buffers) records += await this.#applyBatches(core, buffer);
         sizeBytes += read.sizeBytes;
-        if (read.nextOffset === offset) break;
+        // A read from a slow object store returns nothing at first, and later what has arrived meanwhile.
+        if (read.nextOffset === offset && offset >= partition.status.localStartOffset) break;
         offset = read.nextOffset;
       } finally {
         read.release();

@@ -46,6 +46,16 @@ describe('A coordinator runtime', () => {
     assert.equal(await get(node), 'two');
   });
 
+  it('reads again if a slow object store has returned nothing', async (t) => {
+    const node = await RegistryNode.start();
+    await set(node, 'one');
+    home(node).localStartOffset = 1;
+    const nothing = async (nextOffset: number) => ({ buffers: [], sizeBytes: 0, nextOffset, release() {} });
+    t.mock.method(home(node), 'read', nothing, { times: 2 });
+    node.restart();
+    assert.equal(await get(node), 'one');
+  });
+
   it('skips records that cannot be decoded and control batches that end no transaction', async () => {
     const node = await RegistryNode.start();
     await set(node, 'good');

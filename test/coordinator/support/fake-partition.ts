@@ -31,6 +31,8 @@ export class FakePartition {
     this.partition = partition;
   }
 
+  localStartOffset = 0;
+
   get status() {
     const endOffset = this.#endOffset;
     const { isLeader, leaderEpoch } = this;
@@ -38,6 +40,7 @@ export class FakePartition {
       isLeader,
       leaderEpoch,
       logStartOffset: 0,
+      localStartOffset: this.localStartOffset,
       logEndOffset: endOffset,
       highWatermark: endOffset - this.#uncommitted,
     };
