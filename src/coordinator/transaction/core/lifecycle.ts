@@ -17,9 +17,11 @@ export function* resumeTransactions(core: TransactionCore): Generator<void> {
 
 /** Aborts the transactions that are open for longer than their producer allowed. */
 export function* abortTimedOut(core: TransactionCore): Generator<void> {
-  for (const [transactionalId, sinceMs] of [...core.unfinished]) {
+  for (const transactionalId of [...core.unfinished.keys()]) {
     const transaction = core.transactions.get(transactionalId);
-    const openMs = core.environment.monotonicMs() - sinceMs;
+    const nowMs = core.environment.monotonicMs();
+    // Another transaction may have begun during a pause.
+    const openMs = nowMs - (core.unfinished.get(transactionalId) ?? nowMs);
     if (transaction?.state === TransactionState.Ongoing && openMs > transaction.timeoutMs) {
       const { producerId, producerEpoch, timeoutMs } = transaction;
       // If no producer id is available, the next run tries again.
