@@ -69,6 +69,12 @@ export function planPartitions(
   const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_PARTITIONS, message);
   if (topic.internal)
     throw refuse(`The partitions of ${topic.name} cannot be changed: records are found by their number.`);
+  // A new partition would have lower leader epochs than the records of its source, so clients would ignore its leader.
+  if (topic.configs.has('remote.source')) {
+    throw refuse(
+      `${topic.name} has the partitions of its source. If that has more now, delete ${topic.name} and attach or restore it again.`,
+    );
+  }
   if (count === present) throw refuse(`Topic already has ${present} partition(s).`);
   if (count < present) {
     throw refuse(`The topic ${topic.name} currently has ${present} partition(s); ${count} would not be an increase.`);
