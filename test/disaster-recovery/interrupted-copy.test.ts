@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
-import { done, startCluster } from './lab.ts';
+import { keysOf, partitionOf, savedEnd, TIERED, upload } from './disasters.ts';
+import { done, run, startCluster } from './lab.ts';
 
 test('the objects of an interrupted topic restore are deleted, also if the controller did not run it', async (t) => {
   const store = memoryStore();
@@ -22,4 +23,28 @@ test('the objects of an interrupted topic restore are deleted, also if the contr
   const { state } = controller.parts.node.metadata;
   assert.equal(state.topic('copy'), undefined);
   for await (const { key } of store.list('topics/copy/')) assert.fail(`${key} is left`);
+});
+
+test('a cluster restore reports a topic that a topic restore had not finished', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create orders --partitions 1 ${TIERED}`);
+  await done(lost, 'produce orders', 'one\n');
+  await upload(partitionOf(lost, 'orders'), 1);
+  const { signal } = new AbortController();
+  const steps = lost.servers[0]!.recovery!.restoreTopic({ topic: 'orders', as: 'copy', to: 'end' }, signal);
+  const atDisaster = memoryStore();
+  for await (const { message } of steps) {
+    if (!message.startsWith('completing')) continue;
+    await savedEnd(store, 'copy', 0, 1);
+    for (const key of await keysOf(store, /./))
+      await store.get(key).then(
+        (body) => atDisaster.put(key, body),
+        () => {},
+      );
+  }
+  await lost.stop();
+  const { code, stderr } = await run(await startCluster(t, atDisaster), 'cluster restore');
+  assert.match(stderr, /^copy was still being restored/m);
+  assert.equal(code, 1);
 });

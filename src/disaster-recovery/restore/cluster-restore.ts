@@ -29,7 +29,7 @@ import { continued, sourceOf } from './continuation.ts';
 import { interrupted } from './fill-log.ts';
 import { clockDifference, watchLiveness } from './liveness.ts';
 import { restoreGroup } from './restore-offsets.ts';
-import { type PlannedTopic, planRestore, type RestorePlan, withoutTopics } from './restore-plan.ts';
+import { type PlannedTopic, planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
 import { restoreSettings } from './restore-settings.ts';
 import { restoreTopic } from './restore-topic.ts';
 import {
@@ -309,7 +309,7 @@ export class ClusterRestore {
     return {
       lost,
       plan,
-      problems: [...stored.problems, ...refused, ...groupProblems],
+      problems: [...stored.problems, ...refused, ...groupProblems, ...unfinishedTopics(plan, lost)],
       notes,
       superseded: stored.superseded,
     };

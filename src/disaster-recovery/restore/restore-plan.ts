@@ -19,7 +19,7 @@ import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import { parseObjectKey } from '../../tiering/index.ts';
 import { isBackupKey } from '../source/backups.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
-import { type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
+import { type Damage, type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
 
 /** The last known leader epoch and offset range of a partition. */
@@ -151,6 +151,16 @@ export function withoutTopics({ topics, groups }: RestorePlan, names: ReadonlySe
     topics: topics.filter(({ name }) => !names.has(name)),
     groups: remaining.filter(({ offsets }) => offsets.length > 0),
   };
+}
+
+/** The topics of the plan that a restore was still filling in the lost cluster. Their objects look complete. */
+export function unfinishedTopics({ topics }: RestorePlan, { metadata }: ClusterSource): Damage[] {
+  return topics
+    .filter(({ id }) => metadata?.topicById(id)?.configs.get('remote.source') === RESTORING)
+    .map(({ id, name }) => ({
+      topicId: id,
+      text: `${name} was still being restored when the metadata were copied, so it may lack records. Delete it and restore it from its source.`,
+    }));
 }
 
 /** The term of the leader that wrote the manifest, which may be far above the epochs of its records. */
