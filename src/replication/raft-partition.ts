@@ -15,7 +15,7 @@ import type {
 } from '../log/index.ts';
 import { encodeLinkNote, type LinkNote, LogError } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import type { MembershipConfig, NodeId, Term } from '../raft/index.ts';
+import { EntryKind, type MembershipConfig, type NodeId, type Term } from '../raft/index.ts';
 import { Appends } from './append/appends.ts';
 import type { WaitEnd } from './append/producer-waits.ts';
 import type { EntryListener, GroupContext, StateListener } from './group/group-types.ts';
@@ -25,10 +25,10 @@ import { LeadershipTransfers } from './members/leadership-transfers.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { type IsrListener, ReplicaSet } from './members/replica-set.ts';
 import { GroupMetrics } from './metrics.ts';
+import { OwnEntries } from './own-entries.ts';
 import { PartitionListeners } from './partition-listeners.ts';
 import { currentStatus } from './partition-status.ts';
 import { PeriodicTasks } from './periodic-tasks.ts';
-import { RemoteHeads } from './remote-heads.ts';
 import type { ReplicationSettings } from './settings.ts';
 import type { SnapshotSource } from './snapshots/snapshot-types.ts';
 import type {
@@ -84,7 +84,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   readonly #appends: Appends;
   readonly #transfers: LeadershipTransfers;
   readonly #listeners: PartitionListeners;
-  readonly #remoteHeads: RemoteHeads;
+  readonly #ownEntries: OwnEntries;
   #settings: PartitionSettings;
   #status: PartitionStatus | undefined;
   /** The last write failed, and the error was logged. */
@@ -135,11 +135,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
       logger: context.logger,
       active: activeTasks,
     });
-    const remoteHeads = new RemoteHeads(group);
-    this.#remoteHeads = remoteHeads;
+    const ownEntries = new OwnEntries(group);
+    this.#ownEntries = ownEntries;
     group.events.setListeners(
-      [appends, this, remoteHeads],
-      [replicas, appends, transfers, this.elections, this.tasks, remoteHeads, this],
+      [appends, this, ownEntries],
+      [replicas, appends, transfers, this.elections, this.tasks, ownEntries, this],
     );
     replicas.setListeners([appends, this]);
   }
@@ -267,7 +267,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
 
   /** On the leader: deletes the records before `offset` with an entry. Resolves as `proposeRemoteHead` does. */
   proposeStart(offset: Offset): Promise<boolean> {
-    return this.#remoteHeads.proposeStart(offset);
+    return this.#ownEntries.proposeStart(offset);
   }
 
   get lacksRoomForCopy(): boolean {
@@ -307,7 +307,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
    * false if it was not, or if that is unknown because leadership was lost: `remoteHead` shows it later.
    */
   proposeRemoteHead(head: RemoteHead): Promise<boolean> {
-    return this.#remoteHeads.propose(head);
+    return this.#ownEntries.proposeHead(head);
   }
 
   // --- for the copier of a link ---
@@ -316,7 +316,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   proposeLinkNote(note: LinkNote): boolean {
     if (this.log.linkNote?.fence !== undefined || this.log.failure !== undefined) return false;
     this.tasks.markActive();
-    if (this.group.proposeHead(encodeLinkNote(note)) === undefined) return false;
+    if (this.group.proposeOwn(EntryKind.Remote, encodeLinkNote(note)) === undefined) return false;
     this.group.writeAppended();
     return true;
   }
@@ -341,8 +341,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.group.confirmLeadership();
   }
 
-  storeMembership(): Promise<void> {
-    return this.log.resume();
+  async storeMembership(): Promise<boolean> {
+    await this.log.resume();
+    // Followers write the commit index only along with an entry.
+    return await this.#ownEntries.proposeNoOp();
   }
 
   followerState(): readonly FollowerState[] {
@@ -378,7 +380,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.#appends.close(DELETED);
     this.#transfers.close();
     this.tasks.close();
-    this.#remoteHeads.close();
+    this.#ownEntries.close();
     this.#snapshots?.forget(this.group);
     this.group.close();
     this.#listeners.stateChanged();

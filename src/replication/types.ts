@@ -243,8 +243,11 @@ export interface Partition {
    * cut off notices that within about an election timeout. Never rejects.
    */
   confirmLeadership(): Promise<boolean>;
-  /** Resolves when a restart would find the present membership, also as committed. Rejects with LogError. */
-  storeMembership(): Promise<void>;
+  /**
+   * Resolves with true when this leader and a majority of the voters have stored that the present membership is
+   * committed. Rejects with LogError.
+   */
+  storeMembership(): Promise<boolean>;
   /**
    * The state of each member as the leader knows it, itself included, in the order of `replicas` and then learners.
    * Empty on other nodes.

@@ -37,7 +37,7 @@ export class LeaderReporter {
   readonly #pending = new Set<Partition>();
   /** Partitions that this node does not lead any more, and since when; oldest first. Another node may lead them. */
   readonly #formerlyLed = new Map<Partition, number>();
-  /** The newest membership that is known to be on this node's disk. */
+  /** The newest membership that is known to be stored; see Partition.storeMembership. */
   readonly #stored = new WeakMap<Partition, Partition['status']['membership']>();
   #timer: Timer | undefined;
   #leaderlessTimer: Timer | undefined;
@@ -102,23 +102,23 @@ export class LeaderReporter {
 
   /**
    * Whether the controller may act on the membership. Removed replicas are deleted then, so the remaining ones must not
-   * fall back to a membership that needs them when they lose power. Reports again once that is so.
+   * fall back to a membership that needs them when they lose power or this leader. Reports again once that is so.
    */
   #isStored(partition: Partition): boolean {
     const { metadata, clock } = this.#options;
     const { membership } = partition.status;
     const { target, lost = [] } = metadata.state.assignment(partition.topicId, partition.partition) ?? {};
     if ((target === undefined && lost.length === 0) || this.#stored.get(partition) === membership) return true;
+    if (membership.votersOutgoing.length > 0) return false;
     const again = (): void => {
       if (!this.#closed && partition.status.isLeader) this.changed(partition);
     };
-    partition.storeMembership().then(
-      () => {
-        this.#stored.set(partition, membership);
-        again();
-      },
-      () => clock.setTimer(RETRY_MS, again),
-    );
+    const finish = (isStored: boolean): void => {
+      if (!isStored) return void clock.setTimer(RETRY_MS, again);
+      this.#stored.set(partition, membership);
+      again();
+    };
+    partition.storeMembership().then(finish, () => finish(false));
     return false;
   }
 

@@ -211,11 +211,11 @@ export class RaftGroup implements LogProgress, StorageOwner, WritesOwner {
     return index;
   }
 
-  /** Appends an entry of kind Remote. Returns its index; undefined if this node cannot append to the log now. */
-  proposeHead(data: Buffer): Index | undefined {
+  /** Appends an entry without records. Returns its index; undefined if this node cannot append to the log now. */
+  proposeOwn(kind: EntryKind, data: Buffer): Index | undefined {
     if (!this.isLeader) return undefined;
     this.writeAppended();
-    const result = this.#node.propose(data, EntryKind.Remote);
+    const result = this.#node.propose(data, kind);
     this.#schedule();
     return result.outcome === 'appended' ? result.index : undefined;
   }

@@ -263,7 +263,9 @@ export class FakePartition implements Partition {
     return this.isLeader;
   }
 
-  async storeMembership(): Promise<void> {}
+  async storeMembership(): Promise<boolean> {
+    return true;
+  }
 
   followerState(): readonly FollowerState[] {
     return this.isLeader ? this.followers : [];

@@ -3,7 +3,7 @@ import { GOOD_STORE } from '../../../sim/object-store/store-quality.ts';
 import { Retention } from '../../../src/log/maintenance/retention.ts';
 import type { UnifiedLog } from '../../../src/log/unified-log.ts';
 import type { ObjectStore } from '../../../src/object-store/index.ts';
-import { RemoteHeads } from '../../../src/replication/remote-heads.ts';
+import { OwnEntries } from '../../../src/replication/own-entries.ts';
 import { startServer } from '../../../src/server/server.ts';
 import { ObjectRemovals } from '../../../src/tiering/copy/object-removals.ts';
 import { Catalog } from '../../../src/tiering/read/catalog.ts';
@@ -60,8 +60,8 @@ export const tieringMutants: readonly ClusterMutant[] = [
     needs: hasPartitions,
     adapt: withBusyLeaders,
     sabotage: () =>
-      patch(RemoteHeads.prototype, 'propose', ({ value: propose }) => ({
-        value(this: RemoteHeads, ...head: Parameters<RemoteHeads['propose']>) {
+      patch(OwnEntries.prototype, 'proposeHead', ({ value: propose }) => ({
+        value(this: OwnEntries, ...head: Parameters<OwnEntries['proposeHead']>) {
           void propose.apply(this, head);
           return Promise.resolve(true);
         },

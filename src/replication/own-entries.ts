@@ -1,6 +1,6 @@
 import { NO_ITEMS } from '../base/index.ts';
 import { encodeLogStart, encodeRemoteHead, type Offset, type RemoteHead } from '../log/index.ts';
-import type { Index } from '../raft/index.ts';
+import { EntryKind, type Index } from '../raft/index.ts';
 import type { EntryListener, StateListener } from './group/group-types.ts';
 import type { RaftGroup } from './group/raft-group.ts';
 
@@ -9,8 +9,8 @@ interface Proposal {
   readonly resolve: (isCommitted: boolean) => void;
 }
 
-/** Writes to the partition's log what an object store has of it, or where it starts, and waits until that is committed. */
-export class RemoteHeads implements EntryListener, StateListener {
+/** Proposes entries that have no records. Each call resolves with whether its entry is known to be committed. */
+export class OwnEntries implements EntryListener, StateListener {
   readonly #group: RaftGroup;
   #waiting: readonly Proposal[] = NO_ITEMS;
 
@@ -19,17 +19,21 @@ export class RemoteHeads implements EntryListener, StateListener {
   }
 
   /** See RaftPartition.proposeRemoteHead. */
-  propose(head: RemoteHead): Promise<boolean> {
-    return this.#commit(encodeRemoteHead(head));
+  proposeHead(head: RemoteHead): Promise<boolean> {
+    return this.#commit(EntryKind.Remote, encodeRemoteHead(head));
   }
 
   /** See RaftPartition.proposeStart. */
   proposeStart(offset: Offset): Promise<boolean> {
-    return this.#commit(encodeLogStart(offset));
+    return this.#commit(EntryKind.Remote, encodeLogStart(offset));
   }
 
-  #commit(data: Buffer): Promise<boolean> {
-    const index = this.#group.proposeHead(data);
+  proposeNoOp(): Promise<boolean> {
+    return this.#commit(EntryKind.NoOp, Buffer.alloc(0));
+  }
+
+  #commit(kind: EntryKind, data: Buffer): Promise<boolean> {
+    const index = this.#group.proposeOwn(kind, data);
     if (index === undefined) return Promise.resolve(false);
     return new Promise((resolve) => {
       this.#waiting = [...this.#waiting, { index, resolve }];
