@@ -16,7 +16,9 @@ import {
 import { RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
+import { isBackupKey } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
+import { refuseClusterStore, storeOfCluster } from './location.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { copyRemaining, startRaiser } from './moving-start.ts';
 import {
@@ -117,6 +119,7 @@ async function continuedCopies(
   options: BackupOptions,
 ): Promise<ReadonlyMap<PartitionSource, StoredManifest>> {
   const { parallel, signal } = options;
+  await refuseClusterStore(store);
   const fromOtherCluster = new Set<string>();
   await inParallel(parallel, notes, async (note) => {
     // A damaged note is replaced.
@@ -129,6 +132,8 @@ async function continuedCopies(
   await inParallel(parallel, sources, async (source, worker) => {
     const found = await newestManifest(store, source, signal);
     if (found === undefined) return;
+    const uploaded = found.keys.find((key) => !isBackupKey(key));
+    if (uploaded !== undefined) throw storeOfCluster(store, uploaded);
     const reader = new SourceReader(new RawPartition(clients[worker]!, source, source.topicId), source, options);
     const isOtherCluster = fromOtherCluster.has(source.topicId);
     await checkSameLog(found.manifest, source, reader, { store, signal, isOtherCluster });

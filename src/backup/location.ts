@@ -7,10 +7,12 @@ import {
   openObjectStore,
 } from '../object-store/index.ts';
 import { TOPICS_PREFIX } from '../tiering/index.ts';
-import { LocationError } from './errors.ts';
+import { BackupError, LocationError } from './errors.ts';
 
 /** Backups have their own folder, so that a cluster that tiers into the same bucket does not treat them as orphans. */
 const FOLDER = 'backup';
+/** Where a cluster keeps its snapshots, from its start on. */
+const CLUSTERS = 'clusters/';
 
 /** Access settings for a bucket. Parameters in the URL take precedence. */
 export type BucketAccess = Pick<ObjectStoreSettings, 'endpoint' | 'region' | 'keys' | 'mayAskInstance'>;
@@ -31,6 +33,28 @@ export async function openSource(location: string, access: BucketAccess = {}): P
   }
   await itself.close();
   return backup;
+}
+
+/** Throws BackupError if a cluster has used the store. One that was restored there reads the segments of the backup. */
+export async function refuseClusterStore(store: ObjectStore): Promise<void> {
+  if (await showsAny(store, CLUSTERS)) throw storeOfCluster(store, CLUSTERS);
+}
+
+/** `found`: the key or folder that shows it. */
+export function storeOfCluster(store: ObjectStore, found: string): BackupError {
+  return new BackupError(
+    `${store.description} is the object store of a cluster, since it has ${found}. A backup would delete objects that the cluster needs: use another folder`,
+  );
+}
+
+/** False also if the keys for the bucket exclude `prefix`, which a backup does not need. */
+async function showsAny(store: ObjectStore, prefix: string): Promise<boolean> {
+  try {
+    for await (const _ of store.list(prefix)) return true;
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError && error.reason === 'denied')) throw error;
+  }
+  return false;
 }
 
 /** Sends no request yet, so a failure means that the URL is invalid. */

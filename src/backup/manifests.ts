@@ -1,6 +1,8 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import {
+  BACKUP_TERM_MIN,
   decodeManifest,
+  isBackupKey,
   manifestsPrefix,
   type ObjectWriter,
   parseObjectKey,
@@ -57,7 +59,7 @@ export async function unnamedSegments(store: ObjectStore, id: PartitionId): Prom
 
 /** Generates unique object names for one run, which sort after those of `before`. */
 export function* objectNames(before: ObjectWriter | undefined, nowMs: number, random: number): Generator<ObjectWriter> {
-  const term = Math.max(Math.floor(nowMs / 1_000), (before?.term ?? 0) + 1);
+  const term = Math.max(Math.floor(nowMs / 1_000), (before?.term ?? 0) + 1, BACKUP_TERM_MIN);
   for (let counter = Math.floor(random * RUNS_MAX) * OBJECTS_MAX; ; counter++) yield { term, counter };
 }
 
@@ -71,6 +73,6 @@ export async function removeUnnamed(
   const named = new Set(manifest.segments.map(({ key }) => key));
   const unnamed: string[] = [];
   for await (const { key, modifiedMs } of store.list(`${partitionPrefix(id)}segments/`))
-    if (!named.has(key) && modifiedMs < nowMs - UNNAMED_MS) unnamed.push(key);
+    if (isBackupKey(key) && !named.has(key) && modifiedMs < nowMs - UNNAMED_MS) unnamed.push(key);
   if (unnamed.length > 0) await store.remove(unnamed);
 }

@@ -5,6 +5,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import {
   encodeManifest,
+  isBackupKey,
   manifestKey,
   type ObjectWriter,
   partitionPrefix,
@@ -221,7 +222,7 @@ export class PartitionWriter {
       await store.remove([key]);
       throw anotherBackup(`${topic}-${partition}`);
     }
-    await store.remove(this.#manifestKeys);
+    await store.remove(this.#manifestKeys.filter(isBackupKey));
     this.#manifest = manifest;
     this.#manifestKeys = [key];
     this.#manifestMs = clock.monotonicMs();

@@ -3,9 +3,10 @@ import type { Uuid } from '../../base/index.ts';
 import { generationsByName, ledgerOf } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { parseObjectKey, type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
+import { type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
 
-const BACKUP_TERM_MIN = 1_000_000_000;
+export { isBackupKey } from '../../tiering/index.ts';
+
 const GROUPS_PREFIX = 'groups/';
 
 /** The fields of a backup's description of a topic that its manifests do not tell. */
@@ -21,11 +22,6 @@ interface GroupNote {
   /** Absent in notes of release 0.2. */
   readonly topicId: Uuid;
   readonly offsets: readonly { readonly topic: string }[];
-}
-
-/** The keys of a backup have its time in seconds in place of a term. */
-export function isBackupKey(key: string): boolean {
-  return (parseObjectKey(key)?.term ?? 0) >= BACKUP_TERM_MIN;
 }
 
 export function backupNoteKey(topic: Pick<LogId, 'topic' | 'topicId'>): string {
