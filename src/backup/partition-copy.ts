@@ -50,12 +50,21 @@ export async function copyPartition(
   const reader = new SourceReader(log, source, context);
   const adding = new PartitionWriter(source, context, found, false);
   const added = await new PartitionBackup(source, context, adding).run(reader);
-  if (added !== undefined) return added;
+  if (added !== undefined) return { ...added, missing: [...gapAfterEmpty(found, source), ...added.missing] };
   // The attempt may have written manifests.
   const replaced = await newestManifest(context.store, source, context.signal);
   const replacing = new PartitionWriter(source, context, replaced, true);
   await replacing.keepDeleted(context.signal);
   return (await new PartitionBackup(source, context, replacing).run(reader))!;
+}
+
+/** A backup without records begins again at the start of the source, so its writer meets no gap. */
+function gapAfterEmpty(
+  found: StoredManifest | undefined,
+  { startOffset }: PartitionSource,
+): CopiedPartition['missing'] {
+  const saved = found?.manifest;
+  return saved?.segments.length === 0 && saved.endOffset < startOffset ? [[saved.endOffset, startOffset - 1]] : [];
 }
 
 class PartitionBackup {
