@@ -22,17 +22,27 @@ export function openBackup(location: string, access: BucketAccess = {}): Promise
   return open(addressOf(location, FOLDER), access);
 }
 
-/** Opens a backup location for reading. Also finds the topics of a cluster that tiers into this location. */
-export async function openSource(location: string, access: BucketAccess = {}): Promise<ObjectStore> {
-  const backup = await openBackup(location, access);
-  for await (const _ of backup.list(TOPICS_PREFIX)) return backup;
+export interface SourceChoice {
+  /** Reads the topics of a cluster that tiers into the location, even if it has a backup too. */
+  readonly tiered: boolean;
+  readonly onNote: (text: string) => void;
+}
+
+/** Opens a location for reading: its backup, or else the topics of a cluster that tiers into it. */
+export async function openSource(location: string, access: BucketAccess, choice: SourceChoice): Promise<ObjectStore> {
   const itself = await open(addressOf(location, ''), access);
-  for await (const _ of itself.list(TOPICS_PREFIX)) {
-    await backup.close();
-    return itself;
+  if (choice.tiered) return itself;
+  const backup = await openBackup(location, access);
+  const hasBackup = await hasAny(backup, TOPICS_PREFIX);
+  const hasTiered = await (hasBackup ? showsAny : hasAny)(itself, TOPICS_PREFIX);
+  if (hasBackup && hasTiered) {
+    choice.onNote(
+      `${itself.description} has both a backup and the tiered topics of a cluster. This command reads only the backup in ${backup.description}; for the tiered topics, add --tiered`,
+    );
   }
-  await itself.close();
-  return backup;
+  const [chosen, other] = hasTiered && !hasBackup ? [itself, backup] : [backup, itself];
+  await other.close();
+  return chosen;
 }
 
 /** Throws BackupError if a cluster has used the store. One that was restored there reads the segments of the backup. */
@@ -47,14 +57,17 @@ export function storeOfCluster(store: ObjectStore, found: string): BackupError {
   );
 }
 
-/** False also if the keys for the bucket exclude `prefix`, which a backup does not need. */
-async function showsAny(store: ObjectStore, prefix: string): Promise<boolean> {
-  try {
-    for await (const _ of store.list(prefix)) return true;
-  } catch (error) {
-    if (!(error instanceof ObjectStoreError && error.reason === 'denied')) throw error;
-  }
+async function hasAny(store: ObjectStore, prefix: string): Promise<boolean> {
+  for await (const _ of store.list(prefix)) return true;
   return false;
+}
+
+/** False also if the keys for the bucket exclude `prefix`, which a backup does not need. */
+function showsAny(store: ObjectStore, prefix: string): Promise<boolean> {
+  return hasAny(store, prefix).catch((error: unknown) => {
+    if (error instanceof ObjectStoreError && error.reason === 'denied') return false;
+    throw error;
+  });
 }
 
 /** Sends no request yet, so a failure means that the URL is invalid. */

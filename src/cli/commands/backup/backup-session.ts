@@ -5,6 +5,7 @@ import { RemoteFormatError } from '../../../tiering/index.ts';
 import { bootstrapBrokers } from '../../connection/addresses.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { CommandError, InterruptedError, UsageError } from '../../failure.ts';
+import { note } from '../../output/output.ts';
 import { terminal } from '../../output/terminal.ts';
 
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM'] as const;
@@ -15,6 +16,7 @@ export function clientsOf(options: GlobalOptions): () => KafkaClient {
 
 export interface StoreOptions extends GlobalOptions {
   readonly instanceRole?: boolean;
+  readonly tiered?: boolean;
 }
 
 /** Reads the same S3 environment variables as a node with tiered topics. */
@@ -54,7 +56,9 @@ export async function withBackup<Result>(
   for (const signal of ENDING_SIGNALS) process.once(signal, interrupt);
   let store: ObjectStore | undefined;
   try {
-    store = await (use === 'read' ? openSource : openBackup)(location, bucketAccess(options));
+    const access = bucketAccess(options);
+    const choice = { tiered: options.tiered === true, onNote: note };
+    store = await (use === 'read' ? openSource(location, access, choice) : openBackup(location, access));
     return await work(store, interruption.signal);
   } catch (error) {
     if (interruption.signal.aborted) throw new InterruptedError('interrupted; the same command continues');

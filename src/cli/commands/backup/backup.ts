@@ -20,6 +20,7 @@ const INSTANCE_ROLE = [
   '--instance-role',
   'take the keys for the bucket from the role of this machine at Amazon',
 ] as const;
+const TIERED = ['--tiered', 'read the tiered topics of a cluster, if its store also has a backup'] as const;
 
 const PLACES = `
 FOLDER is a folder of this machine, or s3://BUCKET/PREFIX with the settings of the store behind it, such as
@@ -79,6 +80,7 @@ ${PLACES}`,
     .command('list')
     .description('show the topics of a backup, also earlier ones of the same name')
     .requiredOption('--from <folder>', 'location of the backup')
+    .option(...TIERED)
     .option(...INSTANCE_ROLE)
     .action((_: unknown, command: Command) => list(command.optsWithGlobals()));
 }
@@ -87,6 +89,7 @@ ${PLACES}`,
 export function source(command: Command): Command {
   return command
     .requiredOption('--from <folder>', 'location of the backup')
+    .option(...TIERED)
     .option('--parallel <count>', 'partitions at a time', parallel, PARALLEL)
     .option(...INSTANCE_ROLE);
 }
