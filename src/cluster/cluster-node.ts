@@ -83,7 +83,7 @@ export function createComponents(
       : {
           confirm: () => channel.call('controller.confirm', null, { timeoutMs: CALL_TIMEOUT_MS, idempotent: true }),
           onLed: (replica) => leaderReporter.changed(replica),
-          onDamaged: (replica) => damageReporter.report(replica),
+          onDamaged: (replica, isOpen) => damageReporter.report(replica, isOpen),
         }),
   });
   const settings = new CurrentSettings({ node, metadata, partition, config, calls, clock, logger });

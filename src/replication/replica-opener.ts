@@ -133,7 +133,7 @@ export class ReplicaOpener {
     const { logs } = this.#options;
     const damaged = await logs.open(id, settings);
     const { term, vote } = damaged.hardState;
-    await logs.giveUp(id, 'the replica is rebuilt from the others');
+    await logs.giveUp(id, 'the replica begins again with an empty log');
     const log = await logs.open(id, settings, replicaId);
     if (term > 0) await appendDurably(log, [], { term, vote, commit: 0 });
     if (damaged.failure !== undefined) logs.damage.repaired(id, damaged.failure.message);

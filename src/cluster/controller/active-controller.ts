@@ -26,7 +26,7 @@ import { LeaderReportHandler } from './leader-report-handler.ts';
 import { MemberController } from './member-controller.ts';
 import { MetadataGroup } from './metadata-group.ts';
 import { NodeRemoval } from './node-removal.ts';
-import { emptyHolders, planRestart, type RestartRequest } from './partition-restart.ts';
+import { holdersWithoutRecords, planRestart, type RestartRequest } from './partition-restart.ts';
 
 export interface ActiveControllerOptions {
   readonly nodeId: NodeId;
@@ -85,9 +85,9 @@ export class ActiveController {
       node === nodeId || metadata.state.brokers.has(node) || transport?.peer(node).state === 'up';
     options.channel.serve('controller.restart-partition', (request: RestartRequest) =>
       queue.run(assignmentKey(request), async () => {
-        const empty = await emptyHolders(request, metadata.state, options.calls, isRunning);
+        const useless = await holdersWithoutRecords(request, metadata.state, options.calls, isRunning);
         await metadata.propose(
-          planRestart(request, metadata.state, (node) => isRunning(node) && !empty.includes(node)),
+          planRestart(request, metadata.state, (node) => isRunning(node) && !useless.includes(node)),
         );
         const { topic, partition: number, offset } = request;
         logger.warn({ topic, partition: number }, `${topic}-${number} was restarted empty, at offset ${offset}`);

@@ -11,15 +11,18 @@ import {
 import { ErrorCode } from '../../protocol/index.ts';
 import { FORCED_TERM_STEP, type NodeId } from '../../raft/index.ts';
 import type { NodeCalls } from '../node-calls.ts';
-import { emptyReplicas } from '../replicas/empty-replicas.ts';
+import { damagedReplicas, emptyReplicas } from '../replicas/empty-replicas.ts';
 
 export interface RestartRequest extends TopicPartition {
   /** The offset of the next record. */
   readonly offset: Offset;
 }
 
-/** The running nodes whose replica has no entry yet, as at the beginning of a move or a rebuild. */
-export async function emptyHolders(
+/**
+ * The running nodes whose replica can serve no record: it is offline because of damage, or has no entry yet, as at the
+ * beginning of a move or a rebuild.
+ */
+export async function holdersWithoutRecords(
   { topic, partition }: TopicPartition,
   state: MetadataState,
   calls: NodeCalls,
@@ -29,12 +32,13 @@ export async function emptyHolders(
   const assignment = topicId === undefined ? undefined : state.assignment(topicId, partition);
   if (topicId === undefined || assignment === undefined) return [];
   const running = without(assignment.holders, assignment.lost).filter(isRunning);
-  return await emptyReplicas(calls, { topic, topicId, partition }, running);
+  const id = { topic, topicId, partition };
+  return (await Promise.all([emptyReplicas(calls, id, running), damagedReplicas(calls, id, running)])).flat();
 }
 
 /**
  * Returns the events that restart a partition empty, if no running node has its records. `mayHaveRecords`: a holder
- * runs, and is not among the `emptyHolders`. Throws ApiError.
+ * runs, and is not among the `holdersWithoutRecords`. Throws ApiError.
  */
 export function planRestart(
   { topic, partition, offset }: RestartRequest,
@@ -58,7 +62,7 @@ export function planRestart(
     throw refuse(`Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty.`);
   }
   const candidates = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
-  // A sole replica that is lost has no log. Among several, one that is listed as lost may still have a damaged one.
+  // A sole replica keeps its place. Otherwise prefer a node that has no old log, which may be damaged.
   const preferred = candidates.find(({ nodeId }) => holders.includes(nodeId) === (holders.length === 1));
   const target = preferred ?? candidates[0];
   if (target === undefined) throw refuse(`No node is running that could take ${name}.`);

@@ -38,14 +38,18 @@ export class DamageReporter {
   /**
    * Reports the damage. Resolves when the metadata on this node says that the group removes the replica, or that this
    * node has none any more. Retries while the group cannot do without the replica, since other replicas may come back.
-   * Never rejects.
+   * Ends once the replica is closed, because the controller would take a report for its successor. Never rejects.
    */
-  async report(replica: Partition): Promise<void> {
+  async report(replica: Partition, isOpen: () => boolean): Promise<void> {
     const { channel, metadata, nodeId } = this.#options;
     const { topicId, partition } = replica;
     const request: DamagedReplica = { topicId, partition };
     let attempts = 0;
-    while (!this.#closed && metadata.state.assignment(topicId, partition)?.holders.includes(nodeId) === true) {
+    while (
+      !this.#closed &&
+      isOpen() &&
+      metadata.state.assignment(topicId, partition)?.holders.includes(nodeId) === true
+    ) {
       try {
         await channel.call('controller.replica-damaged', request, { timeoutMs: CALL_TIMEOUT_MS, idempotent: true });
         void this.#logOutcome(replica);
@@ -90,11 +94,11 @@ export class DamageReporter {
     const { state } = this.#options.metadata;
     const restore = 'restore that file from a copy and start again';
     if (state.assignment(topicId, partition)?.holders.length !== 1) {
-      return `Bring the other replicas back, or ${restore}. If they are lost or damaged too, see chronik-server --recover`;
+      return `Bring the other replicas back, or ${restore}. If they are lost or damaged too, see chronik-server --recover, or chronik cluster restart-partition if none is intact`;
     }
     const hasOtherNode = new Set([...state.members.values()].map(({ nodeId, owner }) => owner ?? nodeId)).size > 1;
     const giveUp = hasOtherNode
-      ? `stop this node and give up the partition's records with: chronik cluster restart-partition ${topic} ${partition}`
+      ? `give up the partition's records with: chronik cluster restart-partition ${topic} ${partition}`
       : 'delete the topic';
     return `Either ${restore}, or ${giveUp}`;
   }

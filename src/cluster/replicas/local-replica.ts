@@ -22,9 +22,10 @@ export interface LocalReplicaEvents {
   readonly onLed: ((partition: Partition) => void) | undefined;
   /**
    * Called when the log of a replica is damaged. Resolves when the metadata on this node says that the group removes or
-   * has removed the replica; see `DamageReporter`. Undefined if no other node has the partition.
+   * has removed the replica, or once it is closed; see `DamageReporter`. Undefined if no other node has the
+   * partition.
    */
-  readonly onDamaged: ((partition: Partition) => Promise<void>) | undefined;
+  readonly onDamaged: ((partition: Partition, isOpen: () => boolean) => Promise<void>) | undefined;
   /** Called when the group has given up the damaged replica, so that it can be rebuilt. */
   readonly onReleased: (partition: Partition) => void;
 }
@@ -60,6 +61,7 @@ export class LocalReplica {
   #target: MembershipTarget;
   /** `reported`: the controller is being told. `released`: the group has given up this replica. */
   #damage: 'none' | 'reported' | 'released' = 'none';
+  #isOpen = true;
 
   constructor(partition: Partition, target: ReplicaTarget, events: LocalReplicaEvents) {
     this.partition = partition;
@@ -89,6 +91,7 @@ export class LocalReplica {
   }
 
   close(): void {
+    this.#isOpen = false;
     this.#stopWatching();
   }
 
@@ -114,7 +117,8 @@ export class LocalReplica {
     if (onDamaged === undefined || this.#damage !== 'none') return;
     if (this.partition.status.failure?.reason !== 'damaged') return;
     this.#damage = 'reported';
-    void onDamaged(this.partition).then(() => {
+    void onDamaged(this.partition, () => this.#isOpen).then(() => {
+      if (!this.#isOpen) return;
       this.#damage = 'released';
       onReleased(this.partition);
     });

@@ -58,6 +58,8 @@ export class ReplicaReconciler {
   readonly #unopened = new Map<string, LogId>();
   /** Whether this node has applied all metadata that the controller had when this node started. */
   #isUpToDate = false;
+  /** Whether every open replica has been compared with such metadata, so that a later restart is newer than its log. */
+  #isReconciled = false;
   #closed = false;
   readonly #listeners: readonly (() => void)[];
 
@@ -113,6 +115,7 @@ export class ReplicaReconciler {
     this.#isUpToDate = true;
     this.#strayLogs.start();
     await this.#reconcileAll();
+    this.#isReconciled = true;
     const sweep = this.#strayLogs.sweep();
     if (this.#options.confirm === undefined) await sweep;
   }
@@ -285,16 +288,20 @@ export class ReplicaReconciler {
 
   /**
    * Closes a replica that has to be opened again, and returns whether it did: one that the metadata has replaced by a
-   * later one, a damaged one that its group has removed, and one that was opened with an empty log before it was known
-   * whether it may start its group.
+   * later one, a damaged one that its group has removed or whose partition was restarted, and one that was opened with
+   * an empty log before it was known whether it may start its group.
    */
   async #closedToReopen(replica: LocalReplica, assignment: Assignment, topic: TopicImage): Promise<boolean> {
     const { metadata, nodeId, opener } = this.#options;
     if (!holds(assignment, nodeId)) return false;
     const id = idOf(replica.partition);
     const replicaId = replicaIdOf(assignment, nodeId);
-    const isRestarted = replica.formerEpoch !== epochBefore(metadata.state.firstHead(id.topicId, id.partition));
-    if (!isRestarted) {
+    const formerEpoch = epochBefore(metadata.state.firstHead(id.topicId, id.partition));
+    // A damaged log may have lost the id and the terms by which its next opening would see that it is from before.
+    if (replica.isDamaged && this.#isReconciled && formerEpoch > replica.formerEpoch) {
+      return this.#rebuild(replica, topic, replicaId);
+    }
+    if (formerEpoch === replica.formerEpoch) {
       if (replica.isDamaged) return replica.mustBeRebuilt && this.#rebuild(replica, topic, replicaId);
       const isSucceeded = this.#isUpToDate && replica.partition.status.replicaId < replicaId;
       if (!isSucceeded && !this.#mayStartGroupNow(replica, assignment)) return false;

@@ -78,7 +78,9 @@ export function addClusterCommands(program: Command): void {
   onNodes(cluster.command('restart-partition'))
     .argument('<topic>', 'name of the topic')
     .argument('<partition>', 'number of the partition', wholeNumber(0))
-    .description('give up the records of a partition whose replicas are all lost or down, and continue it empty')
+    .description(
+      'give up the records of a partition whose replicas are all lost, damaged or down, and continue it empty',
+    )
     .requiredOption('--accept-data-loss', 'confirm that the records are deleted, even if their node returns')
     .requiredOption(
       '--offset <offset>',
