@@ -30,6 +30,19 @@ export class AdminError extends Error {
   }
 }
 
+class UnknownCommandError extends AdminError {}
+
+function movesRequest(moves: readonly PartitionMove[]) {
+  return {
+    moves: moves.map(({ topic, partition, replicas }) => ({
+      topic,
+      partition,
+      replicas: replicas ?? [],
+      cancel: replicas === null,
+    })),
+  };
+}
+
 /**
  * Client of a cluster through any of its nodes: tries the addresses (`host:raftPort`) in turn, and stays with the first
  * that responds. All methods reject with AdminError.
@@ -110,16 +123,18 @@ export class AdminClient {
   }
 
   async reassign(moves: readonly PartitionMove[]): Promise<readonly PartitionOutcome[]> {
-    const request = {
-      moves: moves.map(({ topic, partition, replicas }) => ({
-        topic,
-        partition,
-        replicas: replicas ?? [],
-        cancel: replicas === null,
-      })),
-    };
-    const { outcomes } = await this.#call(methods.Reassign, request, CALL_TIMEOUT_MS);
+    const { outcomes } = await this.#call(methods.Reassign, movesRequest(moves), CALL_TIMEOUT_MS);
     return outcomes.map((each) => ({ ...each, errorMessage: each.errorMessage || null }));
+  }
+
+  /** See ClusterAdmin.checkMoves. Undefined if the node runs release 0.4.0 or older, which cannot tell. */
+  async checkMoves(moves: readonly PartitionMove[]): Promise<readonly PartitionOutcome[] | undefined> {
+    try {
+      return (await this.#call(methods.CheckMoves, movesRequest(moves), CALL_TIMEOUT_MS)).outcomes;
+    } catch (error) {
+      if (error instanceof UnknownCommandError) return undefined;
+      throw error;
+    }
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncGenerator<RestoreStep> {
@@ -238,7 +253,7 @@ export class AdminClient {
       case DEADLINE_EXCEEDED:
         return new AdminError(`${this.#address} did not answer in time`);
       case UNIMPLEMENTED:
-        return new AdminError(`${this.#address} runs a release that does not know this command`);
+        return new UnknownCommandError(`${this.#address} runs a release that does not know this command`);
       default:
         return new AdminError(`${this.#address} answered: ${error.details}`);
     }

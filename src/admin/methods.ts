@@ -59,6 +59,7 @@ export const methods = {
   PlanRebalance: method('PlanRebalance', RebalanceRequest, PlanReply, false),
   Rebalance: method('Rebalance', RebalanceRequest, Progress, true),
   Reassign: method('Reassign', ReassignRequest, ReassignReply, false),
+  CheckMoves: method('CheckMoves', ReassignRequest, ReassignReply, false),
   RestoreCluster: method('RestoreCluster', RestoreClusterRequest, RestoreStep, true),
   RestoreTopic: method('RestoreTopic', RestoreTopicRequest, RestoreStep, true),
 };

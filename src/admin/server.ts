@@ -140,6 +140,9 @@ function handlersOf({ cluster, audit }: AdminServerDependencies): ReadonlyMap<st
     const outcomes = await controller.reassign(wanted, { allowReplicationFactorChange: true });
     return { outcomes: outcomes.map((each) => ({ ...each, errorMessage: each.errorMessage ?? '' })) };
   });
+  unary(methods.CheckMoves, async ({ moves }, { admin }) => ({
+    outcomes: admin.checkMoves(moves).map((each) => ({ ...each, errorMessage: each.errorMessage ?? '' })),
+  }));
   stream(methods.RestoreCluster, (request, { recovery }, signal) =>
     replies(recoveryOf(recovery).restoreCluster(request, signal)),
   );

@@ -5,7 +5,7 @@ import { describeMoves } from './moves.ts';
 import { withoutSecret } from './settings.ts';
 
 /** Methods that change nothing. All others are recorded, so that a new one cannot be forgotten. */
-const READING = /^(Status|AddNode|Plan|Describe|List)/;
+const READING = /^(Status|AddNode|Plan|Check|Describe|List)/;
 
 /** Passes on the replies to a cluster command, and records the command once the cluster has accepted it. */
 export type CommandAudit = <Reply>(

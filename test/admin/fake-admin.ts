@@ -108,6 +108,7 @@ export function fakeAdmin(answers: Partial<ClusterAdmin> = {}): {
     cancelRemoval: (nodeId) => done('cancel', nodeId),
     transferLeader: (partition, nodeId) => done('transfer', partition, nodeId),
     restartPartition: (partition, offset) => done('restart', partition, offset),
+    checkMoves: () => [],
     planRebalance: async () => plan,
     rebalance: (options) => begun(2, 'rebalance', options),
     ...answers,

@@ -51,7 +51,7 @@ test('a rebalance does not undo a replication factor that was raised since its p
   await nodes.sleep(5_000);
   await assert.rejects(async () => {
     while (!(await progress.next()).done);
-  }, /replication factor of orders-\d+ has changed during the rebalance/);
+  }, /orders-\d+ has changed during the rebalance/);
   assert.deepEqual(factors(), new Set([3]));
 });
 
@@ -124,4 +124,31 @@ test('no move begins after a removal is cancelled', async (t) => {
   await drain(node, other, false);
   await nodes.sleep(5_000);
   assert.ok(factors().has(3));
+});
+
+test('a rebalance does not count a move that was sent elsewhere', async (t) => {
+  const { nodes, node, other } = await found(t, [1, 2, 3]);
+  const { moveTo } = await createOn(node, node.nodeId, 3);
+  await nodes.sleep(2_000);
+  const progress = node.running.admin.rebalance({}, new AbortController().signal)[Symbol.asyncIterator]();
+  await progress.next();
+  await moveTo([other]);
+  await assert.rejects(async () => {
+    while (!(await progress.next()).done);
+  }, /orders-\d has changed during the rebalance. The move to \d was cancelled or redirected/);
+});
+
+test('a rebalance ends although the topic of all its moves is deleted', async (t) => {
+  const { nodes, node } = await found(t, [1, 2, 3]);
+  await createOn(node, 1, 66);
+  await nodes.sleep(2_000);
+  const progress = node.running.admin.rebalance({}, new AbortController().signal)[Symbol.asyncIterator]();
+  await progress.next();
+  await node.controller.deleteTopic(node.metadata.topic('orders')!.id);
+  let hasEnded = false;
+  void (async () => {
+    while (!(await progress.next()).done);
+    hasEnded = true;
+  })();
+  await nodes.until(() => hasEnded, 'the rebalance has ended');
 });

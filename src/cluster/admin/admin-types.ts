@@ -1,6 +1,6 @@
 import type { BalancerStatus, DiskStatus } from '../../base/index.ts';
 import type { DamageReport } from '../../log/index.ts';
-import type { Reassignment, TopicPartition } from '../../metadata/index.ts';
+import type { PartitionMove, PartitionOutcome, Reassignment, TopicPartition } from '../../metadata/index.ts';
 import type { NodeId, Term } from '../../raft/index.ts';
 
 /**
@@ -116,8 +116,10 @@ export interface ClusterAdmin {
   /** Cancels the removal of a node. Replicas that have moved away stay where they are. */
   cancelRemoval(nodeId: NodeId): Promise<void>;
   transferLeader(partition: TopicPartition, nodeId: NodeId, timeoutMs: number): Promise<void>;
-  /** Gives up the records of a partition whose replicas are all lost or down. It continues empty, at `offset`. */
+  /** Gives up the records of a partition whose replicas are all lost, damaged or down. It continues empty at `offset`. */
   restartPartition(partition: TopicPartition, offset: number): Promise<void>;
+  /** Returns an error for each partition that neither has the replicas of its move nor is being moved to them. */
+  checkMoves(moves: readonly PartitionMove[]): readonly PartitionOutcome[];
   /** Returns what {@link ClusterAdmin.rebalance} would do now. */
   planRebalance(options: RebalanceOptions): Promise<RebalancePlan>;
   /**

@@ -7,8 +7,11 @@ import {
   isMajority,
   type Metadata,
   nextEvent,
+  type PartitionMove,
+  type PartitionOutcome,
   PrivateResource,
   PrivateStore,
+  sameOrder,
   type TopicPartition,
 } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -132,6 +135,21 @@ export class Administration implements ClusterAdmin {
     await this.#options.channel.call('controller.restart-partition', { topic, partition, offset }, options);
   }
 
+  checkMoves(moves: readonly PartitionMove[]): readonly PartitionOutcome[] {
+    return moves.flatMap(({ topic, partition, replicas }): readonly PartitionOutcome[] => {
+      const wanted = wantedReplicas(this.#options.metadata.state, { topic, partition });
+      if (replicas === null || sameOrder(wanted, replicas)) return [];
+      const [errorCode, errorMessage] =
+        wanted.length === 0
+          ? [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The topic was deleted.']
+          : [
+              ErrorCode.INVALID_REQUEST,
+              `The move to ${replicas} was cancelled or redirected: it is assigned to ${wanted}.`,
+            ];
+      return [{ topic, partition, errorCode, errorMessage }];
+    });
+  }
+
   async planRebalance(options: RebalanceOptions): Promise<RebalancePlan> {
     return (await this.#plan(options)).plan;
   }
@@ -195,24 +213,20 @@ export class Administration implements ClusterAdmin {
     }
     const waiting = [...moves];
     let moving: readonly PlannedMove[] = [];
+    const look = (): Progress => {
+      moving = this.#unfinished(moving);
+      const done = total - waiting.length - moving.length;
+      return { message: `${done} of ${total} partitions have moved`, done, total };
+    };
     while ((waiting.length > 0 || moving.length > 0) && !signal.aborted) {
       const next = waiting.splice(0, MOVES_AT_ONCE - moving.length);
       await this.#move(next);
       moving = [...moving, ...next];
-      const done = (): number => total - waiting.length - moving.filter((move) => this.#isMoving(move)).length;
-      const enough = done() + 1;
-      const inPart = this.#watch(
-        () => ({ message: `${done()} of ${total} partitions have moved`, done: done(), total }),
-        signal,
-        undefined,
-        waiting.length > 0 ? enough : total,
-      );
-      yield* inPart;
-      moving = moving.filter((move) => this.#isMoving(move));
+      // Until a place is free. A move may have ended at once, if its topic is deleted.
+      const enough = waiting.length > 0 ? total - waiting.length - moving.length + 1 : total;
+      yield* this.#watch(look, signal, undefined, enough);
     }
-    if (signal.aborted) return;
-    this.#checkFactors(moves, ({ to }) => [to.length]);
-    if (shortfall !== undefined) throw shortfall;
+    if (!signal.aborted && shortfall !== undefined) throw shortfall;
   }
 
   /** Returns the partitions that were placed by hand to the balancer. */
@@ -227,12 +241,10 @@ export class Administration implements ClusterAdmin {
   async #move(moves: readonly PlannedMove[]): Promise<void> {
     if (moves.length === 0) return;
     // The plan may be hours old, and must not undo what users have changed since.
-    this.#checkFactors(moves, ({ from, to }) => [from.length, to.length]);
-    const asked = moves.map(({ topic, partition, to }) => ({ topic, partition, replicas: to }));
+    this.#checkFactors(moves);
+    const asked = moves.map(asRequest);
     const outcomes = await this.#options.controller.reassign(asked, { isPlanned: true, keepsPlacements: true });
-    const failed = outcomes.find(
-      ({ errorCode }) => errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    );
+    const failed = outcomes.find(isFailure);
     if (failed !== undefined) {
       throw new ApiError(
         failed.errorCode,
@@ -241,10 +253,22 @@ export class Administration implements ClusterAdmin {
     }
   }
 
-  /** Throws ApiError if a partition that still exists has none of the `expected` replication factors. */
-  #checkFactors(moves: readonly PlannedMove[], expected: (move: PlannedMove) => readonly number[]): void {
+  /** Returns those of the begun moves that still run. Throws ApiError if one has been given another target. */
+  #unfinished(moves: readonly PlannedMove[]): readonly PlannedMove[] {
+    const failed = this.checkMoves(moves.map(asRequest)).find(isFailure);
+    if (failed === undefined) return moves.filter((move) => this.#isMoving(move));
+    throw new ApiError(
+      failed.errorCode,
+      `${failed.topic}-${failed.partition} has changed during the rebalance. ${failed.errorMessage} Repeat the command.`,
+    );
+  }
+
+  /** Throws ApiError if a partition that still exists has neither the replication factor before its move nor that after. */
+  #checkFactors(moves: readonly PlannedMove[]): void {
     const { state } = this.#options.metadata;
-    const changed = moves.find((move) => ![0, ...expected(move)].includes(wantedReplicas(state, move).length));
+    const changed = moves.find(
+      (move) => ![0, move.from.length, move.to.length].includes(wantedReplicas(state, move).length),
+    );
     if (changed === undefined) return;
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
@@ -315,6 +339,15 @@ export class Administration implements ClusterAdmin {
       },
     );
   }
+}
+
+function asRequest({ topic, partition, to }: PlannedMove): PartitionMove {
+  return { topic, partition, replicas: to };
+}
+
+/** A rebalance passes over topics that are deleted meanwhile. */
+function isFailure({ errorCode }: PartitionOutcome): boolean {
+  return errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 /** `absent`: a node that is down or being removed, and keeps replicas of these partitions. */

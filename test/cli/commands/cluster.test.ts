@@ -125,6 +125,18 @@ describe('changes of the cluster', () => {
     ]);
   });
 
+  it('reassign fails if a move has ended elsewhere', async (t) => {
+    const errorMessage = 'The move to 3 was cancelled.';
+    const other = await startFakeCluster({
+      checkMoves: ([first]) => [{ topic: first!.topic, partition: first!.partition, errorCode: 42, errorMessage }],
+    });
+    t.after(() => other.stop());
+    const { code, stderr } = await chronik('reassign orders:0=3 orders:2=1', other.address);
+    assert.equal(code, 1);
+    assert.match(stderr, /orders-0: The move to 3 was cancelled\.\nchronik: 1 of 2 reassignments were not completed/);
+    assert.match((await chronik('reassign orders:0=3')).stderr, /done\n$/);
+  });
+
   it("a rejected change shows the cluster's message, and exits with 1", async () => {
     assert.match((await chronik('transfer-leader orders 0 --to 2')).stderr, /node 2 leads orders-0/);
     const { code, stderr } = await chronik('transfer-leader nope 0 --to 2');

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { AdminClient } from '../../../admin/index.ts';
 import { formatAddress } from '../../../base/index.ts';
 import type { Progress, RebalancePlan } from '../../../cluster/index.ts';
-import type { PartitionMove } from '../../../metadata/index.ts';
+import type { PartitionMove, PartitionOutcome } from '../../../metadata/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
 import { CommandError, InterruptedError, UsageError } from '../../failure.ts';
 import { note, printJson, printLine, printTable, report } from '../../output/output.ts';
@@ -101,9 +101,17 @@ export async function reassign(words: readonly string[], options: ReassignOption
     const outcomes = await client.reassign(moves);
     const refused = outcomes.filter(({ errorCode }) => errorCode !== 0);
     for (const { topic, partition, errorMessage } of refused) note(`${topic}-${partition}: ${errorMessage}`);
-    if (options.wait && refused.length < moves.length && options.cancel !== true) await waitForMoves(client, moves);
-    if (options.output === 'json') printJson(outcomes);
+    const begun = moves.filter((_, at) => outcomes[at]!.errorCode === 0);
+    const waits = options.wait && begun.length > 0 && options.cancel !== true;
+    const missed = waits ? await waitForMoves(client, begun) : [];
+    for (const { topic, partition, errorMessage } of missed) note(`${topic}-${partition}: ${errorMessage}`);
+    if (options.output === 'json') {
+      const byName = new Map(missed.map((each) => [`${each.topic}-${each.partition}`, each]));
+      printJson(outcomes.map((each) => byName.get(`${each.topic}-${each.partition}`) ?? each));
+    }
     if (refused.length > 0) throw new CommandError(`${refused.length} of ${moves.length} reassignments were refused`);
+    if (missed.length > 0)
+      throw new CommandError(`${missed.length} of ${moves.length} reassignments were not completed`);
     if (options.output === 'table') note(options.cancel === true ? 'canceled' : options.wait ? 'done' : 'begun');
   });
 }
@@ -118,8 +126,14 @@ function parseMove(word: string, cancel: boolean): PartitionMove {
   return { topic: match[1]!, partition: Number(match[2]), replicas };
 }
 
-/** Waits until none of the partitions is being reassigned. Ctrl-C ends the wait, not the reassignments. */
-async function waitForMoves(client: AdminClient, moves: readonly PartitionMove[]): Promise<void> {
+/**
+ * Waits until none of the partitions is being reassigned, and returns those that have ended up elsewhere. Ctrl-C ends
+ * the wait, not the reassignments.
+ */
+async function waitForMoves(
+  client: AdminClient,
+  moves: readonly PartitionMove[],
+): Promise<readonly PartitionOutcome[]> {
   const wanted = new Set(moves.map(({ topic, partition }) => `${topic}-${partition}`));
   await watched(async (signal, progress) => {
     while (!signal.aborted) {
@@ -132,12 +146,16 @@ async function waitForMoves(client: AdminClient, moves: readonly PartitionMove[]
         ({ nodeId, state }) => state === 'fenced' && moving.some(({ lagEntries }) => lagEntries.has(nodeId)),
       );
       const work = down === undefined ? `${left} entries to copy` : `waiting for node ${down.nodeId}, which is down`;
-      const message = moving.length === 0 ? 'replicas are in their places' : work;
+      const message = moving.length === 0 ? 'the moves have ended' : work;
       progress.step({ message, done: wanted.size - moving.length, total: wanted.size });
       if (moving.length === 0) return;
       await sleep(POLL_MS);
     }
   });
+  const missed = await client.checkMoves(moves);
+  if (missed === undefined)
+    note(`${client.address} runs an older release, and cannot tell whether a move was cancelled`);
+  return missed ?? [];
 }
 
 /** Shows the progress of an operation until it ends, then reports `result` and `text`. */
