@@ -24,9 +24,9 @@ export function changeFolder(state: MetadataState, nodeId: NodeId, directoryId: 
   const changes = new Map<string, string | null>([...recorded(state, nodeId).keys()].map((key) => [key, null]));
   for (const each of waiting) if (each.directoryId !== directoryId) changes.delete(keyOf(each.id, each.partition));
   for (const { id, partitions } of state.topics()) {
-    for (const { partition, leaderEpoch } of partitions) {
-      // A partition that never had a leader may have no log in the folder.
-      if (leaderEpoch > 0 && holds(state.assignment(id, partition)!, nodeId))
+    for (const { partition } of partitions) {
+      // Also if no leader is known: it accepts writes before the metadata names it.
+      if (holds(state.assignment(id, partition)!, nodeId))
         changes.set(keyOf(id, partition), state.members.get(nodeId)!.directoryId);
     }
   }

@@ -212,3 +212,25 @@ it('an old copy of a former folder is recognized, although the node has run with
   await nodes.write('t', 1, 10);
   assert.ok(status()!.highWatermark > 25, 'no offset is used twice');
 });
+
+it('a sole replica gets its folder back although the metadata never named its leader', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(OPTIONS.members, OPTIONS);
+  const { metadata, nodeId } = nodes.controller();
+  const holder = OPTIONS.members.findLast((id) => id !== nodeId)!;
+  const propose = metadata.propose.bind(metadata);
+  metadata.propose = (events) => propose(events.map((e) => (e.kind === 'leaders-changed' ? { kind: 'confirmed' } : e)));
+  await nodes.createTopic('t', [holder]);
+  await nodes.write('t', 5, 10);
+  assert.equal(metadata.state.topic('t')!.partitions[0]!.leaderEpoch, 0);
+  for (const machine of [4, holder]) {
+    await nodes.nodes.get(holder)!.kill();
+    await nodes.sleep(100);
+    nodes.lendFolder(machine, holder);
+    await nodes.restart(holder, OPTIONS);
+    await nodes.sleep(1_000);
+  }
+  await nodes.write('t', 1, 10);
+  assert.equal(nodes.leader('t')!.status.highWatermark, 6);
+});
