@@ -1,6 +1,13 @@
 import { type Generation, generationsByName, lastCopiedMs } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { parseTopicKey, RemoteFormatError, type RemoteManifest, TOPICS_PREFIX, topicPrefix } from '../tiering/index.ts';
+import {
+  isLeaderKey,
+  parseTopicKey,
+  RemoteFormatError,
+  type RemoteManifest,
+  TOPICS_PREFIX,
+  topicPrefix,
+} from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import { newestManifest } from './manifests.ts';
 import { readTopicNote, type TopicNote } from './notes.ts';
@@ -78,14 +85,20 @@ export async function readSavedTopic(
   findTiered?: FindTiered,
 ): Promise<SavedTopic> {
   const { topic, topicId } = id;
-  const note = await readTopicNote(store, id);
-  const tiered = note === undefined ? await findTiered?.(topicId) : undefined;
-  const count = note?.partitions ?? Math.max(await partitionsIn(store, id), tiered?.partitions ?? 0);
-  const partitions = [...Array(count).keys()];
+  const written = await readTopicNote(store, id);
   const found: (RemoteManifest | undefined)[] = [];
-  await inParallel(MANIFESTS_AT_ONCE, partitions, async (partition) => {
-    found[partition] = (await newestManifest(store, { topic, topicId, partition }, signal))?.manifest;
+  const stored = await partitionsIn(store, id);
+  let isTiered = false;
+  await inParallel(MANIFESTS_AT_ONCE, [...Array(stored).keys()], async (partition) => {
+    const newest = await newestManifest(store, { topic, topicId, partition }, signal);
+    found[partition] = newest?.manifest;
+    if (newest?.keys.some(isLeaderKey)) isTiered = true;
   });
+  // A cluster that was restored in the backup continues the topic, and does not update the note.
+  const note = isTiered ? undefined : written;
+  const tiered = note === undefined ? await findTiered?.(topicId) : undefined;
+  const count = note?.partitions ?? Math.max(stored, written?.partitions ?? 0, tiered?.partitions ?? 0);
+  const partitions = [...Array(count).keys()];
   const configs = note?.configs ?? tiered?.configs ?? lastUploaded(found)?.configs ?? {};
   const nothing = {
     version: 1,

@@ -3,6 +3,7 @@ import {
   BACKUP_TERM_MIN,
   decodeManifest,
   isBackupKey,
+  manifestsByAge,
   manifestsPrefix,
   type ObjectWriter,
   parseObjectKey,
@@ -46,7 +47,7 @@ export async function newestManifest(
 export async function manifestKeys(store: ObjectStore, id: PartitionId): Promise<string[]> {
   const keys: string[] = [];
   for await (const { key } of store.list(manifestsPrefix(id))) if (parseObjectKey(key) !== undefined) keys.push(key);
-  return keys;
+  return keys.sort(manifestsByAge);
 }
 
 /** The problem of a partition without a manifest, unless nothing of it was uploaded. */

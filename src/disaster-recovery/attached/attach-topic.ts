@@ -91,7 +91,9 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
-  const problem = ofBackup.length === 0 ? undefined : await backupProblem(await sources.open(url), source, ofBackup);
+  const isWhole = ofBackup.length === heads.size;
+  const problem =
+    ofBackup.length === 0 ? undefined : await backupProblem(await sources.open(url), source, ofBackup, { isWhole });
   if (problem !== undefined) {
     await store.remove(written).catch(() => {});
     // A refusal would keep the restore of a whole cluster from ending.

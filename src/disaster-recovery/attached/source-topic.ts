@@ -1,7 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { manifestsPrefix, TOPICS_PREFIX, topicPrefix } from '../../tiering/index.ts';
+import { manifestsByAge, manifestsPrefix, TOPICS_PREFIX, topicPrefix } from '../../tiering/index.ts';
 
 /** Maximum attempts to read the newest manifest, which may be replaced between listing and reading. */
 const ATTEMPTS_MAX = 5;
@@ -58,7 +58,8 @@ export async function newestManifest(
 ): Promise<{ readonly key: string; readonly bytes: Buffer } | undefined> {
   for (let attempt = 1; ; attempt++) {
     let newest: string | undefined;
-    for await (const { key } of store.list(manifestsPrefix(id))) newest = key;
+    for await (const { key } of store.list(manifestsPrefix(id)))
+      if (newest === undefined || manifestsByAge(key, newest) > 0) newest = key;
     if (newest === undefined || newest === known) return undefined;
     try {
       return { key: newest, bytes: await store.get(newest) };

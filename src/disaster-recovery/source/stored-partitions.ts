@@ -3,6 +3,7 @@ import type { LogId, Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import {
   decodeManifest,
+  manifestsByAge,
   parseObjectKey,
   parseTopicKey,
   RemoteFormatError,
@@ -10,7 +11,7 @@ import {
   TOPICS_PREFIX,
   topicPrefix,
 } from '../../tiering/index.ts';
-import { backupNoteKey, isBackupKey } from './backups.ts';
+import { backupNoteKey } from './backups.ts';
 
 /** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
@@ -73,7 +74,8 @@ export async function findStoredPartitions(
     await reads.enter();
     const { id, manifests } = listing;
     const lastKey = lastManifest?.(id);
-    if (lastKey && manifests.length > 0 && manifests.every((key) => byAge(key, lastKey) > 0)) superseded.push(id);
+    if (lastKey && manifests.length > 0 && manifests.every((key) => manifestsByAge(key, lastKey) > 0))
+      superseded.push(id);
     found.push(newestUsable(store, listing, lastKey, problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
@@ -137,8 +139,8 @@ async function newestUsable(
 ): Promise<StoredPartition | undefined> {
   const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
   let partial: StoredPartition | undefined;
-  for (const manifestKey of manifests.sort(byAge).reverse()) {
-    if (lastKey !== undefined && byAge(manifestKey, lastKey) > 0) continue;
+  for (const manifestKey of manifests.sort(manifestsByAge).reverse()) {
+    if (lastKey !== undefined && manifestsByAge(manifestKey, lastKey) > 0) continue;
     try {
       const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
       const startOffset = completeFrom(manifest, segments);
@@ -161,15 +163,6 @@ async function newestUsable(
     report(`the store has ${segments.size} segments and no manifest, so they cannot be used.`);
   }
   return partial;
-}
-
-/**
- * Oldest first. The keys of a backup sort last, but a cluster that was restored from it in the same store continues it.
- * Term 0 is the part that a restore has left in the store.
- */
-function byAge(a: string, b: string): number {
-  const isOfLeader = (key: string): boolean => (parseObjectKey(key)?.term ?? 0) > 0 && !isBackupKey(key);
-  return Number(isOfLeader(a)) - Number(isOfLeader(b)) || Number(a > b) - Number(a < b);
 }
 
 /** The offset from which all segment objects exist and are complete. */

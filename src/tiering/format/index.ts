@@ -1,5 +1,5 @@
 export { RemoteFormatError } from './format-error.ts';
-export { BACKUP_TERM_MIN, isBackupKey } from './key-owners.ts';
+export { BACKUP_TERM_MIN, isBackupKey, isLeaderKey, manifestsByAge } from './key-owners.ts';
 export {
   decodeManifest,
   encodeManifest,
