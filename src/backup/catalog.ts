@@ -1,4 +1,4 @@
-import { type Generation, generationsByName, lastCopiedMs } from '../copies/index.ts';
+import { type Generation, generationsByName, lastCopiedMs, type TieredTopic } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import {
   isLeaderKey,
@@ -28,6 +28,12 @@ export interface SavedTopic {
   readonly manifests: readonly RemoteManifest[];
   /** Partitions that are missing from the store. Their manifests are empty. */
   readonly missing: readonly number[];
+  /** See TieredTopic. */
+  readonly isUnfinished: boolean;
+}
+
+export interface SavedGeneration extends Generation {
+  readonly hasNote: boolean;
 }
 
 /** Lists the topics in a store, with one request for each topic instead of listing all objects. */
@@ -44,38 +50,47 @@ export async function savedGenerations(
   store: ObjectStore,
   wanted: readonly string[] | null,
   signal?: AbortSignal,
-): Promise<Map<string, Generation[]>> {
+): Promise<Map<string, SavedGeneration[]>> {
   const found: TopicId[] = [];
   for await (const id of savedTopics(store)) found.push(id);
   const ids = Map.groupBy(found, ({ topic }) => topic);
-  const all: Generation[] = [];
+  const all: SavedGeneration[] = [];
   for (const [topic, ofName] of ids) {
     for (const id of ofName) {
       const isWanted = wanted === null || wanted.includes(topic);
-      all.push({ ...id, copiedMs: isWanted ? await copiedMsOf(store, id, ofName.length === 1, signal) : 0 });
+      all.push(
+        isWanted
+          ? await readGeneration(store, id, ofName.length === 1, signal)
+          : { ...id, copiedMs: 0, hasNote: false },
+      );
     }
   }
   return generationsByName(all);
 }
 
 /**
- * Time of a topic's last backup. Damage throws only if the time is needed to find the newest of several generations;
- * otherwise it is reported when the topic is read.
+ * Finds the time of a topic's last backup. Damage throws only if the time is needed to find the newest of several
+ * generations; otherwise it is reported when the topic is read.
  */
-async function copiedMsOf(store: ObjectStore, id: TopicId, isOnly: boolean, signal?: AbortSignal): Promise<number> {
+async function readGeneration(
+  store: ObjectStore,
+  id: TopicId,
+  isOnly: boolean,
+  signal?: AbortSignal,
+): Promise<SavedGeneration> {
   try {
     const note = await readTopicNote(store, id);
-    return note?.savedMs ?? lastCopiedMs((await readSavedTopic(store, id, signal)).manifests);
+    const copiedMs = note?.savedMs ?? lastCopiedMs((await readSavedTopic(store, id, signal)).manifests);
+    return { ...id, copiedMs, hasNote: note !== undefined };
   } catch (error) {
-    if (isOnly && (error instanceof BackupError || error instanceof RemoteFormatError)) return 0;
+    if (isOnly && (error instanceof BackupError || error instanceof RemoteFormatError))
+      return { ...id, copiedMs: 0, hasNote: error instanceof BackupError };
     throw error;
   }
 }
 
-/** Describes a topic that a cluster has tiered into the store, if that cluster's snapshots know it. */
-export type FindTiered = (
-  topicId: string,
-) => Promise<Pick<TopicNote, 'partitions' | 'configs' | 'retentionDefaults'> | undefined>;
+/** The topics that the snapshots of the clusters in the store know. */
+export type FindTiered = () => Promise<readonly TieredTopic[]>;
 
 /** Reads a topic's note and manifests from the store. */
 export async function readSavedTopic(
@@ -96,7 +111,7 @@ export async function readSavedTopic(
   });
   // A cluster that was restored in the backup continues the topic, and does not update the note.
   const note = isTiered ? undefined : written;
-  const tiered = note === undefined ? await findTiered?.(topicId) : undefined;
+  const tiered = note === undefined ? (await findTiered?.())?.find((each) => each.topicId === topicId) : undefined;
   const count = note?.partitions ?? Math.max(stored, written?.partitions ?? 0, tiered?.partitions ?? 0);
   const partitions = [...Array(count).keys()];
   const configs = note?.configs ?? tiered?.configs ?? lastUploaded(found)?.configs ?? {};
@@ -124,6 +139,7 @@ export async function readSavedTopic(
     },
     manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
     missing: partitions.filter((partition) => found[partition] === undefined),
+    isUnfinished: tiered?.isUnfinished === true,
   };
 }
 

@@ -1,7 +1,7 @@
-import { chooseGeneration, type Generation, generationAt } from '../copies/index.ts';
+import { chooseGeneration, type Generation, generationAt, hasLostName } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import { type FindTiered, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
+import { type FindTiered, readSavedTopic, type SavedGeneration, type SavedTopic, savedGenerations } from './catalog.ts';
 import { BackupError } from './errors.ts';
 import { type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -23,6 +23,8 @@ export interface Choice {
   readonly groups: boolean;
   readonly withoutDeleted?: boolean | undefined;
   readonly findTiered?: FindTiered | undefined;
+  /** Whether records are to be restored into this very topic. */
+  readonly isTarget: (generation: Generation) => Promise<boolean>;
   readonly signal: AbortSignal;
   readonly onNote: (text: string) => void;
   /** Called for a topic that cannot be read. */
@@ -43,10 +45,17 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     ? await groupsByTopicId(store, found).catch(adviseNoGroups)
     : new Map<string, Map<string, GroupNote>>();
   const chosen: ChosenTopic[] = [];
+  let tiered: ReturnType<FindTiered> | undefined;
+  const findTiered: FindTiered = () => {
+    tiered ??= choice.findTiered?.() ?? Promise.resolve([]);
+    return tiered;
+  };
   for (const name of names) {
-    const generation = generationOf(store, found.get(name)!, choice);
+    const all = found.get(name)!;
+    const asked = choice.generation === undefined ? undefined : askedGeneration(store, all, choice.generation);
     try {
-      const saved = await readSavedTopic(store, generation, choice.signal, choice.findTiered);
+      const generation = asked ?? (await currentGeneration(store, all, findTiered, choice));
+      const saved = await readSavedTopic(store, generation, choice.signal, findTiered);
       // With the ranges, a restore brings what there is, and then reports the partitions that lack records.
       if (saved.missing.length > 0 && saved.note.savedMs !== 0 && saved.note.ranges === undefined)
         throw interrupted(store, saved);
@@ -68,23 +77,52 @@ function interrupted(store: ObjectStore, { note, missing }: SavedTopic): BackupE
   );
 }
 
-function generationOf(store: ObjectStore, all: readonly Generation[], choice: Choice): Generation {
-  const chosen = chooseGeneration(all, choice.generation);
-  const { topic } = all[0]!;
-  const listed = all.map(
-    ({ topicId, copiedMs }, at) => `${at + 1} (${topicId}, saved ${new Date(copiedMs).toISOString()})`,
+function askedGeneration(store: ObjectStore, all: readonly Generation[], asked: string): Generation {
+  const chosen = chooseGeneration(all, asked);
+  if (chosen !== undefined) return chosen;
+  throw new BackupError(
+    `${store.description} has no generation ${asked} of ${all[0]!.topic}; it has ${listed(all).join(', ')}`,
   );
+}
+
+async function currentGeneration(
+  store: ObjectStore,
+  all: readonly SavedGeneration[],
+  findTiered: FindTiered,
+  { isTarget, onNote }: Choice,
+): Promise<Generation> {
+  const { topic } = all[0]!;
+  const tiered = all.every(({ hasNote }) => hasNote) ? [] : await findTiered();
+  const current = all.filter(({ hasNote, topicId }) => hasNote || !hasLostName(tiered, topic, topicId));
+  const isKnown = ({ topicId }: Generation): boolean => tiered.some((each) => each.topicId === topicId);
+  // A cluster that tiers into this store uploads what an interrupted restore has given it.
+  const newest = current.at(-1);
+  const isCopy = current.length > 1 && isKnown(newest!) && !newest!.hasNote && (await isTarget(newest!));
+  const chosen = isCopy ? current.at(-2) : newest;
+  const others = listed(all).filter((_, at) => all[at] !== chosen);
+  const advice = `add --generation with one of: ${others.slice(-NAMED_MAX).join(', ')}`;
   if (chosen === undefined) {
     throw new BackupError(
-      `${store.description} has no generation ${choice.generation} of ${topic}; it has ${listed.join(', ')}`,
+      `${store.description} has nothing of the current topic ${topic}, according to its copy of the metadata. For another topic that had this name, ${advice}`,
     );
   }
-  if (all.length > 1 && choice.generation === undefined) {
-    choice.onNote(
-      `${topic} was deleted and created again; the newest topic of this name is restored. For an earlier one, add --generation with one of: ${listed.slice(0, -1).slice(-NAMED_MAX).join(', ')}`,
+  if (tiered.length > 0 && !chosen.hasNote && !isKnown(chosen)) {
+    onNote(
+      `the store's copy of the metadata has no topic ${topic}: it was created later, or the store has only what is left of a deleted topic or a failed "topic restore"`,
+    );
+  }
+  if (chosen !== all.at(-1)) {
+    onNote(`several topics have had the name ${topic}; ${chosen.topicId} is restored. For another one, ${advice}`);
+  } else if (all.length > 1) {
+    onNote(
+      `${topic} was deleted and created again; the newest topic of this name is restored. For an earlier one, ${advice}`,
     );
   }
   return chosen;
+}
+
+function listed(all: readonly Generation[]): string[] {
+  return all.map(({ topicId, copiedMs }, at) => `${at + 1} (${topicId}, saved ${new Date(copiedMs).toISOString()})`);
 }
 
 /** The newest offsets of each group, by topic id and group. */

@@ -12,6 +12,7 @@ import {
 import {
   type AffectedTransaction,
   affectedTransactions,
+  type Generation,
   lastWriteMs,
   ledgerOf,
   type RestoredTransactions,
@@ -48,7 +49,7 @@ const PERMISSIONS =
 export interface RestoreOptions {
   /** Names of topics in the backup; null: all. */
   readonly topics: readonly string[] | null;
-  /** For a single topic: the generation number or topic id, among the topics that had its name. Default: the newest. */
+  /** For a single topic: the generation number or topic id, among the topics that had its name. Default: the current one. */
   readonly generation?: string | undefined;
   /** For a single topic: the name under which it is restored. */
   readonly as?: string | undefined;
@@ -113,8 +114,10 @@ export async function restore(
     const isDenied = error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     failed.push({ topic, error: (error as Error).message + (isDenied ? `. ${PERMISSIONS}` : '') });
   };
+  const isTarget = async ({ topic, topicId }: Generation): Promise<boolean> =>
+    (await client.metadata([options.as ?? topic])).topics[0]?.topicId === topicId;
   try {
-    const chosen = await chooseTopics(store, { ...options, onFailure });
+    const chosen = await chooseTopics(store, { ...options, onFailure, isTarget });
     // Check support first, so that no topic is created in vain.
     requireRestore(await client.anyBroker());
     for (const saved of chosen)
@@ -126,6 +129,11 @@ export async function restore(
         const result = await restoreTopic(clients, store, saved, newestMs, options);
         results.push(result);
         if (saved.note.savedMs === 0) await refuseLostManifests(store, saved);
+        if (saved.isUnfinished) {
+          throw new BackupError(
+            `${saved.note.topic} was still being restored when the metadata of its cluster were last copied, so the store may have only a part of its records. That part is restored`,
+          );
+        }
         if (result.incompletePartitions > 0) {
           throw new BackupError(
             `its last backup did not finish, so ${result.incompletePartitions} partitions lack their newest records. Everything that the backup has is restored`,

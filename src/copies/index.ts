@@ -24,4 +24,5 @@ export {
   type RetentionDefaults,
   retentionNotes,
 } from './retention.ts';
+export { hasLostName, type TieredTopic } from './tiered-topics.ts';
 export { type AbortedTransaction, hasTransactions, TransactionTracker } from './tracker.ts';

@@ -4,4 +4,4 @@ export { AttachedTopics, type AttachedTopicsOptions } from './attached/attached-
 export { ClusterCopies, type ClusterCopiesOptions } from './copies/cluster-copies.ts';
 export { OwnedStore } from './copies/owned-store.ts';
 export { Restores, type RestoresOptions } from './restores.ts';
-export { findTieredTopic } from './source/tiered-topic.ts';
+export { findTieredTopics } from './source/tiered-topic.ts';

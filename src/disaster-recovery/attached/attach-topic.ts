@@ -1,5 +1,5 @@
 import { type Clock, newUuid, type Random, type Uuid } from '../../base/index.ts';
-import { ledgerOf, wholeEnd } from '../../copies/index.ts';
+import { hasLostName, ledgerOf, type TieredTopic, wholeEnd } from '../../copies/index.ts';
 import type { LogId, Offset, RemoteHead } from '../../log/index.ts';
 import { ApiError, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
@@ -7,7 +7,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { decodeManifest, manifestKey, RemoteFormatError, type RemoteManifest } from '../../tiering/index.ts';
 import { emptyHead } from '../restore/log-plan.ts';
 import { backupProblem, isBackupKey } from '../source/backups.ts';
-import { findTieredTopic } from '../source/tiered-topic.ts';
+import { findTieredTopics } from '../source/tiered-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';
 import { findPartitions, findTopicIds, hasObjects, newestManifest } from './source-topic.ts';
@@ -61,9 +61,16 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
   // A restore brings back a topic whose source was deleted as it was: attached, and empty.
   const isRestored = topic.firstHeads !== undefined && exact !== undefined;
   if (isRestored && !(await hasObjects(await sources.open(url), exact))) return topic;
-  const source = { url, ...(await findSource(await sources.open(url), text)) };
+  const known = await findTieredTopics(await sources.open(url));
+  const source = { url, ...(await findSource(await sources.open(url), text, known)) };
   if (metadata.topicById(source.topicId) !== undefined) {
     throw refuse(`${source.topic} in ${url} belongs to this cluster. To copy it, use "chronik topic restore".`);
+  }
+  const tiered = known.find(({ topicId }) => topicId === source.topicId);
+  if (tiered?.isUnfinished === true && !isRestored) {
+    throw refuse(
+      `${source.topic} in ${url} was still being restored when the metadata of its cluster were last copied, and may lack records. Try again after that restore, or get what there is with "chronik restore".`,
+    );
   }
   // The keys of segments name only the source's topic id, by which reads find their store.
   const otherUrl = sources.addressOf(source.topicId) ?? url;
@@ -100,7 +107,6 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
     if (isRestored) return { ...topic, problem };
     throw refuse(problem);
   }
-  const tiered = await findTieredTopic(await sources.open(url), source.topicId);
   const count = Math.max(partitions.at(-1)! + 1, tiered?.partitions ?? 0);
   const epochOf = (head: RemoteHead | null | undefined): number => head?.epochs.at(-1)?.[0] ?? 0;
   const highestEpoch = [...heads.values()].reduce((highest, head) => Math.max(highest, epochOf(head)), 0);
@@ -149,20 +155,30 @@ function raised(
   return [...epochs, [last, endOffset]];
 }
 
-/** Finds the topic that the text after `#` names: with its id, or else the only one with that name. */
-async function findSource(store: ObjectStore, text: string): Promise<Pick<LogId, 'topic' | 'topicId'>> {
+/** Finds the topic that the text after `#` names: with its id, or else the only one that has that name now. */
+async function findSource(
+  store: ObjectStore,
+  text: string,
+  known: readonly TieredTopic[],
+): Promise<Pick<LogId, 'topic' | 'topicId'>> {
   const exact = parseSourceAddress(text);
   if (exact !== undefined && (await findPartitions(store, exact)).length > 0) return exact;
   const topic = text.slice(text.lastIndexOf('#') + 1);
   const ids: readonly Uuid[] = await findTopicIds(store, topic);
   if (ids.length === 0) throw refuse(`${store.description} has no topic ${topic}.`);
-  if (ids.length > 1) {
-    const named = ids.map((id) => `${topic}/${id}`).join(', ');
+  const current = ids.filter((id) => !hasLostName(known, topic, id));
+  const named = ids.map((id) => `${topic}/${id}`).join(', ');
+  if (current.length === 0) {
+    throw refuse(
+      `${store.description} has nothing of the current topic ${topic}, according to its copy of the metadata. For another topic that had this name, name it with its id: ${named}.`,
+    );
+  }
+  if (current.length > 1) {
     throw refuse(
       `${store.description} has several topics ${topic}, of which all but one were deleted. Name one with its id: ${named}.`,
     );
   }
-  return { topic, topicId: ids[0]! };
+  return { topic, topicId: current[0]! };
 }
 
 function refuse(message: string): ApiError {

@@ -1,34 +1,45 @@
 import type { Uuid } from '../../base/index.ts';
-import type { RetentionDefaults } from '../../copies/index.ts';
-import { withoutLink } from '../../metadata/index.ts';
+import type { TieredTopic } from '../../copies/index.ts';
+import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { listClusters } from './cluster-listing.ts';
 import { readMetadataCopy } from './cluster-source.ts';
 
-/** What manifests do not tell: a quiet partition has none, or one with the settings of its last upload. */
-export interface TieredTopic {
-  readonly partitions: number;
-  readonly configs: Readonly<Record<string, string>>;
-  readonly retentionDefaults: RetentionDefaults;
-}
-
 /**
- * A topic as the newest metadata snapshot in the store has it; undefined if none does, or the reader's keys exclude the
+ * The topics in the newest metadata snapshot of each cluster in the store; none if the reader's keys exclude the
  * snapshots. Rejects with ObjectStoreError.
  */
-export async function findTieredTopic(store: ObjectStore, topicId: Uuid): Promise<TieredTopic | undefined> {
-  let newest: (TieredTopic & { readonly copiedMs: number }) | undefined;
-  try {
-    for (const cluster of (await listClusters(store)).values()) {
-      const found = await readMetadataCopy(store, cluster, []);
-      const topic = found?.value.state.topicById(topicId);
-      if (found === undefined || topic === undefined || found.copy.modifiedMs < (newest?.copiedMs ?? 0)) continue;
-      const configs = Object.fromEntries(withoutLink(topic.configs));
-      const { retentionDefaults = {} } = found.value;
-      newest = { partitions: topic.partitions.length, configs, retentionDefaults, copiedMs: found.copy.modifiedMs };
+export async function findTieredTopics(store: ObjectStore): Promise<readonly TieredTopic[]> {
+  const snapshots = await readSnapshots(store).catch((error: unknown) => {
+    if (error instanceof ObjectStoreError && error.reason === 'denied') return [];
+    throw error;
+  });
+  const topics = new Map<Uuid, TieredTopic>();
+  for (const { state, retentionDefaults = {}, successors } of snapshots) {
+    const later = snapshots.filter(({ clusterId }) => successors.includes(clusterId));
+    for (const { name, id, partitions, configs } of state.topics()) {
+      const earlier = topics.get(id);
+      topics.set(id, {
+        topic: name,
+        topicId: id,
+        partitions: partitions.length,
+        configs: Object.fromEntries(withoutLink(configs)),
+        retentionDefaults,
+        hasName: earlier?.hasName === true || later.every((each) => each.state.topic(name) === undefined),
+        // The restore of a cluster in its own store leaves the objects of the lost one as they are.
+        isUnfinished: earlier?.isUnfinished !== false && configs.get('remote.source') === RESTORING,
+      });
     }
-  } catch (error) {
-    if (!(error instanceof ObjectStoreError && error.reason === 'denied')) throw error;
   }
-  return newest;
+  return [...topics.values()];
+}
+
+/** Oldest first. */
+async function readSnapshots(store: ObjectStore) {
+  const snapshots = [];
+  for (const cluster of (await listClusters(store)).values()) {
+    const found = await readMetadataCopy(store, cluster, []);
+    if (found !== undefined) snapshots.push({ ...cluster, ...found.value, copiedMs: found.copy.modifiedMs });
+  }
+  return snapshots.sort((a, b) => a.copiedMs - b.copiedMs);
 }

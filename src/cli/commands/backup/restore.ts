@@ -28,7 +28,7 @@ export function addRestoreCommand(program: Command): void {
     .option('--as <name>', 'another name for the topic')
     .option(
       '--generation <number|id>',
-      'of topics that had the same name, as "chronik backup list" shows; default: the newest',
+      'of topics that had the same name, as "chronik backup list" shows; default: the current one',
     )
     .option(
       '--without-deleted',
@@ -71,7 +71,7 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
         replicationFactor,
         groups,
         // Loaded late, since a backup has all this in its notes.
-        findTiered: async (id) => (await import('../../../disaster-recovery/index.ts')).findTieredTopic(store, id),
+        findTiered: async () => (await import('../../../disaster-recovery/index.ts')).findTieredTopics(store),
         parallel,
         signal,
         transfer,
