@@ -52,6 +52,7 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   readonly flushedOffset: Offset;
   /** Compaction has run up to this offset; 0 if it never has. */
   readonly cleanOffset: Offset;
+  readonly settings: LogSettings;
   /**
    * Duration of the newest compaction, and of the newest read that was not served from memory; -1 if there was none.
    */

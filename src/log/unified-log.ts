@@ -360,6 +360,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     this.proposeStart = propose;
   }
 
+  get settings(): LogSettings {
+    return this.segments.settings;
+  }
+
   updateSettings(settings: LogSettings): void {
     this.segments.settings = settings;
   }

@@ -152,6 +152,8 @@ export class SnapshotOffers {
       for (const [peer, { askedMs }] of offer.readers) {
         if (nowMs - askedMs <= IDLE_MS_MAX) continue;
         offer.readers.delete(peer);
+        // The fetch may wait behind others for hours. One offer after another would stop compaction for that long.
+        if (group.log.settings.cleanupCompact) this.#pause(group);
         group.reportSnapshot(peer, false);
       }
       if (offer.readers.size === 0 && nowMs - offer.usedMs > IDLE_MS_MAX) this.forget(group);
