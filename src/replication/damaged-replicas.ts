@@ -8,9 +8,12 @@ import type { RaftPartition } from './raft-partition.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
 
 const READ_METHOD = 'replication.read-batches';
+const STAYS_METHOD = 'replication.damage-stays';
 const PIECE_TIMEOUT_MS = 5_000;
 /** Pause between the attempts for one replica. It doubles, since an attempt may copy a segment. */
 const PAUSE_MS = { first: 250, max: 16_000 };
+/** Each failed attempt renews the notice. It expires by itself, so nothing is left by a lost call or a restart. */
+const NOTICE_VALID_MS = 3 * PAUSE_MS.max;
 /** A node cannot do without its metadata for longer. Its reader waits a little longer. */
 const METADATA_PATIENCE_MS = 5_000;
 
@@ -39,6 +42,8 @@ interface Attempts {
   others: readonly NodeId[];
   /** This node could not write the last repair, as on a full disk. */
   hasFailed?: boolean;
+  /** The operator was told how to replace the replica. */
+  hasAdvised?: boolean;
   /** See LogDamage. */
   refusedReads: number;
 }
@@ -60,8 +65,13 @@ export class DamagedReplicas {
   }
 
   start(): void {
-    const { transport, reports, after } = this.#options;
+    const { transport, directory, reports, clock, after } = this.#options;
     transport?.serve(READ_METHOD, (_from, payload) => this.#serve(JSON.parse(payload.toString()) as ReadRequest));
+    transport?.serve(STAYS_METHOD, (from, payload) => {
+      const replica = directory.find(JSON.parse(payload.toString()) as GroupId);
+      replica?.noteDamaged(from, clock.monotonicMs() + NOTICE_VALID_MS);
+      return Buffer.alloc(0);
+    });
     reports.onFound = () => {
       if (!this.#isRunning) after(0, () => void this.#run());
       this.#isRunning = true;
@@ -116,8 +126,35 @@ export class DamagedReplicas {
       attempts.hasFailed = true;
       logger.warn({ topic, partition }, `the repair of ${topic}-${partition} is tried again later: ${error.message}`);
     }
+    if (log.damage.ranges.length > 0) {
+      for (const peer of peers) this.#notify(peer, group.id);
+      this.#advise(replica, attempts);
+    }
     attempts.pauseMs = Math.min(PAUSE_MS.max, 2 * attempts.pauseMs || PAUSE_MS.first);
     attempts.nextMs = clock.monotonicMs() + attempts.pauseMs;
+  }
+
+  /** Keeps the peer from returning the leadership to this replica. Release 0.4 refuses the method. */
+  #notify(peer: NodeId, id: GroupId): void {
+    const payload = Buffer.from(JSON.stringify(id));
+    this.#options.transport?.call(peer, STAYS_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS }).catch(() => {});
+  }
+
+  /** One of two voters is not rebuilt: offline, it could not commit its own removal, and a single copy would be left. */
+  #advise(replica: RaftPartition, attempts: Attempts): void {
+    const { metadataTopic, logger } = this.#options;
+    const { topic, partition, replicas, target, holders } = replica;
+    const other = attempts.others.find((peer) => replicas.includes(peer) && target.includes(peer));
+    // With a third holder, a move or a rebuild is under way.
+    const isPair = replicas.length === 2 && target.length === 2 && holders.length <= 2;
+    if (!isPair || other === undefined || topic === metadataTopic || attempts.hasAdvised === true) return;
+    attempts.hasAdvised = true;
+    const reassign = `chronik cluster reassign ${topic}:${partition}`;
+    logger.error(
+      { topic, partition },
+      `${topic}-${partition} stays damaged on this node: node ${other} cannot supply the same batches, and one of two replicas is not rebuilt automatically. ` +
+        `If chronik cluster status shows no damage of it on node ${other}, replace this replica with: ${reassign}=${other} && ${reassign}=${target.join(',')}`,
+    );
   }
 
   /** If the damage stays: has the replica rebuilt, or leaves its readers to another leader. */

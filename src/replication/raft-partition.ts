@@ -331,6 +331,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.#transfers.transferTo(to);
   }
 
+  /** See ReplicaSet.noteDamaged. */
+  noteDamaged(peer: NodeId, untilMs: number): void {
+    this.#replicas.noteDamaged(peer, untilMs);
+  }
+
   /** On the leader: see ReplicaSet.nextInTurn. */
   passLeadership(isEligible: (id: NodeId) => boolean): void {
     const successor = this.#replicas.nextInTurn(isEligible);

@@ -37,6 +37,8 @@ export class ReplicaSet implements StateListener {
   #isr: readonly NodeId[];
   /** Undefined while this node does not lead. */
   #tracker: IsrTracker | undefined;
+  /** Created with the first notice, which most groups never get. */
+  #damagedUntilMs: Map<NodeId, number> | undefined;
 
   constructor(options: ReplicaSetOptions) {
     this.#group = options.group;
@@ -146,6 +148,12 @@ export class ReplicaSet implements StateListener {
     return this.#context.disks.obstacles(this.#group.log.id.topic, this.#voters, needed);
   }
 
+  /** The peer has damage that it cannot repair. As the leader, it would hand over at each read of that. */
+  noteDamaged(peer: NodeId, untilMs: number): void {
+    this.#damagedUntilMs ??= new Map();
+    this.#damagedUntilMs.set(peer, untilMs);
+  }
+
   /**
    * The preferred leader, if that is another node which has kept up for long enough to lead. While this node's disk is
    * full, any replica with room.
@@ -159,7 +167,8 @@ export class ReplicaSet implements StateListener {
     const [preferred] = this.#target.voters;
     if (!autoLeaderRebalance || preferred === undefined || preferred === this.#context.nodeId) return undefined;
     if (!this.#mayLead(preferred) || this.#keepingUpMs(preferred, nowMs) < preferredLeaderDelayMs) return undefined;
-    return isFull(preferred) ? undefined : preferred;
+    const isDamaged = nowMs < (this.#damagedUntilMs?.get(preferred) ?? Number.NEGATIVE_INFINITY);
+    return isDamaged || isFull(preferred) ? undefined : preferred;
   }
 
   /**
