@@ -111,14 +111,18 @@ export class SegmentAccess {
   async verifySome(bytesMax: number, dueBeforeMs: TimestampMs): Promise<number> {
     this.#entryLog.throwIfFailed();
     const { all, startOffset } = this.#segments;
+    const latestMs = (): TimestampMs => Math.max(dueBeforeMs, this.#options.clock.wallMs());
+    // A later time is from a clock that was ahead.
+    const dueAfterMs = latestMs();
     const segment = all.find(
-      (each) => each.checkedMs < dueBeforeMs && each.sizeBytes > 0 && each.nextOffset > startOffset,
+      ({ checkedMs, sizeBytes, nextOffset }) =>
+        (checkedMs < dueBeforeMs || checkedMs > dueAfterMs) && sizeBytes > 0 && nextOffset > startOffset,
     );
     if (segment === undefined) return 0;
     const { checkedTo: from, sizeBytes } = segment;
     const finish = (): void => {
       segment.checkedTo = 0;
-      segment.checkedMs = Math.max(dueBeforeMs, this.#options.clock.wallMs());
+      segment.checkedMs = latestMs();
     };
     try {
       const to = await this.#verify(segment, from, sizeBytes, bytesMax, 'scrub');

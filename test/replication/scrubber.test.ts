@@ -49,3 +49,18 @@ test('the scrubber reports a segment that it cannot open, checks those behind it
   assert.deepEqual(await round(), [2, 1]);
   await manager.close();
 });
+
+test('a segment that was checked while the clock was ahead is due again', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  let nowMs = Date.now() + 365 * 86_400_000;
+  const manager = await openOn(disk.mount(), { ...SMALL, clock: overridden(systemClock, { wallMs: () => nowMs }) });
+  const writer = await Writer.open(manager);
+  await writer.append({ values: ['x'] });
+  await writer.log.closeSegment();
+  const check = async () => (await writer.log.verifySome(1 << 20, nowMs - 60_000)) > 0;
+  const whileAhead = await check();
+  nowMs = Date.now();
+  const results = [whileAhead, await check(), await check()];
+  await manager.close();
+  assert.deepEqual(results, [false, true, false]);
+});
