@@ -87,6 +87,11 @@ function altered(change: (bytes: Buffer) => void, options: BatchOptions = {}): B
 }
 
 describe('a batch of a client', () => {
+  test('a delete horizon is removed', () => {
+    const verdict = judge(altered((bytes) => bytes.writeUInt8(0x40, 22)));
+    assert.deepEqual(verdict.kind === 'accepted' && verdict.batch, batch());
+  });
+
   test('the batch of a client is stored unchanged except for offset and epoch', () => {
     for (const compression of Object.values(Compression)) {
       const sent = batch({ compression });

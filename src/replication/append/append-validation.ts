@@ -176,6 +176,8 @@ function finish(
     const batch = recompress(records, codec, appendTimeMs);
     return checkSize(batch.length, settings) ?? accept(batch, appendTimeMs);
   }
+  // Only compaction may set a horizon: with one that has passed, its first pass would remove the tombstones.
+  if (batchHeader.hasDeleteHorizon(records, 0)) batchHeader.clearDeleteHorizon(records, 0);
   if (logAppendTime) batchHeader.setMaxTimestamp(records, 0, nowMs, true);
   else if (batchHeader.isLogAppendTime(records, 0) || batchHeader.maxTimestamp(records, 0) !== summary.maxTimestamp) {
     batchHeader.setMaxTimestamp(records, 0, summary.maxTimestamp, false);
