@@ -41,7 +41,7 @@ export class RebuiltBatch {
     this.#count++;
     this.#maxTimestamp = Math.max(this.#maxTimestamp, record.timestamp);
     if (this.#newHorizonMs === undefined) return this.#write(record.bytes, record.from, record.to);
-    const delta = record.timestamp - this.#newHorizonMs;
+    const delta = Math.max(record.timestamp - this.#newHorizonMs, -(2 ** 63));
     const length = 1 + varlongBytes(delta) + record.to - record.restFrom;
     const head = Buffer.allocUnsafe(varintBytes(length) + 1 + varlongBytes(delta));
     const at = writeVarint(head, 0, length);
