@@ -1,6 +1,6 @@
 import { type Clock, Limiter, type Logger } from '../../base/index.ts';
 import { LogError, type SnapshotInstall } from '../../log/index.ts';
-import type { NodeId, SnapshotMessage } from '../../raft/index.ts';
+import type { Index, NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
 import type { DiskPressure } from '../group/disk-pressure.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
@@ -70,7 +70,8 @@ export class SnapshotFetches {
     others: new Limiter(FETCHES_AT_ONCE),
   };
   readonly #pace: Pace;
-  readonly #refused = new WeakSet<SnapshotGroup>();
+  /** The index of the snapshot for which a group had no room. It may get that far by entries instead. */
+  readonly #refused = new WeakMap<SnapshotGroup, Index>();
 
   constructor(options: SnapshotFetchesOptions) {
     this.#options = options;
@@ -96,7 +97,7 @@ export class SnapshotFetches {
 
   /** See SnapshotSource.lacksRoom. */
   lacksRoom(group: SnapshotGroup): boolean {
-    return this.#refused.has(group);
+    return group.log.commitIndex < (this.#refused.get(group) ?? 0);
   }
 
   forget(group: SnapshotGroup): void {
@@ -172,7 +173,7 @@ export class SnapshotFetches {
       const end = (): void => {
         if (this.#fetches.get(group) === fetch) this.#fetches.delete(group);
       };
-      if (lacksRoom) this.#refused.add(group);
+      if (lacksRoom) this.#refused.set(group, index);
       if (lacksRoom) after(NO_ROOM_PAUSE_MS, end);
       else end();
       await (lacksRoom ? install?.abort() : install?.suspend())?.catch(() => {});
