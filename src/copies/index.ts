@@ -18,6 +18,7 @@ export {
 } from './ledger.ts';
 export { offsetsToSkip, RestoredLog, UNKNOWN_EPOCHS, UNKNOWN_OFFSETS } from './restored-log.ts';
 export {
+  COMPACTION_DELAYS,
   type KeptRetention,
   keptRetention,
   RETENTION_SETTINGS,

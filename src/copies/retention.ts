@@ -6,7 +6,7 @@ export type RetentionDefaults = Settings;
 
 const POLICY = 'cleanup.policy';
 const LIMITS = ['retention.ms', 'retention.bytes'];
-const COMPACTION_DELAYS = ['min.compaction.lag.ms', 'delete.retention.ms'];
+export const COMPACTION_DELAYS = ['min.compaction.lag.ms', 'delete.retention.ms'];
 const UNLIMITED = '-1';
 
 /** The topic settings that decide which records are deleted. */

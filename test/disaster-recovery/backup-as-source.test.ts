@@ -161,3 +161,16 @@ test('cluster restore names the groups of a backup, whose offsets it does not re
     assert.match(stdout + stderr, /offsets of billing in the backup of a\. .*"chronik restore a /);
     assert.equal(await done(restored, 'consume a --format %v,'), 'a,');
   }));
+
+test('a cluster restore keeps the compaction delay that was the default where the backup was taken', (t) =>
+  withFolder(async (folder) => {
+    const settings = { 'log.cleaner.min.compaction.lag.ms': 86_400_000 };
+    const source = await startCluster(t, memoryStore(), { settings });
+    await done(source, 'topic create prices --partitions 1 --config cleanup.policy=compact');
+    await done(source, 'produce prices --key k', '1\n');
+    await done(source, `backup prices --to ${folder}`);
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, `cluster restore --from file://${folder}/backup`);
+    const { configs } = cluster.servers[0]!.parts.node.metadata.topic('prices')!;
+    assert.equal(configs.get('min.compaction.lag.ms'), '86400000');
+  }));

@@ -4,9 +4,15 @@ import type { LogId, Offset, RemoteHead } from '../../log/index.ts';
 import { ApiError, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { decodeManifest, manifestKey, RemoteFormatError, type RemoteManifest } from '../../tiering/index.ts';
+import {
+  decodeManifest,
+  isBackupKey,
+  manifestKey,
+  RemoteFormatError,
+  type RemoteManifest,
+} from '../../tiering/index.ts';
 import { emptyHead } from '../restore/log-plan.ts';
-import { backupProblem, isBackupKey } from '../source/backups.ts';
+import { backupProblem } from '../source/backups.ts';
 import { findTieredTopics } from '../source/tiered-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';
 import { formatSourceAddress, parseSourceAddress } from './source-address.ts';

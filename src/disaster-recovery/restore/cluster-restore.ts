@@ -14,11 +14,12 @@ import {
 } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { isBackupKey } from '../../tiering/index.ts';
 import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
-import { backupProblem, isBackupKey, replacedBackups, savedGroupProblems } from '../source/backups.ts';
+import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from '../source/backups.ts';
 import { type ListedCluster, listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, type Found, findStoredPartitions } from '../source/stored-partitions.ts';
@@ -259,7 +260,8 @@ export class ClusterRestore {
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
-    const whole = planRestore({ source: lost, stored, schemaTopic, defaults, otherRestores });
+    const ofBackups = await savedDelays(source, stored.backups);
+    const whole = planRestore({ source: lost, stored, schemaTopic, defaults, ofBackups, otherRestores });
     const deleted = whole.topics.filter(({ id }) => isDeletedRestore(this.#options.metadata, id));
     const leftOut = new Set(deleted.map(({ name }) => name));
     const refused: Damage[] = [];
@@ -291,7 +293,7 @@ export class ClusterRestore {
     const notes = missingCopyNotes(cluster, lost);
     for (const { name, id } of deleted) {
       notes.push(
-        `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --generation ${id}" restores its records, without the offsets of groups.`,
+        `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --tiered --generation ${id}" restores its records, without the offsets of groups.`,
       );
     }
     notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
@@ -303,7 +305,7 @@ export class ClusterRestore {
     else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
     if (unknown.size > 0) {
       notes.push(
-        `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --generation ID" restores one.`,
+        `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --tiered --generation ID" restores one.`,
       );
     }
     return {

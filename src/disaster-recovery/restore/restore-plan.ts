@@ -16,8 +16,7 @@ import {
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
-import { parseObjectKey } from '../../tiering/index.ts';
-import { isBackupKey } from '../source/backups.ts';
+import { isBackupKey, parseObjectKey } from '../../tiering/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import { type Damage, type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
@@ -85,12 +84,15 @@ export interface PlanOptions {
   readonly schemaTopic: string;
   /** The defaults of the new cluster, once the lost one's settings are restored. */
   readonly defaults: RetentionDefaults;
+  /** Former defaults that only the backup of a topic tells, by topic id. */
+  readonly ofBackups?: ReadonlyMap<Uuid, RetentionDefaults>;
   /** Other restores of the lost cluster. Each has used the offsets and leader epochs behind those that it skipped. */
   readonly otherRestores?: number;
 }
 
 /** Decides what the restored cluster will contain. Pure. */
-export function planRestore({ source, stored, schemaTopic, defaults, otherRestores = 0 }: PlanOptions): RestorePlan {
+export function planRestore(options: PlanOptions): RestorePlan {
+  const { source, stored, schemaTopic, defaults, ofBackups, otherRestores = 0 } = options;
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
   const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const groups = offsetsOf(facts, source.groups);
@@ -107,7 +109,7 @@ export function planRestore({ source, stored, schemaTopic, defaults, otherRestor
       ? { known: {}, unknown: {} }
       : keptRetention(
           Object.fromEntries(topic.configs),
-          source.retentionDefaults,
+          { ...ofBackups?.get(id), ...source.retentionDefaults },
           defaults,
           largestBytes(partitionsOf.get(id) ?? []),
         );

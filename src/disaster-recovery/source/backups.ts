@@ -1,11 +1,9 @@
 import { crc32c } from '@node-rs/crc32';
 import type { Uuid } from '../../base/index.ts';
-import { generationsByName, ledgerOf } from '../../copies/index.ts';
+import { COMPACTION_DELAYS, generationsByName, ledgerOf, type RetentionDefaults } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
-
-export { isBackupKey } from '../../tiering/index.ts';
 
 const GROUPS_PREFIX = 'groups/';
 
@@ -14,6 +12,7 @@ interface Note {
   readonly savedMs?: number;
   readonly partitions?: number;
   readonly configs?: Readonly<Record<string, string>>;
+  readonly retentionDefaults?: RetentionDefaults;
   readonly ranges?: readonly { readonly startOffset: number; readonly endOffset: number }[];
 }
 
@@ -62,6 +61,19 @@ export async function replacedBackups(
   }
   const replaced = [...generationsByName(dated).values()].flatMap((generations) => generations.slice(0, -1));
   return new Set(replaced.map(({ topicId }) => topicId));
+}
+
+/** The default compaction delays where each of these backups was taken, by topic id. Rejects with ObjectStoreError. */
+export async function savedDelays(
+  store: ObjectStore,
+  backups: readonly Pick<LogId, 'topic' | 'topicId'>[],
+): Promise<ReadonlyMap<Uuid, RetentionDefaults>> {
+  const delays = new Map<Uuid, RetentionDefaults>();
+  for (const id of backups) {
+    const defaults = Object.entries((await readNote<Note>(store, backupNoteKey(id)))?.retentionDefaults ?? {});
+    delays.set(id.topicId, Object.fromEntries(defaults.filter(([name]) => COMPACTION_DELAYS.includes(name))));
+  }
+  return delays;
 }
 
 /** Names, for each of these backups, the groups whose offsets were saved with it. Rejects with ObjectStoreError. */
