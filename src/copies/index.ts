@@ -6,6 +6,7 @@ export {
   lastWriteMs,
   type RestoredTransactions,
 } from './affected-transactions.ts';
+export { missingIn } from './backup-gaps.ts';
 export { chooseGeneration, type Generation, generationAt, generationsByName, lastCopiedMs } from './generations.ts';
 export {
   EMPTY_LEDGER,

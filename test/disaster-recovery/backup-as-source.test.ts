@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { memoryStore, ObjectStoreError } from '../../src/object-store/index.ts';
+import { memoryStore, ObjectStoreError, openObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
-import { partitionOf } from './disasters.ts';
+import { keysOf, partitionOf, savedEnd } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
 const fromBackup = (folder: string): string => `--from ${pathToFileURL(`${folder}/backup`).href}`;
@@ -170,7 +170,38 @@ test('a cluster restore keeps the compaction delay that was the default where th
     await done(source, 'produce prices --key k', '1\n');
     await done(source, `backup prices --to ${folder}`);
     const cluster = await startCluster(t, memoryStore());
-    await done(cluster, `cluster restore --from file://${folder}/backup`);
+    await done(cluster, `cluster restore ${fromBackup(folder)}`);
     const { configs } = cluster.servers[0]!.parts.node.metadata.topic('prices')!;
     assert.equal(configs.get('min.compaction.lag.ms'), '86400000');
+  }));
+
+test('a cluster restore names the records that were deleted between two backups', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create orders --partitions 1');
+    await done(source, 'produce orders', '0\n');
+    await done(source, `backup orders --to ${folder}`);
+    for (const value of '123') await done(source, 'produce orders', `${value}\n`);
+    await done(source, 'topic delete-records orders --partitions 0 --before-offset 3 --yes');
+    await done(source, `backup orders --to ${folder}`);
+    const report = await done(await startCluster(t, memoryStore()), `cluster restore ${fromBackup(folder)}`);
+    assert.match(report, /no records with offsets 1 to 2\./);
+  }));
+
+test('a cluster that was restored in the folder of a backup is not judged by that backup', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore());
+    await done(source, 'topic create orders --partitions 1');
+    await done(source, 'produce orders', '0\n');
+    await done(source, `backup orders --to ${folder}`);
+    const store = await openObjectStore(pathToFileURL(`${folder}/backup`).href);
+    const lost = await startCluster(t, store);
+    await done(lost, 'cluster restore');
+    await savedEnd(store, 'orders', 0, partitionOf(lost, 'orders').status.logEndOffset);
+    await lost.stop();
+    await store.remove(await keysOf(store, /\/(manifests|segments)\//));
+    const cluster = await startCluster(t, store);
+    const report = await done(cluster, 'cluster restore');
+    await cluster.stop();
+    assert.match(report, /^orders /m);
   }));

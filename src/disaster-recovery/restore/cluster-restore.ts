@@ -256,7 +256,9 @@ export class ClusterRestore {
     };
     // A newer manifest may lack the markers and tombstones for records that are appended already.
     const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
-    const stored = await withCurrentBackups(source, await findStoredPartitions(source, isWanted, { lastManifest }));
+    const found = await findStoredPartitions(source, isWanted, { lastManifest });
+    // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
+    const stored = metadata === undefined ? await withCurrentBackups(source, found) : { ...found, backups: [] };
     const nodes = [...this.#options.metadata.brokers.keys()];
     const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));

@@ -1,4 +1,4 @@
-import { type Uuid, ZERO_UUID } from '../../base/index.ts';
+import { listed, type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { RestoredPartition } from '../../cluster/index.ts';
 import { isTrue } from '../../config/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
@@ -9,6 +9,7 @@ import {
   keptRetention,
   lastCopiedMs,
   ledgerOf,
+  missingIn,
   type RetentionDefaults,
   UNKNOWN_EPOCHS,
   UNKNOWN_OFFSETS,
@@ -201,9 +202,16 @@ function planPartition(
   // The ledger may know of batches that are newer than the watermarks.
   const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), last.endOffset);
   const continueAt = Math.max(endOffset, lastKnownEnd) + last.unknownOffsets;
-  const problem = loss || (endOffset < lastKnownEnd ? LATE : '');
+  const problem = [loss || (endOffset < lastKnownEnd ? LATE : ''), gapsOf(stored)].join(' ').trim();
   const log = planLog({ manifest, startOffset, endOffset, ledger, continueAt }, isCompacted);
   return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
+}
+
+/** A sentence about the records that were deleted between two runs of a backup, or ''. */
+function gapsOf({ manifest, manifestKey }: StoredPartition): string {
+  const gaps = isBackupKey(manifestKey) ? missingIn(manifest, 0) : [];
+  if (gaps.length === 0) return '';
+  return `The backup has no records with offsets ${listed(gaps.map(([from, to]) => `${from} to ${to}`))}.`;
 }
 
 /** The schema snapshot holds the whole log up to its time. */

@@ -1,0 +1,15 @@
+import type { RemoteManifest } from '../tiering/index.ts';
+
+/**
+ * Offset ranges missing from a backup. Each run starts a segment, so deletions between runs are gaps between segments.
+ * `deletedTo`: the log start of the source.
+ */
+export function missingIn(manifest: RemoteManifest, deletedTo: number): (readonly [number, number])[] {
+  const { configs, startOffset, endOffset, segments } = manifest;
+  // In a compacted topic, later gaps come from compaction.
+  const limit = configs['cleanup.policy']?.includes('compact') === true ? deletedTo : endOffset;
+  const starts = [...segments.map(({ baseOffset }) => baseOffset), endOffset];
+  return starts
+    .map((start, at) => [Math.max(startOffset, segments[at - 1]?.nextOffset ?? 0), Math.min(start, limit) - 1] as const)
+    .filter(([from, to]) => from <= to);
+}
