@@ -46,6 +46,11 @@ describe('one of two replicas, with damage that the other cannot repair', () => 
     await readOn(1);
   });
 
+  it('keeps the node with the intact replica from being removed', async () => {
+    const steps = nodes.nodes.get(1)!.running.admin.removeNode(2, new AbortController().signal);
+    await assert.rejects(steps[Symbol.asyncIterator]().next(), /Node 2 has the only intact replica of t-0/);
+  });
+
   it('is replaced by the reassignments that its node names', async () => {
     const advice = nodes.nodes.get(1)!.lines.filter((line) => line.includes('chronik cluster reassign'));
     assert.equal(advice.length, 1);
