@@ -59,7 +59,9 @@ export function planRestart(
   const { holders, lost } = state.assignment(found.id, partition)!;
   const running = without(holders, lost).find(mayHaveRecords);
   if (running !== undefined) {
-    throw refuse(`Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty.`);
+    throw refuse(
+      `Node ${running} is running and has a replica of ${name}, so the partition is not restarted empty. To give up its records too, stop that node first.`,
+    );
   }
   const candidates = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
   // A sole replica keeps its place. Otherwise prefer a node that has no old log, which may be damaged.
