@@ -32,7 +32,7 @@ import {
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
-import { portable } from './saved-settings.ts';
+import { hasAttachedSource, KEEPS_EVERYTHING, portable } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
@@ -50,6 +50,8 @@ export interface BackupOptions {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
+  /** Receives notices for the user that are not failures. */
+  readonly onNote?: (text: string) => void;
 }
 
 export interface BackedUpTopic {
@@ -77,7 +79,9 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const savedMs = options.clock.wallMs();
     // Read group offsets before the partitions' end offsets, so that no group is ahead of the saved records.
     const groups = await Promise.all(options.groups.map((group) => groupNotes(client, group, topics, savedMs)));
-    const { notes, sources, pending } = await findSources(client, await topicNotes(client, topics, savedMs));
+    const described = await topicNotes(client, topics, savedMs);
+    const wanted = described.map((note) => withSavedSettings(note, options));
+    const { notes, sources, pending } = await findSources(client, wanted);
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const saved = await continuedCopies(clients, store, notes, sources, options);
@@ -186,13 +190,11 @@ async function topicNotes(
     topicId,
     partitions: partitions.length,
     replicationFactor: partitions[0]?.replicaNodes.length ?? 1,
-    configs: portable(
-      Object.fromEntries(
-        settings[index]!.filter(
-          // Always save the cleanup policy: under another default policy, the restored topic would lose records.
-          ({ name: setting, configSource }) => configSource === SOURCE_TOPIC || setting === CLEANUP_POLICY,
-        ).map((setting) => [setting.name, setting.value ?? '']),
-      ),
+    configs: Object.fromEntries(
+      settings[index]!.filter(
+        // Always save the cleanup policy: under another default policy, the restored topic would lose records.
+        ({ name: setting, configSource }) => configSource === SOURCE_TOPIC || setting === CLEANUP_POLICY,
+      ).map((setting) => [setting.name, setting.value ?? '']),
     ),
     retentionDefaults: Object.fromEntries(
       settings[index]!.flatMap(({ name: setting, value, configSource }) =>
@@ -204,6 +206,14 @@ async function topicNotes(
     clusterId: clusterId ?? '',
     savedMs,
   }));
+}
+
+function withSavedSettings(note: TopicNote, { onNote }: BackupOptions): TopicNote {
+  const configs = portable(note.configs);
+  if (!hasAttachedSource(note.configs)) return { ...note, configs };
+  const kept = Object.entries(KEEPS_EVERYTHING).map((setting) => setting.join('='));
+  onNote?.(`${note.topic} is attached, so it is saved with settings that keep all records: ${kept.join(', ')}`);
+  return { ...note, configs: { ...configs, ...KEEPS_EVERYTHING } };
 }
 
 /** Adds the ranges to the notes. `pending`: by topic, see BackedUpTopic. */

@@ -118,6 +118,7 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
         parallel,
         clock: systemClock,
         random: systemRandom,
+        onNote: note,
         signal,
         transfer,
       }),
