@@ -32,12 +32,13 @@ import {
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
-import { hasAttachedSource, KEEPS_EVERYTHING, portable } from './saved-settings.ts';
+import { hasAttachedSource, isBeingRestored, KEEPS_EVERYTHING, portable } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
 const CLEANUP_POLICY = 'cleanup.policy';
+const UNFINISHED = 'a restore has not finished filling it. Repeat the backup when that restore is complete';
 
 export interface BackupOptions {
   /** Names of topics; null: all but internal ones. */
@@ -65,6 +66,8 @@ export interface BackedUpTopic {
 export interface Backup {
   readonly topics: readonly BackedUpTopic[];
   readonly groups: readonly { readonly group: string; readonly partitions: number }[];
+  /** Topics of which nothing was saved. */
+  readonly failed: readonly { readonly topic: string; readonly error: string }[];
 }
 
 /**
@@ -78,9 +81,16 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const topics = await chosenTopics(client, options.topics);
     const savedMs = options.clock.wallMs();
     // Read group offsets before the partitions' end offsets, so that no group is ahead of the saved records.
-    const groups = await Promise.all(options.groups.map((group) => groupNotes(client, group, topics, savedMs)));
+    const committed = await Promise.all(options.groups.map((group) => groupNotes(client, group, topics, savedMs)));
     const described = await topicNotes(client, topics, savedMs);
-    const wanted = described.map((note) => withSavedSettings(note, options));
+    // The settings are read before the offsets, so a restore that has ended by now is within the ranges.
+    const unfinished = described.filter(({ configs }) => isBeingRestored(configs));
+    const wanted = described
+      .filter((note) => !unfinished.includes(note))
+      .map((note) => withSavedSettings(note, options));
+    const groups = committed
+      .map((ofTopics) => ofTopics.filter(({ topicId }) => !unfinished.some((note) => note.topicId === topicId)))
+      .filter(({ length }) => length > 0);
     const { notes, sources, pending } = await findSources(client, wanted);
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
@@ -108,6 +118,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
         group: ofTopics[0]!.group,
         partitions: ofTopics.reduce((sum, { offsets }) => sum + offsets.length, 0),
       })),
+      failed: unfinished.map(({ topic }) => ({ topic, error: UNFINISHED })),
     };
   } finally {
     for (const each of clients) each.close();

@@ -13,6 +13,10 @@ const SOURCES = ['remote.source', 'link.source'];
 /** Saved for an attached topic. Its source decides which records it has: its own settings and defaults never applied. */
 export const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
 
+export function isBeingRestored(settings: Settings): boolean {
+  return settings['remote.source'] === RESTORING;
+}
+
 export function hasAttachedSource(settings: Settings): boolean {
   return !['', RESTORING, REPLACING].includes(settings['remote.source'] ?? '');
 }

@@ -140,6 +140,13 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
         `${topic}: ${replaced} partitions were copied anew, since compaction has removed records after the last backup`,
       );
   }
+  failWith(result.failed.map(({ topic, error }) => `${topic} is not backed up: ${error}`));
+}
+
+/** Prints the problems, and fails the command if there are any. */
+export function failWith(problems: readonly string[]): void {
+  for (const text of problems.slice(0, -1)) note(`chronik: ${text}`);
+  if (problems.length > 0) throw new CommandError(problems.at(-1)!);
 }
 
 /** Describes the offset ranges that a backup lacks. */
@@ -181,8 +188,7 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
     const unfinished = `the last backup of ${topic}-${partition} has not finished, and lacks ${uncopiedOffsets} offsets at the end: repeat it`;
     return error !== null ? [error] : uncopiedOffsets > 0 ? [unfinished] : [];
   });
-  for (const text of problems.slice(0, -1)) note(`chronik: ${text}`);
-  if (problems.length > 0) throw new CommandError(problems.at(-1)!);
+  failWith(problems);
 }
 
 function stateOf({ error, uncopiedOffsets }: VerifiedPartition): string {

@@ -2,9 +2,9 @@ import { type Command, Option } from 'commander';
 import { type Restore, restore, Transfer } from '../../../backup/index.ts';
 import { bytesText, systemClock } from '../../../base/index.ts';
 import { nameValue, wholeNumber } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../failure.ts';
+import { UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
-import { missingNote, source } from './backup.ts';
+import { failWith, missingNote, source } from './backup.ts';
 import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
 import { transactionNotes } from './transaction-notes.ts';
 import { withProgress } from './transfer-line.ts';
@@ -91,8 +91,7 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
       error === null ? [] : [`the offsets of group ${group} are not restored: ${error}; the same command tries again`],
     ),
   ];
-  for (const text of failures.slice(0, -1)) note(`chronik: ${text}`);
-  if (failures.length > 0) throw new CommandError(failures.at(-1)!);
+  failWith(failures);
 }
 
 function notesOf({ topics, groups }: Restore): string[] {
