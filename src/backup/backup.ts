@@ -13,10 +13,11 @@ import {
   SOURCE_TOPIC,
   type TopicPartition,
 } from '../client/index.ts';
-import { RETENTION_SETTINGS } from '../copies/index.ts';
+import { orderAfter, RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { isBackupKey } from '../tiering/index.ts';
+import { otherGenerations } from './catalog.ts';
 import { BackupError } from './errors.ts';
 import { refuseClusterStore, storeOfCluster } from './location.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
@@ -91,7 +92,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const groups = committed
       .map((ofTopics) => ofTopics.filter(({ topicId }) => !unfinished.some((note) => note.topicId === topicId)))
       .filter(({ length }) => length > 0);
-    const { notes, sources, pending } = await findSources(client, wanted);
+    const { notes, sources, pending } = await findSources(client, await asNewest(store, wanted, options));
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const saved = await continuedCopies(clients, store, notes, sources, options);
@@ -217,6 +218,18 @@ async function topicNotes(
     clusterId: clusterId ?? '',
     savedMs,
   }));
+}
+
+/**
+ * Orders each topic after the others of its name, whatever the clocks of their backups said. Must precede `checkIds`,
+ * which proves that none of those is its successor.
+ */
+async function asNewest(store: ObjectStore, notes: readonly TopicNote[], options: BackupOptions): Promise<TopicNote[]> {
+  const ordered = [...notes];
+  await inParallel(options.parallel, [...notes.entries()], async ([at, note]) => {
+    ordered[at] = { ...note, orderMs: orderAfter(await otherGenerations(store, note, options.signal), note.savedMs) };
+  });
+  return ordered;
 }
 
 function withSavedSettings(note: TopicNote, { onNote }: BackupOptions): TopicNote {

@@ -37,11 +37,11 @@ export interface SavedGeneration extends Generation {
 }
 
 /** Lists the topics in a store, with one request for each topic instead of listing all objects. */
-async function* savedTopics(store: ObjectStore): AsyncGenerator<TopicId> {
-  for (let key = await firstKey(store, TOPICS_PREFIX, ''); key !== undefined; ) {
+async function* savedTopics(store: ObjectStore, prefix = TOPICS_PREFIX): AsyncGenerator<TopicId> {
+  for (let key = await firstKey(store, prefix, ''); key !== undefined; ) {
     const id = parseTopicKey(key);
     if (id !== undefined) yield id;
-    key = await firstKey(store, TOPICS_PREFIX, id === undefined ? key : topicPrefix(id) + LAST);
+    key = await firstKey(store, prefix, id === undefined ? key : topicPrefix(id) + LAST);
   }
 }
 
@@ -68,6 +68,18 @@ export async function savedGenerations(
   return generationsByName(all);
 }
 
+/** The other topics in a store that have had the name of this one. */
+export async function otherGenerations(
+  store: ObjectStore,
+  own: TopicId,
+  signal: AbortSignal,
+): Promise<SavedGeneration[]> {
+  const others: SavedGeneration[] = [];
+  for await (const id of savedTopics(store, topicPrefix(own).replace(/[^/]+\/$/, '')))
+    if (id.topicId !== own.topicId) others.push(await readGeneration(store, id, true, signal));
+  return others;
+}
+
 /**
  * Finds the time of a topic's last backup. Damage throws only if the time is needed to find the newest of several
  * generations; otherwise it is reported when the topic is read.
@@ -81,7 +93,7 @@ async function readGeneration(
   try {
     const note = await readTopicNote(store, id);
     const copiedMs = note?.savedMs ?? lastCopiedMs((await readSavedTopic(store, id, signal)).manifests);
-    return { ...id, copiedMs, hasNote: note !== undefined };
+    return { ...id, copiedMs, orderMs: note?.orderMs, hasNote: note !== undefined };
   } catch (error) {
     if (isOnly && (error instanceof BackupError || error instanceof RemoteFormatError))
       return { ...id, copiedMs: 0, hasNote: error instanceof BackupError };

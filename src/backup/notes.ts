@@ -24,6 +24,8 @@ export interface TopicNote {
   readonly clusterId: string;
   /** Start time of the topic's newest backup. */
   readonly savedMs: number;
+  /** See Generation. Only present if a clock has given an earlier topic of this name a later time. */
+  readonly orderMs?: number | undefined;
   /** Offset ranges by partition at `savedMs`. Absent in notes of release 0.2. */
   readonly ranges?: readonly SavedRange[];
 }

@@ -4,11 +4,23 @@ export interface Generation {
   readonly topicId: string;
   /** Time of the topic's last backup or upload. */
   readonly copiedMs: number;
+  /** Replaces `copiedMs` in the order of generations. */
+  readonly orderMs?: number | undefined;
+}
+
+function orderOf({ orderMs, copiedMs }: Generation): number {
+  return orderMs ?? copiedMs;
+}
+
+/** The `orderMs` that makes a topic newer than `earlier` ones. Undefined if its `copiedMs` does that. */
+export function orderAfter(earlier: readonly Generation[], copiedMs: number): number | undefined {
+  const lastMs = earlier.reduce((last, each) => Math.max(last, orderOf(each)), 0);
+  return lastMs < copiedMs ? undefined : lastMs + 1;
 }
 
 /** The generations of each name, oldest first: users count them from 1. */
 export function generationsByName<Each extends Generation>(all: Iterable<Each>): Map<string, Each[]> {
-  const oldestFirst = [...all].sort((a, b) => a.copiedMs - b.copiedMs || (a.topicId < b.topicId ? -1 : 1));
+  const oldestFirst = [...all].sort((a, b) => orderOf(a) - orderOf(b) || (a.topicId < b.topicId ? -1 : 1));
   return Map.groupBy(oldestFirst, ({ topic }) => topic);
 }
 

@@ -7,7 +7,14 @@ export {
   type RestoredTransactions,
 } from './affected-transactions.ts';
 export { missingIn } from './backup-gaps.ts';
-export { chooseGeneration, type Generation, generationAt, generationsByName, lastCopiedMs } from './generations.ts';
+export {
+  chooseGeneration,
+  type Generation,
+  generationAt,
+  generationsByName,
+  lastCopiedMs,
+  orderAfter,
+} from './generations.ts';
 export {
   EMPTY_LEDGER,
   firstHiddenOffset,

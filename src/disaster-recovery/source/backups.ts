@@ -10,6 +10,7 @@ const GROUPS_PREFIX = 'groups/';
 /** The fields of a backup's description of a topic that its manifests do not tell. */
 interface Note {
   readonly savedMs?: number;
+  readonly orderMs?: number;
   readonly partitions?: number;
   readonly configs?: Readonly<Record<string, string>>;
   readonly retentionDefaults?: RetentionDefaults;
@@ -55,9 +56,9 @@ export async function replacedBackups(
   const rivals = [...Map.groupBy(backups, ({ topic }) => topic).values()].filter(({ length }) => length > 1).flat();
   const dated = [];
   for (const id of rivals) {
+    const note = await readNote<Note>(store, backupNoteKey(id));
     // One with a damaged note may be the newest, so it is chosen, and then refused.
-    const copiedMs = (await readNote<Note>(store, backupNoteKey(id)))?.savedMs ?? Number.MAX_SAFE_INTEGER;
-    dated.push({ ...id, copiedMs });
+    dated.push({ ...id, copiedMs: note?.savedMs ?? Number.MAX_SAFE_INTEGER, orderMs: note?.orderMs });
   }
   const replaced = [...generationsByName(dated).values()].flatMap((generations) => generations.slice(0, -1));
   return new Set(replaced.map(({ topicId }) => topicId));
