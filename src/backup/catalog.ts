@@ -1,14 +1,7 @@
 import { type Generation, generationsByName, lastCopiedMs, type TieredTopic } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import {
-  isLeaderKey,
-  parseTopicKey,
-  RemoteFormatError,
-  type RemoteManifest,
-  TOPICS_PREFIX,
-  topicPrefix,
-} from '../tiering/index.ts';
-import { BackupError } from './errors.ts';
+import { isLeaderKey, parseTopicKey, type RemoteManifest, TOPICS_PREFIX, topicPrefix } from '../tiering/index.ts';
+import { BackupError, isUnreadable } from './errors.ts';
 import { newestManifest } from './manifests.ts';
 import { readTopicNote, type TopicNote } from './notes.ts';
 import { inParallel } from './workers.ts';
@@ -34,6 +27,8 @@ export interface SavedTopic {
 
 export interface SavedGeneration extends Generation {
   readonly hasNote: boolean;
+  /** Why its time is unknown. It may be the newest, so it is ordered last. */
+  readonly damage?: string;
 }
 
 /** Lists the topics in a store, with one request for each topic instead of listing all objects. */
@@ -58,17 +53,13 @@ export async function savedGenerations(
   for (const [topic, ofName] of ids) {
     for (const id of ofName) {
       const isWanted = wanted === null || wanted.includes(topic);
-      all.push(
-        isWanted
-          ? await readGeneration(store, id, ofName.length === 1, signal)
-          : { ...id, copiedMs: 0, hasNote: false },
-      );
+      all.push(isWanted ? await readGeneration(store, id, signal) : { ...id, copiedMs: 0, hasNote: false });
     }
   }
   return generationsByName(all);
 }
 
-/** The other topics in a store that have had the name of this one. */
+/** The other topics in a store that have had the name of this one, without damaged ones. */
 export async function otherGenerations(
   store: ObjectStore,
   own: TopicId,
@@ -76,28 +67,20 @@ export async function otherGenerations(
 ): Promise<SavedGeneration[]> {
   const others: SavedGeneration[] = [];
   for await (const id of savedTopics(store, topicPrefix(own).replace(/[^/]+\/$/, '')))
-    if (id.topicId !== own.topicId) others.push(await readGeneration(store, id, true, signal));
-  return others;
+    if (id.topicId !== own.topicId) others.push(await readGeneration(store, id, signal));
+  return others.filter(({ damage }) => damage === undefined);
 }
 
-/**
- * Finds the time of a topic's last backup. Damage throws only if the time is needed to find the newest of several
- * generations; otherwise it is reported when the topic is read.
- */
-async function readGeneration(
-  store: ObjectStore,
-  id: TopicId,
-  isOnly: boolean,
-  signal?: AbortSignal,
-): Promise<SavedGeneration> {
+/** Finds the time of a topic's last backup. */
+async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedGeneration> {
   try {
     const note = await readTopicNote(store, id);
     const copiedMs = note?.savedMs ?? lastCopiedMs((await readSavedTopic(store, id, signal)).manifests);
     return { ...id, copiedMs, orderMs: note?.orderMs, hasNote: note !== undefined };
   } catch (error) {
-    if (isOnly && (error instanceof BackupError || error instanceof RemoteFormatError))
-      return { ...id, copiedMs: 0, hasNote: error instanceof BackupError };
-    throw error;
+    if (!isUnreadable(error)) throw error;
+    const hasNote = error instanceof BackupError;
+    return { ...id, copiedMs: 0, orderMs: Number.MAX_SAFE_INTEGER, hasNote, damage: error.message };
   }
 }
 

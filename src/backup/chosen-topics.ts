@@ -3,7 +3,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { type FindTiered, readSavedTopic, type SavedGeneration, type SavedTopic, savedGenerations } from './catalog.ts';
 import { BackupError } from './errors.ts';
-import { type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
+import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 
 const NAMED_MAX = 20;
@@ -12,6 +12,8 @@ const NAMED_MAX = 20;
 export interface ChosenTopic extends SavedTopic {
   /** Saved groups, with the offsets of this topic only. */
   readonly groups: readonly GroupNote[];
+  /** Why offsets that may belong to this topic cannot be read. */
+  readonly groupDamage: readonly string[];
   /** Notices to show the user if the topic is restored. */
   readonly notes: readonly string[];
 }
@@ -41,9 +43,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     const present = [...found.keys()].sort().slice(0, NAMED_MAX).join(', ');
     throw new BackupError(`${store.description} has no topic ${missing.join(', ')}; it has ${present}`);
   }
-  const groups = choice.groups
-    ? await groupsByTopicId(store, found).catch(adviseNoGroups)
-    : new Map<string, Map<string, GroupNote>>();
+  const { groups, damaged } = await groupsByTopicId(choice.groups ? readGroupNotes(store) : [], found);
   const chosen: ChosenTopic[] = [];
   let tiered: ReturnType<FindTiered> | undefined;
   const findTiered: FindTiered = () => {
@@ -63,7 +63,10 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
       const topic = (choice.withoutDeleted ?? isTable) ? withoutDeleted(saved) : saved;
       const notes = notesOf(saved, choice.withoutDeleted, isTable);
-      chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], notes });
+      const groupDamage = damaged
+        .filter(({ topicId }) => topicId === undefined || topicId === generation.topicId)
+        .map(({ damage }) => damage);
+      chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], groupDamage, notes });
     } catch (error) {
       choice.onFailure(name, error);
     }
@@ -77,12 +80,23 @@ function interrupted(store: ObjectStore, { note, missing }: SavedTopic): BackupE
   );
 }
 
-function askedGeneration(store: ObjectStore, all: readonly Generation[], asked: string): Generation {
+function askedGeneration(store: ObjectStore, all: readonly SavedGeneration[], asked: string): Generation {
   const chosen = chooseGeneration(all, asked);
+  if (chosen?.topicId !== asked) refuseUnknownOrder(all);
   if (chosen !== undefined) return chosen;
   throw new BackupError(
     `${store.description} has no generation ${asked} of ${all[0]!.topic}; it has ${listed(all).join(', ')}`,
   );
+}
+
+/** Throws BackupError if damage hides the order of these generations. */
+function refuseUnknownOrder(all: readonly SavedGeneration[]): void {
+  const { topic, damage } = all.at(-1) ?? {};
+  if (damage === undefined || all.length === 1) return;
+  const intact = all.filter((each) => each.damage === undefined).slice(-NAMED_MAX);
+  const ids = intact.map((each) => `${each.topicId} (${savedText(each)})`).join(', ');
+  const advice = ids === '' ? '' : `. Add --generation with one of these ids: ${ids}`;
+  throw new BackupError(`${damage}, so the order of the topics that had the name ${topic} is not known${advice}`);
 }
 
 async function currentGeneration(
@@ -94,6 +108,7 @@ async function currentGeneration(
   const { topic } = all[0]!;
   const tiered = all.every(({ hasNote }) => hasNote) ? [] : await findTiered();
   const current = all.filter(({ hasNote, topicId }) => hasNote || !hasLostName(tiered, topic, topicId));
+  refuseUnknownOrder(current);
   const isKnown = ({ topicId }: Generation): boolean => tiered.some((each) => each.topicId === topicId);
   // A cluster that tiers into this store uploads what an interrupted restore has given it.
   const newest = current.at(-1);
@@ -121,32 +136,42 @@ async function currentGeneration(
   return chosen;
 }
 
-function listed(all: readonly Generation[]): string[] {
-  return all.map(({ topicId, copiedMs }, at) => `${at + 1} (${topicId}, saved ${new Date(copiedMs).toISOString()})`);
+function listed(all: readonly SavedGeneration[]): string[] {
+  return all.map((each, at) => `${at + 1} (${each.topicId}, ${savedText(each)})`);
+}
+
+function savedText({ copiedMs, damage }: SavedGeneration): string {
+  return damage === undefined ? `saved ${new Date(copiedMs).toISOString()}` : 'damaged';
 }
 
 /** The newest offsets of each group, by topic id and group. */
 async function groupsByTopicId(
-  store: ObjectStore,
-  generations: ReadonlyMap<string, readonly Generation[]>,
-): Promise<Map<string, Map<string, GroupNote>>> {
+  notes: ReturnType<typeof readGroupNotes> | [],
+  generations: ReadonlyMap<string, readonly SavedGeneration[]>,
+): Promise<{ readonly groups: Map<string, Map<string, GroupNote>>; readonly damaged: readonly DamagedGroupNote[] }> {
+  const damaged: DamagedGroupNote[] = [];
   const found = new Map<string, Map<string, GroupNote>>();
-  for await (const note of readGroupNotes(store)) {
+  for await (const note of notes) {
+    if ('damage' in note) {
+      damaged.push(note);
+      continue;
+    }
     for (const [topic, offsets] of Map.groupBy(note.offsets, (each) => each.topic)) {
-      const topicId = note.topicId ?? generationAt(generations.get(topic) ?? [], note.savedMs)?.topicId;
+      const ofName = generations.get(topic) ?? [];
+      const topicId = note.topicId ?? generationAt(ofName, note.savedMs)?.topicId;
       if (topicId === undefined) continue;
+      // Offsets without a topic id may belong to the generation whose time is unknown.
+      const damage = note.topicId === undefined ? ofName.at(-1)?.damage : undefined;
+      if (damage !== undefined) {
+        damaged.push({ topicId, damage });
+        continue;
+      }
       const groups = found.get(topicId) ?? new Map<string, GroupNote>();
       found.set(topicId, groups);
       if (note.savedMs >= (groups.get(note.group)?.savedMs ?? 0)) groups.set(note.group, { ...note, offsets });
     }
   }
-  return found;
-}
-
-function adviseNoGroups(error: unknown): never {
-  throw error instanceof BackupError
-    ? new BackupError(`${error.message}. --no-groups restores the topics without offsets`)
-    : error;
+  return { groups: found, damaged };
 }
 
 function withoutDeleted(saved: SavedTopic): SavedTopic {

@@ -1,3 +1,5 @@
+import { RemoteFormatError } from '../tiering/index.ts';
+
 /** A problem with a backup or its topic. `message` tells the user what happened, where, and what to do. */
 export class BackupError extends Error {
   override readonly name: string = 'BackupError';
@@ -6,6 +8,11 @@ export class BackupError extends Error {
 /** The backup location is invalid. */
 export class LocationError extends BackupError {
   override readonly name = 'LocationError';
+}
+
+/** Whether an error of reading a note or manifest concerns only that object, and not the store. */
+export function isUnreadable(error: unknown): error is Error {
+  return error instanceof BackupError || error instanceof RemoteFormatError;
 }
 
 /** `name`: of a topic or partition. */

@@ -91,9 +91,18 @@ export async function writeGroupNote(store: ObjectStore, note: Required<GroupNot
   if (!(await isOvertaken(read<GroupNote>(store, key), note.savedMs, clock))) await write(store, key, note);
 }
 
-export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote> {
+export interface DamagedGroupNote {
+  /** Undefined if the key does not tell, as in release 0.2: the note may concern any topic. */
+  readonly topicId: string | undefined;
+  readonly damage: string;
+}
+
+export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote | DamagedGroupNote> {
   for await (const { key } of store.list(GROUPS)) {
-    const note = await read<GroupNote>(store, key);
+    const note = await read<GroupNote>(store, key).catch((error: unknown) => {
+      if (!(error instanceof BackupError)) throw error;
+      return { topicId: /\/[0-9a-f]{32}-([\w-]{22})\.json$/.exec(key)?.[1], damage: error.message };
+    });
     if (note !== undefined) yield note;
   }
 }

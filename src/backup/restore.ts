@@ -128,6 +128,10 @@ export async function restore(
       try {
         const result = await restoreTopic(clients, store, saved, newestMs, options);
         results.push(result);
+        for (const damage of new Set(saved.groupDamage)) {
+          const error = `${damage}, so the offsets of a group may be missing: set them before its consumers start. --no-groups restores the topics without offsets`;
+          failed.push({ topic: result.restored.topic, error });
+        }
         if (saved.note.savedMs === 0) await refuseLostManifests(store, saved);
         if (saved.isUnfinished) {
           throw new BackupError(

@@ -3,7 +3,7 @@ import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
-import { BackupError } from './errors.ts';
+import { BackupError, isUnreadable } from './errors.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -19,6 +19,8 @@ export interface VerifyOptions {
   readonly parallel: number;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
+  /** Receives the damage that belongs to no partition. Default: it is thrown. */
+  readonly onDamage?: (text: string) => void;
 }
 
 export interface VerifiedPartition {
@@ -44,17 +46,30 @@ export interface ListedTopic extends SavedTopic {
   readonly generation: number;
 }
 
-/** The topics in a store, by name and generation. `topics`: only those with these names; null: all. */
+function throwDamage(text: string): void {
+  throw new BackupError(text);
+}
+
+/**
+ * The topics in a store, by name and generation. `topics`: only those with these names; null: all. `onDamage` is called
+ * for each one that cannot be read.
+ */
 export async function listBackup(
   store: ObjectStore,
   topics: readonly string[] | null,
   signal?: AbortSignal,
+  onDamage: (text: string, topic: string) => void = throwDamage,
 ): Promise<readonly ListedTopic[]> {
   const found = await savedGenerations(store, topics, signal);
   const listed: ListedTopic[] = [];
   for (const name of [...found.keys()].filter((each) => topics?.includes(each) !== false).sort()) {
     for (const [at, id] of found.get(name)!.entries()) {
-      listed.push({ ...(await readSavedTopic(store, id, signal)), generation: at + 1 });
+      try {
+        listed.push({ ...(await readSavedTopic(store, id, signal)), generation: at + 1 });
+      } catch (error) {
+        if (!isUnreadable(error)) throw error;
+        onDamage(error.message, name);
+      }
     }
   }
   return listed;
@@ -62,11 +77,16 @@ export async function listBackup(
 
 /** Reads a whole backup and checks all of it. Damage ends only the check of its partition. */
 export async function verifyBackup(store: ObjectStore, options: VerifyOptions): Promise<VerifiedPartition[]> {
-  const { topics, parallel, signal, transfer } = options;
-  const saved = (await listBackup(store, topics, signal)).filter((topic) => !isAttached(topic));
-  const missing = topics?.find((topic) => !saved.some(({ note }) => note.topic === topic));
+  const { topics, parallel, signal, transfer, onDamage = throwDamage } = options;
+  const unreadable = new Set<string>();
+  const listed = await listBackup(store, topics, signal, (text, topic) => {
+    unreadable.add(topic);
+    onDamage(text);
+  });
+  const saved = listed.filter((topic) => !isAttached(topic));
+  const missing = topics?.find((topic) => !unreadable.has(topic) && !saved.some(({ note }) => note.topic === topic));
   if (missing !== undefined) throw new BackupError(`${store.description} has no topic ${missing}`);
-  if (saved.length === 0) throw new BackupError(`there is no backup in ${store.description}`);
+  if (saved.length + unreadable.size === 0) throw new BackupError(`there is no backup in ${store.description}`);
   const manifests = saved.flatMap(({ manifests: each }) => each);
   for (const { startOffset, endOffset } of manifests) transfer.expect(endOffset - startOffset);
   const tiered = new Set(saved.filter(({ note }) => note.savedMs === 0).map(({ note }) => note.topicId));
@@ -78,7 +98,13 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
     const error = tiered.has(manifest.topicId) ? await unnamedSegments(store, manifest) : interrupted(store, manifest);
     results.set(manifest, { ...results.get(manifest)!, error });
   }
-  for await (const _ of readGroupNotes(store)) signal.throwIfAborted();
+  for await (const group of readGroupNotes(store)) {
+    signal.throwIfAborted();
+    if (!('damage' in group)) continue;
+    const { topicId, damage } = group;
+    if (topics === null || topicId === undefined || saved.some(({ note }) => note.topicId === topicId))
+      onDamage(damage);
+  }
   return saved.flatMap(({ note, manifests: ofTopic }) =>
     ofTopic.map((manifest) => ({ ...results.get(manifest)!, uncopiedOffsets: uncopiedOffsets(note, manifest) })),
   );

@@ -172,11 +172,13 @@ function printBackup({ topics, groups }: Backup): void {
 
 async function verify(topics: readonly string[], options: SourceOptions): Promise<void> {
   const transfer = new Transfer();
+  const damage: string[] = [];
   const partitions = await withBackup(options.from, options, 'read', (store, signal) =>
     withProgress('checked', transfer, () =>
       verifyBackup(store, {
         topics: topics.length === 0 ? null : topics,
         parallel: options.parallel,
+        onDamage: (text) => damage.push(text),
         signal,
         transfer,
       }),
@@ -188,7 +190,7 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
     const unfinished = `the last backup of ${topic}-${partition} has not finished, and lacks ${uncopiedOffsets} offsets at the end: repeat it`;
     return error !== null ? [error] : uncopiedOffsets > 0 ? [unfinished] : [];
   });
-  failWith(problems);
+  failWith([...damage, ...problems]);
 }
 
 function stateOf({ error, uncopiedOffsets }: VerifiedPartition): string {
@@ -213,7 +215,10 @@ function printVerified(partitions: readonly VerifiedPartition[]): void {
 }
 
 async function list(options: SourceOptions): Promise<void> {
-  const topics = await withBackup(options.from, options, 'read', (store, signal) => listBackup(store, null, signal));
+  const damage: string[] = [];
+  const topics = await withBackup(options.from, options, 'read', (store, signal) =>
+    listBackup(store, null, signal, (text) => damage.push(text)),
+  );
   const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests, generation }) => ({
     topic,
     partitions: manifests.length,
@@ -227,4 +232,5 @@ async function list(options: SourceOptions): Promise<void> {
     generation,
   }));
   printRecords(options.output, rows, ['topic', 'partitions', 'offsets', 'sizeBytes', 'saved', 'id', 'generation']);
+  failWith(damage);
 }
