@@ -138,6 +138,11 @@ export async function readSavedTopic(
   };
 }
 
+/** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */
+export function isAttached({ note, manifests }: SavedTopic): boolean {
+  return note.savedMs === 0 && manifests.some(({ topicId }) => topicId !== note.topicId);
+}
+
 /** A manifest has the settings of its last upload. */
 function lastUploaded(found: readonly (RemoteManifest | undefined)[]): RemoteManifest | undefined {
   const manifests = found.filter((each) => each !== undefined);

@@ -1,12 +1,21 @@
 import { chooseGeneration, type Generation, generationAt, hasLostName } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import { type FindTiered, readSavedTopic, type SavedGeneration, type SavedTopic, savedGenerations } from './catalog.ts';
+import {
+  type FindTiered,
+  isAttached,
+  readSavedTopic,
+  type SavedGeneration,
+  type SavedTopic,
+  savedGenerations,
+} from './catalog.ts';
 import { BackupError } from './errors.ts';
 import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 
 const NAMED_MAX = 20;
+const ATTACHED =
+  'it is attached, so its records are in the store of its source. Attach it again, or restore it from there';
 
 /** A saved topic that is to be restored. */
 export interface ChosenTopic extends SavedTopic {
@@ -56,6 +65,11 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     try {
       const generation = asked ?? (await currentGeneration(store, all, findTiered, choice));
       const saved = await readSavedTopic(store, generation, choice.signal, findTiered);
+      if (isAttached(saved)) {
+        if (choice.topics !== null) throw new BackupError(ATTACHED);
+        choice.onNote(`${name} is not restored: ${ATTACHED}`);
+        continue;
+      }
       // With the ranges, a restore brings what there is, and then reports the partitions that lack records.
       if (saved.missing.length > 0 && saved.note.savedMs !== 0 && saved.note.ranges === undefined)
         throw interrupted(store, saved);

@@ -1,7 +1,7 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
-import { readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
+import { isAttached, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError, isUnreadable } from './errors.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
@@ -112,11 +112,6 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
 
 function interrupted(store: ObjectStore, { topic, topicId, partition }: RemoteManifest): string {
   return `${store.description} has nothing of ${topic}-${partition}: its backup was interrupted; repeat it, or remove topics/${topic}/${topicId} if you need none of its partitions`;
-}
-
-/** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */
-function isAttached({ note, manifests }: SavedTopic): boolean {
-  return note.savedMs === 0 && manifests.some(({ topicId }) => topicId !== note.topicId);
 }
 
 /** Begins again after an error if the cluster that owns the store has replaced segments meanwhile. */
