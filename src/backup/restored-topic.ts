@@ -53,7 +53,15 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const { name, saved, given, ageMs, onNote } = target;
   const { topics, brokers } = await client.metadata([name]);
   const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
-  if (existing?.topicId === note.topicId) return { topicId: existing.topicId, complete: async () => {} };
+  if (existing?.topicId === note.topicId) {
+    // A cluster that was restored from an earlier copy has the id, but not the partitions that were added later.
+    if (existing.partitions.length < note.partitions) {
+      throw new BackupError(
+        `${name} has ${existing.partitions.length} partitions; its backup has ${note.partitions}. Run "chronik topic alter ${name} --partitions ${note.partitions}" and restore again, or choose another name with --as`,
+      );
+    }
+    return { topicId: existing.topicId, complete: async () => {} };
+  }
   if (existing !== undefined) checkExisting(existing, note, target);
   const { topicId, settings: chosen } =
     existing === undefined
