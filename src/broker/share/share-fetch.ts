@@ -12,6 +12,8 @@ import type { StoreOutcome } from './types.ts';
 
 /** Partitions that are read without a look at the clock, which takes far less than a millisecond. */
 const PARTITIONS_AT_ONCE = 50;
+/** How long a fetch goes on to further partitions once it could answer. Each may wait for an object store. */
+const READ_ON_MS = 100;
 
 /** The parameters of a fetch, for all partitions together. */
 export interface ShareFetchTerms {
@@ -115,7 +117,7 @@ export class ShareFetch implements ShareWaiter {
   get #isDone(): boolean {
     const { maxWaitMs } = this.#terms;
     const hasEnded = this.#context.signal.aborted || this.#session.isClosed;
-    return this.#hasRecords || this.#hasNews || maxWaitMs <= 0 || hasEnded;
+    return this.#hasRecords || this.#hasNews || maxWaitMs <= 0 || this.#isOver || hasEnded;
   }
 
   /** Reads one partition after the other, each with the room that those before it left. */
@@ -134,9 +136,18 @@ export class ShareFetch implements ShareWaiter {
     start: number,
     reading: undefined | Promise<void>,
   ): Promise<void> {
+    const { clock } = this.#services;
+    const beganMs = clock.monotonicMs();
     await reading;
-    const steps = new Steps(this.#services.clock);
+    const steps = new Steps(clock);
     for (let at = start; at < entries.length; at++) {
+      const limitMs = Math.max(READ_ON_MS, this.#isDone ? 0 : this.#terms.maxWaitMs);
+      if (clock.monotonicMs() - beganMs >= limitMs) {
+        // The next fetch begins with the others.
+        for (const entry of entries.slice(0, at)) this.#session.moveToEnd(entry);
+        this.#isOver = true;
+        return;
+      }
       if (steps.isOver) await steps.next();
       await this.#open(entries[at]!);
     }

@@ -363,3 +363,31 @@ test('a waiting fetch acquires nothing after its session has ended', async () =>
     world.stop();
   }
 });
+
+test('a fetch that has records does not wait for all partitions of a slow store, and leaves none out for good', async (t) => {
+  const world = await ShareWorld.start();
+  t.after(() => world.stop());
+  const slow = ['u', 'v'].map((name) => world.broker.topic(name)[0]!);
+  const read: string[] = [];
+  for (const partition of slow)
+    world.states.initialize({ groupId: 'g', topicId: partition.topicId, partition: 0 }, 1, -1);
+  const partitions = [{ partitionIndex: 0, acknowledgementBatches: [] }];
+  const one = await world.consumer('one');
+  await one.fetch({ topics: [world.partition, ...slow].map(({ topicId }) => ({ topicId, partitions })) });
+  for (const partition of slow) {
+    await partition.append(batchOf('old'), { acks: -1, origin: 'client', timeoutMs: 1_000, apiVersion: 13 });
+    t.mock.method(partition, 'read', async (nextOffset: number) => {
+      read.push(partition.topic);
+      await Promise.resolve();
+      world.clock.advance(500);
+      // Runs the timer of the pause that follows a long step.
+      setImmediate(() => world.clock.advance(0));
+      return { buffers: [], sizeBytes: 0, nextOffset, release() {} };
+    });
+  }
+  await world.produce('a');
+  assert.deepEqual((await one.fetch(WAIT)).records, ['0=a*1']);
+  assert.deepEqual(read, ['u']);
+  await one.fetch();
+  assert.deepEqual(read, ['u', 'v']);
+});
