@@ -90,7 +90,7 @@ export function createComponents(
   logs.setCurrentSettings(() => settings.confirm());
   const partitionsReady = reconciler.ready.bind(reconciler);
   const replicaOf = reconciler.get.bind(reconciler);
-  const surveyor = new Surveyor({ metadata, calls, replicaOf, space: logs.space, clock });
+  const surveyor = new Surveyor({ metadata, calls, replicaOf, space: logs.space, damage: logs.damage, clock });
   const { balancer } = new ActiveController({
     nodeId,
     metadata,

@@ -48,7 +48,14 @@ describe('one of two replicas, with damage that the other cannot repair', () => 
 
   it('keeps the node with the intact replica from being removed', async () => {
     const steps = nodes.nodes.get(1)!.running.admin.removeNode(2, new AbortController().signal);
-    await assert.rejects(steps[Symbol.asyncIterator]().next(), /Node 2 has the only intact replica of t-0/);
+    await steps[Symbol.asyncIterator]().next();
+    await nodes.sleep(30_000);
+    await readOn(2);
+    assert.ok([1, 2].some((id) => nodes.said(id, /t-0 would be left with only damaged replicas/)));
+    nodes.network.refusedMethods.clear();
+    await nodes.sleep(60_000);
+    assert.equal(nodes.nodes.get(1)!.metadata.state.members.has(2), false);
+    await readOn(1);
   });
 
   it('is replaced by the reassignments that its node names', async () => {

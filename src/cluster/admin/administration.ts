@@ -34,7 +34,6 @@ import type {
   RebalancePlan,
 } from './admin-types.ts';
 import { StatusReporter } from './cluster-status.ts';
-import { lastIntactOn } from './last-intact.ts';
 
 const CONTROLLER_TIMEOUT_MS = 10_000;
 /** Partitions that a rebalance moves at the same time. */
@@ -91,13 +90,6 @@ export class Administration implements ClusterAdmin {
 
   async *removeNode(nodeId: NodeId, signal: AbortSignal): AsyncIterable<Progress> {
     const { metadata, nodeId: ownId, watch } = this.#options;
-    const endangered = lastIntactOn(nodeId, (await this.status()).members, metadata.state);
-    if (endangered.length > 0) {
-      throw new ApiError(
-        ErrorCode.INVALID_REQUEST,
-        `Node ${nodeId} has the only intact replica of ${listed(endangered)}, and no other node can take it. Replace the damaged replicas first (see the runbook), or add a node.`,
-      );
-    }
     await this.#drain(nodeId, true);
     const total = this.#replicasOn(nodeId) + 1;
     let isGone = false;

@@ -1,5 +1,5 @@
 import { type Clock, Steps, type Uuid } from '../../base/index.ts';
-import type { DiskSpace } from '../../log/index.ts';
+import type { DiskSpace, LogManager } from '../../log/index.ts';
 import {
   ApiError,
   type Assignment,
@@ -25,6 +25,8 @@ interface Usage {
   readonly disk?: PlanDisk | undefined;
   /** The replicas whose snapshots do not fit, as `topicId:partition`. Release 0.4 does not say. */
   readonly withoutRoom?: readonly string[];
+  /** The replicas with damage that is not repaired, as `topic/partition`. Release 0.4 does not say. */
+  readonly damaged?: readonly string[];
 }
 
 export interface SurveyedPartition extends PlanPartition, TopicPartition {
@@ -36,6 +38,8 @@ export interface Survey extends Pick<PlanInput, 'members' | 'ownerOf' | 'disks'>
   readonly partitions: readonly SurveyedPartition[];
   /** Members that serve clients, but did not report their usage. */
   readonly silent: readonly NodeId[];
+  /** The replicas with damage that is not repaired, as `member:topic/partition`. */
+  readonly damaged: ReadonlySet<string>;
 }
 
 /** Decides what a plan may do with a partition. `lacksRoom`: the member has refused the partition's snapshot. */
@@ -52,6 +56,7 @@ export interface SurveyorOptions {
   /** Returns the replica of this node. */
   readonly replicaOf: (topicId: Uuid, partition: number) => Partition | undefined;
   readonly space: Pick<DiskSpace, 'status'>;
+  readonly damage: LogManager['damage'];
   readonly clock: Clock;
 }
 
@@ -62,7 +67,10 @@ export class Surveyor {
   constructor(options: SurveyorOptions) {
     this.#options = options;
     options.calls.serve('cluster.usage', async (): Promise<Usage> => {
-      return { ...(await inSteps(options.clock, this.#ownReplicas())), disk: options.space.status() };
+      const damaged = options.damage
+        .list()
+        .flatMap(({ topic, partition, state }) => (state === 'repaired' ? [] : [`${topic}/${partition}`]));
+      return { ...(await inSteps(options.clock, this.#ownReplicas())), damaged, disk: options.space.status() };
     });
   }
 
@@ -118,7 +126,8 @@ export class Surveyor {
     }
     const members = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
     const silent = members.map(({ nodeId }) => nodeId).filter((member) => usages.get(member) === undefined);
-    return { members, ownerOf, disks, partitions, silent };
+    const damaged = [...usages].flatMap(([member, usage]) => (usage?.damaged ?? []).map((name) => `${member}:${name}`));
+    return { members, ownerOf, disks, partitions, silent, damaged: new Set(damaged) };
   }
 
   async #usageOf(member: NodeId): Promise<Usage | undefined> {

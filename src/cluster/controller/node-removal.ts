@@ -45,6 +45,7 @@ export class NodeRemoval implements ControllerTask {
   /** Changes whenever this node becomes the controller or stops being it. */
   #epoch = 0;
   #isRunning = false;
+  readonly #reportedDamaged = new Set<string>();
   #surveyed: { readonly room: RemovalRoom; readonly atMs: number } | undefined;
 
   constructor(options: NodeRemovalOptions) {
@@ -53,6 +54,7 @@ export class NodeRemoval implements ControllerTask {
 
   begin(): void {
     this.#isActive = true;
+    this.#reportedDamaged.clear();
     this.#epoch++;
     this.#stopListening = this.#options.metadata.onChange((change) => {
       if (change.kind === 'brokers-changed' || change.kind === 'partition-moved') this.#schedule(0);
@@ -136,9 +138,9 @@ export class NodeRemoval implements ControllerTask {
     const nodes: readonly PlacementNode[] = staying.filter((member) => !member.fenced && !isAtReserve(member.nodeId));
     const nodeCount = countNodes(staying);
     // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
-    const canMove = (replicas: readonly NodeId[]): boolean =>
-      nodeCount < replicas.length ||
-      nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined;
+    const canMove = (topic: string, partition: number, replicas: readonly NodeId[]): boolean =>
+      nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined ||
+      (nodeCount < replicas.length && this.#mayShrink(topic, partition, without(replicas, [nodeId]), room));
     const counts = new Map<NodeId, number>();
     const leads = new Map<NodeId, number>();
     const toMove: { readonly topic: string; readonly partition: number; readonly replicas: readonly NodeId[] }[] = [];
@@ -150,7 +152,7 @@ export class NodeRemoval implements ControllerTask {
       const replicas = assignment.target ?? assignment.replicas;
       for (const node of replicas) count(counts, node);
       count(leads, replicas[0]!);
-      if (replicas.includes(nodeId) && canMove(replicas))
+      if (replicas.includes(nodeId) && canMove(topic, partition, replicas))
         (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas });
     }
     const next = [...toRedirect, ...toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving))];
@@ -168,6 +170,21 @@ export class NodeRemoval implements ControllerTask {
       }
       return [{ topic, partition, replicas: replicas[0] === nodeId ? leastBusyFirst(others, leads) : others }];
     });
+  }
+
+  /** The replica that is to leave may have the records that all others have lost to damage. */
+  #mayShrink(topic: string, partition: number, kept: readonly NodeId[], room: RemovalRoom): boolean {
+    if (kept.length === 0 || !kept.every((member) => room.isDamaged(topic, partition, member))) return true;
+    const name = `${topic}-${partition}`;
+    if (!this.#reportedDamaged.has(name)) {
+      this.#options.logger.warn(
+        { topic, partition },
+        `the removal of a node waits, because ${name} would be left with only damaged replicas. Add a node, or replace the damaged replicas; ` +
+          `to give up their damaged records instead, run: chronik cluster reassign ${topic}:${partition}=${kept.join(',')}`,
+      );
+    }
+    this.#reportedDamaged.add(name);
+    return false;
   }
 
   #holdsAny(nodeId: NodeId): boolean {
