@@ -1,6 +1,6 @@
 import type { Clock } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
-import { hasTransactions, lastWriteMs, ledgerOf, RestoredLog, type Transaction } from '../copies/index.ts';
+import { hasTransactions, lastWriteMs, ledgerOf, missingIn, RestoredLog, type Transaction } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
@@ -259,17 +259,4 @@ class TargetCheck {
   confirm(): void {
     if (!this.#isConfirmed) throw otherRecords(this.#target);
   }
-}
-
-/**
- * Offset ranges missing from a backup. Each run starts a segment, so deletions between runs are gaps between segments.
- */
-function missingIn(manifest: RemoteManifest, deletedTo: number): (readonly [number, number])[] {
-  const { configs, startOffset, endOffset, segments } = manifest;
-  // In a compacted topic, later gaps come from compaction.
-  const limit = isCompacted(configs) ? deletedTo : endOffset;
-  const starts = [...segments.map(({ baseOffset }) => baseOffset), endOffset];
-  return starts
-    .map((start, at) => [Math.max(startOffset, segments[at - 1]?.nextOffset ?? 0), Math.min(start, limit) - 1] as const)
-    .filter(([from, to]) => from <= to);
 }

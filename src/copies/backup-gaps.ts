@@ -1,10 +1,15 @@
-import type { RemoteManifest } from '../tiering/index.ts';
+interface SavedPartition {
+  readonly configs: Readonly<Record<string, string>>;
+  readonly startOffset: number;
+  readonly endOffset: number;
+  readonly segments: readonly { readonly baseOffset: number; readonly nextOffset: number }[];
+}
 
 /**
  * Offset ranges missing from a backup. Each run starts a segment, so deletions between runs are gaps between segments.
  * `deletedTo`: the log start of the source.
  */
-export function missingIn(manifest: RemoteManifest, deletedTo: number): (readonly [number, number])[] {
+export function missingIn(manifest: SavedPartition, deletedTo: number): (readonly [number, number])[] {
   const { configs, startOffset, endOffset, segments } = manifest;
   // In a compacted topic, later gaps come from compaction.
   const limit = configs['cleanup.policy']?.includes('compact') === true ? deletedTo : endOffset;
