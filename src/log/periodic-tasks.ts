@@ -1,6 +1,6 @@
 import { type Clock, type Logger, runInSteps, Steps, type Timer } from '../base/index.ts';
 import type { Compactor } from './compaction/compactor.ts';
-import type { Disk } from './disk/disk.ts';
+import { type Disk, DiskError } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
 import type { KeptFolders } from './kept-folders.ts';
@@ -199,7 +199,10 @@ export class PeriodicTasks {
     } catch (error) {
       if (isFatal(error)) this.#options.onFatal(toLogError(error, `${what} of ${log.entryLog.name}`));
       if (log.entryLog.removed) return;
-      if (error instanceof LogError && error.reason === 'damaged') log.segments.namedIn(error)?.markDue();
+      if (
+        error instanceof LogError ? error.reason === 'damaged' : error instanceof DiskError && error.code === 'ENOENT'
+      )
+        log.segments.namedIn(error as Error)?.markDue();
       const message = error instanceof Error ? error.message : String(error);
       const { topic, partition } = log.id;
       this.#options.logger.warn(
