@@ -1,3 +1,4 @@
+import { EntryKind } from '../../raft/index.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { LogSettings, Offset, TimestampMs } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
@@ -38,9 +39,10 @@ export function isDue(log: UnifiedLog, nowMs: TimestampMs): boolean {
   );
 }
 
-/** Undefined if everything is flushed, or no unflushed entry has a timestamp. */
-function oldestUnflushedTimestamp({ entryLog }: UnifiedLog): TimestampMs | undefined {
-  for (const { maxTimestamp } of entryLog.unflushed()) if (maxTimestamp >= 0) return maxTimestamp;
+/** Undefined if all records are flushed. Those without a timestamp count as old: they begin to age only in a segment. */
+export function oldestUnflushedTimestamp({ entryLog }: UnifiedLog): TimestampMs | undefined {
+  for (const { kind, maxTimestamp } of entryLog.unflushed())
+    if (maxTimestamp >= 0 || kind === EntryKind.Data) return Math.max(0, maxTimestamp);
   return undefined;
 }
 

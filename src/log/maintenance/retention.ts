@@ -1,4 +1,5 @@
 import { EntryKind } from '../../raft/index.ts';
+import { oldestUnflushedTimestamp } from '../compaction/compaction-plan.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
@@ -300,12 +301,11 @@ function agesFrom(log: UnifiedLog, segment: Segment, nowMs: TimestampMs): Timest
   return segment.maxTimestamp > nowMs && movesToStore(log.segments.settings) ? segment.writtenMs : segment.newestMs;
 }
 
-/** Timestamp of the open segment, or else of the first unflushed records; undefined if unknown. */
+/** Timestamp of the open segment, or else of the first unflushed records; undefined if there are none. */
 function oldestTimestamp(log: UnifiedLog): TimestampMs | undefined {
   const { open } = log.segments;
   if (open !== undefined && open.sizeBytes > 0) return open.newestMs;
-  for (const { maxTimestamp } of log.entryLog.unflushed()) if (maxTimestamp >= 0) return maxTimestamp;
-  return undefined;
+  return oldestUnflushedTimestamp(log);
 }
 
 /** Newest timestamp of the open segment and the unflushed records; undefined if both are empty. */
