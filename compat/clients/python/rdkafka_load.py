@@ -231,7 +231,8 @@ class Load:
             "renewed": self.renewed,
             "error": self.error,
         }
-        print(json.dumps({kind: facts}), flush=True)
+        # One write: print() sends the line end separately, and another thread can come between.
+        print(json.dumps({kind: facts}) + "\n", end="", flush=True)
 
 
 def main():
