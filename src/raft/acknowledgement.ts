@@ -33,8 +33,9 @@ function onRefusal(core: Core, peer: Progress, message: AppendResponseMessage): 
 /** The follower holds the leader's log up to `index`, durably. */
 function onAccepted(core: Core, peer: Progress, index: Index): void {
   const isNews = peer.acknowledge(index);
-  // A follower that has nothing new to acknowledge still leaves the probe state when it responds to a probe.
-  if (!isNews && !(peer.state === 'probe' && peer.match === index)) return;
+  // The response to an empty probe has nothing new. While a probe with entries is in flight, such a response is an old
+  // one: if it opened the window, each old pair of a refusal and an acknowledgement would send the window again.
+  if (!isNews && !(peer.state === 'probe' && peer.match === index && !peer.paused)) return;
   if (peer.state === 'probe') {
     peer.becomeReplicate();
   } else if (peer.state === 'snapshot') {

@@ -172,3 +172,22 @@ test('entries that newer ones in memory replace are never loaded from disk', () 
     'entry 2 of term 1 is still on the disk, but not of the log',
   );
 });
+
+test('old refusals and acknowledgements that arrive by turns do not make the leader send its window again', () => {
+  const cluster = new Cluster(2, { appendBytesMax: 1 });
+  cluster.elect(1);
+  const leader = cluster.member(1);
+  for (let count = 0; count < 20; count++) leader.node.propose(bytes('a'));
+  assert.equal(leader.drain().length, 20);
+  const response = { type: MessageType.AppendResponse, from: 2, to: 1, term: 1, hintIndex: 1, hintTerm: 1 } as const;
+  const sent = [];
+  for (let index = 2; index < 20; index++) {
+    leader.node.step({ ...response, index, reject: true });
+    leader.node.step({ ...response, index: 1, reject: false });
+    sent.push(...leader.drain());
+  }
+  assert.equal(sent.length, 1, 'one probe');
+  cluster.messages.push(...sent);
+  cluster.settle();
+  assert.equal(cluster.node(2).lastIndex, 21);
+});
