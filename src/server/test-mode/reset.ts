@@ -20,7 +20,7 @@ import type { Participant } from './clients/members.ts';
 import type { Epochs } from './epochs.ts';
 import { describeGroup, removeMembers } from './groups.ts';
 import type { TestNodes } from './nodes.ts';
-import { endingTransaction, endsOf, missingCoordinators, userTopics } from './settle.ts';
+import { endingTransaction, endsOf, logEndsOf, missingCoordinators, userTopics } from './settle.ts';
 import type { TestClock } from './test-clock.ts';
 import { CLUSTER_WAIT_MS, waitUntil } from './wait.ts';
 
@@ -66,7 +66,7 @@ export async function reset({ nodes, gate, epochs, clock }: TestState, seeds: re
     });
     await endTransactions(nodes, client);
     for (const { group } of (await allGroups(client)).groups) await deleteGroup(client, group);
-    const deleted = endsOf(nodes);
+    const deleted = logEndsOf(nodes);
     await deleteAllTopics(nodes, gate, epochs);
     await deleteSettings(nodes, client);
     await catchUp(nodes);

@@ -2,7 +2,8 @@
 import { isEnding } from '../../coordinator/index.ts';
 import type { TopicImage } from '../../metadata/index.ts';
 import type { Partition } from '../../replication/index.ts';
-import { partitionName } from './clients/partition-items.ts';
+import { type PartitionName, partitionName } from './clients/partition-items.ts';
+import type { LogEnds } from './clients/readers.ts';
 import type { Ends } from './clients/starts.ts';
 import type { TestNodes } from './nodes.ts';
 
@@ -33,6 +34,17 @@ export function endsOf(nodes: TestNodes, isWanted = (_topic: string) => true): E
       { highWatermark, lastStableOffset },
     ]),
   );
+}
+
+/** No reader can be beyond these offsets. All replicas count, since a partition may have no leader. */
+export function logEndsOf(nodes: TestNodes): LogEnds {
+  const ends = new Map<PartitionName, number>();
+  for (const { name, partitions } of userTopics(nodes))
+    for (const { partition } of partitions) {
+      const offsets = nodes.servers.map((server) => server.partitions.get(name, partition)?.status.logEndOffset ?? 0);
+      ends.set(partitionName(name, partition), Math.max(...offsets));
+    }
+  return ends;
 }
 
 /** Says which coordinators are not ready, if any. Lists of groups and transactions would leave out theirs. */

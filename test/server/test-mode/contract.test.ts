@@ -111,3 +111,20 @@ test('a reader whose search for a position fails once does not go on at its offs
   await kafka.addFault(fault);
   assert.deepEqual(await reader.read(), ['1.0']);
 });
+
+test('a reader does not go on at its offset of the last test if its partition has no leader during the reset', async () => {
+  await using kafka = await startTestCluster({ topics });
+  const reader = new AssignedReader(kafka, 0);
+  using stack = new DisposableStack();
+  stack.defer(() => reader.close());
+  // At most one of two nodes is the controller, whose election the reset would wait for.
+  for (const node of [1, 2]) {
+    await kafka.moveLeader({ topic: 'orders', partition: 0, node });
+    await kafka.produce('orders', [{ value: `${node}.0`, partition: 0 }]);
+    assert.deepEqual(await reader.read(), [`${node}.0`]);
+    await kafka.killNode(node);
+    await kafka.reset();
+  }
+  await kafka.produce('orders', [{ value: '3.0', partition: 0 }]);
+  assert.deepEqual(await reader.read(), ['3.0']);
+});

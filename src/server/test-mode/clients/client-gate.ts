@@ -5,6 +5,7 @@ import { WEB_CLIENT } from '../request-subjects.ts';
 import { type ClientConnection, Connections } from './connections.ts';
 import { confirmationFor, isJoin, isOfMember, Members } from './members.ts';
 import { type ClientCall, Positions } from './positions.ts';
+import type { LogEnds } from './readers.ts';
 import type { Ends } from './starts.ts';
 import { TopicIds } from './topic-ids.ts';
 import { Writes } from './writes.ts';
@@ -46,7 +47,7 @@ export class ClientGate {
   }
 
   /** `deleted`: the ends of the partitions before the reset. `seeded`: those after it. */
-  nextTest(deleted: Ends, seeded: Ends): void {
+  nextTest(deleted: LogEnds, seeded: Ends): void {
     this.connections.nextTest();
     this.members.nextTest(seeded);
     this.positions.nextTest(deleted, seeded);

@@ -7,7 +7,7 @@ import { type Message, partitionOf, split, topicOf } from '../request-subjects.t
 import type { ClientConnection, Connections } from './connections.ts';
 import { isJoin, type Members } from './members.ts';
 import { type PartitionName, partitionItems, partitionName } from './partition-items.ts';
-import { Readers } from './readers.ts';
+import { type LogEnds, Readers } from './readers.ts';
 import { type Ends, keyOf, type PartitionEnd, Starts } from './starts.ts';
 
 const EMPTY: PartitionEnd = { highWatermark: 0, lastStableOffset: 0 };
@@ -80,7 +80,7 @@ export class Positions {
     if (connection.isOfConsumer) this.#starts.onFailure(connection.clientId, false);
   }
 
-  nextTest(deleted: Ends, seeded: Ends): void {
+  nextTest(deleted: LogEnds, seeded: Ends): void {
     this.#seeded = seeded;
     this.#resetAtMs = performance.now();
     this.#readers.nextTest(deleted, seeded);

@@ -2,6 +2,8 @@ import type { ClientConnection, Connections } from './connections.ts';
 import type { PartitionName } from './partition-items.ts';
 import { type Ends, keyOf } from './starts.ts';
 
+export type LogEnds = ReadonlyMap<PartitionName, number>;
+
 /** A position in a topic that a reset has deleted. */
 interface OldPosition {
   connection: ClientConnection;
@@ -79,10 +81,10 @@ export class Readers {
   }
 
   /** `deleted`: the ends of the partitions before the reset. `seeded`: those after it. */
-  nextTest(deleted: Ends, seeded: Ends): void {
+  nextTest(deleted: LogEnds, seeded: Ends): void {
     this.#seeded = seeded;
     for (const [key, { partition, offsets }] of this.#fetches) {
-      const end = deleted.get(partition)?.highWatermark ?? 0;
+      const end = deleted.get(partition) ?? 0;
       const added = [...offsets].map(([connection, from]) => ({ connection, from, to: Math.max(from, end) }));
       this.#old.set(key, [...this.#positions(key).filter(({ isGivenUp }) => !isGivenUp), ...added]);
     }
