@@ -1,0 +1,79 @@
+// What earlier restores, of this cluster or of others, mean for a new attempt.
+import type { Uuid } from '../../base/index.ts';
+import type { ClusterRestoreRequest } from '../../cluster/index.ts';
+import { ApiError, type Metadata } from '../../metadata/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { successorsPrefix } from '../format/keys.ts';
+import type { ListedCluster } from '../source/cluster-listing.ts';
+import { type Attempt, readOwnRestores, unfinishedRestore, wasSameStore } from './succession.ts';
+
+interface Stores {
+  readonly store: ObjectStore;
+  readonly source: ObjectStore;
+  readonly metadata: Metadata;
+  readonly request: ClusterRestoreRequest;
+}
+
+/** By the id of the lost cluster. Refuses after a completed restore: another would bring back what was deleted since. */
+export async function unfinishedAttempts(
+  stores: Stores,
+  own: ReadonlyMap<Uuid, ListedCluster>,
+): Promise<ReadonlyMap<Uuid, Attempt>> {
+  const { store, metadata } = stores;
+  const attempts = new Map<Uuid, Attempt>();
+  for (const [clusterId, succession] of await readOwnRestores(store, own, metadata.clusterId)) {
+    if (succession.state === 'done') {
+      throw new ApiError(
+        ErrorCode.INVALID_REQUEST,
+        `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
+      );
+    }
+    attempts.set(clusterId, succession);
+  }
+  await refuseReplaced(stores);
+  return attempts;
+}
+
+/** An unfinished attempt's manifests in this cluster's store look complete, but cover only the start of each log. */
+export function refuseOtherSource(
+  attempts: ReadonlyMap<Uuid, Attempt>,
+  cluster: ListedCluster,
+  isSameStore: boolean,
+): void {
+  const [begunId] = attempts.keys();
+  if (begunId === undefined) return;
+  const earlier = attempts.get(cluster.clusterId);
+  if (earlier !== undefined && (wasSameStore(earlier, cluster) || !isSameStore)) return;
+  throw new ApiError(
+    ErrorCode.INVALID_REQUEST,
+    `This cluster has begun to restore ${begunId || 'topics without their cluster'}. To continue, repeat the command with the same --from${begunId && ` and with --cluster=${begunId}`}. To restore something else, start the nodes with empty data folders.`,
+  );
+}
+
+/** Refuses a source cluster whose own restore is unfinished, unless the request names it: its objects look complete. */
+export async function inheritedProblems(
+  { source, metadata, request }: Stores,
+  listed: ReadonlyMap<Uuid, ListedCluster>,
+  cluster: ListedCluster,
+): Promise<string[]> {
+  const found = await unfinishedRestore(source, listed, cluster, metadata.clusterId);
+  if (found === undefined) return [];
+  const problem = `The cluster ${found.successor} has not finished its restore of ${found.original}, so topics, records and groups may be missing.`;
+  const remedy = `with --cluster=${found.original} and the --from of that restore, if it had one`;
+  if (request.clusterId !== '') return [`${problem} To get them, restore on empty data folders ${remedy}.`];
+  throw new ApiError(
+    ErrorCode.INVALID_REQUEST,
+    `${problem} Repeat the command ${remedy}. To restore only the part that is here, add just --cluster=${cluster.clusterId || found.original}.`,
+  );
+}
+
+/** A cluster with a successor uploads nothing. */
+export async function refuseReplaced({ store, metadata }: Stores): Promise<void> {
+  for await (const { key } of store.list(successorsPrefix(metadata.clusterId))) {
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      `The restore of another cluster has replaced this one, and owns the objects: see ${key} in ${store.description}. Go on with that cluster, or start the nodes with empty data folders.`,
+    );
+  }
+}

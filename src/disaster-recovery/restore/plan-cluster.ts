@@ -1,0 +1,139 @@
+import type { Uuid } from '../../base/index.ts';
+import type { NodeCalls } from '../../cluster/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
+import { retentionNotes } from '../../copies/index.ts';
+import type { LogId } from '../../log/index.ts';
+import { ApiError, isDeletedRestore, type Metadata } from '../../metadata/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { isBackupKey } from '../../tiering/index.ts';
+import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
+import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from '../source/backups.ts';
+import { listClusters } from '../source/cluster-listing.ts';
+import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
+import { type Damage, type Found, findStoredPartitions } from '../source/stored-partitions.ts';
+import { planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
+import type { Attempt } from './succession.ts';
+
+const NAMED_MAX = 10;
+const UNKNOWN_POLICY =
+  'The former default of cleanup.policy is not known. If it was compact, set that before producers continue, or topics without a policy of their own are not compacted, and lose records when they grow beyond retention.bytes.';
+
+export type Sources = NonNullable<Attempt['sources']>;
+
+interface PlanOptions {
+  readonly source: ObjectStore;
+  readonly metadata: Metadata;
+  readonly calls: NodeCalls;
+  readonly config: LiveConfig;
+}
+
+interface ClusterPlan {
+  readonly lost: ClusterSource;
+  readonly plan: RestorePlan;
+  readonly problems: readonly Damage[];
+  readonly notes: readonly string[];
+  readonly superseded: readonly LogId[];
+}
+
+/** Reads what the source has of a cluster, and plans its restore. Changes nothing. */
+export async function planCluster(
+  options: PlanOptions,
+  clusterId: Uuid,
+  begun: Sources = {},
+  otherRestores = 0,
+): Promise<ClusterPlan> {
+  const { source, config, calls, metadata: own } = options;
+  const schemaTopic = config.string('kafkastore.topic');
+  const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
+  const cluster = listed ?? { clusterId, copies: new Map(), successors: [] };
+  const lost = await readClusterSource(source, cluster, schemaTopic);
+  const { metadata } = lost;
+  const unknown = new Set<string>();
+  const isWanted = ({ topic, topicId }: Pick<LogId, 'topic' | 'topicId'>): boolean => {
+    if (metadata === undefined || metadata.topicById(topicId) !== undefined) return true;
+    const isOwn = own.topicById(topicId) !== undefined;
+    if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
+    return false;
+  };
+  // A newer manifest may lack the markers and tombstones for records that are appended already.
+  const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
+  const found = await findStoredPartitions(source, isWanted, { lastManifest });
+  // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
+  const stored = metadata === undefined ? await withCurrentBackups(source, found) : { ...found, backups: [] };
+  const nodes = [...own.brokers.keys()];
+  const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
+  const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
+  const ofBackups = await savedDelays(source, stored.backups);
+  const whole = planRestore({ source: lost, stored, schemaTopic, defaults, ofBackups, otherRestores });
+  const deleted = whole.topics.filter(({ id }) => isDeletedRestore(own, id));
+  const leftOut = new Set(deleted.map(({ name }) => name));
+  const refused: Damage[] = [];
+  const ids = new Map(whole.topics.map(({ name, id }) => [name, id]));
+  const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
+  for (const backup of stored.backups) {
+    const { topic, topicId } = backup;
+    if ((ids.get(topic) ?? topicId) !== topicId || own.topicById(topicId) !== undefined) continue;
+    const problem = await backupProblem(
+      source,
+      backup,
+      partitionsOf.get(topicId)?.map(({ manifest }) => manifest) ?? [],
+    );
+    if (problem === undefined) continue;
+    refused.push({ topicId, text: `Not restored: ${problem}` });
+    leftOut.add(topic);
+  }
+  const plan = withoutTopics(whole, leftOut);
+  if (metadata === undefined && plan.topics.length === 0 && refused.length > 0)
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      refused
+        .slice(0, NAMED_MAX)
+        .map(({ text }) => text)
+        .join(' '),
+    );
+  const planned = stored.backups.filter(({ topic, topicId }) => ids.get(topic) === topicId && !leftOut.has(topic));
+  const groupProblems = await savedGroupProblems(source, planned);
+  const notes = missingCopyNotes(cluster, lost);
+  for (const { name, id } of deleted) {
+    notes.push(
+      `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --tiered --generation ${id}" restores its records, without the offsets of groups.`,
+    );
+  }
+  notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
+  for (const { name } of plan.topics.filter((each) => each.dropsDeleteOnDisable))
+    notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
+  const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
+  if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
+  if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun));
+  else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
+  if (unknown.size > 0) {
+    notes.push(
+      `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --tiered --generation ID" restores one.`,
+    );
+  }
+  return {
+    lost,
+    plan,
+    problems: [...stored.problems, ...refused, ...groupProblems, ...unfinishedTopics(plan, lost)],
+    notes,
+    superseded: stored.superseded,
+  };
+}
+
+function missingMetadataNote(source: ObjectStore, { topics }: RestorePlan, begun: Sources): string {
+  if (topics.length === 0 && Object.keys(begun).length === 0) {
+    throw new ApiError(ErrorCode.INVALID_REQUEST, `${source.description} has neither a cluster nor topics.`);
+  }
+  return 'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.';
+}
+
+/** Drops the backups that later topics have replaced, and adds those that have lost their description. */
+async function withCurrentBackups(source: ObjectStore, found: Found): Promise<Found> {
+  // Only a description has the time by which one backup replaces another.
+  const replaced = await replacedBackups(source, found.backups);
+  const partitions = found.partitions.filter(({ id }) => !replaced.has(id.topicId));
+  const ofKeys = partitions.filter(({ manifestKey }) => isBackupKey(manifestKey)).map(({ id }) => id);
+  const backups = new Map([...ofKeys, ...found.backups].map((each) => [each.topicId, each]));
+  return { ...found, partitions, backups: [...backups.values()].filter(({ topicId }) => !replaced.has(topicId)) };
+}
