@@ -64,6 +64,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    * after damage or 'io-error', the next call with the same `dueBeforeMs` continues with the next segment.
    */
   verifySome(bytesMax: number, dueBeforeMs?: TimestampMs): Promise<number>;
+  /** Whether the log is in use, and this process has created or checked all its segments. Only then is damage known. */
+  readonly isChecked: boolean;
   readonly damage: LogDamage;
   /**
    * The last index that the state of the log includes, and the first offset beyond its transactions and start. After a

@@ -107,6 +107,13 @@ export class SegmentAccess {
     };
   }
 
+  get isChecked(): boolean {
+    const { all, startOffset } = this.#segments;
+    return all.every(
+      (each) => Number.isFinite(each.checkedMs) || each.sizeBytes === 0 || each.nextOffset <= startOffset,
+    );
+  }
+
   /** See PartitionLog. */
   async verifySome(bytesMax: number, dueBeforeMs: TimestampMs): Promise<number> {
     this.#entryLog.throwIfFailed();

@@ -324,6 +324,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.access.verifySome(bytesMax, dueBeforeMs);
   }
 
+  get isChecked(): boolean {
+    return this.failure === undefined && this.access.isChecked;
+  }
+
   get trackedEnd(): PartitionLog['trackedEnd'] {
     return this.entryLog.state.trackedEnd(this.lastIndex, this.logEndOffset);
   }

@@ -270,6 +270,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.#ownEntries.proposeStart(offset);
   }
 
+  get isChecked(): boolean {
+    return this.log.isChecked;
+  }
+
   get lacksRoomForCopy(): boolean {
     return this.#snapshots?.lacksRoom(this.group) === true;
   }

@@ -181,6 +181,8 @@ export interface Partition {
   readonly leadership: Leadership;
   /** Whether this replica needs a snapshot that does not fit on its disk. */
   readonly lacksRoomForCopy?: boolean;
+  /** See PartitionLog.isChecked. */
+  readonly isChecked?: boolean;
 
   /**
    * Validates one record batch, assigns its offsets and proposes it. May change `records` in place (base offset, leader

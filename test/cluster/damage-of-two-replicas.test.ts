@@ -58,6 +58,28 @@ describe('one of two replicas, with damage that the other cannot repair', () => 
     await readOn(1);
   });
 
+  const disturbances = {
+    'stops for a while': async () => {
+      await nodes.nodes.get(1)!.stop();
+      await nodes.sleep(15_000);
+      await nodes.restart(1, MEMBERS);
+    },
+    'restarts, and has yet to find the damage again': async () => {
+      await Promise.all([1, 2].map((id) => nodes.nodes.get(id)!.kill()));
+      await Promise.all([1, 2].map((id) => nodes.restart(id, MEMBERS)));
+    },
+    'reports nothing': async () => void nodes.network.lostMethods.add('cluster.usage'),
+  };
+  for (const [name, disturb] of Object.entries(disturbances))
+    it(`keeps the intact replica if the node with the damage ${name}`, async () => {
+      const steps = nodes.nodes.get(1)!.running.admin.removeNode(2, new AbortController().signal);
+      await steps[Symbol.asyncIterator]().next();
+      await nodes.sleep(30_000);
+      await disturb();
+      await nodes.sleep(40_000);
+      await readOn(2);
+    });
+
   it('is replaced by the reassignments that its node names', async () => {
     const advice = nodes.nodes.get(1)!.lines.filter((line) => line.includes('chronik cluster reassign'));
     assert.equal(advice.length, 1);

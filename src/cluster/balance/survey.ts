@@ -27,6 +27,8 @@ interface Usage {
   readonly withoutRoom?: readonly string[];
   /** The replicas with damage that is not repaired, as `topic/partition`. Release 0.4 does not say. */
   readonly damaged?: readonly string[];
+  /** The partitions of each topic whose replicas have been checked for damage. Release 0.4 does not say. */
+  readonly checked?: Readonly<Record<Uuid, readonly number[]>>;
 }
 
 export interface SurveyedPartition extends PlanPartition, TopicPartition {
@@ -38,9 +40,11 @@ export interface Survey extends Pick<PlanInput, 'members' | 'ownerOf' | 'disks'>
   readonly partitions: readonly SurveyedPartition[];
   /** Members that serve clients, but did not report their usage. */
   readonly silent: readonly NodeId[];
-  /** The replicas with damage that is not repaired, as `member:topic/partition`. */
-  readonly damaged: ReadonlySet<string>;
+  readonly conditionOf: (member: NodeId, partition: TopicPartition) => ReplicaCondition;
 }
+
+/** `unchecked`: no damage is known, but a node forgets damage when it restarts. `unknown`: the member has not responded. */
+export type ReplicaCondition = 'intact' | 'unchecked' | 'damaged' | 'unknown';
 
 /** Decides what a plan may do with a partition. `lacksRoom`: the member has refused the partition's snapshot. */
 export type Restrict = (
@@ -126,8 +130,14 @@ export class Surveyor {
     }
     const members = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
     const silent = members.map(({ nodeId }) => nodeId).filter((member) => usages.get(member) === undefined);
-    const damaged = [...usages].flatMap(([member, usage]) => (usage?.damaged ?? []).map((name) => `${member}:${name}`));
-    return { members, ownerOf, disks, partitions, silent, damaged: new Set(damaged) };
+    const conditionOf = (member: NodeId, { topic, partition }: TopicPartition): ReplicaCondition => {
+      const usage = usages.get(member);
+      if (usage === undefined) return 'unknown';
+      if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
+      const isChecked = usage.checked === undefined || usage.checked[state.topic(topic)?.id ?? '']?.includes(partition);
+      return isChecked ? 'intact' : 'unchecked';
+    };
+    return { members, ownerOf, disks, partitions, silent, conditionOf };
   }
 
   async #usageOf(member: NodeId): Promise<Usage | undefined> {
@@ -143,17 +153,21 @@ export class Surveyor {
     const { metadata, replicaOf } = this.#options;
     const sizes: (readonly [Uuid, readonly number[]])[] = [];
     const withoutRoom: string[] = [];
+    const checked: Record<Uuid, number[]> = {};
     for (const { id, partitions } of metadata.state.topics()) {
       const bytes: number[] = [];
+      const ofTopic: number[] = [];
       for (const { partition } of partitions) {
         const replica = replicaOf(id, partition);
         bytes.push(replica?.status.sizeBytes ?? 0);
         if (replica?.lacksRoomForCopy === true) withoutRoom.push(`${id}:${partition}`);
+        if (replica?.isChecked === true) ofTopic.push(partition);
         yield;
       }
+      if (ofTopic.length > 0) checked[id] = ofTopic;
       if (bytes.some((size) => size > 0)) sizes.push([id, bytes]);
     }
-    return { sizes, withoutRoom };
+    return { sizes, withoutRoom, checked };
   }
 }
 

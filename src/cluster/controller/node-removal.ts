@@ -45,7 +45,7 @@ export class NodeRemoval implements ControllerTask {
   /** Changes whenever this node becomes the controller or stops being it. */
   #epoch = 0;
   #isRunning = false;
-  readonly #reportedDamaged = new Set<string>();
+  readonly #reported = new Set<string>();
   #surveyed: { readonly room: RemovalRoom; readonly atMs: number } | undefined;
 
   constructor(options: NodeRemovalOptions) {
@@ -54,7 +54,7 @@ export class NodeRemoval implements ControllerTask {
 
   begin(): void {
     this.#isActive = true;
-    this.#reportedDamaged.clear();
+    this.#reported.clear();
     this.#epoch++;
     this.#stopListening = this.#options.metadata.onChange((change) => {
       if (change.kind === 'brokers-changed' || change.kind === 'partition-moved') this.#schedule(0);
@@ -174,16 +174,22 @@ export class NodeRemoval implements ControllerTask {
 
   /** The replica that is to leave may have the records that all others have lost to damage. */
   #mayShrink(topic: string, partition: number, kept: readonly NodeId[], room: RemovalRoom): boolean {
-    if (kept.length === 0 || !kept.every((member) => room.isDamaged(topic, partition, member))) return true;
+    const conditions = kept.map((member) => room.conditionOf(member, { topic, partition }));
+    // Checking a large disk takes hours. Two replicas can repair each other, so they need not wait for it.
+    const unchecked = conditions.filter((condition) => condition === 'unchecked');
+    if (kept.length === 0 || conditions.includes('intact') || unchecked.length > 1) return true;
     const name = `${topic}-${partition}`;
-    if (!this.#reportedDamaged.has(name)) {
-      this.#options.logger.warn(
-        { topic, partition },
-        `the removal of a node waits, because ${name} would be left with only damaged replicas. Add a node, or replace the damaged replicas; ` +
-          `to give up their damaged records instead, run: chronik cluster reassign ${topic}:${partition}=${kept.join(',')}`,
-      );
-    }
-    this.#reportedDamaged.add(name);
+    const isDamaged = conditions.every((condition) => condition === 'damaged');
+    const subject = isDamaged ? name : 'unchecked replicas';
+    if (this.#reported.has(subject)) return false;
+    this.#reported.add(subject);
+    this.#options.logger.warn(
+      { topic, partition },
+      isDamaged
+        ? `the removal of a node waits, because ${name} would be left with only damaged replicas. Add a node, or replace the damaged replicas; ` +
+            `to give up their damaged records instead, run: chronik cluster reassign ${topic}:${partition}=${kept.join(',')}`
+        : `the removal of a node waits until a remaining node runs and has checked its replica of ${name} for damage, which it does after each start. Other partitions may wait too`,
+    );
     return false;
   }
 

@@ -8,10 +8,10 @@ export class RemovalRoom {
   readonly #sizes: ReadonlyMap<string, number>;
   /** Bytes above the reserve, by node. A node without an entry has room for everything. */
   readonly #left: Map<NodeId, number>;
-  readonly #damaged: ReadonlySet<string>;
+  readonly conditionOf: Survey['conditionOf'];
 
-  constructor({ partitions, disks, ownerOf, damaged }: Survey) {
-    this.#damaged = damaged;
+  constructor({ partitions, disks, ownerOf, conditionOf }: Survey) {
+    this.conditionOf = conditionOf;
     this.#ownerOf = ownerOf;
     this.#sizes = new Map(partitions.map(({ topic, partition, sizeBytes }) => [`${topic}/${partition}`, sizeBytes]));
     this.#left = new Map([...disks].map(([node, { freeBytes, reserveBytes }]) => [node, freeBytes - reserveBytes]));
@@ -19,10 +19,6 @@ export class RemovalRoom {
 
   fits(topic: string, partition: number, member: NodeId): boolean {
     return this.#sizeOf(topic, partition) <= (this.#left.get(this.#ownerOf(member)) ?? Number.POSITIVE_INFINITY);
-  }
-
-  isDamaged(topic: string, partition: number, member: NodeId): boolean {
-    return this.#damaged.has(`${member}:${topic}/${partition}`);
   }
 
   take(topic: string, partition: number, member: NodeId): void {
