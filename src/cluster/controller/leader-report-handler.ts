@@ -1,4 +1,5 @@
 import type { Clock, KeyedQueue, Logger, Timer, Uuid } from '../../base/index.ts';
+import { epochBefore } from '../../log/index.ts';
 import type { LeaderTuple, Metadata, MetadataEvent } from '../../metadata/index.ts';
 import {
   ApiError,
@@ -146,7 +147,10 @@ export class LeaderReportHandler implements ControllerTask {
     const { state } = this.#metadata;
     const assignment = state.assignment(id, partition);
     if (assignment === undefined || !holds(assignment, nodeId)) return;
-    const { voters = [], isr = [] } = this.#groups.get(groupKey(id, partition)) ?? {};
+    const group = this.#groups.get(groupKey(id, partition));
+    // The group from before a restart of the partition has nothing to refill the replica with.
+    const isCurrent = group !== undefined && group.leaderEpoch > epochBefore(state.firstHead(id, partition));
+    const { voters = [], isr = [] } = isCurrent ? group : {};
     const serving = isr.filter((node) => state.brokers.has(node));
     if (isMajority(without(serving, [...assignment.lost, nodeId]), voters)) {
       const events = damageEvents(id, partition, assignment, nodeId);
