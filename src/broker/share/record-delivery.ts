@@ -9,6 +9,9 @@ import type { Deliveries } from './state/deliveries.ts';
 import { retryDelay } from './state-writer.ts';
 import type { ShareContext } from './types.ts';
 
+/** How long a fetch begins further reads once it could answer. It may hold locks, and each read may wait for an object store. */
+export const READ_ON_MS = 100;
+
 /** The parameters of a consumer's request for records. */
 export interface DeliveryTerms {
   readonly memberId: string;
@@ -91,6 +94,7 @@ export class RecordDelivery {
     this.#isReading = true;
     const { context, partition } = this.#options;
     const steps = new Steps(context.clock);
+    const untilMs = context.clock.monotonicMs() + READ_ON_MS;
     let from: Offset | undefined = offset;
     let reading = started;
     let hasFailed = false;
@@ -111,8 +115,8 @@ export class RecordDelivery {
         if (delivery !== undefined) return delivery;
         reading = undefined;
         const next = this.#next();
-        // Another read would find as little.
-        from = next === from ? undefined : next;
+        // Another read would find as little. After a long run of hidden records, the next call goes on.
+        from = next === from || context.clock.monotonicMs() >= untilMs ? undefined : next;
         if (steps.isOver) await steps.next();
       }
     } catch (error) {

@@ -4,7 +4,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { findPartitionById, leaderError } from '../partitions/partition-lookup.ts';
 import type { BrokerServices } from '../types.ts';
-import type { Delivery } from './record-delivery.ts';
+import { type Delivery, READ_ON_MS } from './record-delivery.ts';
 import type { SessionPartition, ShareSession } from './sessions.ts';
 import type { ShareGroups } from './share-groups.ts';
 import type { SharePartition, ShareWaiter } from './share-partition.ts';
@@ -12,8 +12,6 @@ import type { StoreOutcome } from './types.ts';
 
 /** Partitions that are read without a look at the clock, which takes far less than a millisecond. */
 const PARTITIONS_AT_ONCE = 50;
-/** How long a fetch goes on to further partitions once it could answer. Each may wait for an object store. */
-const READ_ON_MS = 100;
 
 /** The parameters of a fetch, for all partitions together. */
 export interface ShareFetchTerms {

@@ -391,3 +391,24 @@ test('a fetch that has records does not wait for all partitions of a slow store,
   await one.fetch();
   assert.deepEqual(read, ['u', 'v']);
 });
+
+test('a fetch does not wait for a long run of hidden records in a slow store, and the next ones go on', async (t) => {
+  const world = await ShareWorld.start();
+  t.after(() => world.stop());
+  const one = await world.consumer('one');
+  await one.fetch();
+  const read = world.partition.read.bind(world.partition);
+  const reads = t.mock.method(world.partition, 'read', async (offset: number) => {
+    await Promise.resolve();
+    world.clock.advance(500);
+    // Runs the timer of the pause that follows a long step.
+    setImmediate(() => world.clock.advance(0));
+    return read(offset, 1, true, false);
+  });
+  for (let at = 0; at < 3; at++) world.partition.replicate(buildEmptyBatch(0, 1));
+  await world.produce('a');
+  const fetched = [];
+  for (let at = 0; at < 4; at++) fetched.push((await one.fetch()).records);
+  assert.deepEqual(fetched, [[], [], [], ['3=a*1']]);
+  assert.equal(reads.mock.callCount(), 4);
+});
