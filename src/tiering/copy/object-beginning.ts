@@ -1,7 +1,8 @@
 import type { Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
-import { decodeSegmentIndex, placeOfOffset, type RemoteSegment } from '../format/index.ts';
+import { decodeSegmentIndex, type RemoteSegment } from '../format/index.ts';
+import { storedBatches } from '../read/stored-batches.ts';
 import type { UploadedRecords } from './types.ts';
 
 const READ_BYTES = 4 << 20;
@@ -9,17 +10,20 @@ const READ_BYTES = 4 << 20;
 /** The batches of an object before `endOffset`, for another upload. Rejects with ObjectStoreError or RemoteFormatError. */
 export async function beginningOf(
   store: ObjectStore,
-  { key, baseOffset, recordsBytes, indexBytes }: RemoteSegment,
+  segment: RemoteSegment,
   endOffset: Offset,
   signal: AbortSignal,
 ): Promise<UploadedRecords> {
+  const { key, baseOffset, recordsBytes, indexBytes } = segment;
   const get = (from: number, to: number): Promise<Buffer> => store.get(key, { from, to }, signal);
   const index = decodeSegmentIndex(await get(recordsBytes, recordsBytes + indexBytes), key);
-  const place = placeOfOffset(index, endOffset);
-  const position = index.positions[place]!;
-  const batches = await get(position, index.positions[place + 1] ?? recordsBytes);
-  const cut = [...iterateBatches(batches)].find((at) => batchHeader.baseOffset(batches, at) >= endOffset);
-  const sizeBytes = position + (cut ?? batches.length);
+  let sizeBytes = 0;
+  for await (const batches of storedBatches(store, [segment], 0)) {
+    signal.throwIfAborted();
+    const cut = [...iterateBatches(batches)].find((at) => batchHeader.baseOffset(batches, at) >= endOffset);
+    sizeBytes += cut ?? batches.length;
+    if (cut !== undefined) break;
+  }
   return {
     baseOffset,
     nextOffset: endOffset,

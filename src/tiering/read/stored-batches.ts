@@ -10,35 +10,22 @@ import type { Offset } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { batchHeader, RecordsError, validateBatch } from '../../protocol/index.ts';
 import { decodeSegmentIndex, type RemoteSegment } from '../format/index.ts';
+import { segmentBatches } from './segment-batches.ts';
 
 /** Size of one read request, and approximately of each returned buffer. */
 const READ_BYTES = 2_097_152;
-/** Size of base offset and length, the header fields needed to know a batch's size. */
-const SIZE_KNOWN_BYTES = 12;
 
 /**
- * Reads the batches of a partition from `from` on, in whole batches whose checksums are right. Rejects with
- * ObjectStoreError.
+ * Reads the batches of a partition from `from` on, in whole batches whose checksums and offsets are right. Rejects
+ * with ObjectStoreError.
  */
 export async function* storedBatches(
   store: ObjectStore,
   segments: readonly RemoteSegment[],
   from: Offset,
 ): AsyncIterable<Buffer> {
-  for (const { key, nextOffset, recordsBytes } of segments) {
-    if (nextOffset <= from) continue;
-    let rest: Buffer = Buffer.alloc(0);
-    for (let position = 0; position < recordsBytes; ) {
-      const to = Math.min(recordsBytes, position + Math.max(READ_BYTES, missingBytes(rest)));
-      const bytes = Buffer.concat([rest, await store.get(key, { from: position, to })]);
-      position = to;
-      const end = endOfWhole(bytes);
-      checkBatches(bytes.subarray(0, end), `${key} in ${store.description}`);
-      rest = bytes.subarray(end);
-      if (end > 0) yield bytes.subarray(0, end);
-    }
-    if (rest.length > 0) throw damaged(`${key} in ${store.description}`);
-  }
+  for (const segment of segments)
+    if (segment.nextOffset > from) yield* segmentBatches(store, segment, { pieceBytes: READ_BYTES, damaged });
 }
 
 /** The aborted transactions that overlap a segment. Rejects with ObjectStoreError or RemoteFormatError. */
@@ -83,31 +70,15 @@ export function* splitBatches(bytes: Buffer, description: string): Iterable<Buff
   }
 }
 
-/** How much of the first batch is missing; 0 if that is not known. */
-function missingBytes(bytes: Buffer): number {
-  return bytes.length < SIZE_KNOWN_BYTES ? 0 : batchHeader.sizeBytes(bytes, 0) - bytes.length;
-}
-
-/** The end of the last whole batch. */
-function endOfWhole(bytes: Buffer): number {
-  let at = 0;
-  while (bytes.length - at >= SIZE_KNOWN_BYTES) {
-    const size = batchHeader.sizeBytes(bytes, at);
-    if (size < batchHeader.HEADER_BYTES || size > bytes.length - at) break;
-    at += size;
-  }
-  return at;
-}
-
 function checkBatches(bytes: Buffer, description: string): void {
   try {
     for (let at = 0; at < bytes.length; ) at += validateBatch(bytes, at, bytes.length);
   } catch (error) {
-    if (error instanceof RecordsError) throw damaged(description);
+    if (error instanceof RecordsError) throw damaged(`A record batch of ${description} is damaged`);
     throw error;
   }
 }
 
-function damaged(description: string): ObjectStoreError {
-  return new ObjectStoreError('invalid', `A record batch of ${description} is damaged.`);
+function damaged(message: string): ObjectStoreError {
+  return new ObjectStoreError('invalid', `${message}.`);
 }
