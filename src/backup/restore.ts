@@ -170,7 +170,7 @@ async function restoreTopic(
   const { note, manifests, groups } = saved;
   const client = clients[0]!;
   const name = options.as ?? note.topic;
-  const { topicId, complete } = await prepareTopic(client, note, {
+  const { topicId, begin, complete } = await prepareTopic(client, note, {
     name,
     saved: portable(note.configs),
     given: options.settings,
@@ -199,6 +199,7 @@ async function restoreTopic(
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
     await checkTargets(clients, topicId, manifests, targets, { store, ...options });
+    await begin();
     for (const text of saved.notes) options.onNote(text);
     await inParallel(options.parallel, targets, async (target, worker) => {
       options.signal.throwIfAborted();

@@ -3,10 +3,8 @@ import {
   changeSettings,
   createTopics,
   describeSettings,
-  findOffsets,
   type KafkaClient,
   KafkaError,
-  LATEST,
   ResourceType,
   type Setting,
   SOURCE_TOPIC,
@@ -16,6 +14,7 @@ import { isTrue } from '../config/index.ts';
 import {
   type KeptRetention,
   keptRetention,
+  lowersLimit,
   RETENTION_SETTINGS,
   type RetentionDefaults,
   retentionNotes,
@@ -44,6 +43,8 @@ export interface TopicTarget {
 
 export interface PreparedTopic {
   readonly topicId: string;
+  /** Applies the settings that keep records. Call it once the topic is known to have no foreign records. */
+  begin(): Promise<void>;
   /** Applies the topic's final settings, after its records are restored. */
   complete(): Promise<void>;
 }
@@ -60,7 +61,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
         `${name} has ${existing.partitions.length} partitions; its backup has ${note.partitions}. Run "chronik topic alter ${name} --partitions ${note.partitions}" and restore again, or choose another name with --as`,
       );
     }
-    return { topicId: existing.topicId, complete: async () => {} };
+    return { topicId: existing.topicId, begin: async () => {}, complete: async () => {} };
   }
   if (existing !== undefined) checkExisting(existing, note, target);
   const { topicId, settings: chosen } =
@@ -85,29 +86,31 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const added = isRestoring ? needed : {};
   if (isRestoring) for (const text of retentionNotes([[name, kept]])) onNote(text);
   const settings = { ...chosen, ...added };
-  const lasting = Object.entries(added).filter(([setting]) => !temporary.includes(setting));
-  // Compaction may begin with the first record. A topic that has records may yet turn out to be another one.
-  const isUrgent = lasting.length > 0 && (existing === undefined || (await isEmpty(client, name, note.partitions)));
-  if (isUrgent) await changeSettings(client, resource, lasting, []);
   const wanted = {
-    ...Object.fromEntries(isUrgent ? [] : lasting),
+    ...added,
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
     ...(existing === undefined ? {} : given),
   };
   const retentionMs = Number(
     wanted['retention.ms'] ?? (isRestoring ? defaults['retention.ms'] : present('retention.ms')),
   );
-  const policy = wanted['cleanup.policy'] ?? added['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
+  const policy = wanted['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
   if (policy.includes('delete') && retentionMs >= 0 && ageMs > retentionMs)
     onNote(
       `${name} keeps records for ${durationText(retentionMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
     );
   const remove = temporary.filter((setting) => !(setting in wanted));
-  const set = Object.entries(wanted);
-  return {
-    topicId,
-    complete: async () => (set.length + remove.length > 0 ? changeSettings(client, resource, set, remove) : undefined),
+  // Retention and compaction begin with the first record. Lower limits wait, as they would prevent resuming.
+  const isEarly = ([setting, value]: [string, string]): boolean =>
+    RETENTION_SETTINGS.includes(setting) &&
+    !temporary.includes(setting) &&
+    !lowersLimit(setting, value, present(setting));
+  const early = Object.entries(wanted).filter(isEarly);
+  const late = Object.entries(wanted).filter((each) => !isEarly(each));
+  const change = async (set: [string, string][], reset: string[]): Promise<void> => {
+    if (set.length + reset.length > 0) await changeSettings(client, resource, set, reset);
   };
+  return { topicId, begin: () => change(early, []), complete: () => change(late, remove) };
 }
 
 /**
@@ -120,11 +123,6 @@ function isLeftByRestore(settings: readonly Setting[], saved: Settings, planned:
     const value = settings.find((each) => each.name === name && each.configSource === SOURCE_TOPIC)?.value;
     return name in temporary ? value === temporary[name] : value === saved[name] || value === planned[name];
   });
-}
-
-async function isEmpty(client: KafkaClient, name: string, partitions: number): Promise<boolean> {
-  const ends = await findOffsets(client, name, [...Array(partitions).keys()], LATEST, true);
-  return [...ends.values()].every(({ offset }) => offset === 0);
 }
 
 /** Returns the settings that keep this cluster's defaults from deleting what the saved topic kept. */

@@ -29,6 +29,7 @@ export {
   COMPACTION_DELAYS,
   type KeptRetention,
   keptRetention,
+  lowersLimit,
   RETENTION_SETTINGS,
   type RetentionDefaults,
   retentionNotes,

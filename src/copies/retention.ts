@@ -50,6 +50,11 @@ export function keptRetention(
   return { known, unknown };
 }
 
+/** Whether a setting that changes from `present` to `value` is a limit or delay that is lowered. */
+export function lowersLimit(name: string, value: string, present: string | undefined): boolean {
+  return name !== POLICY && extentOf(value) < extentOf(present);
+}
+
 /** How much a limit keeps. An unknown one may keep nothing. */
 function extentOf(limit: string | undefined): number {
   if (limit === undefined) return -1;

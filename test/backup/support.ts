@@ -1,0 +1,26 @@
+import type { TestContext } from 'node:test';
+import { type BackupOptions, backUp } from '../../src/backup/backup.ts';
+import { type RestoreOptions, restore } from '../../src/backup/restore.ts';
+import { Transfer } from '../../src/backup/transfer.ts';
+import { systemClock, systemRandom } from '../../src/base/index.ts';
+import { nodeClient } from '../../src/client/index.ts';
+import type { ObjectStore } from '../../src/object-store/index.ts';
+import type { startCluster } from '../disaster-recovery/lab.ts';
+
+/** Saves one topic to a store that the test can intercept, and restores it as `copy`. */
+export function backupsOf(
+  t: TestContext,
+  cluster: Awaited<ReturnType<typeof startCluster>>,
+  store: ObjectStore,
+  topic: string,
+) {
+  const { node, nodeRequests: requests } = cluster.servers[0]!.parts;
+  const connect = () => nodeClient({ nodeId: 1, requests, clock: systemClock, metadata: node.metadata });
+  const common = { topics: [topic], parallel: 1, clock: systemClock, signal: t.signal, transfer: new Transfer() };
+  const target = { as: 'copy', settings: {}, replicationFactor: -1, groups: false, onNote: () => {} };
+  return {
+    save: (options: Partial<BackupOptions> = {}) =>
+      backUp(connect, store, { ...common, groups: [], random: systemRandom, ...options }),
+    restore: (options: Partial<RestoreOptions> = {}) => restore(connect, store, { ...common, ...target, ...options }),
+  };
+}
