@@ -1,9 +1,16 @@
 import { type Generation, generationsByName, lastCopiedMs, type TieredTopic } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
-import { isLeaderKey, parseTopicKey, type RemoteManifest, TOPICS_PREFIX, topicPrefix } from '../tiering/index.ts';
+import {
+  isBackupKey,
+  isLeaderKey,
+  parseTopicKey,
+  type RemoteManifest,
+  TOPICS_PREFIX,
+  topicPrefix,
+} from '../tiering/index.ts';
 import { BackupError, isUnreadable } from './errors.ts';
 import { newestManifest } from './manifests.ts';
-import { readTopicNote, type TopicNote } from './notes.ts';
+import { readTopicNote, type TopicNote, topicNoteKey } from './notes.ts';
 import { inParallel } from './workers.ts';
 
 /** Sorts after every character of a key. */
@@ -23,6 +30,8 @@ export interface SavedTopic {
   readonly missing: readonly number[];
   /** See TieredTopic. */
   readonly isUnfinished: boolean;
+  /** Set for a backup that has lost its note. `note` then has only what the manifests tell. */
+  readonly damage: string | undefined;
 }
 
 export interface SavedGeneration extends Generation {
@@ -75,8 +84,10 @@ export async function otherGenerations(
 async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedGeneration> {
   try {
     const note = await readTopicNote(store, id);
-    const copiedMs = note?.savedMs ?? lastCopiedMs((await readSavedTopic(store, id, signal)).manifests);
-    return { ...id, copiedMs, orderMs: note?.orderMs, hasNote: note !== undefined };
+    if (note !== undefined) return { ...id, copiedMs: note.savedMs, orderMs: note.orderMs, hasNote: true };
+    const { manifests, damage } = await readSavedTopic(store, id, signal);
+    if (damage !== undefined) throw new BackupError(damage);
+    return { ...id, copiedMs: lastCopiedMs(manifests), hasNote: false };
   } catch (error) {
     if (!isUnreadable(error)) throw error;
     const hasNote = error instanceof BackupError;
@@ -99,10 +110,12 @@ export async function readSavedTopic(
   const found: (RemoteManifest | undefined)[] = [];
   const stored = await partitionsIn(store, id);
   let isTiered = false;
+  let isBackup = false;
   await inParallel(MANIFESTS_AT_ONCE, [...Array(stored).keys()], async (partition) => {
     const newest = await newestManifest(store, { topic, topicId, partition }, signal);
     found[partition] = newest?.manifest;
     if (newest?.keys.some(isLeaderKey)) isTiered = true;
+    if (newest?.keys.some(isBackupKey)) isBackup = true;
   });
   // A cluster that was restored in the backup continues the topic, and does not update the note.
   const note = isTiered ? undefined : written;
@@ -135,6 +148,10 @@ export async function readSavedTopic(
     manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
     missing: partitions.filter((partition) => found[partition] === undefined),
     isUnfinished: tiered?.isUnfinished === true,
+    damage:
+      isBackup && !isTiered && written === undefined
+        ? `${store.description}/${topicNoteKey(id)} is missing`
+        : undefined,
   };
 }
 

@@ -9,7 +9,7 @@ import {
   type SavedTopic,
   savedGenerations,
 } from './catalog.ts';
-import { BackupError } from './errors.ts';
+import { BackupError, withoutNote } from './errors.ts';
 import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 
@@ -70,6 +70,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
         choice.onNote(`${name} is not restored: ${ATTACHED}`);
         continue;
       }
+      if (saved.damage !== undefined && choice.withoutDeleted !== false) throw withoutNote(saved.damage);
       // With the ranges, a restore brings what there is, and then reports the partitions that lack records.
       if (saved.missing.length > 0 && saved.note.savedMs !== 0 && saved.note.ranges === undefined)
         throw interrupted(store, saved);
@@ -215,6 +216,7 @@ function notesOf(saved: SavedTopic, isLeftOut: boolean | undefined, isTable: boo
   const { manifests, missing } = saved;
   const { topic, ranges } = saved.note;
   const notes = missing.map((partition) => `${topic}-${partition} is empty: none of its records had been copied`);
+  if (saved.damage !== undefined) notes.push(`${saved.damage}, so ${topic} may lack partitions and its newest records`);
   const deleted = manifests.reduce(
     (sum, { partition, startOffset, endOffset }) =>
       sum + Math.max(0, Math.min(endOffset, ranges?.[partition]?.startOffset ?? 0) - startOffset),

@@ -15,6 +15,13 @@ export function isUnreadable(error: unknown): error is Error {
   return error instanceof BackupError || error instanceof RemoteFormatError;
 }
 
+/** For a backup that has lost the note of a topic. */
+export function withoutNote(damage: string): BackupError {
+  return new BackupError(
+    `${damage}, so it is not known what the topic had deleted, and whether its backup is complete. Repeat the backup, or restore what it has with --with-deleted`,
+  );
+}
+
 /** `name`: of a topic or partition. */
 export function anotherBackup(name: string): BackupError {
   return new BackupError(

@@ -9,7 +9,6 @@ import { anotherBackup, BackupError } from './errors.ts';
 
 const VERSION = 1;
 const GROUPS = 'groups/';
-const TOPIC = 'topic.json';
 
 /** Saved metadata of a topic. */
 export interface TopicNote {
@@ -46,8 +45,12 @@ export interface GroupNote {
   readonly offsets: readonly CommittedOffset[];
 }
 
+export function topicNoteKey(id: Pick<TopicNote, 'topic' | 'topicId'>): string {
+  return `${topicPrefix(id)}topic.json`;
+}
+
 export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<void> {
-  return write(store, topicPrefix(note) + TOPIC, note);
+  return write(store, topicNoteKey(note), note);
 }
 
 /** Throws BackupError if a run that began after this one has written its note. */
@@ -80,7 +83,7 @@ export function readTopicNote(
   store: ObjectStore,
   id: { readonly topic: string; readonly topicId: string },
 ): Promise<TopicNote | undefined> {
-  return read<TopicNote>(store, topicPrefix(id) + TOPIC);
+  return read<TopicNote>(store, topicNoteKey(id));
 }
 
 /** Keeps the offsets of a run that began after this one. */

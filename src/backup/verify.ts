@@ -3,7 +3,7 @@ import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { isAttached, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
-import { BackupError, isUnreadable } from './errors.ts';
+import { BackupError, isUnreadable, withoutNote } from './errors.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -65,7 +65,9 @@ export async function listBackup(
   for (const name of [...found.keys()].filter((each) => topics?.includes(each) !== false).sort()) {
     for (const [at, id] of found.get(name)!.entries()) {
       try {
-        listed.push({ ...(await readSavedTopic(store, id, signal)), generation: at + 1 });
+        const saved = await readSavedTopic(store, id, signal);
+        if (saved.damage !== undefined) throw withoutNote(saved.damage);
+        listed.push({ ...saved, generation: at + 1 });
       } catch (error) {
         if (!isUnreadable(error)) throw error;
         onDamage(error.message, name);

@@ -24,13 +24,14 @@ async function tiered() {
     await writer.add(batch, [0], []);
     await writer.finish(async () => Buffer.alloc(0));
   }
-  const { manifest, writer } = (await newestManifest(store, ORDERS))!;
+  const { manifest } = (await newestManifest(store, ORDERS))!;
   assert.equal(manifest.segments.length, 2);
+  await store.put(manifestKey(ORDERS, { term: 1, counter: 0 }), encodeManifest(manifest));
   const verify = async () => {
     const options = { topics: null, parallel: 1, signal: new AbortController().signal, transfer: new Transfer() };
     return (await verifyBackup(store, options)).map(({ topic, records, error }) => ({ topic, records, error }));
   };
-  return { store, manifest, next: { ...writer, term: writer.term + 1 }, verify };
+  return { store, manifest, next: { term: 2, counter: 0 }, verify };
 }
 
 test('a segment that retention deletes during the check is no damage', async () => {

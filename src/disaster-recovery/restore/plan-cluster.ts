@@ -130,10 +130,9 @@ function missingMetadataNote(source: ObjectStore, { topics }: RestorePlan, begun
 
 /** Drops the backups that later topics have replaced, and adds those that have lost their description. */
 async function withCurrentBackups(source: ObjectStore, found: Found): Promise<Found> {
-  // Only a description has the time by which one backup replaces another.
-  const replaced = await replacedBackups(source, found.backups);
+  const ofKeys = found.partitions.filter(({ manifestKey }) => isBackupKey(manifestKey)).map(({ id }) => id);
+  const backups = [...new Map([...ofKeys, ...found.backups].map((each) => [each.topicId, each])).values()];
+  const replaced = await replacedBackups(source, backups);
   const partitions = found.partitions.filter(({ id }) => !replaced.has(id.topicId));
-  const ofKeys = partitions.filter(({ manifestKey }) => isBackupKey(manifestKey)).map(({ id }) => id);
-  const backups = new Map([...ofKeys, ...found.backups].map((each) => [each.topicId, each]));
-  return { ...found, partitions, backups: [...backups.values()].filter(({ topicId }) => !replaced.has(topicId)) };
+  return { ...found, partitions, backups: backups.filter(({ topicId }) => !replaced.has(topicId)) };
 }

@@ -40,7 +40,7 @@ export async function backupProblem(
 ): Promise<string | undefined> {
   const note = await readNote<Note>(store, backupNoteKey(id));
   if (note === undefined)
-    return `${id.topic} is a backup whose ${backupNoteKey(id)} is damaged. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description}".`;
+    return `${id.topic} is a backup whose ${backupNoteKey(id)} is damaged or missing. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description} --with-deleted".`;
   const reason = reasonOf(isWhole ? note : { ...note, partitions: 0 }, manifests);
   return reason && `${id.topic} is a backup ${reason}. Use "chronik restore ${id.topic} --from ${store.description}".`;
 }
@@ -57,7 +57,7 @@ export async function replacedBackups(
   const dated = [];
   for (const id of rivals) {
     const note = await readNote<Note>(store, backupNoteKey(id));
-    // One with a damaged note may be the newest, so it is chosen, and then refused.
+    // One without a usable note may be the newest, so it is chosen, and then refused.
     dated.push({ ...id, copiedMs: note?.savedMs ?? Number.MAX_SAFE_INTEGER, orderMs: note?.orderMs });
   }
   const replaced = [...generationsByName(dated).values()].flatMap((generations) => generations.slice(0, -1));
@@ -128,14 +128,14 @@ function isCompacted(configs: Note['configs']): boolean {
   return configs?.['cleanup.policy']?.includes('compact') === true;
 }
 
-/** Undefined if the note is damaged, and empty if it is missing. */
+/** Undefined if the note is damaged or missing. */
 async function readNote<Fields>(store: ObjectStore, key: string): Promise<Partial<Fields> | undefined> {
   try {
     const { crc32c: crc, ...content } = Object(JSON.parse((await store.get(key)).toString()));
     return crc === crc32c(JSON.stringify(content)) ? content : undefined;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
-    if (error instanceof ObjectStoreError && error.reason === 'missing') return {};
+    if (error instanceof ObjectStoreError && error.reason === 'missing') return undefined;
     throw error;
   }
 }
