@@ -80,6 +80,16 @@ describe('one of two replicas, with damage that the other cannot repair', () => 
       await readOn(2);
     });
 
+  it('gets a new copy if it is moved to the intact replica while that node is being removed', async () => {
+    const steps = nodes.nodes.get(1)!.running.admin.removeNode(2, new AbortController().signal);
+    await steps[Symbol.asyncIterator]().next();
+    await nodes.sleep(30_000);
+    const move = { topic: 't', partition: 0, replicas: [2] };
+    await nodes.controller().controller.reassign([move], { allowReplicationFactorChange: true });
+    await nodes.until(() => !nodes.nodes.get(1)!.metadata.state.members.has(2), 'node 2 is removed');
+    await readOn(1);
+  });
+
   it('is replaced by the reassignments that its node names', async () => {
     const advice = nodes.nodes.get(1)!.lines.filter((line) => line.includes('chronik cluster reassign'));
     assert.equal(advice.length, 1);

@@ -71,10 +71,12 @@ export class Surveyor {
   constructor(options: SurveyorOptions) {
     this.#options = options;
     options.calls.serve('cluster.usage', async (): Promise<Usage> => {
+      const replicas = await inSteps(options.clock, this.#ownReplicas());
+      // After the replicas, whose check may find damage between two steps.
       const damaged = options.damage
         .list()
         .flatMap(({ topic, partition, state }) => (state === 'repaired' ? [] : [`${topic}/${partition}`]));
-      return { ...(await inSteps(options.clock, this.#ownReplicas())), damaged, disk: options.space.status() };
+      return { ...replicas, damaged, disk: options.space.status() };
     });
   }
 

@@ -1,11 +1,11 @@
 import type { Clock, Logger, Timer } from '../../base/index.ts';
-import type { Assignment, Metadata, PlacementNode, TopicController } from '../../metadata/index.ts';
+import type { Assignment, Metadata, PlacementNode, TopicController, TopicPartition } from '../../metadata/index.ts';
 import { ApiError, countNodes, type PartitionMove, sameOrder, without } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { isAdvancing } from '../balance/guards.ts';
 import { nodeForReplica } from '../balance/layout.ts';
-import type { Surveyor } from '../balance/survey.ts';
+import type { ReplicaCondition, Surveyor } from '../balance/survey.ts';
 import { wantedReplicas } from '../balance/wanted-replicas.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { MemberController } from './member-controller.ts';
@@ -137,13 +137,9 @@ export class NodeRemoval implements ControllerTask {
     const staying = [...state.members.values()].filter(({ draining }) => !draining);
     const nodes: readonly PlacementNode[] = staying.filter((member) => !member.fenced && !isAtReserve(member.nodeId));
     const nodeCount = countNodes(staying);
-    // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
-    const canMove = (topic: string, partition: number, replicas: readonly NodeId[]): boolean =>
-      nodeForReplica(nodes, without(replicas, [nodeId]), NO_COUNTS, ownerOf) !== undefined ||
-      (nodeCount < replicas.length && this.#mayShrink(topic, partition, without(replicas, [nodeId]), room));
     const counts = new Map<NodeId, number>();
     const leads = new Map<NodeId, number>();
-    const toMove: { readonly topic: string; readonly partition: number; readonly replicas: readonly NodeId[] }[] = [];
+    const toMove: (TopicPartition & { replicas: readonly NodeId[]; candidates: readonly PlacementNode[] })[] = [];
     // Running moves need no free place, and may be waiting for this very node.
     const toRedirect: typeof toMove = [];
     let moving = 0;
@@ -152,15 +148,27 @@ export class NodeRemoval implements ControllerTask {
       const replicas = assignment.target ?? assignment.replicas;
       for (const node of replicas) count(counts, node);
       count(leads, replicas[0]!);
-      if (replicas.includes(nodeId) && canMove(topic, partition, replicas))
-        (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas });
+      if (!replicas.includes(nodeId)) continue;
+      const kept = without(replicas, [nodeId]);
+      // A node that a move has yet to leave would keep its log instead of getting a new copy.
+      const leaving = without(assignment.holders, replicas);
+      const candidates = nodes.filter(
+        ({ nodeId: id }) => !leaving.includes(id) || areEnough(room.conditionsOf(topic, partition, [...kept, id])),
+      );
+      // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
+      const canMove =
+        nodeForReplica(candidates, kept, NO_COUNTS, ownerOf) !== undefined ||
+        (nodeCount < replicas.length && this.#mayShrink(topic, partition, kept, room));
+      if (canMove)
+        (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas, candidates });
     }
     const next = [...toRedirect, ...toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving))];
-    return next.flatMap(({ topic, partition, replicas }) => {
+    return next.flatMap(({ topic, partition, replicas, candidates }) => {
       const kept = without(replicas, [nodeId]);
-      const roomy = nodes.filter(({ nodeId: id }) => kept.includes(id) || room.fits(topic, partition, id));
+      const roomy = candidates.filter(({ nodeId: id }) => kept.includes(id) || room.fits(topic, partition, id));
       // If the partition fits nowhere, its move waits for room.
-      const substitute = nodeForReplica(roomy, kept, counts, ownerOf) ?? nodeForReplica(nodes, kept, counts, ownerOf);
+      const substitute =
+        nodeForReplica(roomy, kept, counts, ownerOf) ?? nodeForReplica(candidates, kept, counts, ownerOf);
       // With fewer nodes than replicas left, the partition continues with fewer replicas.
       const others = replicas.flatMap((node) => (node === nodeId ? (substitute ?? []) : node));
       if (others.length === 0) return [];
@@ -174,10 +182,8 @@ export class NodeRemoval implements ControllerTask {
 
   /** The replica that is to leave may have the records that all others have lost to damage. */
   #mayShrink(topic: string, partition: number, kept: readonly NodeId[], room: RemovalRoom): boolean {
-    const conditions = kept.map((member) => room.conditionOf(member, { topic, partition }));
-    // Checking a large disk takes hours. Two replicas can repair each other, so they need not wait for it.
-    const unchecked = conditions.filter((condition) => condition === 'unchecked');
-    if (kept.length === 0 || conditions.includes('intact') || unchecked.length > 1) return true;
+    const conditions = room.conditionsOf(topic, partition, kept);
+    if (kept.length === 0 || areEnough(conditions)) return true;
     const name = `${topic}-${partition}`;
     const isDamaged = conditions.every((condition) => condition === 'damaged');
     const subject = isDamaged ? name : 'unchecked replicas';
@@ -212,6 +218,11 @@ export class NodeRemoval implements ControllerTask {
       .filter(({ draining }) => draining)
       .map(({ nodeId }) => nodeId);
   }
+}
+
+/** Checking a large disk takes hours. Two replicas can repair each other, so they need not wait for it. */
+function areEnough(conditions: readonly ReplicaCondition[]): boolean {
+  return conditions.includes('intact') || conditions.filter((condition) => condition === 'unchecked').length > 1;
 }
 
 function count(counts: Map<NodeId, number>, node: NodeId): void {
