@@ -110,7 +110,10 @@ export class SegmentAccess {
   get isChecked(): boolean {
     const { all, startOffset } = this.#segments;
     return all.every(
-      (each) => Number.isFinite(each.checkedMs) || each.sizeBytes === 0 || each.nextOffset <= startOffset,
+      (each) =>
+        (Number.isFinite(each.checkedMs) && !each.hasCheckFailed) ||
+        each.sizeBytes === 0 ||
+        each.nextOffset <= startOffset,
     );
   }
 
@@ -130,6 +133,7 @@ export class SegmentAccess {
     const finish = (): void => {
       segment.checkedTo = 0;
       segment.checkedMs = latestMs();
+      segment.hasCheckFailed = false;
     };
     try {
       const to = await this.#verify(segment, from, sizeBytes, bytesMax, 'scrub');
@@ -143,7 +147,8 @@ export class SegmentAccess {
       // The survey has read all of it.
       if (error instanceof DamagedRecordsError) finish();
       // Due again in the next round, so that it does not hide the segments behind it.
-      else if (error instanceof LogError && error.reason === 'io-error') segment.checkedMs = dueBeforeMs;
+      else if (error instanceof LogError && error.reason === 'io-error')
+        Object.assign(segment, { checkedMs: dueBeforeMs, hasCheckFailed: true });
       throw error;
     }
   }

@@ -45,8 +45,10 @@ test('the scrubber reports a segment that it cannot open, checks those behind it
     return [log.damage.ranges.length, warnings.length];
   };
   assert.deepEqual(await round(), [1, 1]);
+  assert.equal(log.isChecked, false);
   isRefused = false;
   assert.deepEqual(await round(), [2, 1]);
+  assert.equal(log.isChecked, true);
   await manager.close();
 });
 

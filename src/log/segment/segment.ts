@@ -79,6 +79,8 @@ export class Segment {
   index: SegmentIndex | undefined;
   /** When this process created the segment or last checked all of it. */
   checkedMs: TimestampMs = Number.NEGATIVE_INFINITY;
+  /** The last check could not read the file, so `checkedMs` only postpones the next one. */
+  hasCheckFailed = false;
   /** Where the background check continues. */
   checkedTo = 0;
   /**
