@@ -81,20 +81,29 @@ function isOldEnough({ minCompactionLagMs }: LogSettings, segment: Segment, nowM
 }
 
 /** Groups neighbours that fit into one segment. Otherwise compaction would leave ever smaller files. */
-export function groupBySize(segments: readonly Segment[], bytesMax: number): Segment[][] {
+export function groupsToMerge(segments: readonly Segment[], settings: LogSettings): Segment[][] {
   const groups: Segment[][] = [];
   let bytes = 0;
   for (const segment of segments) {
     const group = groups.at(-1);
     const fits =
       group !== undefined &&
-      bytes + segment.sizeBytes <= bytesMax &&
+      bytes + segment.sizeBytes <= settings.segmentBytesMax &&
+      expireTogether(settings, group[0]!, segment) &&
       group[0]!.canAddress(segment.nextOffset, segment.lastIndex);
     if (fits) group.push(segment);
     else groups.push([segment]);
     bytes = (fits ? bytes : 0) + segment.sizeBytes;
   }
   return groups;
+}
+
+/** A merged segment ages from its newest timestamp. That would keep old records, and delete young ones that have none. */
+function expireTogether({ cleanupDelete, retentionMs }: LogSettings, first: Segment, other: Segment): boolean {
+  if (!cleanupDelete || retentionMs < 0) return true;
+  // Fixed periods, so that repeated merges do not add up.
+  const periodOf = ({ newestMs }: Segment): number => Math.floor(newestMs / Math.max(1, retentionMs / 4));
+  return first.maxTimestamp < 0 === other.maxTimestamp < 0 && periodOf(first) === periodOf(other);
 }
 
 function limitOf(setting: number): number {

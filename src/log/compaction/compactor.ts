@@ -12,7 +12,7 @@ import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { LogError, type Offset } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 import { asIs, BatchCompactor, UNCOMPRESSED_BYTES_MAX } from './batch-compactor.ts';
-import { dirtiness, groupBySize, isDue, type Plan, planOf } from './compaction-plan.ts';
+import { dirtiness, groupsToMerge, isDue, type Plan, planOf } from './compaction-plan.ts';
 import { OffsetMap } from './offset-map.ts';
 import { SegmentOutput } from './segment-output.ts';
 import { passThrough, StepPace } from './segment-pass.ts';
@@ -125,7 +125,7 @@ export class Compactor {
       if (this.#isStopped || !hasCheckpoint) break;
       const { cleanOffset } = log.segments;
       const startedMs = clock.monotonicMs();
-      await guard(log, WHAT, () => this.#compact(log, covered));
+      await guard(log, WHAT, () => this.#compact(log, planOf(log, bases.get(log)!.nowMs, covered)));
       if (log.segments.cleanOffset === cleanOffset) continue;
       log.lastCompactionMs = clock.monotonicMs() - startedMs;
       compacted.push(log);
@@ -133,11 +133,11 @@ export class Compactor {
     return compacted;
   }
 
-  async #compact(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
+  async #compact(log: UnifiedLog, plan: Plan): Promise<void> {
     log.isBeingCompacted = true;
     this.#current = log;
     try {
-      await this.#rewriteLog(log, covered);
+      await this.#rewriteLog(log, plan);
     } finally {
       log.isBeingCompacted = false;
       this.#current = undefined;
@@ -145,10 +145,9 @@ export class Compactor {
   }
 
   /** Errors: DiskError, LogError. */
-  async #rewriteLog(log: UnifiedLog, covered: ReadonlySet<Segment>): Promise<void> {
+  async #rewriteLog(log: UnifiedLog, plan: Plan): Promise<void> {
     const nowMs = this.#options.writer.nowMs();
     const { segments } = log;
-    const plan = planOf(log, nowMs, covered);
     if (plan.segments.length === 0) return;
     segments.forgetCleanedTransactions();
     const { latest, endOffset } = await this.#mapKeys(log, plan);
@@ -167,7 +166,7 @@ export class Compactor {
     const isAllowed = (): boolean =>
       !log.owner.isPinned && (beginsInStore || (segments.settings.cleanupCompact && !mayBeginInStore()));
     let read = plan.segments.filter((segment) => segment.baseOffset < endOffset);
-    for (const group of groupBySize(read, segments.settings.segmentBytesMax)) {
+    for (const group of groupsToMerge(read, segments.settings)) {
       this.#throwIfStopped();
       const isApplied = await log.owner.rewrite({
         // Records are removed because of newer ones in the segments that follow.

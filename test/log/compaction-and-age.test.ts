@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SimulatedDisk } from '../../sim/disk.ts';
+import { SeededRandom } from '../../sim/random.ts';
+import { DEFAULT_LOG_SETTINGS, type LogSettings } from '../../src/log/index.ts';
+import { buildBatch, readRecords } from '../../src/protocol/index.ts';
+import { ManualClock } from './manual-clock.ts';
+import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';
+
+const HOUR_MS = 3_600_000;
+const NEVER = { retentionCheckMs: 1e13, cleanerBackoffMs: 1e13, producerCheckMs: 1e13 };
+
+/** A compacted log with one segment for each record. */
+async function openLog(changes: Partial<LogSettings>) {
+  const clock = new ManualClock();
+  clock.advance(1_000 * HOUR_MS);
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const manager = await openOn(disk.mount(), { ...SMALL, clock, maintenance: () => NEVER });
+  const settings = { ...DEFAULT_LOG_SETTINGS, cleanupCompact: true, minCleanableDirtyRatio: 0, ...changes };
+  const writer = await Writer.open(manager, ID, settings);
+  const put = async (key: string, timestamp = clock.nowMs): Promise<void> => {
+    const header = { baseOffset: writer.log.logEndOffset, partitionLeaderEpoch: 1 };
+    await writer.appendBatch(buildBatch([{ key: Buffer.from(key), value: Buffer.from('v'), timestamp }], header));
+    await writer.log.closeSegment();
+  };
+  const keys = async (): Promise<string[]> =>
+    (await readAll(writer.log))
+      .flatMap((batch) => readRecords(batch, 0, { uncompressedBytesMax: 1_000 }))
+      .map(({ key }) => String(key));
+  return { clock, manager, settings, put, keys };
+}
+
+test('with compact,delete, an old key expires while others are written', async () => {
+  const { clock, manager, put, keys } = await openLog({ cleanupDelete: true, retentionMs: 8 * HOUR_MS });
+  await put('old');
+  for (let hour = 0; hour < 12; hour++) {
+    await put('busy');
+    await manager.runPeriodicTasks();
+    assert.equal((await keys()).includes('old') || hour > 8, true);
+    clock.advance(HOUR_MS);
+  }
+  assert.deepEqual(await keys(), ['busy']);
+});
+
+test('a record without a timestamp does not expire with an older one that compaction has passed with it', async () => {
+  const { clock, manager, put, keys } = await openLog({ cleanupDelete: true, retentionMs: 8 * HOUR_MS });
+  await put('old', clock.nowMs - 7 * HOUR_MS);
+  await put('young', -1);
+  await manager.runPeriodicTasks();
+  clock.advance(2 * HOUR_MS);
+  await manager.runPeriodicTasks();
+  assert.deepEqual(await keys(), ['young']);
+});
+
+test('min.compaction.lag.ms is compared with the time from before the settings were asked for', async () => {
+  const { clock, manager, settings, put, keys } = await openLog({ cleanupDelete: false, minCompactionLagMs: HOUR_MS });
+  await put('old', clock.nowMs - 2 * HOUR_MS);
+  await put('young');
+  await put('young');
+  let asked = 0;
+  manager.setCurrentSettings(async () => {
+    // Retention asks first.
+    if (++asked === 2) clock.advance(2 * HOUR_MS);
+    return () => settings;
+  });
+  await manager.runPeriodicTasks();
+  assert.deepEqual(await keys(), ['old', 'young', 'young']);
+});
