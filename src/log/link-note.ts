@@ -15,6 +15,8 @@ export interface LinkNote {
   readonly epochs: readonly (readonly [epoch: LeaderEpoch, from: Offset, isGap: boolean])[];
   /** The copy has everything that the source had at this time. Kept up to date for compacted topics only. */
   readonly completeMs: TimestampMs;
+  /** The shortest `delete.retention.ms` of a compacting policy that may apply to records not yet copied. */
+  readonly tombstoneMs?: number | undefined;
   /** The source has lost the copied records from this offset on. */
   readonly truncatedAt?: Offset;
   /** Nothing is copied after this note. */

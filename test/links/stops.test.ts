@@ -5,12 +5,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   alterLink,
+  changeSettings,
   commitOffsets,
   committedOffsets,
   createTopics,
   deleteRecordsBefore,
   deleteTopics,
   KafkaClient,
+  ResourceType,
   sendRecords,
 } from '../../src/client/index.ts';
 import { createPartitionsApi } from '../../src/protocol/generated/create-partitions.ts';
@@ -168,6 +170,37 @@ for (const [deleteRetentionMs, outcome] of [
       const { reason, stopOffset } = await untilStopped(target, 'stock');
       assert.deepEqual({ reason, stopOffset }, { reason: 'tombstones', stopOffset: 2 });
     }
+  });
+}
+
+for (const change of [
+  ['delete.retention.ms', '86400000'],
+  ['cleanup.policy', 'delete'],
+] as const) {
+  test(`a copy that has missed a tombstone stops although the source has set ${change.join('=')} since`, async () => {
+    const configs = { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': 50, 'delete.retention.ms': 1 };
+    const settings = { 'log.cleaner.backoff.ms': 20 };
+    await using source = await startSide({ settings, topics: [{ name: 'stock', configs }] });
+    await using target = await startSide(FAST);
+    await write(source, 'stock', ['kept', 'deleted']);
+    await link(source, target);
+    await untilCopied(target, 'stock', 2);
+    await pause(target, 'stock');
+    const tombstone = { key: Buffer.from('deleted'), value: null, timestamp: Date.now() };
+    await sendRecords(source.client, { topic: 'stock', partition: 0 }, [tombstone]);
+    await eventually(async () => {
+      await write(source, 'stock', ['busy']);
+      return !(await read(source, 'stock')).some((each) => each.startsWith('2:'));
+    }, 'the source compacts');
+    const resource = { resourceType: ResourceType.Topic, resourceName: 'stock' };
+    await changeSettings(source.client, resource, [change], []);
+    await alterLink(target.client, LINK, 'resume');
+    const { reason, stopOffset } = await untilPartition(
+      target,
+      'stock',
+      ({ state, endOffset }) => state === 'stopped' || endOffset > 2,
+    );
+    assert.deepEqual({ reason, stopOffset }, { reason: 'tombstones', stopOffset: 2 });
   });
 }
 

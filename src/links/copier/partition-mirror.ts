@@ -11,6 +11,7 @@ import { withLostMarkers } from './lost-markers.ts';
 import { firstHole, readBatches, type SourceBatches } from './source-batches.ts';
 import { lastEpoch, type SourceEpoch, truncationOf, withEpochs } from './source-epochs.ts';
 import { deleted, lostMarkers, missedTombstones, type Stop, truncated, withheld } from './stop.ts';
+import { TombstoneTime } from './tombstone-time.ts';
 
 /** A stopped partition is tried again after this time: the source or a setting may have changed. */
 const STOPPED_RETRY_MS = 5_000;
@@ -66,6 +67,7 @@ export class PartitionMirror {
   isAdded = false;
   readonly #context: CopyContext;
   readonly #lag: Lag;
+  readonly #tombstoneTime = new TombstoneTime();
   #state: TopicState = 'copying';
   #stop: Stop | undefined;
   /**
@@ -136,9 +138,10 @@ export class PartitionMirror {
     const { cleanupCompact, deleteRetentionMs } = log.partition.settings;
     const { completeMs } = this.#lag;
     const isDue = completeMs - note.completeMs > Math.max(NOTE_INTERVAL_MS_MIN, deleteRetentionMs / 4);
-    // Write the note only after new records; otherwise notes alone would fill a segment.
-    if (cleanupCompact && isDue && log.endOffset > this.#notedOffset && log.write({ ...note, completeMs }))
-      this.#notedOffset = log.endOffset;
+    const tombstoneMs = this.#tombstoneMs();
+    // Write the time only after new records; otherwise notes alone would fill a segment.
+    const isWanted = tombstoneMs !== note.tombstoneMs || (cleanupCompact && isDue && log.endOffset > this.#notedOffset);
+    if (isWanted && log.write({ ...log.note!, completeMs, tombstoneMs })) this.#notedOffset = log.endOffset;
   }
 
   /** Schedules a retry after a transient error. `message` is undefined for a leader change, which is not reported. */
@@ -282,7 +285,12 @@ export class PartitionMirror {
   }
 
   #firstNote(startOffset: number): LinkNote {
-    return { startOffset, epochs: [], completeMs: this.#lag.completeMs };
+    return { startOffset, epochs: [], completeMs: this.#lag.completeMs, tombstoneMs: this.#tombstoneMs() };
+  }
+
+  #tombstoneMs(): number | undefined {
+    const { partition, note } = this.log;
+    return this.#tombstoneTime.of(partition.settings, note, this.#lag.completeMs, this.#context.clock.wallMs());
   }
 
   /**
@@ -313,8 +321,7 @@ export class PartitionMirror {
     if (note === undefined || this.route !== route || log.endOffset !== from) return this.#refused(route);
     const epochs = withEpochs(note.epochs, from, found.epochs);
     if (epochs !== note.epochs && !log.write({ ...note, epochs })) return this.#refused(route);
-    const { cleanupCompact, deleteRetentionMs } = log.partition.settings;
-    const mayMissTombstones = cleanupCompact && from > 0 && clock.wallMs() - this.#lag.completeMs > deleteRetentionMs;
+    const mayMissTombstones = from > 0 && clock.wallMs() - this.#lag.completeMs > (this.#tombstoneMs() ?? Infinity);
     if (mayMissTombstones) this.#checkHoles(found, from, note.startOffset);
     const mayMissMarkers = mayMissTombstones || from < note.startOffset;
     const batches = mayMissMarkers ? withLostMarkers(found.batches, from, log.openTransactions()) : found.batches;
