@@ -95,7 +95,8 @@ test('cluster restore refuses a backup that lacks markers, also without its desc
     await done(source, 'topic delete-records a --all --yes');
     await done(source, 'produce a', 'new\n');
     await done(source, `backup a --to ${folder}`);
+    const target = await startCluster(t, memoryStore());
+    assert.match((await run(target, `cluster restore ${from(folder)}`)).stderr, /a is a backup with a gap/);
     rmSync(pathOf(folder, /topic\.json$/));
-    const { stderr } = await run(await startCluster(t, memoryStore()), `cluster restore ${from(folder)}`);
-    assert.match(stderr, /a is a backup with a gap/);
+    assert.match((await run(target, `cluster restore ${from(folder)}`)).stderr, /topic.json is damaged or missing/);
   }));

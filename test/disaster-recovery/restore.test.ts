@@ -182,7 +182,7 @@ test('a restore that fails for a topic prints its report, exits with an error, a
   const cluster = await startCluster(t, store);
   const { code, stdout, stderr } = await runInProcess(['cluster', 'restore', ...cluster.options.slice(2)]);
   assert.deepEqual([code, /orders +1 +0 +2 +0/.test(stdout)], [1, true], stdout + stderr);
-  assert.match(stderr, /not complete: the topic state could not be restored. A record batch of .* is damaged/);
+  assert.match(stderr, /not complete: the topic state could not be restored. .*segments.* is damaged/);
   assert.doesNotMatch(stderr, /^restored$/m);
   await command(cluster, ['topic', 'create', 'meanwhile']);
   for (const [key, bytes] of hidden) await store.put(key, bytes);
