@@ -29,6 +29,8 @@ export interface RestoreContext {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
+  /** Called before a write to an empty log. Other writes name the log's end, which a new topic of its name refuses. */
+  readonly confirmTarget?: () => Promise<void>;
 }
 
 export interface RestoredPartition {
@@ -137,6 +139,7 @@ export async function restorePartition(
     if (missing.length === 0) continue;
     check.confirm();
     const before = Math.min(endOffset, Math.max(end, startOffset));
+    if (end === 0) await context.confirmTarget?.();
     end = await log.restore(missing, startOffset, end);
     transfer.add(Math.min(endOffset, end) - before, missing.length);
     addedBytes += missing.length;

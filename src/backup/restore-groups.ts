@@ -1,5 +1,6 @@
 import { commitOffsets, committedOffsets, type KafkaClient, partitionKey } from '../client/index.ts';
 import type { GroupNote } from './notes.ts';
+import { confirmTopic } from './restored-topic.ts';
 
 export interface RestoredGroup {
   readonly group: string;
@@ -15,6 +16,7 @@ export interface RestoredGroup {
 /** A topic whose records are restored, with the groups that were saved for it. */
 export interface TopicWithGroups {
   readonly name: string;
+  readonly topicId: string;
   readonly groups: readonly GroupNote[];
   /** By partition: where the backup ends, and whether the topic had no records before this restore. */
   readonly partitions: readonly { readonly endOffset: number; readonly wasEmpty: boolean }[];
@@ -44,7 +46,9 @@ export async function restoreGroups(client: KafkaClient, topics: readonly TopicW
           if (present !== after) result.kept++;
           return [];
         });
-        if (rows.length > 0) await commitOffsets(client, group, topic.name, rows);
+        if (rows.length === 0) continue;
+        await confirmTopic(client, topic.name, topic.topicId);
+        await commitOffsets(client, group, topic.name, rows);
         result.partitions += rows.length;
         result.setBack += rows.filter(({ isSetBack }) => isSetBack).length;
       }

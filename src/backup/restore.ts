@@ -36,7 +36,7 @@ import {
   type TargetState,
 } from './partition-restore.ts';
 import { type RestoredGroup, restoreGroups, type TopicWithGroups } from './restore-groups.ts';
-import { prepareTopic } from './restored-topic.ts';
+import { confirmTopic, prepareTopic } from './restored-topic.ts';
 import { hasLostEnd } from './same-log.ts';
 import { portable } from './saved-settings.ts';
 import { SourceReader } from './source-reader.ts';
@@ -200,12 +200,13 @@ async function restoreTopic(
   } else {
     await checkTargets(clients, topicId, manifests, targets, { store, ...options });
     await begin();
+    const context = { store, ...options, confirmTarget: () => confirmTopic(client, name, topicId) };
     for (const text of saved.notes) options.onNote(text);
     await inParallel(options.parallel, targets, async (target, worker) => {
       options.signal.throwIfAborted();
       const log = new RawPartition(clients[worker]!, target, topicId);
       const manifest = manifests[target.partition]!;
-      results[target.partition] = await restorePartition(manifest, log, target, { store, ...options });
+      results[target.partition] = await restorePartition(manifest, log, target, context);
     });
   }
   await complete();
@@ -226,7 +227,7 @@ async function restoreTopic(
   return {
     restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: restored },
     incompletePartitions: isUnharmed ? 0 : manifests.filter((each) => uncopiedOffsets(note, each) > 0).length,
-    groups: { name, groups, partitions },
+    groups: { name, topicId, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
 }

@@ -108,6 +108,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const early = Object.entries(wanted).filter(isEarly);
   const late = Object.entries(wanted).filter((each) => !isEarly(each));
   const change = async (set: [string, string][], reset: string[]): Promise<void> => {
+    await confirmTopic(client, name, topicId);
     if (set.length + reset.length > 0) await changeSettings(client, resource, set, reset);
   };
   return { topicId, begin: () => change(early, []), complete: () => change(late, remove) };
@@ -177,6 +178,17 @@ async function createTopic(
   const [result] = await createTopics(client, [{ ...topic, settings: whileRestoring }]);
   if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
   return { topicId: await client.retry(() => awaitTopic(client, name, result!.topicId)), settings };
+}
+
+/** Throws BackupError if another topic has taken the name. Records, settings and offsets can be sent only by name. */
+export function confirmTopic(client: KafkaClient, name: string, topicId: string): Promise<void> {
+  return client.retry(async () => {
+    const [topic] = (await client.metadata([name])).topics;
+    if (topic?.errorCode !== ErrorCode.NONE)
+      throw new KafkaError(topic?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, undefined, name);
+    if (topic.topicId !== topicId)
+      throw new BackupError(`${name} was deleted and created again during the restore: repeat the restore`);
+  });
 }
 
 /** Returns the id of a new topic. Throws a retriable error while the responding broker does not know the topic yet. */

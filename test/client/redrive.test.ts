@@ -113,9 +113,10 @@ async function replace(topic: string, change = (metadata: string) => metadata) {
   const group = `${topic}.redrive`;
   const offsets = (await committedOffsets(kafka, group)).map((each) => ({ ...each, metadata: change(each.metadata!) }));
   await create(topic, true);
+  const { topicId } = (await kafka.metadata([topic])).topics[0]!;
   return (endOffset: number) =>
     restoreGroups(kafka, [
-      { name: topic, groups: [{ group, offsets, savedMs: 0 }], partitions: [{ endOffset, wasEmpty: true }] },
+      { name: topic, topicId, groups: [{ group, offsets, savedMs: 0 }], partitions: [{ endOffset, wasEmpty: true }] },
     ]);
 }
 
