@@ -11,7 +11,7 @@ import { askForRetentionDefaults, commonDefaults } from '../copies/retention-def
 import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from '../source/backups.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
-import { type Damage, type Found, findStoredPartitions } from '../source/stored-partitions.ts';
+import { type Damage, type Found, findStoredPartitions, type StoredPartition } from '../source/stored-partitions.ts';
 import { planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
 import type { Attempt } from './succession.ts';
 
@@ -60,7 +60,8 @@ export async function planCluster(
   const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
   const found = await findStoredPartitions(source, isWanted, { lastManifest });
   // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
-  const stored = metadata === undefined ? await withCurrentBackups(source, found) : { ...found, backups: [] };
+  const stored =
+    metadata === undefined ? await withCurrentBackups(source, withoutAttached(found)) : { ...found, backups: [] };
   const nodes = [...own.brokers.keys()];
   const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
   const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
@@ -105,7 +106,7 @@ export async function planCluster(
     notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
   const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
   if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
-  if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun));
+  if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun), ...attachedNotes(found));
   else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
   if (unknown.size > 0) {
     notes.push(
@@ -126,6 +127,22 @@ function missingMetadataNote(source: ObjectStore, { topics }: RestorePlan, begun
     throw new ApiError(ErrorCode.INVALID_REQUEST, `${source.description} has neither a cluster nor topics.`);
   }
   return 'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.';
+}
+
+/** An attached topic has duplicates of its source's manifests, which describe another topic. */
+function isAttached({ id, manifest }: StoredPartition): boolean {
+  return manifest.topicId !== id.topicId;
+}
+
+function withoutAttached(found: Found): Found {
+  return { ...found, partitions: found.partitions.filter((each) => !isAttached(each)) };
+}
+
+function attachedNotes({ partitions }: Found): string[] {
+  const names = new Set(partitions.filter(isAttached).map(({ id }) => id.topic));
+  return [...names].map(
+    (name) => `${name} was attached, and is left out since its source is not known: attach it again.`,
+  );
 }
 
 /** Drops the backups that later topics have replaced, and adds those that have lost their description. */
