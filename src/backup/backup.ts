@@ -25,11 +25,11 @@ import { copyRemaining, startRaiser } from './moving-start.ts';
 import {
   confirmTopicNote,
   type GroupNote,
+  groupNoteWriter,
   readTopicNote,
   replaceTopicNote,
   type SavedRange,
   type TopicNote,
-  writeGroupNote,
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
@@ -97,6 +97,8 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const saved = await continuedCopies(clients, store, notes, sources, options);
+    const groupWrites = [];
+    for (const note of groups.flat()) groupWrites.push(await groupNoteWriter(store, note, options.clock));
     for (const note of notes) await replaceTopicNote(store, note, options.clock);
     const context = { store, ...options, raiseStart: startRaiser(store, notes, options.clock) };
     const copied = new Map<PartitionSource, CopiedPartition>();
@@ -106,7 +108,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
       options.signal.throwIfAborted();
       copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), context));
     });
-    for (const note of groups.flat()) await writeGroupNote(store, note, options.clock);
+    for (const write of groupWrites) await write();
     await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
     return {

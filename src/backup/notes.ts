@@ -55,7 +55,7 @@ export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<voi
 
 /** Throws BackupError if a run that began after this one has written its note. */
 export async function replaceTopicNote(store: ObjectStore, note: TopicNote, clock: Clock): Promise<void> {
-  if (await isOvertaken(readTopicNote(store, note), note.savedMs, clock)) throw anotherBackup(note.topic);
+  if (isLater(await storedMs(store, topicNoteKey(note)), note.savedMs, clock)) throw anotherBackup(note.topic);
   await writeTopicNote(store, note);
 }
 
@@ -64,18 +64,17 @@ export async function confirmTopicNote(store: ObjectStore, note: TopicNote): Pro
   if (((await readTopicNote(store, note))?.savedMs ?? 0) < note.savedMs) throw anotherBackup(note.topic);
 }
 
-/** Whether the stored note is of a run that began after `savedMs`. A damaged one is not. */
-async function isOvertaken(
-  reading: Promise<{ readonly savedMs?: number } | undefined>,
-  savedMs: number,
-  clock: Clock,
-): Promise<boolean> {
-  const stored = await reading.catch((error: unknown) => {
+/** When the run began that wrote a note; 0 if it is missing or damaged. */
+async function storedMs(store: ObjectStore, key: string): Promise<number> {
+  const stored = await read<{ readonly savedMs?: number }>(store, key).catch((error: unknown) => {
     if (!(error instanceof BackupError)) throw error;
   });
-  const storedMs = stored?.savedMs ?? 0;
-  // A time in the future comes from a wrong clock, and must not block all further backups.
-  return storedMs > savedMs && storedMs <= clock.wallMs();
+  return stored?.savedMs ?? 0;
+}
+
+/** A time in the future comes from a wrong clock, and must not block all further backups. */
+function isLater(otherMs: number, savedMs: number, clock: Clock): boolean {
+  return otherMs > savedMs && otherMs <= clock.wallMs();
 }
 
 /** Returns undefined for a tiered topic of a cluster, which has no note. */
@@ -86,12 +85,23 @@ export function readTopicNote(
   return read<TopicNote>(store, topicNoteKey(id));
 }
 
-/** Keeps the offsets of a run that began after this one. */
-export async function writeGroupNote(store: ObjectStore, note: Required<GroupNote>, clock: Clock): Promise<void> {
+/**
+ * Returns what writes the note, unless a run that began after this one has written one by then. Call it before
+ * `replaceTopicNote`, which proves that the present note is of no such run, whatever its time says.
+ */
+export async function groupNoteWriter(
+  store: ObjectStore,
+  note: Required<GroupNote>,
+  clock: Clock,
+): Promise<() => Promise<void>> {
   // Hash the group name, which can have any characters and length.
   const name = createHash('sha256').update(note.group).digest('hex').slice(0, 32);
   const key = `${GROUPS}${name}-${note.topicId}.json`;
-  if (!(await isOvertaken(read<GroupNote>(store, key), note.savedMs, clock))) await write(store, key, note);
+  const earlierMs = await storedMs(store, key);
+  return async () => {
+    const presentMs = await storedMs(store, key);
+    if (presentMs === earlierMs || !isLater(presentMs, note.savedMs, clock)) await write(store, key, note);
+  };
 }
 
 export interface DamagedGroupNote {
