@@ -1,4 +1,4 @@
-import { type Generation, generationsByName, lastCopiedMs, type TieredTopic } from '../copies/index.ts';
+import { type Generation, generationsByName, lastCopiedMs, type TieredTopic, withoutLimits } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import {
   isBackupKey,
@@ -122,7 +122,7 @@ export async function readSavedTopic(
   const tiered = note === undefined ? (await findTiered?.())?.find((each) => each.topicId === topicId) : undefined;
   const count = note?.partitions ?? Math.max(stored, written?.partitions ?? 0, tiered?.partitions ?? 0);
   const partitions = [...Array(count).keys()];
-  const configs = note?.configs ?? tiered?.configs ?? lastUploaded(found)?.configs ?? {};
+  const configs = note?.configs ?? tiered?.configs ?? withoutLimits(lastUploaded(found)?.configs ?? {});
   const nothing = {
     version: 1,
     topic,

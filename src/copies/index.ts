@@ -33,6 +33,7 @@ export {
   RETENTION_SETTINGS,
   type RetentionDefaults,
   retentionNotes,
+  withoutLimits,
 } from './retention.ts';
 export { hasLostName, type TieredTopic } from './tiered-topics.ts';
 export { type AbortedTransaction, hasTransactions, TransactionTracker } from './tracker.ts';

@@ -50,6 +50,13 @@ export function keptRetention(
   return { known, unknown };
 }
 
+/** The settings of a manifest without its limits: it is not rewritten when they are raised. */
+export function withoutLimits(settings: Settings): Settings {
+  return Object.fromEntries(
+    Object.entries(settings).filter(([name, value]) => !(LIMITS.includes(name) && Number(value) >= 0)),
+  );
+}
+
 /** Whether a setting that changes from `present` to `value` is a limit or delay that is lowered. */
 export function lowersLimit(name: string, value: string, present: string | undefined): boolean {
   return name !== POLICY && extentOf(value) < extentOf(present);

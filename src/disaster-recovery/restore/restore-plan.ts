@@ -13,6 +13,7 @@ import {
   type RetentionDefaults,
   UNKNOWN_EPOCHS,
   UNKNOWN_OFFSETS,
+  withoutLimits,
 } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
@@ -301,9 +302,7 @@ function topicsOfManifests(partitionsOf: ReadonlyMap<Uuid, readonly StoredPartit
   return [...generationsByName(all).values()]
     .map((generations) => {
       const { topic: name, topicId: id, configs } = chooseGeneration(generations)!;
-      const own = settled(new Map(Object.entries(configs)));
-      // A manifest is not rewritten when settings change, so its limits may have been raised since.
-      for (const limit of ['retention.ms', 'retention.bytes']) if (Number(own.get(limit)) >= 0) own.delete(limit);
+      const own = settled(new Map(Object.entries(withoutLimits(configs))));
       return { name, id, configs: own, partitions: 0, replicationFactor: -1, leaderEpochs: [] };
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
