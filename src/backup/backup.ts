@@ -17,8 +17,8 @@ import { orderAfter, RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { isBackupKey } from '../tiering/index.ts';
-import { otherGenerations } from './catalog.ts';
-import { BackupError } from './errors.ts';
+import { otherGenerations, partitionsIn } from './catalog.ts';
+import { anotherBackup, BackupError } from './errors.ts';
 import { refuseClusterStore, storeOfCluster } from './location.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { copyRemaining, startRaiser } from './moving-start.ts';
@@ -145,6 +145,13 @@ async function continuedCopies(
     const earlier = await readTopicNote(store, note).catch((error: unknown) => {
       if (!(error instanceof BackupError)) throw error;
     });
+    const partitions = earlier?.partitions ?? (await partitionsIn(store, note));
+    if (partitions > note.partitions) {
+      if (earlier?.clusterId === note.clusterId && earlier.savedMs > note.savedMs) throw anotherBackup(note.topic);
+      throw new BackupError(
+        `${note.topic} has ${note.partitions} partitions, but its backup has ${partitions}: the topic has lost partitions since. Use another folder for the backup of what is left`,
+      );
+    }
     if (earlier !== undefined && earlier.clusterId !== note.clusterId) fromOtherCluster.add(note.topicId);
   });
   const saved = new Map<PartitionSource, StoredManifest>();

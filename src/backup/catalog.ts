@@ -166,7 +166,8 @@ function lastUploaded(found: readonly (RemoteManifest | undefined)[]): RemoteMan
   return manifests.sort((a, b) => lastCopiedMs([b]) - lastCopiedMs([a]))[0];
 }
 
-async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number> {
+/** The number of partitions, up to the last one that has objects. */
+export async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number> {
   const prefix = topicPrefix(id);
   const partitions: number[] = [];
   for (let key = await firstKey(store, prefix, ''); key !== undefined; ) {

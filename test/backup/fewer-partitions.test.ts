@@ -4,7 +4,7 @@ import { memoryStore } from '../../src/object-store/index.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { withFolder } from '../support/process.ts';
 
-test('a restore says what to do if the saved topic itself has fewer partitions than its backup', (t) =>
+test('a backup refuses, and a restore says what to do, if the saved topic itself has fewer partitions than its backup', (t) =>
   withFolder(async (folder) => {
     const source = await startCluster(t, memoryStore());
     await done(source, 'topic create orders --partitions 1');
@@ -16,6 +16,7 @@ test('a restore says what to do if the saved topic itself has fewer partitions t
     const target = await startCluster(t, memoryStore());
     await done(target, `cluster restore --from file://${folder}/early/backup`);
 
+    assert.match((await run(target, `backup orders --to ${folder}/late`)).stderr, /1 partitions, but its backup has 2/);
     const { stderr } = await run(target, `restore orders --from ${folder}/late`);
     assert.match(stderr, /"chronik topic alter orders --partitions 2"/);
     await done(target, 'topic alter orders --partitions 2');
