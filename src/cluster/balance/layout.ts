@@ -34,6 +34,8 @@ export interface PlanPartition {
   readonly stuck?: readonly NodeId[];
   /** Members to which balancing must not move a replica. */
   readonly avoid?: readonly NodeId[];
+  /** Whether the member may get a replica beside `others`, also in a repair. */
+  readonly mayTake?: (member: NodeId, others: readonly NodeId[]) => boolean;
 }
 
 export interface LayoutInput {
@@ -109,7 +111,7 @@ export class Layout {
     if (!replicas.includes(from) || replicas.includes(to) || source.avoid?.includes(to) === true) return false;
     if (this.isAtReserve(to) || (weight > 0 && weight > this.roomOf(to))) return false;
     const others = replicas.filter((member) => member !== from);
-    if (sharesNode(others, to, this.#input.ownerOf)) return false;
+    if (sharesNode(others, to, this.#input.ownerOf) || source.mayTake?.(to, others) === false) return false;
     return this.addsRack(others, to) || !this.addsRack(others, from);
   }
 
@@ -120,11 +122,13 @@ export class Layout {
   }
 
   /** The best member for a replica that is missing beside `others`; undefined if none has room for it. */
-  placeFor({ weight }: Draft, others: readonly NodeId[]): NodeId | undefined {
+  placeFor({ source, weight }: Draft, others: readonly NodeId[]): NodeId | undefined {
     const { members, ownerOf } = this.#input;
     const hasRoom = (member: NodeId): boolean =>
       !this.isAtReserve(member) && (weight === 0 || weight <= this.#roomAbove(AT_LEAST, member));
-    const usable = members.filter(({ nodeId }) => others.includes(nodeId) || hasRoom(nodeId));
+    const usable = members.filter(
+      ({ nodeId }) => others.includes(nodeId) || (hasRoom(nodeId) && source.mayTake?.(nodeId, others) !== false),
+    );
     return nodeForReplica(usable, others, weight === 0 ? this.counts : this.bytes, ownerOf);
   }
 

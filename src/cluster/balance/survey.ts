@@ -15,6 +15,7 @@ import { RpcError } from '../../transport/index.ts';
 import type { NodeCalls } from '../node-calls.ts';
 import { increase, type PlanDisk, type PlanPartition } from './layout.ts';
 import type { PlanInput, Work } from './planner.ts';
+import { mayTake, type ReplicaCondition } from './replica-condition.ts';
 
 const USAGE_TIMEOUT_MS = 5_000;
 
@@ -42,9 +43,6 @@ export interface Survey extends Pick<PlanInput, 'members' | 'ownerOf' | 'disks'>
   readonly silent: readonly NodeId[];
   readonly conditionOf: (member: NodeId, partition: TopicPartition) => ReplicaCondition;
 }
-
-/** `unchecked`: no damage is known, but a node forgets damage when it restarts. `unknown`: the member has not responded. */
-export type ReplicaCondition = 'intact' | 'unchecked' | 'damaged' | 'unknown';
 
 /** Decides what a plan may do with a partition. `lacksRoom`: the member has refused the partition's snapshot. */
 export type Restrict = (
@@ -95,6 +93,13 @@ export class Surveyor {
       sizes.set(member, new Map(usage?.sizes ?? []));
       yield;
     }
+    const conditionOf = (member: NodeId, { topic, partition }: TopicPartition): ReplicaCondition => {
+      const usage = usages.get(member);
+      if (usage === undefined) return 'unknown';
+      if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
+      const isChecked = usage.checked === undefined || usage.checked[state.topic(topic)?.id ?? '']?.includes(partition);
+      return isChecked ? 'intact' : 'unchecked';
+    };
     const partitions: SurveyedPartition[] = [];
     const uncopied = new Map<NodeId, number>();
     for (const topic of state.topics()) {
@@ -119,6 +124,8 @@ export class Surveyor {
           replicas,
           sizeBytes,
           replicasMin,
+          mayTake: (member, others) =>
+            mayTake(assignment, member, others, (each) => conditionOf(each, { topic: topic.name, partition })),
           ...limits,
         });
         yield;
@@ -132,13 +139,6 @@ export class Surveyor {
     }
     const members = [...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining);
     const silent = members.map(({ nodeId }) => nodeId).filter((member) => usages.get(member) === undefined);
-    const conditionOf = (member: NodeId, { topic, partition }: TopicPartition): ReplicaCondition => {
-      const usage = usages.get(member);
-      if (usage === undefined) return 'unknown';
-      if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
-      const isChecked = usage.checked === undefined || usage.checked[state.topic(topic)?.id ?? '']?.includes(partition);
-      return isChecked ? 'intact' : 'unchecked';
-    };
     return { members, ownerOf, disks, partitions, silent, conditionOf };
   }
 

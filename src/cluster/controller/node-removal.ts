@@ -5,7 +5,8 @@ import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { isAdvancing } from '../balance/guards.ts';
 import { nodeForReplica } from '../balance/layout.ts';
-import type { ReplicaCondition, Surveyor } from '../balance/survey.ts';
+import { areEnough, mayTake, type ReplicaCondition } from '../balance/replica-condition.ts';
+import type { Surveyor } from '../balance/survey.ts';
 import { wantedReplicas } from '../balance/wanted-replicas.ts';
 import type { ControllerTask } from './controller-election.ts';
 import type { MemberController } from './member-controller.ts';
@@ -150,20 +151,21 @@ export class NodeRemoval implements ControllerTask {
       count(leads, replicas[0]!);
       if (!replicas.includes(nodeId)) continue;
       const kept = without(replicas, [nodeId]);
-      // A node that a move has yet to leave would keep its log instead of getting a new copy.
-      const leaving = without(assignment.holders, replicas);
-      const candidates = nodes.filter(
-        ({ nodeId: id }) => !leaving.includes(id) || areEnough(room.conditionsOf(topic, partition, [...kept, id])),
-      );
-      // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
-      const canMove =
-        nodeForReplica(candidates, kept, NO_COUNTS, ownerOf) !== undefined ||
-        (nodeCount < replicas.length && this.#mayShrink(topic, partition, kept, room));
-      if (canMove)
-        (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas, candidates });
+      const conditionOf = (member: NodeId): ReplicaCondition => room.conditionOf(member, { topic, partition });
+      const candidates = nodes.filter(({ nodeId: id }) => mayTake(assignment, id, kept, conditionOf));
+      if (nodeForReplica(candidates, kept, NO_COUNTS, ownerOf) === undefined) {
+        const shrinks = nodeCount < replicas.length && kept.length > 0;
+        // The replica that is to leave may have the records that all others have lost to damage.
+        const isUnsafe = shrinks ? !areEnough(kept.map(conditionOf)) : candidates.length < nodes.length;
+        if (isUnsafe)
+          this.#reportWait(topic, partition, kept, shrinks && kept.every((id) => conditionOf(id) === 'damaged'));
+        // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
+        if (isUnsafe || !shrinks) continue;
+      }
+      (assignment.target === undefined ? toMove : toRedirect).push({ topic, partition, replicas, candidates });
     }
     const next = [...toRedirect, ...toMove.slice(0, Math.max(0, MOVES_AT_ONCE - moving))];
-    return next.flatMap(({ topic, partition, replicas, candidates }) => {
+    return next.map(({ topic, partition, replicas, candidates }) => {
       const kept = without(replicas, [nodeId]);
       const roomy = candidates.filter(({ nodeId: id }) => kept.includes(id) || room.fits(topic, partition, id));
       // If the partition fits nowhere, its move waits for room.
@@ -171,23 +173,18 @@ export class NodeRemoval implements ControllerTask {
         nodeForReplica(roomy, kept, counts, ownerOf) ?? nodeForReplica(candidates, kept, counts, ownerOf);
       // With fewer nodes than replicas left, the partition continues with fewer replicas.
       const others = replicas.flatMap((node) => (node === nodeId ? (substitute ?? []) : node));
-      if (others.length === 0) return [];
       if (substitute !== undefined) {
         count(counts, substitute);
         room.take(topic, partition, substitute);
       }
-      return [{ topic, partition, replicas: replicas[0] === nodeId ? leastBusyFirst(others, leads) : others }];
+      return { topic, partition, replicas: replicas[0] === nodeId ? leastBusyFirst(others, leads) : others };
     });
   }
 
-  /** The replica that is to leave may have the records that all others have lost to damage. */
-  #mayShrink(topic: string, partition: number, kept: readonly NodeId[], room: RemovalRoom): boolean {
-    const conditions = room.conditionsOf(topic, partition, kept);
-    if (kept.length === 0 || areEnough(conditions)) return true;
+  #reportWait(topic: string, partition: number, kept: readonly NodeId[], isDamaged: boolean): void {
     const name = `${topic}-${partition}`;
-    const isDamaged = conditions.every((condition) => condition === 'damaged');
     const subject = isDamaged ? name : 'unchecked replicas';
-    if (this.#reported.has(subject)) return false;
+    if (this.#reported.has(subject)) return;
     this.#reported.add(subject);
     this.#options.logger.warn(
       { topic, partition },
@@ -196,7 +193,6 @@ export class NodeRemoval implements ControllerTask {
             `to give up their damaged records instead, run: chronik cluster reassign ${topic}:${partition}=${kept.join(',')}`
         : `the removal of a node waits until a remaining node runs and has checked its replica of ${name} for damage, which it does after each start. Other partitions may wait too`,
     );
-    return false;
   }
 
   #holdsAny(nodeId: NodeId): boolean {
@@ -218,11 +214,6 @@ export class NodeRemoval implements ControllerTask {
       .filter(({ draining }) => draining)
       .map(({ nodeId }) => nodeId);
   }
-}
-
-/** Checking a large disk takes hours. Two replicas can repair each other, so they need not wait for it. */
-function areEnough(conditions: readonly ReplicaCondition[]): boolean {
-  return conditions.includes('intact') || conditions.filter((condition) => condition === 'unchecked').length > 1;
 }
 
 function count(counts: Map<NodeId, number>, node: NodeId): void {

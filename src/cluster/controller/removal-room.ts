@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/index.ts';
 import { increase } from '../balance/layout.ts';
-import type { ReplicaCondition, Survey } from '../balance/survey.ts';
+import type { Survey } from '../balance/survey.ts';
 
 /** The room that nodes have for the replicas of a node that is being removed, as of a survey and the moves since. */
 export class RemovalRoom {
@@ -8,10 +8,10 @@ export class RemovalRoom {
   readonly #sizes: ReadonlyMap<string, number>;
   /** Bytes above the reserve, by node. A node without an entry has room for everything. */
   readonly #left: Map<NodeId, number>;
-  readonly #conditionOf: Survey['conditionOf'];
+  readonly conditionOf: Survey['conditionOf'];
 
   constructor({ partitions, disks, ownerOf, conditionOf }: Survey) {
-    this.#conditionOf = conditionOf;
+    this.conditionOf = conditionOf;
     this.#ownerOf = ownerOf;
     this.#sizes = new Map(partitions.map(({ topic, partition, sizeBytes }) => [`${topic}/${partition}`, sizeBytes]));
     this.#left = new Map([...disks].map(([node, { freeBytes, reserveBytes }]) => [node, freeBytes - reserveBytes]));
@@ -19,10 +19,6 @@ export class RemovalRoom {
 
   fits(topic: string, partition: number, member: NodeId): boolean {
     return this.#sizeOf(topic, partition) <= (this.#left.get(this.#ownerOf(member)) ?? Number.POSITIVE_INFINITY);
-  }
-
-  conditionsOf(topic: string, partition: number, members: readonly NodeId[]): ReplicaCondition[] {
-    return members.map((member) => this.#conditionOf(member, { topic, partition }));
   }
 
   take(topic: string, partition: number, member: NodeId): void {

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { TestNodes } from './nodes.ts';
+
+const OPTIONS = { members: [1, 2, 3], settings: { 'balancer.enable': 'false' } };
+
+/** Node 1 has damage in `t` that no other node repairs, and the partition is to move to node 3, which is down. */
+async function stalledMove(t: TestContext, replicas: number[]) {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const [first, , third] = await nodes.found(OPTIONS.members, OPTIONS);
+  await nodes.createTopic('t', replicas);
+  await nodes.write('t', 9, 10);
+  await first!.replicas.get('t', 0)!.closeSegment();
+  await first!.kill();
+  nodes.network.refusedMethods.add('replication.read-batches');
+  nodes.rot(1, 't-0/00000000000000000000.log');
+  await nodes.restart(1, OPTIONS);
+  await nodes.sleep(5_000);
+  await third!.kill();
+  const move = { topic: 't', partition: 0, replicas: [3] };
+  await nodes.controller().controller.reassign([move], { allowReplicationFactorChange: true });
+  await nodes.sleep(20_000);
+  const { running, metadata } = nodes.nodes.get(1)!;
+  return { nodes, admin: running.admin, metadata };
+}
+
+test('a rebalance does not redirect a move to the damaged replica that it leaves', async (t) => {
+  const { admin } = await stalledMove(t, [1, 2]);
+  assert.deepEqual((await admin.planRebalance({})).moves, [{ topic: 't', partition: 0, from: [3], to: [2] }]);
+});
+
+test('a removal redirects a move back to a damaged replica that is the only one', async (t) => {
+  const { nodes, admin, metadata } = await stalledMove(t, [1]);
+  for (const nodeId of [2, 3])
+    await admin.removeNode(nodeId, new AbortController().signal)[Symbol.asyncIterator]().next();
+  await nodes.until(() => !metadata.state.members.has(3), 'node 3 is removed');
+  assert.deepEqual(metadata.state.assignment(metadata.topic('t')!.id, 0)!.holders, [1]);
+});
