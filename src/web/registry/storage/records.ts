@@ -112,7 +112,9 @@ function keyOf(change: Change): object {
   const { keytype } = change;
   if (keytype === 'SCHEMA') return { keytype, subject: change.subject, version: change.version, magic: 1 };
   if (keytype === 'CONTEXT') return { keytype, tenant: TENANT, context: change.context, magic: 0 };
-  return keytype === 'NOOP' ? { keytype, magic: 0 } : { keytype, subject: change.subject, magic: 0 };
+  if (keytype !== 'NOOP') return { keytype, subject: change.subject, magic: 0 };
+  // Other bytes for the same key: as a tombstone, it would let compaction remove the record with the highest ids.
+  return change.value === null ? { magic: 0, keytype } : { keytype, magic: 0 };
 }
 
 /** Returns undefined for what others have written and this registry does not know. It stays in the topic. */

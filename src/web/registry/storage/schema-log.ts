@@ -198,12 +198,22 @@ export class SchemaLog {
     }, TIMEOUT_MS);
   }
 
+  #fetch(offset: number): Promise<Fetched> {
+    return this.#fetcher.read({ topic: this.#topic, partition: 0, offset }, { maxBytes: FETCH_BYTES, maxWaitMs: 0 });
+  }
+
   async #readToEnd(): Promise<void> {
+    const resets = this.#nextOffset > 0 ? this.#resets : undefined;
     for (;;) {
-      const position = { topic: this.#topic, partition: 0, offset: this.#nextOffset };
+      const offset = this.#nextOffset;
       let fetched: Fetched;
       try {
-        fetched = await this.#fetcher.read(position, { maxBytes: FETCH_BYTES, maxWaitMs: 0 });
+        fetched = await this.#fetch(offset);
+        // Compaction may have removed a tombstone for something that was read long ago.
+        if (resets === this.#resets && fetched.topicId === this.#topicId && lacksOffsets(fetched)) {
+          await this.#readAgain(fetched.logStartOffset);
+          continue;
+        }
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error;
         if (error.is(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)) return this.#reset(0);
@@ -211,15 +221,29 @@ export class SchemaLog {
         this.#reset(0);
         continue;
       }
-      const isOtherTopic = fetched.topicId !== this.#topicId && position.offset > 0;
+      const isOtherTopic = fetched.topicId !== this.#topicId && offset > 0;
       this.#topicId = fetched.topicId;
       if (isOtherTopic) this.#reset(0);
-      else if (fetched.logStartOffset > position.offset) this.#reset(fetched.logStartOffset);
+      else if (fetched.logStartOffset > offset) this.#reset(fetched.logStartOffset);
       else {
         this.#read(fetched);
         if (fetched.nextOffset >= fetched.lastStableOffset) return;
       }
     }
+  }
+
+  /** Replaces the state in one step, since requests use it meanwhile. Changes nothing if the topic's records are deleted. */
+  async #readAgain(startOffset: number): Promise<void> {
+    const all: Fetched[] = [];
+    for (let offset = startOffset, isAtEnd = false; !isAtEnd; ) {
+      const fetched = await this.#fetch(offset);
+      if (fetched.topicId !== this.#topicId || fetched.logStartOffset > offset) return;
+      all.push(fetched);
+      offset = fetched.nextOffset;
+      isAtEnd = offset >= fetched.lastStableOffset;
+    }
+    this.#reset(startOffset);
+    for (const fetched of all) this.#read(fetched);
   }
 
   #reset(offset: number): void {
@@ -273,6 +297,13 @@ export class SchemaLog {
     if (leader === undefined) throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, undefined, this.#topic);
     return kafka.broker(leader);
   }
+}
+
+function lacksOffsets(fetched: Fetched): boolean {
+  let count = 0;
+  for (const bytes of visibleBatches(fetched))
+    for (const at of iterateBatches(bytes)) count += batchHeader.recordsCount(bytes, at);
+  return count < fetched.nextOffset - fetched.offset;
 }
 
 function isSame(read: readonly KafkaRecord[], written: readonly KeyAndValue[]): boolean {
