@@ -4,18 +4,20 @@ import { TestNodes } from './nodes.ts';
 
 const OPTIONS = { members: [1, 2, 3], settings: { 'balancer.enable': 'false' } };
 
-/** Node 1 has damage in `t` that no other node repairs, and the partition is to move to node 3, which is down. */
-async function stalledMove(t: TestContext, replicas: number[]) {
+/** The `damaged` nodes have damage in `t` that no other node repairs, and the partition is to move to node 3, which is down. */
+async function stalledMove(t: TestContext, replicas: number[], damaged = [1]) {
   const nodes = new TestNodes();
   t.after(() => nodes.close());
-  const [first, , third] = await nodes.found(OPTIONS.members, OPTIONS);
+  const [, , third] = await nodes.found(OPTIONS.members, OPTIONS);
   await nodes.createTopic('t', replicas);
   await nodes.write('t', 9, 10);
-  await first!.replicas.get('t', 0)!.closeSegment();
-  await first!.kill();
   nodes.network.refusedMethods.add('replication.read-batches');
-  nodes.rot(1, 't-0/00000000000000000000.log');
-  await nodes.restart(1, OPTIONS);
+  for (const id of damaged) {
+    await nodes.nodes.get(id)!.replicas.get('t', 0)!.closeSegment();
+    await nodes.nodes.get(id)!.kill();
+    nodes.rot(id, 't-0/00000000000000000000.log');
+    await nodes.restart(id, OPTIONS);
+  }
   await nodes.sleep(5_000);
   await third!.kill();
   const move = { topic: 't', partition: 0, replicas: [3] };
@@ -36,4 +38,12 @@ test('a removal redirects a move back to a damaged replica that is the only one'
     await admin.removeNode(nodeId, new AbortController().signal)[Symbol.asyncIterator]().next();
   await nodes.until(() => !metadata.state.members.has(3), 'node 3 is removed');
   assert.deepEqual(metadata.state.assignment(metadata.topic('t')!.id, 0)!.holders, [1]);
+});
+
+test('a removal does not choose between two damaged replicas that a move leaves, and says what to do', async (t) => {
+  const { nodes, admin, metadata } = await stalledMove(t, [1, 2], [1, 2]);
+  await admin.removeNode(3, new AbortController().signal)[Symbol.asyncIterator]().next();
+  await nodes.sleep(30_000);
+  assert.deepEqual(metadata.state.assignment(metadata.topic('t')!.id, 0)!.holders, [1, 2, 3]);
+  assert.ok([1, 2].some((id) => nodes.said(id, /only damaged replicas.*reassign t:0=[12]$/)));
 });

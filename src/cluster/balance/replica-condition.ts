@@ -14,7 +14,7 @@ export function areEnough(conditions: readonly ReplicaCondition[]): boolean {
 
 /**
  * Whether a plan may put a replica on `member`, beside `others`. A member that a move has yet to leave keeps its log
- * instead of getting a new copy, so it must not displace a better one.
+ * instead of getting a new copy, so it must not displace one with records that it lacks.
  */
 export function mayTake(
   { replicas, target = replicas, holders }: Assignment,
@@ -24,7 +24,5 @@ export function mayTake(
 ): boolean {
   if (!holders.includes(member) || target.includes(member)) return true;
   const kept = [...others, member];
-  return (
-    areEnough(kept.map(conditionOf)) || replicas.every((each) => kept.includes(each) || conditionOf(each) === 'damaged')
-  );
+  return areEnough(kept.map(conditionOf)) || replicas.every((each) => kept.includes(each));
 }

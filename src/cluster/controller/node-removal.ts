@@ -155,10 +155,17 @@ export class NodeRemoval implements ControllerTask {
       const candidates = nodes.filter(({ nodeId: id }) => mayTake(assignment, id, kept, conditionOf));
       if (nodeForReplica(candidates, kept, NO_COUNTS, ownerOf) === undefined) {
         const shrinks = nodeCount < replicas.length && kept.length > 0;
+        const barred = nodes.find((node) => !candidates.includes(node));
+        const left = shrinks ? kept : barred && [...kept, barred.nodeId];
         // The replica that is to leave may have the records that all others have lost to damage.
-        const isUnsafe = shrinks ? !areEnough(kept.map(conditionOf)) : candidates.length < nodes.length;
+        const isUnsafe = left !== undefined && !areEnough(left.map(conditionOf));
         if (isUnsafe)
-          this.#reportWait(topic, partition, kept, shrinks && kept.every((id) => conditionOf(id) === 'damaged'));
+          this.#reportWait(
+            topic,
+            partition,
+            left,
+            left.every((id) => conditionOf(id) === 'damaged'),
+          );
         // If only a fenced or full member could take the replica, wait until it can, or is being removed too.
         if (isUnsafe || !shrinks) continue;
       }
