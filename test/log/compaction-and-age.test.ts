@@ -66,3 +66,25 @@ test('min.compaction.lag.ms is compared with the time from before the settings w
   await manager.runPeriodicTasks();
   assert.deepEqual(await keys(), ['old', 'young', 'young']);
 });
+
+test('a record without a timestamp keeps its age through a compaction from before retention was set', async () => {
+  const { clock, manager, settings, put, keys } = await openLog({ cleanupDelete: false, retentionMs: 8 * HOUR_MS });
+  await put('old', clock.nowMs - 9 * HOUR_MS);
+  await put('young', -1);
+  await manager.runPeriodicTasks();
+  manager.setCurrentSettings(async () => () => ({ ...settings, cleanupDelete: true }));
+  await manager.runPeriodicTasks();
+  assert.deepEqual(await keys(), ['young']);
+});
+
+test('a timestamp in the future does not suspend max.compaction.lag.ms for later segments', async () => {
+  const lagged = { cleanupDelete: false, maxCompactionLagMs: HOUR_MS };
+  const { clock, manager, put, keys } = await openLog({ ...lagged, minCleanableDirtyRatio: 0.99 });
+  await put('key');
+  await manager.runPeriodicTasks();
+  await put('ahead', clock.nowMs + 1_000 * HOUR_MS);
+  await put('key');
+  clock.advance(2 * HOUR_MS);
+  await manager.runPeriodicTasks();
+  assert.deepEqual(await keys(), ['ahead', 'key']);
+});

@@ -48,8 +48,12 @@ export function oldestUnflushedTimestamp({ entryLog }: UnifiedLog): TimestampMs 
 
 function oldestDirtyTimestamp(log: UnifiedLog): TimestampMs | undefined {
   const { all, cleanOffset } = log.segments;
-  const oldest = all.find((segment) => segment.nextOffset > cleanOffset && segment.sizeBytes > 0);
-  return oldest === undefined ? oldestUnflushedTimestamp(log) : startOf(oldest);
+  let oldestMs: TimestampMs | undefined;
+  // All segments count, since the first may have a timestamp in the future.
+  for (const segment of all)
+    if (segment.nextOffset > cleanOffset && segment.sizeBytes > 0)
+      oldestMs = Math.min(oldestMs ?? Infinity, startOf(segment));
+  return oldestMs ?? oldestUnflushedTimestamp(log);
 }
 
 /** Timestamp of the first records of a segment, or its creation if they have none. */
@@ -84,26 +88,30 @@ function isOldEnough({ minCompactionLagMs }: LogSettings, segment: Segment, nowM
 export function groupsToMerge(segments: readonly Segment[], settings: LogSettings): Segment[][] {
   const groups: Segment[][] = [];
   let bytes = 0;
+  let lastFilled: Segment | undefined;
   for (const segment of segments) {
     const group = groups.at(-1);
     const fits =
       group !== undefined &&
       bytes + segment.sizeBytes <= settings.segmentBytesMax &&
-      expireTogether(settings, group[0]!, segment) &&
+      (segment.sizeBytes === 0 || lastFilled === undefined || expireTogether(settings, lastFilled, segment)) &&
       group[0]!.canAddress(segment.nextOffset, segment.lastIndex);
     if (fits) group.push(segment);
     else groups.push([segment]);
     bytes = (fits ? bytes : 0) + segment.sizeBytes;
+    if (segment.sizeBytes > 0) lastFilled = segment;
   }
   return groups;
 }
 
 /** A merged segment ages from its newest timestamp. That would keep old records, and delete young ones that have none. */
 function expireTogether({ cleanupDelete, retentionMs }: LogSettings, first: Segment, other: Segment): boolean {
+  // Also without retention, which may be set later.
+  if (first.maxTimestamp < 0 !== other.maxTimestamp < 0) return false;
   if (!cleanupDelete || retentionMs < 0) return true;
   // Fixed periods, so that repeated merges do not add up.
   const periodOf = ({ newestMs }: Segment): number => Math.floor(newestMs / Math.max(1, retentionMs / 4));
-  return first.maxTimestamp < 0 === other.maxTimestamp < 0 && periodOf(first) === periodOf(other);
+  return periodOf(first) === periodOf(other);
 }
 
 function limitOf(setting: number): number {
