@@ -2,7 +2,7 @@ import type { Uuid } from '../../base/index.ts';
 import type { TieredTopic } from '../../copies/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { listClusters } from './cluster-listing.ts';
+import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { readMetadataCopy } from './cluster-source.ts';
 
 /**
@@ -34,12 +34,21 @@ export async function findTieredTopics(store: ObjectStore): Promise<readonly Tie
   return [...topics.values()];
 }
 
-/** Oldest first. */
+/** Each cluster before those that were restored from it. A copy of the bucket changes the times of its objects. */
 async function readSnapshots(store: ObjectStore) {
   const snapshots = [];
-  for (const cluster of (await listClusters(store)).values()) {
+  const clusters = await listClusters(store);
+  for (const cluster of clusters.values()) {
     const found = await readMetadataCopy(store, cluster, []);
-    if (found !== undefined) snapshots.push({ ...cluster, ...found.value, copiedMs: found.copy.modifiedMs });
+    if (found === undefined) continue;
+    const descendants = countDescendants(clusters, cluster);
+    snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs });
   }
-  return snapshots.sort((a, b) => a.copiedMs - b.copiedMs);
+  return snapshots.sort((a, b) => b.descendants - a.descendants || a.copiedMs - b.copiedMs);
+}
+
+function countDescendants(clusters: ReadonlyMap<Uuid, ListedCluster>, { successors }: ListedCluster): number {
+  const found = new Set(successors);
+  for (const id of found) for (const next of clusters.get(id)?.successors ?? []) found.add(next);
+  return found.size;
 }
