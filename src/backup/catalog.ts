@@ -1,4 +1,11 @@
-import { type Generation, generationsByName, lastCopiedMs, type TieredTopic, withoutLimits } from '../copies/index.ts';
+import {
+  type Generation,
+  generationsByName,
+  lastCopiedMs,
+  outdatedPolicyNotes,
+  type TieredTopic,
+  withoutOutdated,
+} from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import {
   isBackupKey,
@@ -30,6 +37,8 @@ export interface SavedTopic {
   readonly missing: readonly number[];
   /** See TieredTopic. */
   readonly isUnfinished: boolean;
+  /** Tells the user if `note` lacks a cleanup policy that may be outdated. */
+  readonly policyNotes: readonly string[];
   /** Set for a backup that has lost its note. `note` then has only what the manifests tell. */
   readonly damage: string | undefined;
 }
@@ -122,7 +131,10 @@ export async function readSavedTopic(
   const tiered = note === undefined ? (await findTiered?.())?.find((each) => each.topicId === topicId) : undefined;
   const count = note?.partitions ?? Math.max(stored, written?.partitions ?? 0, tiered?.partitions ?? 0);
   const partitions = [...Array(count).keys()];
-  const configs = note?.configs ?? tiered?.configs ?? withoutLimits(lastUploaded(found)?.configs ?? {});
+  const known = note?.configs ?? tiered?.configs;
+  const uploaded = lastUploaded(found)?.configs ?? {};
+  const isOnlyBackup = isBackup && !isTiered;
+  const configs = known ?? withoutOutdated(uploaded, isOnlyBackup);
   const nothing = {
     version: 1,
     topic,
@@ -148,10 +160,8 @@ export async function readSavedTopic(
     manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
     missing: partitions.filter((partition) => found[partition] === undefined),
     isUnfinished: tiered?.isUnfinished === true,
-    damage:
-      isBackup && !isTiered && written === undefined
-        ? `${store.description}/${topicNoteKey(id)} is missing`
-        : undefined,
+    policyNotes: known === undefined ? outdatedPolicyNotes(topic, uploaded, isOnlyBackup) : [],
+    damage: isOnlyBackup && written === undefined ? `${store.description}/${topicNoteKey(id)} is missing` : undefined,
   };
 }
 

@@ -216,6 +216,7 @@ function notesOf(saved: SavedTopic, isLeftOut: boolean | undefined, isTable: boo
   const { manifests, missing } = saved;
   const { topic, ranges } = saved.note;
   const notes = missing.map((partition) => `${topic}-${partition} is empty: none of its records had been copied`);
+  notes.push(...saved.policyNotes);
   if (saved.damage !== undefined) notes.push(`${saved.damage}, so ${topic} may lack partitions and its newest records`);
   const deleted = manifests.reduce(
     (sum, { partition, startOffset, endOffset }) =>

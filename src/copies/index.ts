@@ -30,10 +30,11 @@ export {
   type KeptRetention,
   keptRetention,
   lowersLimit,
+  outdatedPolicyNotes,
   RETENTION_SETTINGS,
   type RetentionDefaults,
   retentionNotes,
-  withoutLimits,
+  withoutOutdated,
 } from './retention.ts';
 export { hasLostName, type TieredTopic } from './tiered-topics.ts';
 export { type AbortedTransaction, hasTransactions, TransactionTracker } from './tracker.ts';

@@ -50,11 +50,23 @@ export function keptRetention(
   return { known, unknown };
 }
 
-/** The settings of a manifest without its limits: it is not rewritten when they are raised. */
-export function withoutLimits(settings: Settings): Settings {
-  return Object.fromEntries(
-    Object.entries(settings).filter(([name, value]) => !(LIMITS.includes(name) && Number(value) >= 0)),
-  );
+/**
+ * The settings of a manifest without those that delete records: a cluster does not rewrite it when they change.
+ * `isBackup`: each run of a backup saves the policy that the topic has then.
+ */
+export function withoutOutdated(settings: Settings, isBackup: boolean): Settings {
+  const deletes = ([name, value]: [string, string]): boolean =>
+    name === POLICY ? !isBackup && value.includes('compact') : LIMITS.includes(name) && Number(value) >= 0;
+  return Object.fromEntries(Object.entries(settings).filter((each) => !deletes(each)));
+}
+
+/** A sentence for the user if {@link withoutOutdated} leaves out the policy. */
+export function outdatedPolicyNotes(topic: string, settings: Settings, isBackup: boolean): string[] {
+  if (settings[POLICY] === withoutOutdated(settings, isBackup)[POLICY]) return [];
+  const setting = `${POLICY}=${settings[POLICY]}`;
+  return [
+    `${topic} had ${setting} at its last upload. That may be outdated, and is not restored. If it is right, run "chronik config set topic:${topic} ${setting}" before producers continue.`,
+  ];
 }
 
 /** Whether a setting that changes from `present` to `value` is a limit or delay that is lowered. */

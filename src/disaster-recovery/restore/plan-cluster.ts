@@ -101,11 +101,7 @@ export async function planCluster(
       `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --tiered --generation ${id}" restores its records, without the offsets of groups.`,
     );
   }
-  notes.push(...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])));
-  for (const { name } of plan.topics.filter((each) => each.dropsDeleteOnDisable))
-    notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
-  const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
-  if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
+  notes.push(...settingsNotes(plan, lost));
   if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun), ...attachedNotes(found));
   else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
   if (unknown.size > 0) {
@@ -120,6 +116,16 @@ export async function planCluster(
     notes,
     superseded: stored.superseded,
   };
+}
+
+function settingsNotes(plan: RestorePlan, lost: ClusterSource): string[] {
+  const notes = retentionNotes(plan.topics.map(({ name, retention }) => [name, retention]));
+  notes.push(...plan.topics.flatMap(({ policyNotes }) => policyNotes));
+  for (const { name } of plan.topics.filter((each) => each.dropsDeleteOnDisable))
+    notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
+  const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
+  if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
+  return notes;
 }
 
 function missingMetadataNote(source: ObjectStore, { topics }: RestorePlan, begun: Sources): string {

@@ -10,15 +10,16 @@ import {
   lastCopiedMs,
   ledgerOf,
   missingIn,
+  outdatedPolicyNotes,
   type RetentionDefaults,
   UNKNOWN_EPOCHS,
   UNKNOWN_OFFSETS,
-  withoutLimits,
+  withoutOutdated,
 } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
-import { isBackupKey, parseObjectKey } from '../../tiering/index.ts';
+import { isBackupKey, isLeaderKey, parseObjectKey } from '../../tiering/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import { type Damage, type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
@@ -54,6 +55,8 @@ export interface PlannedTopic {
   readonly retention: KeptRetention;
   /** Whether `remote.log.delete.on.disable` is left out of `configs`. */
   readonly dropsDeleteOnDisable: boolean;
+  /** Tells the user if `configs` lack a policy of compaction that may be outdated. */
+  readonly policyNotes: readonly string[];
   readonly partitions: readonly PlannedPartition[];
 }
 
@@ -77,6 +80,7 @@ interface TopicInfo {
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly leaderEpochs: readonly number[];
+  readonly policyNotes?: readonly string[];
 }
 
 export interface PlanOptions {
@@ -105,7 +109,7 @@ export function planRestore(options: PlanOptions): RestorePlan {
   // At any level, new manifests must sort after those of the other restores.
   const unknownEpochs = ((keepsEnds ? 0 : 1) + otherRestores) * UNKNOWN_EPOCHS;
   const topics = facts.map((topic): PlannedTopic => {
-    const { name, id, replicationFactor } = topic;
+    const { name, id, replicationFactor, policyNotes = [] } = topic;
     // The records of an attached topic expire at its source.
     const retention = topic.configs.has('remote.source')
       ? { known: {}, unknown: {} }
@@ -122,7 +126,10 @@ export function planRestore(options: PlanOptions): RestorePlan {
       isTrue(configs.get(DELETE_ON_DISABLE)) &&
       !isTrue(configs.get('remote.storage.enable'));
     if (dropsDeleteOnDisable) configs.delete(DELETE_ON_DISABLE);
-    const isCompacted = (configs.get('cleanup.policy') ?? defaults['cleanup.policy'])?.includes('compact') === true;
+    // The user may set an outdated policy again, and compaction then needs all records on the nodes.
+    const isCompacted =
+      policyNotes.length > 0 ||
+      (configs.get('cleanup.policy') ?? defaults['cleanup.policy'])?.includes('compact') === true;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
     // Partitions may have been added after the metadata snapshot.
     const length = [...found.keys()].reduce((count, partition) => Math.max(count, partition + 1), topic.partitions);
@@ -143,7 +150,7 @@ export function planRestore(options: PlanOptions): RestorePlan {
       const isWhole = ofSegments.log !== undefined && ofSegments.lostAtStart === 0;
       return isWhole && ofSegments.endOffset > ofSnapshot.endOffset ? ofSegments : ofSnapshot;
     });
-    return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, partitions };
+    return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, policyNotes, partitions };
   });
   return { topics, groups };
 }
@@ -297,13 +304,17 @@ function topicsOfManifests(partitionsOf: ReadonlyMap<Uuid, readonly StoredPartit
   const all = [...partitionsOf].map(([topicId, partitions]) => {
     const manifests = partitions.map(({ manifest }) => manifest);
     const { topic, configs } = manifests.reduce((a, b) => (lastCopiedMs([b]) > lastCopiedMs([a]) ? b : a));
-    return { topic, topicId, copiedMs: lastCopiedMs(manifests), configs };
+    const isBackup =
+      partitions.some(({ manifestKey }) => isBackupKey(manifestKey)) &&
+      !partitions.some(({ manifestKey }) => isLeaderKey(manifestKey));
+    return { topic, topicId, copiedMs: lastCopiedMs(manifests), configs, isBackup };
   });
   return [...generationsByName(all).values()]
     .map((generations) => {
-      const { topic: name, topicId: id, configs } = chooseGeneration(generations)!;
-      const own = settled(new Map(Object.entries(withoutLimits(configs))));
-      return { name, id, configs: own, partitions: 0, replicationFactor: -1, leaderEpochs: [] };
+      const { topic: name, topicId: id, configs, isBackup } = chooseGeneration(generations)!;
+      const own = settled(new Map(Object.entries(withoutOutdated(configs, isBackup))));
+      const policyNotes = outdatedPolicyNotes(name, configs, isBackup);
+      return { name, id, configs: own, partitions: 0, replicationFactor: -1, leaderEpochs: [], policyNotes };
     })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
