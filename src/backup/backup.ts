@@ -92,8 +92,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const groups = committed
       .map((ofTopics) => ofTopics.filter(({ topicId }) => !unfinished.some((note) => note.topicId === topicId)))
       .filter(({ length }) => length > 0);
-    const attached = new Set(described.filter(({ configs }) => hasAttachedSource(configs)).map(({ topic }) => topic));
-    const { notes, sources, pending } = await findSources(client, await asNewest(store, wanted, options), attached);
+    const { notes, sources, pending } = await findSources(client, await asNewest(store, wanted, options));
     await checkIds(client, notes);
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const saved = await continuedCopies(clients, store, notes, sources, options);
@@ -254,7 +253,6 @@ function withSavedSettings(note: TopicNote, { onNote }: BackupOptions): TopicNot
 async function findSources(
   client: KafkaClient,
   described: readonly TopicNote[],
-  attached: ReadonlySet<string>,
 ): Promise<{
   readonly notes: readonly TopicNote[];
   readonly sources: readonly PartitionSource[];
@@ -285,7 +283,6 @@ async function findSources(
       topicId,
       partition,
       configs,
-      isAttached: attached.has(topic),
       startOffset,
       endOffset,
     })),

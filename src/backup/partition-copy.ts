@@ -114,13 +114,15 @@ class PartitionBackup {
     };
   }
 
-  /** A record in a gap may have been compacted in favour of one beyond the end, so its key needs the later records. */
+  /**
+   * A record in a gap may have been compacted in favour of one beyond the end, so its key needs the later records. The
+   * saved policy does not rule that out: it may have changed since, and an attached topic has that of its source.
+   */
   async #copy(reader: SourceReader): Promise<boolean> {
-    const mayBeCompacted = this.#isCompacted || this.#source.isAttached === true;
     for (let passes = 1; !(await this.#copyRange(reader)); passes++) {
       if (this.#writer.needsEveryRecord) return false;
-      this.#writer.lacksKeys = mayBeCompacted;
-      const added = mayBeCompacted ? await reader.extend() : 0;
+      this.#writer.lacksKeys = true;
+      const added = await reader.extend();
       if (added === 0) break;
       if (passes === PASSES_MAX) {
         const { topic, partition } = this.#source;
@@ -182,7 +184,7 @@ class PartitionBackup {
       const count = batchHeader.recordsCount(bytes, at);
       // A broker also returns an empty batch in place of compacted records, if no other batch can follow. Unlike a
       // placeholder for lost records, that one has no leader epoch.
-      const isOfBroker = this.#source.isAttached === true && batchHeader.partitionLeaderEpoch(bytes, at) < 0;
+      const isOfBroker = batchHeader.partitionLeaderEpoch(bytes, at) < 0;
       const mayBeCompacted = this.#isCompacted || isOfBroker || !standsForLost(bytes, at);
       const isThinned = count <= batchHeader.lastOffsetDelta(bytes, at) && mayBeCompacted;
       if (baseOffset > next || isThinned) hasAll = false;

@@ -11,8 +11,6 @@ const RETRY_MS = 100;
 
 export interface PartitionSource extends PartitionId {
   readonly configs: Readonly<Record<string, string>>;
-  /** Whether the topic is attached. Its source may then be compacted, whatever `configs` say. */
-  readonly isAttached?: boolean;
   readonly startOffset: number;
   /** Where the copy is to end: the last stable offset. */
   readonly endOffset: number;

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { eventually } from '../support/patience.ts';
+import { backupsOf } from './support.ts';
+
+for (const keys of [
+  ['changed', 'kept'],
+  ['kept', 'changed'],
+]) {
+  test(`no key is missing if a topic with the keys ${keys} becomes compacted during its backup`, async (t) => {
+    const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
+    const cluster = await startCluster(t, memoryStore(), { settings });
+    await done(cluster, 'topic create table --partitions 1');
+    for (const key of keys) await done(cluster, `produce table --key ${key}`, 'old\n');
+    const contents = (topic: string) => done(cluster, `consume ${topic} --format %k=%v,`);
+    const store = memoryStore();
+    const put = store.put.bind(store);
+    // The note is written when the end is known, and before any record is read.
+    store.put = async (...args) => {
+      store.put = put;
+      await done(cluster, 'config set topic:table cleanup.policy=compact max.compaction.lag.ms=20');
+      await done(cluster, 'produce table --key changed', 'new\n');
+      await eventually(async () => (await contents('table')) === 'kept=old,changed=new,', 'the compaction');
+      return put(...args);
+    };
+    const { save, restore } = backupsOf(t, cluster, store, 'table');
+    await save();
+    assert.deepEqual((await restore()).failed, []);
+    assert.equal(await contents('copy'), 'kept=old,changed=new,');
+  });
+}
