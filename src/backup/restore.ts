@@ -196,6 +196,8 @@ async function restoreTopic(
       );
     }
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
+    if (Object.keys(options.settings).length > 0)
+      options.onNote(`--config has no effect on ${name}: use "chronik config set topic:${name}"`);
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
     await checkTargets(clients, topicId, manifests, targets, { store, ...options });
@@ -208,8 +210,8 @@ async function restoreTopic(
       const manifest = manifests[target.partition]!;
       results[target.partition] = await restorePartition(manifest, log, target, context);
     });
+    await complete();
   }
-  await complete();
   const transactions = manifests.map((manifest, partition) => ({
     topic: name,
     partition,

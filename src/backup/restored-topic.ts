@@ -54,15 +54,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const { name, saved, given, ageMs, onNote } = target;
   const { topics, brokers } = await client.metadata([name]);
   const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
-  if (existing?.topicId === note.topicId) {
-    // A cluster that was restored from an earlier copy has the id, but not the partitions that were added later.
-    if (existing.partitions.length < note.partitions) {
-      throw new BackupError(
-        `${name} has ${existing.partitions.length} partitions; its backup has ${note.partitions}. Run "chronik topic alter ${name} --partitions ${note.partitions}" and restore again, or choose another name with --as`,
-      );
-    }
-    return { topicId: existing.topicId, begin: async () => {}, complete: async () => {} };
-  }
+  const isSaved = existing?.topicId === note.topicId;
   if (existing !== undefined) checkExisting(existing, note, target);
   const { topicId, settings: chosen } =
     existing === undefined
@@ -75,12 +67,16 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   });
   const present = (setting: string): string | undefined =>
     own.find((each) => each.name === setting)?.value ?? undefined;
-  if ((present('remote.source') ?? '') !== '')
-    throw new BackupError(`${name} is attached or being restored, and is read-only. Choose another name with --as`);
+  const refuseReadOnly = (): void => {
+    if ((present('remote.source') ?? '') !== '')
+      throw new BackupError(`${name} is attached or being restored, and is read-only. Choose another name with --as`);
+  };
+  // The saved topic itself may need no records.
+  if (!isSaved) refuseReadOnly();
   const defaults = defaultsOf(own);
   const kept = retentionFor(note, chosen, defaults, given);
   const needed = { ...kept.known, ...kept.unknown };
-  const isRestoring = existing === undefined || isLeftByRestore(own, saved, { ...chosen, ...needed });
+  const isRestoring = existing === undefined || (!isSaved && isLeftByRestore(own, saved, { ...chosen, ...needed }));
   // Keep the settings of an existing topic, whether empty or restored before, since its owner chose them.
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
   const added = isRestoring ? needed : {};
@@ -95,10 +91,6 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     wanted['retention.ms'] ?? (isRestoring ? defaults['retention.ms'] : present('retention.ms')),
   );
   const policy = wanted['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
-  if (policy.includes('delete') && retentionMs >= 0 && ageMs > retentionMs)
-    onNote(
-      `${name} keeps records for ${durationText(retentionMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
-    );
   const remove = temporary.filter((setting) => !(setting in wanted));
   // Retention and compaction begin with the first record. Lower limits wait, as they would prevent resuming.
   const isEarly = ([setting, value]: [string, string]): boolean =>
@@ -111,7 +103,15 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     await confirmTopic(client, name, topicId);
     if (set.length + reset.length > 0) await changeSettings(client, resource, set, reset);
   };
-  return { topicId, begin: () => change(early, []), complete: () => change(late, remove) };
+  const begin = async (): Promise<void> => {
+    refuseReadOnly();
+    if (policy.includes('delete') && retentionMs >= 0 && ageMs > retentionMs)
+      onNote(
+        `${name} keeps records for ${durationText(retentionMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
+      );
+    await change(early, []);
+  };
+  return { topicId, begin, complete: () => change(late, remove) };
 }
 
 /**
@@ -139,9 +139,16 @@ function retentionFor(
   return keptRetention(settings, former, defaults);
 }
 
-function checkExisting(existing: MetadataResponseTopic, { partitions }: TopicNote, target: TopicTarget): void {
+function checkExisting(existing: MetadataResponseTopic, { topicId, partitions }: TopicNote, target: TopicTarget): void {
   const { name, replicationFactor, onNote } = target;
-  if (existing.partitions.length !== partitions) {
+  const isSaved = existing.topicId === topicId;
+  // A cluster that was restored from an earlier copy has the id, but not the partitions that were added later.
+  if (isSaved && existing.partitions.length < partitions) {
+    throw new BackupError(
+      `${name} has ${existing.partitions.length} partitions; its backup has ${partitions}. Run "chronik topic alter ${name} --partitions ${partitions}" and restore again, or choose another name with --as`,
+    );
+  }
+  if (!isSaved && existing.partitions.length !== partitions) {
     throw new BackupError(
       `${name} exists with ${existing.partitions.length} partitions; its backup has ${partitions}. Choose another name with --as`,
     );
