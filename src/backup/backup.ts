@@ -30,6 +30,7 @@ import {
   replaceTopicNote,
   type SavedRange,
   type TopicNote,
+  topicsOfGroup,
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
 import { checkSameLog } from './same-log.ts';
@@ -82,7 +83,9 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const topics = await chosenTopics(client, options.topics);
     const savedMs = options.clock.wallMs();
     // Read group offsets before the partitions' end offsets, so that no group is ahead of the saved records.
-    const committed = await Promise.all(options.groups.map((group) => groupNotes(client, group, topics, savedMs)));
+    const committed = await Promise.all(
+      options.groups.map((group) => groupNotes(client, store, group, topics, savedMs)),
+    );
     const described = await topicNotes(client, topics, savedMs);
     // The settings are read before the offsets, so a restore that has ended by now is within the ranges.
     const unfinished = described.filter(({ configs }) => isBeingRestored(configs));
@@ -178,15 +181,18 @@ async function chosenTopics(
 
 async function groupNotes(
   client: KafkaClient,
+  store: ObjectStore,
   group: string,
   topics: readonly MetadataResponseTopic[],
   savedMs: number,
 ): Promise<Required<GroupNote>[]> {
   const committed = Map.groupBy(await committedOffsets(client, group), ({ topic }) => topic);
   const notes = topics.map(({ name, topicId }) => ({ group, topicId, savedMs, offsets: committed.get(name!) ?? [] }));
-  const used = notes.filter(({ offsets }) => offsets.length > 0);
-  if (used.length === 0) throw new BackupError(`group ${group} has no committed offsets of these topics`);
-  return used;
+  if (notes.every(({ offsets }) => offsets.length === 0))
+    throw new BackupError(`group ${group} has no committed offsets of these topics`);
+  // An empty note replaces offsets that were deleted since the last backup.
+  const saved = await topicsOfGroup(store, group);
+  return notes.filter(({ topicId, offsets }) => offsets.length > 0 || saved.has(topicId));
 }
 
 /** Throws if a topic was recreated meanwhile, since offsets and settings can only be requested by name. */

@@ -94,14 +94,25 @@ export async function groupNoteWriter(
   note: Required<GroupNote>,
   clock: Clock,
 ): Promise<() => Promise<void>> {
-  // Hash the group name, which can have any characters and length.
-  const name = createHash('sha256').update(note.group).digest('hex').slice(0, 32);
-  const key = `${GROUPS}${name}-${note.topicId}.json`;
+  const key = `${groupPrefix(note.group)}${note.topicId}.json`;
   const earlierMs = await storedMs(store, key);
   return async () => {
     const presentMs = await storedMs(store, key);
     if (presentMs === earlierMs || !isLater(presentMs, note.savedMs, clock)) await write(store, key, note);
   };
+}
+
+/** The ids of the topics for which a group has a note. */
+export async function topicsOfGroup(store: ObjectStore, group: string): Promise<ReadonlySet<string>> {
+  const prefix = groupPrefix(group);
+  const ids = new Set<string>();
+  for await (const { key } of store.list(prefix)) ids.add(key.slice(prefix.length, -'.json'.length));
+  return ids;
+}
+
+/** Has a hash of the name, which can have any characters and length. */
+function groupPrefix(group: string): string {
+  return `${GROUPS}${createHash('sha256').update(group).digest('hex').slice(0, 32)}-`;
 }
 
 export interface DamagedGroupNote {
