@@ -11,12 +11,13 @@ import {
   isBackupKey,
   isLeaderKey,
   parseTopicKey,
+  RemoteFormatError,
   type RemoteManifest,
   TOPICS_PREFIX,
   topicPrefix,
 } from '../tiering/index.ts';
 import { BackupError, isUnreadable } from './errors.ts';
-import { newestManifest } from './manifests.ts';
+import { manifestKeys, newestManifest } from './manifests.ts';
 import { readTopicNote, type TopicNote, topicNoteKey } from './notes.ts';
 import { inParallel } from './workers.ts';
 
@@ -35,6 +36,8 @@ export interface SavedTopic {
   readonly manifests: readonly RemoteManifest[];
   /** Partitions that are missing from the store. Their manifests are empty. */
   readonly missing: readonly number[];
+  /** Why the manifests of some partitions cannot be read, by partition. Those in `manifests` are empty. */
+  readonly unreadable: ReadonlyMap<number, string>;
   /** See TieredTopic. */
   readonly isUnfinished: boolean;
   /** Tells the user if `note` lacks a cleanup policy that may be outdated. */
@@ -94,8 +97,9 @@ async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSig
   try {
     const note = await readTopicNote(store, id);
     if (note !== undefined) return { ...id, copiedMs: note.savedMs, orderMs: note.orderMs, hasNote: true };
-    const { manifests, damage } = await readSavedTopic(store, id, signal);
+    const { manifests, damage, unreadable } = await readSavedTopic(store, id, signal);
     if (damage !== undefined) throw new BackupError(damage);
+    if (unreadable.size > 0) throw new RemoteFormatError([...unreadable.values()][0]!);
     return { ...id, copiedMs: lastCopiedMs(manifests), hasNote: false };
   } catch (error) {
     if (!isUnreadable(error)) throw error;
@@ -107,7 +111,7 @@ async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSig
 /** The topics that the snapshots of the clusters in the store know. */
 export type FindTiered = () => Promise<readonly TieredTopic[]>;
 
-/** Reads a topic's note and manifests from the store. */
+/** Reads a topic's note and manifests from the store. Throws RemoteFormatError if all its manifests are damaged. */
 export async function readSavedTopic(
   store: ObjectStore,
   id: TopicId,
@@ -118,14 +122,22 @@ export async function readSavedTopic(
   const written = await readTopicNote(store, id);
   const found: (RemoteManifest | undefined)[] = [];
   const stored = await partitionsIn(store, id);
+  const unreadable = new Map<number, string>();
   let isTiered = false;
   let isBackup = false;
   await inParallel(MANIFESTS_AT_ONCE, [...Array(stored).keys()], async (partition) => {
-    const newest = await newestManifest(store, { topic, topicId, partition }, signal);
+    const place = { topic, topicId, partition };
+    const newest = await newestManifest(store, place, signal).catch(async (error: unknown) => {
+      if (!(error instanceof RemoteFormatError)) throw error;
+      unreadable.set(partition, error.message);
+      return { manifest: undefined, keys: await manifestKeys(store, place) };
+    });
     found[partition] = newest?.manifest;
     if (newest?.keys.some(isLeaderKey)) isTiered = true;
     if (newest?.keys.some(isBackupKey)) isBackup = true;
   });
+  if (unreadable.size > 0 && found.every((each) => each === undefined))
+    throw new RemoteFormatError([...unreadable.values()][0]!);
   // A cluster that was restored in the backup continues the topic, and does not update the note.
   const note = isTiered ? undefined : written;
   const tiered = note === undefined ? (await findTiered?.())?.find((each) => each.topicId === topicId) : undefined;
@@ -158,7 +170,8 @@ export async function readSavedTopic(
       savedMs: 0,
     },
     manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
-    missing: partitions.filter((partition) => found[partition] === undefined),
+    missing: partitions.filter((partition) => found[partition] === undefined && !unreadable.has(partition)),
+    unreadable,
     isUnfinished: tiered?.isUnfinished === true,
     policyNotes: known === undefined ? outdatedPolicyNotes(topic, uploaded, isOnlyBackup) : [],
     damage: isOnlyBackup && written === undefined ? `${store.description}/${topicNoteKey(id)} is missing` : undefined,

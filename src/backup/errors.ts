@@ -1,3 +1,4 @@
+import { ObjectStoreError } from '../object-store/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
 
 /** A problem with a backup or its topic. `message` tells the user what happened, where, and what to do. */
@@ -8,6 +9,17 @@ export class BackupError extends Error {
 /** The backup location is invalid. */
 export class LocationError extends BackupError {
   override readonly name = 'LocationError';
+}
+
+/** A segment does not have what its partition needs. */
+export class DamageError extends BackupError {
+  override readonly name = 'DamageError';
+}
+
+/** Whether an error means that an object of one partition is damaged or missing, so that the others can go on. */
+export function isDamage(error: unknown): error is Error {
+  if (error instanceof ObjectStoreError) return error.reason === 'missing';
+  return error instanceof DamageError || error instanceof RemoteFormatError;
 }
 
 /** Whether an error of reading a note or manifest concerns only that object, and not the store. */

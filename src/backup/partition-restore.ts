@@ -4,7 +4,7 @@ import { hasTransactions, lastWriteMs, ledgerOf, missingIn, RestoredLog, type Tr
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import { BackupError } from './errors.ts';
+import { BackupError, DamageError } from './errors.ts';
 import { batchesFrom, isSameBatch } from './same-records.ts';
 import { isCompacted } from './saved-settings.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
@@ -193,8 +193,8 @@ class SavedBatches {
   }
 }
 
-function cannotAbort({ topic, partition }: RemoteManifest, { firstOffset }: Transaction): BackupError {
-  return new BackupError(
+function cannotAbort({ topic, partition }: RemoteManifest, { firstOffset }: Transaction): DamageError {
+  return new DamageError(
     `${topic}-${partition}: the backup lacks the end of the aborted transaction at offset ${firstOffset}, and has no free offset for its marker. Restore it under another name with --without-deleted`,
   );
 }

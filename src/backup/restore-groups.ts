@@ -18,8 +18,8 @@ export interface TopicWithGroups {
   readonly name: string;
   readonly topicId: string;
   readonly groups: readonly GroupNote[];
-  /** By partition: where the backup ends, and whether the topic had no records before this restore. */
-  readonly partitions: readonly { readonly endOffset: number; readonly wasEmpty: boolean }[];
+  /** By partition, unless it has failed: where the backup ends, and whether it had no records before this restore. */
+  readonly partitions: readonly ({ readonly endOffset: number; readonly wasEmpty: boolean } | undefined)[];
 }
 
 /**

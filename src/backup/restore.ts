@@ -12,6 +12,7 @@ import {
 import {
   type AffectedTransaction,
   affectedTransactions,
+  EMPTY_LEDGER,
   type Generation,
   lastWriteMs,
   ledgerOf,
@@ -22,7 +23,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
 import type { FindTiered } from './catalog.ts';
 import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
-import { BackupError } from './errors.ts';
+import { BackupError, isDamage } from './errors.ts';
 import { unnamedSegments } from './manifests.ts';
 import {
   checkTarget,
@@ -74,6 +75,7 @@ export interface RestoredTopic {
   readonly from: string;
   /** The id that the topic had when it was saved. */
   readonly fromId: string;
+  /** Without those that damage in the backup has stopped. */
   readonly partitions: readonly RestoredPartition[];
 }
 
@@ -90,13 +92,20 @@ interface TopicResult {
   readonly restored: RestoredTopic;
   /** Number of partitions whose last backup did not reach their end. */
   readonly incompletePartitions: number;
+  /** Why some partitions are not restored to their end, by partition. */
+  readonly damage: ReadonlyMap<number, string>;
   readonly groups: TopicWithGroups;
   readonly transactions: readonly RestoredTransactions[];
 }
 
+/** Does `work` for each partition of a topic without known damage, and records the damage that it meets. */
+type InIntact = (
+  work: (manifest: RemoteManifest, log: RawPartition, target: RestoreTarget) => Promise<void>,
+) => Promise<void>;
+
 /**
- * Restores topics with their original offsets, and resumes an interrupted restore. A failed topic does not stop the
- * others. `connect`: see `backUp`.
+ * Restores topics with their original offsets, and resumes an interrupted restore. A failed topic or a damaged
+ * partition does not stop the others. `connect`: see `backUp`.
  */
 export async function restore(
   connect: () => KafkaClient,
@@ -128,6 +137,10 @@ export async function restore(
       try {
         const result = await restoreTopic(clients, store, saved, newestMs, options);
         results.push(result);
+        for (const [partition, text] of [...result.damage].sort(([a], [b]) => a - b)) {
+          const error = `partition ${partition} is not restored to its end, and gets no offsets of groups: ${text.replace(/\.$/, '')}. Repeat the command when the backup is repaired`;
+          failed.push({ topic: result.restored.topic, error });
+        }
         for (const damage of new Set(saved.groupDamage)) {
           const error = `${damage}, so the offsets of a group may be missing: set them before its consumers start. --no-groups restores the topics without offsets`;
           failed.push({ topic: result.restored.topic, error });
@@ -186,31 +199,42 @@ async function restoreTopic(
     added: { addedRecords: 0, addedBytes: 0 },
     unverified: [],
   }));
+  const damage = new Map(saved.unreadable);
+  const inIntact: InIntact = (work) =>
+    inParallel(options.parallel, targets, async (target, worker) => {
+      if (damage.has(target.partition)) return;
+      options.signal.throwIfAborted();
+      try {
+        await work(manifests[target.partition]!, new RawPartition(clients[worker]!, target, topicId), target);
+      } catch (error) {
+        // A store that does not answer would keep each further partition waiting.
+        const isRefused = error instanceof ObjectStoreError && ['invalid', 'denied'].includes(error.reason);
+        if (!isRefused && !isDamage(error)) throw error;
+        damage.set(target.partition, error.message);
+      }
+    });
   if (isUnharmed) {
-    for (const target of targets) {
-      const reader = new SourceReader(new RawPartition(client, target, topicId), target, options);
-      if (!(await hasLostEnd(manifests[target.partition]!, target.startOffset, reader, { store, ...options })))
-        continue;
+    await inIntact(async (manifest, log, target) => {
+      const reader = new SourceReader(log, target, options);
+      if (!(await hasLostEnd(manifest, target.startOffset, reader, { store, ...options }))) return;
       throw new BackupError(
         `${name}-${target.partition} lacks records that the backup has, and has gone past their offsets. Restore the backup beside it with --as`,
       );
-    }
+    });
     options.onNote(`${name} is the topic that was saved, and is left as it is; --as restores its backup beside it`);
     if (Object.keys(options.settings).length > 0)
       options.onNote(`--config has no effect on ${name}: use "chronik config set topic:${name}"`);
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
-    await checkTargets(clients, topicId, manifests, targets, { store, ...options });
+    await checkTargets(inIntact, targets, damage, { store, ...options });
     await begin();
     const context = { store, ...options, confirmTarget: () => confirmTopic(client, name, topicId) };
     for (const text of saved.notes) options.onNote(text);
-    await inParallel(options.parallel, targets, async (target, worker) => {
-      options.signal.throwIfAborted();
-      const log = new RawPartition(clients[worker]!, target, topicId);
-      const manifest = manifests[target.partition]!;
+    await inIntact(async (manifest, log, target) => {
       results[target.partition] = await restorePartition(manifest, log, target, context);
     });
-    await complete();
+    // Retention would delete the records that the next attempt has to compare.
+    if (damage.size === 0) await complete();
   }
   const transactions = manifests.map((manifest, partition) => ({
     topic: name,
@@ -220,15 +244,20 @@ async function restoreTopic(
     // The backup of a compacted partition may go on beyond the others.
     knownEnd: note.ranges?.[partition]?.highWatermark ?? Number.POSITIVE_INFINITY,
     unverified: results[partition]!.unverified,
+    ...(damage.has(partition) && { ledger: EMPTY_LEDGER, missingSinceMs: 0 }),
   }));
-  const partitions = manifests.map(({ endOffset }, at) => ({ endOffset, wasEmpty: targets[at]!.endOffset === 0 }));
-  const restored = manifests.map((manifest, at) => ({
-    ...nothingAdded(manifest, note.ranges?.[at]?.startOffset ?? 0),
-    ...results[at]!.added,
+  const partitions = manifests.map(({ endOffset }, at) =>
+    damage.has(at) ? undefined : { endOffset, wasEmpty: targets[at]!.endOffset === 0 },
+  );
+  const intact = manifests.filter(({ partition }) => !damage.has(partition));
+  const restored = intact.map((manifest) => ({
+    ...nothingAdded(manifest, note.ranges?.[manifest.partition]?.startOffset ?? 0),
+    ...results[manifest.partition]!.added,
   }));
   return {
     restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: restored },
-    incompletePartitions: isUnharmed ? 0 : manifests.filter((each) => uncopiedOffsets(note, each) > 0).length,
+    incompletePartitions: isUnharmed ? 0 : intact.filter((each) => uncopiedOffsets(note, each) > 0).length,
+    damage,
     groups: { name, topicId, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
@@ -244,18 +273,20 @@ async function refuseLostManifests(store: ObjectStore, { manifests, missing }: C
 
 /** Throws BackupError if any partition shows that this is the wrong topic, before another one gets records. */
 async function checkTargets(
-  clients: readonly KafkaClient[],
-  topicId: string,
-  manifests: readonly RemoteManifest[],
+  inIntact: InIntact,
   targets: readonly RestoreTarget[],
-  context: RestoreContext & Pick<RestoreOptions, 'parallel'>,
+  damage: ReadonlyMap<number, string>,
+  context: RestoreContext,
 ): Promise<void> {
   const states: TargetState[] = [];
-  await inParallel(context.parallel, targets, async (target, worker) => {
-    const log = new RawPartition(clients[worker]!, target, topicId);
-    states[target.partition] = await checkTarget(manifests[target.partition]!, log, target, context);
+  await inIntact(async (manifest, log, target) => {
+    states[target.partition] = await checkTarget(manifest, log, target, context);
   });
-  if (states.includes('unproven') && !states.includes('same')) throw otherRecords(targets[states.indexOf('unproven')]!);
+  if (states.includes('same')) return;
+  // Records that cannot be compared may be those of another topic.
+  const uncompared = targets.find(({ partition, endOffset }) => damage.has(partition) && endOffset > 0);
+  if (uncompared !== undefined) throw new BackupError(damage.get(uncompared.partition)!);
+  if (states.includes('unproven')) throw otherRecords(targets[states.indexOf('unproven')]!);
 }
 
 /** Infinity if no record has a timestamp. */

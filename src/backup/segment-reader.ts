@@ -8,19 +8,19 @@ import {
   type SegmentIndexBuilder,
   segmentBatches,
 } from '../tiering/index.ts';
-import { BackupError } from './errors.ts';
+import { DamageError } from './errors.ts';
 
 const PIECE_BYTES = 4 * 1024 * 1024;
 
 /**
- * Reads and verifies the batches of a segment, a few MiB of whole batches at a time. Throws BackupError with file and
+ * Reads and verifies the batches of a segment, a few MiB of whole batches at a time. Throws DamageError with file and
  * position at the first invalid one.
  */
 export function readSegment(store: ObjectStore, segment: RemoteSegment, signal?: AbortSignal): AsyncGenerator<Buffer> {
-  return segmentBatches(store, segment, { pieceBytes: PIECE_BYTES, damaged: (text) => new BackupError(text), signal });
+  return segmentBatches(store, segment, { pieceBytes: PIECE_BYTES, damaged: (text) => new DamageError(text), signal });
 }
 
-/** Throws BackupError if the index of a segment is damaged. */
+/** Throws DamageError if the index of a segment is damaged. */
 export async function readIndex(
   store: ObjectStore,
   segment: RemoteSegment,
@@ -36,8 +36,8 @@ export async function readIndex(
   }
 }
 
-function indexError(store: ObjectStore, { key, recordsBytes }: RemoteSegment, problem: string): BackupError {
-  return new BackupError(`${store.description}/${key}, byte ${recordsBytes}: ${problem}`);
+function indexError(store: ObjectStore, { key, recordsBytes }: RemoteSegment, problem: string): DamageError {
+  return new DamageError(`${store.description}/${key}, byte ${recordsBytes}: ${problem}`);
 }
 
 /** Checks that the index of a segment matches its batches. */

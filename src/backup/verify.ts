@@ -52,7 +52,7 @@ function throwDamage(text: string): void {
 
 /**
  * The topics in a store, by name and generation. `topics`: only those with these names; null: all. `onDamage` is called
- * for each one that cannot be read.
+ * for each one that cannot be read, and for each damaged manifest of the others.
  */
 export async function listBackup(
   store: ObjectStore,
@@ -71,7 +71,9 @@ export async function listBackup(
       } catch (error) {
         if (!isUnreadable(error)) throw error;
         onDamage(error.message, name);
+        continue;
       }
+      for (const text of listed.at(-1)!.unreadable.values()) onDamage(text, name);
     }
   }
   return listed;
@@ -89,7 +91,7 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   const missing = topics?.find((topic) => !unreadable.has(topic) && !saved.some(({ note }) => note.topic === topic));
   if (missing !== undefined) throw new BackupError(`${store.description} has no topic ${missing}`);
   if (saved.length + unreadable.size === 0) throw new BackupError(`there is no backup in ${store.description}`);
-  const manifests = saved.flatMap(({ manifests: each }) => each);
+  const manifests = saved.flatMap(readableManifests);
   for (const { startOffset, endOffset } of manifests) transfer.expect(endOffset - startOffset);
   const tiered = new Set(saved.filter(({ note }) => note.savedMs === 0).map(({ note }) => note.topicId));
   const results = new Map<RemoteManifest, Checked>();
@@ -107,9 +109,16 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
     if (topics === null || topicId === undefined || saved.some(({ note }) => note.topicId === topicId))
       onDamage(damage);
   }
-  return saved.flatMap(({ note, manifests: ofTopic }) =>
-    ofTopic.map((manifest) => ({ ...results.get(manifest)!, uncopiedOffsets: uncopiedOffsets(note, manifest) })),
+  return saved.flatMap((topic) =>
+    readableManifests(topic).map((manifest) => ({
+      ...results.get(manifest)!,
+      uncopiedOffsets: uncopiedOffsets(topic.note, manifest),
+    })),
   );
+}
+
+function readableManifests({ manifests, unreadable }: SavedTopic): RemoteManifest[] {
+  return manifests.filter(({ partition }) => !unreadable.has(partition));
 }
 
 function interrupted(store: ObjectStore, { topic, topicId, partition }: RemoteManifest): string {
