@@ -18,7 +18,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { isBackupKey } from '../tiering/index.ts';
 import { otherGenerations, partitionsIn } from './catalog.ts';
-import { anotherBackup, BackupError } from './errors.ts';
+import { anotherBackup, BackupError, isDamage, REPAIR } from './errors.ts';
 import { refuseClusterStore, storeOfCluster } from './location.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { copyRemaining, startRaiser } from './moving-start.ts';
@@ -68,9 +68,12 @@ export interface BackedUpTopic {
 export interface Backup {
   readonly topics: readonly BackedUpTopic[];
   readonly groups: readonly { readonly group: string; readonly partitions: number }[];
-  /** Topics of which nothing was saved. */
+  /** Topics that were not saved, or whose backup is damaged. The latter can also be in `topics`. */
   readonly failed: readonly { readonly topic: string; readonly error: string }[];
 }
+
+/** Fails only the partition's topic if `error` is damage in its backup, and throws any other error. */
+type LeaveOut = (source: PartitionSource, error: unknown) => void;
 
 /**
  * Backs up topics to a store incrementally. `connect` opens a separate client for each partition that is backed up
@@ -92,15 +95,23 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const wanted = described
       .filter((note) => !unfinished.includes(note))
       .map((note) => withSavedSettings(note, options));
-    const groups = committed
-      .map((ofTopics) => ofTopics.filter(({ topicId }) => !unfinished.some((note) => note.topicId === topicId)))
-      .filter(({ length }) => length > 0);
-    const { notes, sources, pending } = await findSources(client, await asNewest(store, wanted, options));
-    await checkIds(client, notes);
+    const found = await findSources(client, await asNewest(store, wanted, options));
+    await checkIds(client, found.notes);
+    const failed = unfinished.map(({ topic }) => ({ topic, error: UNFINISHED }));
+    /** The ids of the topics that this run does not save. */
+    const leftOut = new Set(unfinished.map(({ topicId }) => topicId));
+    const isKept = ({ topicId }: { readonly topicId: string }): boolean => !leftOut.has(topicId);
+    const leaveOut: LeaveOut = ({ topic, topicId }, error) => {
+      if (!isDamage(error)) throw error;
+      leftOut.add(topicId);
+      failed.push({ topic, error: `${error.message.replace(/\.$/, '')}. ${REPAIR}` });
+    };
+    const saved = await continuedCopies(clients, store, found, options, leaveOut);
+    const [notes, sources] = [found.notes.filter(isKept), found.sources.filter(isKept)];
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
-    const saved = await continuedCopies(clients, store, notes, sources, options);
     const groupWrites = [];
-    for (const note of groups.flat()) groupWrites.push(await groupNoteWriter(store, note, options.clock));
+    for (const note of committed.flat().filter(isKept))
+      groupWrites.push({ ...note, write: await groupNoteWriter(store, note, options.clock) });
     for (const note of notes) await replaceTopicNote(store, note, options.clock);
     const context = { store, ...options, raiseStart: startRaiser(store, notes, options.clock) };
     const copied = new Map<PartitionSource, CopiedPartition>();
@@ -108,23 +119,29 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const largestFirst = sources.toSorted((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));
     await inParallel(options.parallel, largestFirst, async (source, worker) => {
       options.signal.throwIfAborted();
-      copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), context));
+      const onDamage = (error: string) => failed.push({ topic: source.topic, error });
+      try {
+        copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), { ...context, onDamage }));
+      } catch (error) {
+        leaveOut(source, error);
+      }
     });
-    for (const write of groupWrites) await write();
+    for (const { write } of groupWrites.filter(isKept)) await write();
+    const groups = committed.map((ofTopics) => ofTopics.filter(isKept)).filter(({ length }) => length > 0);
     await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
     const byTopic = Map.groupBy(sources, ({ topic }) => topic);
     return {
-      topics: notes.map(({ topic, topicId }) => ({
+      topics: notes.filter(isKept).map(({ topic, topicId }) => ({
         topic,
         topicId,
         partitions: byTopic.get(topic)!.map((each) => copied.get(each)!),
-        pendingRecords: pending.get(topic) ?? 0,
+        pendingRecords: found.pending.get(topic) ?? 0,
       })),
       groups: groups.map((ofTopics) => ({
         group: ofTopics[0]!.group,
         partitions: ofTopics.reduce((sum, { offsets }) => sum + offsets.length, 0),
       })),
-      failed: unfinished.map(({ topic }) => ({ topic, error: UNFINISHED })),
+      failed,
     };
   } finally {
     for (const each of clients) each.close();
@@ -135,9 +152,9 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
 async function continuedCopies(
   clients: readonly KafkaClient[],
   store: ObjectStore,
-  notes: readonly TopicNote[],
-  sources: readonly PartitionSource[],
+  { notes, sources }: { readonly notes: readonly TopicNote[]; readonly sources: readonly PartitionSource[] },
   options: BackupOptions,
+  leaveOut: LeaveOut,
 ): Promise<ReadonlyMap<PartitionSource, StoredManifest>> {
   const { parallel, signal } = options;
   await refuseClusterStore(store);
@@ -157,7 +174,7 @@ async function continuedCopies(
     if (earlier !== undefined && earlier.clusterId !== note.clusterId) fromOtherCluster.add(note.topicId);
   });
   const saved = new Map<PartitionSource, StoredManifest>();
-  await inParallel(parallel, sources, async (source, worker) => {
+  const check = async (source: PartitionSource, worker: number): Promise<void> => {
     const found = await newestManifest(store, source, signal);
     if (found === undefined) return;
     const uploaded = found.keys.find((key) => !isBackupKey(key));
@@ -166,7 +183,10 @@ async function continuedCopies(
     const isOtherCluster = fromOtherCluster.has(source.topicId);
     await checkSameLog(found.manifest, source, reader, { store, signal, isOtherCluster });
     saved.set(source, found);
-  });
+  };
+  await inParallel(parallel, sources, (source, worker) =>
+    check(source, worker).catch((error: unknown) => leaveOut(source, error)),
+  );
   return saved;
 }
 

@@ -1,6 +1,9 @@
 import { ObjectStoreError } from '../object-store/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
 
+/** The advice of a backup that finds damage in what earlier runs have saved. */
+export const REPAIR = 'Put back a good copy, or back up to another folder';
+
 /** A problem with a backup or its topic. `message` tells the user what happened, where, and what to do. */
 export class BackupError extends Error {
   override readonly name: string = 'BackupError';

@@ -10,6 +10,7 @@ import {
   partitionPrefix,
   type RemoteManifest,
 } from '../tiering/index.ts';
+import { REPAIR } from './errors.ts';
 
 /** Grace period before objects that no manifest references are removed, since another run may be writing them. */
 const UNNAMED_MS = 60 * 60 * 1_000;
@@ -64,16 +65,41 @@ export function* objectNames(before: ObjectWriter | undefined, nowMs: number, ra
   for (let counter = Math.floor(random * RUNS_MAX) * OBJECTS_MAX; ; counter++) yield { term, counter };
 }
 
-/** Removes the unreferenced segments that interrupted runs left behind. */
-export async function removeUnnamed(
+/**
+ * Compares the segments in the store with the manifest. Removes those that interrupted or replaced runs left behind,
+ * and returns a sentence for each kind of damage.
+ */
+export async function reconcileSegments(
   store: ObjectStore,
-  id: PartitionId,
   manifest: RemoteManifest,
   nowMs: number,
-): Promise<void> {
-  const named = new Set(manifest.segments.map(({ key }) => key));
+): Promise<string[]> {
+  const { segments, startOffset } = manifest;
+  const lacking = new Map(segments.map(({ key, recordsBytes, indexBytes }) => [key, recordsBytes + indexBytes]));
+  const firstOffset = Math.min(startOffset, segments[0]?.baseOffset ?? startOffset);
+  const earlier: string[] = [];
   const unnamed: string[] = [];
-  for await (const { key, modifiedMs } of store.list(`${partitionPrefix(id)}segments/`))
-    if (isBackupKey(key) && !named.has(key) && modifiedMs < nowMs - UNNAMED_MS) unnamed.push(key);
-  if (unnamed.length > 0) await store.remove(unnamed);
+  for await (const { key, sizeBytes, modifiedMs } of store.list(`${partitionPrefix(manifest)}segments/`)) {
+    const namedBytes = lacking.get(key);
+    if (namedBytes === sizeBytes) lacking.delete(key);
+    if (namedBytes !== undefined || !isBackupKey(key)) continue;
+    if (parseObjectKey(key)!.baseOffset! < firstOffset) earlier.push(key);
+    else if (modifiedMs < nowMs - UNNAMED_MS) unnamed.push(key);
+  }
+  const named = (keys: readonly string[]): string =>
+    `${store.description}/${keys[0]}${keys.length > 1 ? ` and ${keys.length - 1} more` : ''}`;
+  const damage: string[] = [];
+  if (lacking.size > 0) {
+    damage.push(
+      `segments of earlier runs are missing or have the wrong size: ${named([...lacking.keys()])}. The new records are saved, but a restore stops before them. ${REPAIR}`,
+    );
+  }
+  if (earlier.length > 0) {
+    damage.push(
+      `no manifest names ${named(earlier)}, which may have the only copy of old records: a manifest was lost, or the first run was interrupted. The present records are saved. Keep this folder and back up to another, or delete the segments that begin before offset ${firstOffset}`,
+    );
+  }
+  // After damage, they may be needed for a repair.
+  if (damage.length === 0 && unnamed.length > 0) await store.remove(unnamed);
+  return damage;
 }

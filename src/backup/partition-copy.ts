@@ -33,6 +33,8 @@ export interface CopyContext {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
+  /** Receives damage in what earlier runs have saved, which has not stopped this one. */
+  readonly onDamage?: (text: string) => void;
 }
 
 /**
@@ -70,15 +72,17 @@ function gapAfterEmpty(
 class PartitionBackup {
   readonly #source: PartitionSource;
   readonly #transfer: Transfer;
+  readonly #onDamage: CopyContext['onDamage'];
   readonly #writer: PartitionWriter;
   readonly #isCompacted: boolean;
   readonly #missing: (readonly [number, number])[] = [];
   #addedRecords = 0;
   #addedBytes = 0;
 
-  constructor(source: PartitionSource, { transfer }: CopyContext, writer: PartitionWriter) {
+  constructor(source: PartitionSource, { transfer, onDamage }: CopyContext, writer: PartitionWriter) {
     this.#source = source;
     this.#transfer = transfer;
+    this.#onDamage = onDamage;
     this.#writer = writer;
     this.#isCompacted = isCompacted(source.configs);
   }
@@ -102,7 +106,7 @@ class PartitionBackup {
       this.#transfer.expect(writer.nextOffset - startOffset);
       return undefined;
     }
-    await writer.finish((offset) => reader.following(offset));
+    for (const text of await writer.finish((offset) => reader.following(offset))) this.#onDamage?.(text);
     return {
       partition,
       startOffset: writer.startOffset,

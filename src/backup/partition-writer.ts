@@ -14,7 +14,7 @@ import {
   segmentKey,
 } from '../tiering/index.ts';
 import { anotherBackup } from './errors.ts';
-import { manifestKeys, objectNames, type PartitionId, removeUnnamed, type StoredManifest } from './manifests.ts';
+import { manifestKeys, objectNames, type PartitionId, reconcileSegments, type StoredManifest } from './manifests.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 
@@ -137,8 +137,11 @@ export class PartitionWriter {
     this.#nextOffset = Math.max(this.#nextOffset, offset);
   }
 
-  /** Writes the remainder. `read` returns the batches after the end, which show the outcome of open transactions. */
-  async finish(read: (offset: number) => Promise<Buffer>): Promise<void> {
+  /**
+   * Writes the remainder, and returns the damage that the store's listing shows. `read` returns the batches after the
+   * end, which show the outcome of open transactions.
+   */
+  async finish(read: (offset: number) => Promise<Buffer>): Promise<string[]> {
     try {
       await this.#tracker.lookAhead(this.#nextOffset, read);
     } catch (error) {
@@ -146,7 +149,7 @@ export class PartitionWriter {
       throw error;
     }
     await this.#flush();
-    await removeUnnamed(this.#context.store, this.#source, this.#manifest!, this.#context.clock.wallMs());
+    return reconcileSegments(this.#context.store, this.#manifest!, this.#context.clock.wallMs());
   }
 
   /** After a failure: keeps what was added, so that the next run continues there. */

@@ -21,7 +21,7 @@ test('a backup that another run has overtaken fails, and leaves the objects of t
     const clock = new ManualClock(1_750_000_000_000);
     const store = memoryStore(clock);
     const random = { next: () => 0.5, bytes: (length: number) => Buffer.alloc(length) };
-    const begin = async (batches: number): Promise<() => Promise<void>> => {
+    const begin = async (batches: number): Promise<() => Promise<unknown>> => {
       clock.advance(HOUR_MS);
       const writer = new PartitionWriter(SOURCE, { store, clock, random }, await newestManifest(store, SOURCE), false);
       for (let count = 0; count < batches; count++) {
