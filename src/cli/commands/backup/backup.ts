@@ -140,7 +140,12 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
         `${topic}: ${replaced} partitions were copied anew, since compaction has removed records after the last backup`,
       );
   }
-  failWith(result.failed.map(({ topic, error }) => `${topic} is not backed up: ${error}`));
+  const saved = new Set(result.topics.map(({ topic }) => topic));
+  failWith(
+    result.failed.map(
+      ({ topic, error }) => `${topic} is not backed up${saved.has(topic) ? ' completely' : ''}: ${error}`,
+    ),
+  );
 }
 
 /** Prints the problems, and fails the command if there are any. */
