@@ -6,6 +6,7 @@ import type { ReplicaDirectory } from './replica-directory.ts';
 
 const METHOD = 'replication.may-leave';
 const TAKES_PART_METHOD = 'replication.takes-part';
+const IS_WHOLE_METHOD = 'replication.is-whole';
 const TIMEOUT_MS = 1_000;
 /** How long a leader lets no other replica leave. By then, the first one is offline, if it has got the answer. */
 const LEAVING_MS = 30_000;
@@ -36,6 +37,7 @@ export class LeavingReplicas {
     };
     serve(METHOD, (partition, from) => this.#allows(partition, from));
     serve(TAKES_PART_METHOD, ({ status }) => status.failure === undefined);
+    serve(IS_WHOLE_METHOD, isWhole);
   }
 
   /** Asks the leader. */
@@ -57,12 +59,16 @@ export class LeavingReplicas {
     }
   }
 
-  /** Whether the other voters that are up, in sync and not about to leave are a majority. */
+  /** Whether the other voters that are up, in sync and not about to leave are a majority, and one of them is known to be intact. */
   async #allows(partition: RaftPartition, asking: NodeId): Promise<boolean> {
     // Without writes, a replica that is offline still seems to be in sync.
     const peers = partition.isr.filter((id) => id !== asking && id !== this.#options.nodeId);
-    const answers = await Promise.all(peers.map((id) => this.#ask(id, TAKES_PART_METHOD, partition, TIMEOUT_MS / 2)));
-    const offline = peers.filter((_, at) => answers[at] === false);
+    const denying = async (method: string): Promise<NodeId[]> => {
+      const answers = await Promise.all(peers.map((id) => this.#ask(id, method, partition, TIMEOUT_MS / 2)));
+      return peers.filter((_, at) => answers[at] === false);
+    };
+    const [offline, damaged] = await Promise.all([denying(TAKES_PART_METHOD), denying(IS_WHOLE_METHOD)]);
+    if (!isWhole(partition)) damaged.push(this.#options.nodeId);
     const nowMs = this.#options.clock.monotonicMs();
     const leaving = this.#leaving.get(partition);
     if (leaving !== undefined && leaving.nodeId !== asking && nowMs < leaving.untilMs) return false;
@@ -75,7 +81,14 @@ export class LeavingReplicas {
       ({ nodeId }) => nodeId !== asking && isr.includes(nodeId) && target.includes(nodeId) && !offline.includes(nodeId),
     );
     if (2 * others.length <= replicas.length || membership.votersOutgoing.length > 0) return false;
+    // The replica may have the records that all others have lost.
+    if (others.every(({ nodeId }) => damaged.includes(nodeId))) return false;
     this.#leaving.set(partition, { nodeId: asking, untilMs: nowMs + LEAVING_MS });
     return true;
   }
+}
+
+/** A node forgets damage when it restarts. */
+function isWhole({ isChecked, damage }: RaftPartition): boolean {
+  return isChecked && damage.ranges.length === 0;
 }

@@ -47,3 +47,19 @@ test('a removal does not choose between two damaged replicas that a move leaves,
   assert.deepEqual(metadata.state.assignment(metadata.topic('t')!.id, 0)!.holders, [1, 2, 3]);
   assert.ok([1, 2].some((id) => nodes.said(id, /only damaged replicas.*reassign t:0=[12]$/)));
 });
+
+test('no replica is rebuilt while all others are damaged too', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const all = await nodes.found(OPTIONS.members, OPTIONS);
+  await nodes.createTopic('t', OPTIONS.members);
+  await nodes.write('t', 9, 10);
+  await nodes.sleep(500);
+  nodes.network.refusedMethods.add('replication.read-batches');
+  for (const node of all) await node.replicas.get('t', 0)!.closeSegment();
+  for (const node of all) await node.kill();
+  for (const id of OPTIONS.members) nodes.rot(id, 't-0/00000000000000000000.log');
+  await Promise.all(OPTIONS.members.map((id) => nodes.restart(id, OPTIONS)));
+  await nodes.sleep(120_000);
+  assert.deepEqual(nodes.leader('t')!.status.membership.voters, OPTIONS.members);
+});

@@ -155,8 +155,9 @@ export class NodeRemoval implements ControllerTask {
       const candidates = nodes.filter(({ nodeId: id }) => mayTake(assignment, id, kept, conditionOf));
       if (nodeForReplica(candidates, kept, NO_COUNTS, ownerOf) === undefined) {
         const shrinks = nodeCount < replicas.length && kept.length > 0;
-        const barred = nodes.find((node) => !candidates.includes(node));
-        const left = shrinks ? kept : barred && [...kept, barred.nodeId];
+        const barred = nodes.filter((node) => !candidates.includes(node)).map((node) => node.nodeId);
+        const best = barred.find((id) => conditionOf(id) !== 'damaged') ?? barred[0];
+        const left = shrinks ? kept : best === undefined ? undefined : [...kept, best];
         // The replica that is to leave may have the records that all others have lost to damage.
         const isUnsafe = left !== undefined && !areEnough(left.map(conditionOf));
         if (isUnsafe)
