@@ -88,3 +88,17 @@ test('a timestamp in the future does not suspend max.compaction.lag.ms for later
   await manager.runPeriodicTasks();
   assert.deepEqual(await keys(), ['ahead', 'key']);
 });
+
+test('the compaction lags of a segment with a future timestamp count from its writing', async () => {
+  const lags = { minCompactionLagMs: HOUR_MS, maxCompactionLagMs: 2 * HOUR_MS };
+  const { clock, manager, put, keys } = await openLog({ ...lags, cleanupDelete: false, minCleanableDirtyRatio: 0.99 });
+  await put('key');
+  clock.advance(3 * HOUR_MS);
+  await manager.runPeriodicTasks();
+  await put('key', clock.nowMs + 1_000 * HOUR_MS);
+  await manager.runPeriodicTasks();
+  assert.deepEqual(await keys(), ['key', 'key']);
+  clock.advance(3 * HOUR_MS);
+  await manager.runPeriodicTasks();
+  assert.deepEqual(await keys(), ['key']);
+});

@@ -56,9 +56,9 @@ function oldestDirtyTimestamp(log: UnifiedLog): TimestampMs | undefined {
   return oldestMs ?? oldestUnflushedTimestamp(log);
 }
 
-/** Timestamp of the first records of a segment, or its creation if they have none. */
+/** Timestamp of the first records of a segment, or its creation if they have none or a later one. */
 function startOf({ firstTimestamp, createdMs }: Segment): TimestampMs {
-  return firstTimestamp >= 0 ? firstTimestamp : createdMs;
+  return firstTimestamp >= 0 ? Math.min(firstTimestamp, createdMs) : createdMs;
 }
 
 /** Plans a pass over segments that are among `covered`. */
@@ -80,8 +80,9 @@ export function planOf(
 }
 
 function isOldEnough({ minCompactionLagMs }: LogSettings, segment: Segment, nowMs: TimestampMs): boolean {
-  // Timestamps of records can be in the future.
-  return minCompactionLagMs <= 0 || nowMs - segment.newestMs >= minCompactionLagMs;
+  // A timestamp in the future would stop the compaction of all later segments.
+  const newestMs = segment.maxTimestamp > nowMs ? segment.writtenMs : segment.newestMs;
+  return minCompactionLagMs <= 0 || nowMs - newestMs >= minCompactionLagMs;
 }
 
 /** Groups neighbours that fit into one segment. Otherwise compaction would leave ever smaller files. */
