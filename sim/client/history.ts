@@ -25,7 +25,7 @@ export class ClusterHistory {
   private readonly topicIds = new Map<string, string[]>();
   private readonly offsets = new Map<string, OffsetHistory>();
   private readonly shares = new Map<string, ShareHistory>();
-  private readonly witness: ReplicaWitness;
+  readonly witness: ReplicaWitness;
   private producers = 0;
 
   constructor(trace: Trace, now: () => TimeUs, witness: ReplicaWitness, retention?: RetentionHistory) {

@@ -25,6 +25,8 @@ export interface ReplicaWitness {
   readonly minInsyncReplicas: number;
   /** Number of nodes that were running at any time since then. */
   nodesUpSince(sinceUs: TimeUs): number;
+  /** The highest term of a partition's running replicas. */
+  termOf?(topic: string, partition: number): number;
 }
 
 /** Tells a batch from any other, with the fields that its checksum leaves out. */

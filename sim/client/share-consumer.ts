@@ -40,6 +40,8 @@ interface Acquired {
   readonly type: number;
   /** The lock has begun after this time. */
   readonly sinceUs: TimeUs;
+  /** The term of the partition at that time. Locks end with it. */
+  readonly term: number | undefined;
 }
 
 interface ShareSession {
@@ -145,6 +147,7 @@ export class ShareConsumer {
     const names = session.epoch === 0 ? partitions : [...new Set(due.map(({ partition }) => partition))];
     const maxWaitMs = client.isStopping ? 0 : plan.maxWaitMs;
     const sinceUs = this.history.nowUs;
+    const terms = new Map(partitions.map((partition) => [partition, this.termOf(partition)]));
     const request = {
       groupId: plan.group,
       memberId: this.memberId,
@@ -183,7 +186,14 @@ export class ShareConsumer {
             if (plan.backoffMs > 0)
               shares.checkDelay(offset, deliveryCount, plan.backoffMs, sinceUs, this.history.nowUs);
           }
-          acquired.push({ partition: partitionIndex, first, last, type: Accept, sinceUs });
+          acquired.push({
+            partition: partitionIndex,
+            first,
+            last,
+            type: Accept,
+            sinceUs,
+            term: terms.get(partitionIndex),
+          });
         }
       }
       await this.handle(nodeId, session, acquired);
@@ -245,14 +255,14 @@ export class ShareConsumer {
   /** Notes the result of acknowledgements; without an error code, there was no answer. */
   private settle(due: readonly Acquired[], errorCode: number | undefined, nodeId: number): void {
     const { nowUs } = this.history;
-    for (const { partition, first, last, type, sinceUs } of due) {
+    for (const { partition, first, last, type, sinceUs, term } of due) {
       this.history.note(this.client.name, 'share-ack', partition, first, errorCode ?? -1, () => {
         const result = errorCode === undefined ? 'no answer' : errorName(errorCode);
         return `${type === Accept ? 'accepts' : 'releases'} ${first} to ${last} of partition ${partition} on n${nodeId}: ${result}`;
       });
       if (type !== Accept || errorCode === ErrorCode.INVALID_RECORD_STATE) continue;
       const shares = this.shares(partition);
-      const isExclusive = shares.isAssigned && nowUs - sinceUs < LOCK_CERTAIN_US;
+      const isExclusive = shares.isAssigned && nowUs - sinceUs < LOCK_CERTAIN_US && term === this.termOf(partition);
       for (let offset = first; offset <= last; offset++) {
         if (errorCode === ErrorCode.NONE) shares.accepted(offset, this.client.name, isExclusive);
         else shares.uncertain(offset);
@@ -268,6 +278,10 @@ export class ShareConsumer {
     const session: ShareSession = { connection, epoch: 0, partitions: partitions.join(), due: [] };
     this.sessions.set(nodeId, session);
     return session;
+  }
+
+  private termOf(partition: number): number | undefined {
+    return this.history.witness.termOf?.(this.plan.topic, partition);
   }
 
   private shares(partition: number) {

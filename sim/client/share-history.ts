@@ -58,7 +58,7 @@ export class ShareHistory {
 
   /**
    * A late acknowledgement succeeds as well, as in Kafka, if the group has done everything up to that record. So a record
-   * may be accepted twice if a lock had expired.
+   * may be accepted twice if a lock had expired, or ended with its leader's term.
    */
   accepted(offset: Offset, consumer: string, isExclusive: boolean): void {
     const record = this.at(offset);

@@ -148,6 +148,7 @@ class ClusterRun {
     const witness = {
       minInsyncReplicas: leastInsyncReplicas(plan),
       nodesUpSince: (sinceUs: number) => this.countNodes((loop) => loop.hasRunSince(sinceUs)),
+      termOf: (topic: string, partition: number) => this.cluster.watch.termOf(topic, partition),
     };
     const retention = plan.retention && new RetentionHistory(plan.retention, latestWallMs);
     const history = new ClusterHistory(trace, () => this.world.scheduler.nowUs, witness, retention);

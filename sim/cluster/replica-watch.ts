@@ -72,6 +72,10 @@ export class ReplicaWatch {
     }
   }
 
+  termOf(topic: string, partition: number): Term {
+    return Math.max(0, ...this.nodes.map(({ replicas }) => replicas?.get(topic, partition)?.leaderEpoch ?? 0));
+  }
+
   groupOf({ topic, topicId, partition, log }: RaftPartition): GroupFacts {
     const key = `${topicId}-${partition}`;
     const present = this.groups.get(key);
