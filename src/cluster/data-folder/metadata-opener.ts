@@ -58,7 +58,9 @@ export async function openMetadata(options: MetadataOpenerOptions): Promise<Open
       throw new ClusterError(`${error.message}. Restore it, or start with an empty folder.`, { cause: error });
     }
     const { topic, partition } = METADATA_ID;
-    logger.error({ topic, partition }, `${error.message}. It is rebuilt from the other nodes.`);
+    const advice =
+      'If they run but elect no controller, restart this node, so that it can fetch damaged records from them.';
+    logger.error({ topic, partition }, `${error.message}. It is rebuilt from the other nodes. ${advice}`);
   }
   const replicaId = await bootstrap.rejoin();
   await options.onOldCopyAccepted?.();
