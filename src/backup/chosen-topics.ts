@@ -9,7 +9,8 @@ import {
   type SavedTopic,
   savedGenerations,
 } from './catalog.ts';
-import { BackupError, withoutNote } from './errors.ts';
+import { BackupError, withoutManifest, withoutNote } from './errors.ts';
+import { unnamedSegments } from './manifests.ts';
 import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 
@@ -64,7 +65,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     const asked = choice.generation === undefined ? undefined : askedGeneration(store, all, choice.generation);
     try {
       const generation = asked ?? (await currentGeneration(store, all, findTiered, choice));
-      const saved = await readSavedTopic(store, generation, choice.signal, findTiered);
+      const saved = await withLostManifests(store, await readSavedTopic(store, generation, choice.signal, findTiered));
       if (isAttached(saved)) {
         if (choice.topics !== null) throw new BackupError(ATTACHED);
         choice.onNote(`${name} is not restored: ${ATTACHED}`);
@@ -73,7 +74,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
       if (saved.damage !== undefined && choice.withoutDeleted !== false) throw withoutNote(saved.damage);
       // With the ranges, a restore brings what there is, and then reports the partitions that lack records.
       if (saved.missing.length > 0 && saved.note.savedMs !== 0 && saved.note.ranges === undefined)
-        throw interrupted(store, saved);
+        throw new BackupError(withoutManifest(store, name, saved.missing[0]!));
       // The tombstones for deleted values of a compacted topic may never have been saved.
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
       const topic = (choice.withoutDeleted ?? isTable) ? withoutDeleted(saved) : saved;
@@ -89,10 +90,17 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
   return chosen;
 }
 
-function interrupted(store: ObjectStore, { note, missing }: SavedTopic): BackupError {
-  return new BackupError(
-    `${store.description} has nothing of ${note.topic}-${missing[0]}: its backup was interrupted; repeat it`,
-  );
+/** Counts a missing manifest as unreadable if its partition has had records: an empty one must not stand for it. */
+async function withLostManifests(store: ObjectStore, saved: SavedTopic): Promise<SavedTopic> {
+  const { topic, savedMs, ranges } = saved.note;
+  const unreadable = new Map(saved.unreadable);
+  for (const partition of saved.missing) {
+    const problem = savedMs === 0 ? await unnamedSegments(store, saved.manifests[partition]!) : null;
+    if (problem !== null) unreadable.set(partition, problem);
+    else if ((ranges?.[partition]?.endOffset ?? 0) > 0)
+      unreadable.set(partition, withoutManifest(store, topic, partition));
+  }
+  return { ...saved, unreadable, missing: saved.missing.filter((partition) => !unreadable.has(partition)) };
 }
 
 function askedGeneration(store: ObjectStore, all: readonly SavedGeneration[], asked: string): Generation {

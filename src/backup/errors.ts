@@ -1,4 +1,4 @@
-import { ObjectStoreError } from '../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
 
 /** The advice of a backup that finds damage in what earlier runs have saved. */
@@ -35,6 +35,11 @@ export function withoutNote(damage: string): BackupError {
   return new BackupError(
     `${damage}, so it is not known what the topic had deleted, and whether its backup is complete. Repeat the backup, or restore what it has with --with-deleted`,
   );
+}
+
+/** For a partition that the note of a backup has, but no manifest. Nothing tells the two causes apart. */
+export function withoutManifest(store: ObjectStore, topic: string, partition: number): string {
+  return `${store.description} has no manifest of ${topic}-${partition}. If it is lost, put it back; if the first backup of the partition did not finish, repeat it`;
 }
 
 /** `name`: of a topic or partition. */

@@ -24,7 +24,6 @@ import { RemoteFormatError, type RemoteManifest } from '../tiering/index.ts';
 import type { FindTiered } from './catalog.ts';
 import { type ChosenTopic, chooseTopics, uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError, isDamage } from './errors.ts';
-import { unnamedSegments } from './manifests.ts';
 import {
   checkTarget,
   nothingAdded,
@@ -145,7 +144,6 @@ export async function restore(
           const error = `${damage}, so the offsets of a group may be missing: set them before its consumers start. --no-groups restores the topics without offsets`;
           failed.push({ topic: result.restored.topic, error });
         }
-        if (saved.note.savedMs === 0) await refuseLostManifests(store, saved);
         if (saved.isUnfinished) {
           throw new BackupError(
             `${saved.note.topic} was still being restored when the metadata of its cluster were last copied, so the store may have only a part of its records. That part is restored`,
@@ -261,14 +259,6 @@ async function restoreTopic(
     groups: { name, topicId, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
-}
-
-/** Throws BackupError if a cluster's store has segments of a partition that was restored empty. */
-async function refuseLostManifests(store: ObjectStore, { manifests, missing }: ChosenTopic): Promise<void> {
-  for (const partition of missing) {
-    const problem = await unnamedSegments(store, manifests[partition]!);
-    if (problem !== null) throw new BackupError(`${problem}. The other partitions are restored`);
-  }
 }
 
 /** Throws BackupError if any partition shows that this is the wrong topic, before another one gets records. */

@@ -3,7 +3,7 @@ import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { isAttached, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
-import { BackupError, isUnreadable, withoutNote } from './errors.ts';
+import { BackupError, isUnreadable, withoutManifest, withoutNote } from './errors.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
 import { readGroupNotes } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -122,7 +122,7 @@ function readableManifests({ manifests, unreadable }: SavedTopic): RemoteManifes
 }
 
 function interrupted(store: ObjectStore, { topic, topicId, partition }: RemoteManifest): string {
-  return `${store.description} has nothing of ${topic}-${partition}: its backup was interrupted; repeat it, or remove topics/${topic}/${topicId} if you need none of its partitions`;
+  return `${withoutManifest(store, topic, partition)}, or remove topics/${topic}/${topicId} if you need none of its partitions`;
 }
 
 /** Begins again after an error if the cluster that owns the store has replaced segments meanwhile. */

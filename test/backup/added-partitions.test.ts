@@ -31,7 +31,7 @@ test('a backup is restored although its last run did not reach a new partition',
   const { topics, failed } = await restore(connect, store, { ...options, signal: t.signal });
   assert.deepEqual(
     topics[0]?.partitions.map(({ addedRecords }) => addedRecords),
-    [1, 0],
+    [1],
   );
   assert.match(failed[0]!.error, /did not finish/);
 });

@@ -25,6 +25,7 @@ for (const [name, pattern, isMissing] of [
   ['damaged segment', /\/0\/segments/, false],
   ['missing segment', /\/0\/segments/, true],
   ['damaged manifest', /\/0\/manifests/, false],
+  ['missing manifest', /\/0\/manifests/, true],
 ] as const) {
   test(`a ${name} stops the restore of its partition only, until it is put back`, async (t) => {
     const { store, restore, restored } = await savedTwice(t);
@@ -57,4 +58,12 @@ test('a topic whose records cannot be compared with a damaged backup gets no oth
   await store.remove(await keysOf(store, /\/0\/segments/));
   assert.equal((await restore()).failed.length, 1);
   assert.deepEqual(await restored(), ['foreign']);
+});
+
+test('a partition whose manifest is missing from a store without notes gets no offsets of groups', async (t) => {
+  const { store, restore } = await savedTwice(t);
+  await store.remove(await keysOf(store, /\/0\/manifests|topic.json/));
+  const { failed, groups } = await restore({ groups: true, withoutDeleted: false });
+  assert.match(failed[0]!.error, /^partition 0 .*no manifest names/);
+  assert.equal(groups[0]!.partitions, 1);
 });
