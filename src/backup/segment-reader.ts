@@ -1,4 +1,4 @@
-import type { ObjectStore } from '../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import {
   decodeSegmentIndex,
   encodeSegmentIndex,
@@ -16,8 +16,25 @@ const PIECE_BYTES = 4 * 1024 * 1024;
  * Reads and verifies the batches of a segment, a few MiB of whole batches at a time. Throws DamageError with file and
  * position at the first invalid one.
  */
-export function readSegment(store: ObjectStore, segment: RemoteSegment, signal?: AbortSignal): AsyncGenerator<Buffer> {
-  return segmentBatches(store, segment, { pieceBytes: PIECE_BYTES, damaged: (text) => new DamageError(text), signal });
+export async function* readSegment(
+  store: ObjectStore,
+  segment: RemoteSegment,
+  signal?: AbortSignal,
+): AsyncGenerator<Buffer> {
+  try {
+    yield* segmentBatches(store, segment, {
+      pieceBytes: PIECE_BYTES,
+      damaged: (text) => new DamageError(text),
+      signal,
+    });
+  } catch (error) {
+    throwReadError(error);
+  }
+}
+
+/** A store refuses a read behind the end of a truncated object as invalid. */
+function throwReadError(error: unknown): never {
+  throw error instanceof ObjectStoreError && error.reason === 'invalid' ? new DamageError(error.message) : error;
 }
 
 /** Throws DamageError if the index of a segment is damaged. */
@@ -27,7 +44,9 @@ export async function readIndex(
   signal?: AbortSignal,
 ): Promise<SegmentIndex> {
   const { key, recordsBytes, indexBytes } = segment;
-  const bytes = await store.get(key, { from: recordsBytes, to: recordsBytes + indexBytes }, signal);
+  const bytes = await store
+    .get(key, { from: recordsBytes, to: recordsBytes + indexBytes }, signal)
+    .catch(throwReadError);
   try {
     return decodeSegmentIndex(bytes, key);
   } catch (failure) {
