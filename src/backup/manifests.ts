@@ -10,7 +10,7 @@ import {
   partitionPrefix,
   type RemoteManifest,
 } from '../tiering/index.ts';
-import { REPAIR } from './errors.ts';
+import { isDamage, REPAIR } from './errors.ts';
 
 /** Grace period before objects that no manifest references are removed, since another run may be writing them. */
 const UNNAMED_MS = 60 * 60 * 1_000;
@@ -63,6 +63,30 @@ export async function unnamedSegments(store: ObjectStore, id: PartitionId): Prom
 export function* objectNames(before: ObjectWriter | undefined, nowMs: number, random: number): Generator<ObjectWriter> {
   const term = Math.max(Math.floor(nowMs / 1_000), (before?.term ?? 0) + 1, BACKUP_TERM_MIN);
   for (let counter = Math.floor(random * RUNS_MAX) * OBJECTS_MAX; ; counter++) yield { term, counter };
+}
+
+/**
+ * Removes a first segment that `manifest` has replaced, if it begins before the start, which can be within a batch.
+ * Once the older manifests, `keys`, are gone, it would look like the remains of a lost one.
+ */
+export async function removeReplacedStart(
+  store: ObjectStore,
+  manifest: RemoteManifest,
+  keys: readonly string[],
+): Promise<void> {
+  const { startOffset, segments } = manifest;
+  if (startOffset === 0) return;
+  for (const key of keys) {
+    try {
+      const replaced = decodeManifest(await store.get(key), key);
+      const first = replaced.segments[0];
+      // One that starts earlier was lost and put back, and has the only copy of old records.
+      if (first === undefined || first.key === segments[0]?.key || replaced.startOffset < startOffset) continue;
+      if (first.baseOffset < startOffset && isBackupKey(first.key)) await store.remove([first.key]);
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+    }
+  }
 }
 
 /**

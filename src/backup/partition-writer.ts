@@ -14,7 +14,14 @@ import {
   segmentKey,
 } from '../tiering/index.ts';
 import { anotherBackup } from './errors.ts';
-import { manifestKeys, objectNames, type PartitionId, reconcileSegments, type StoredManifest } from './manifests.ts';
+import {
+  manifestKeys,
+  objectNames,
+  type PartitionId,
+  reconcileSegments,
+  removeReplacedStart,
+  type StoredManifest,
+} from './manifests.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 
@@ -217,7 +224,9 @@ export class PartitionWriter {
       (await manifestKeys(store, this.#source)).findLast((each) => each !== ownKey) !== this.#manifestKeys.at(-1);
     if (await isOvertaken()) throw anotherBackup(`${topic}-${partition}`);
     const bytes = encodeManifest(manifest);
-    if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest))) return;
+    // The run that wrote this manifest may have been interrupted before it removed anything.
+    if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest)))
+      return removeReplacedStart(store, manifest, this.#manifestKeys.slice(0, -1));
     const key = manifestKey(this.#source, this.#names.next().value);
     await store.put(key, bytes);
     // Check again after the write, so that at least one of two concurrent backups sees the other's manifest.
@@ -225,6 +234,7 @@ export class PartitionWriter {
       await store.remove([key]);
       throw anotherBackup(`${topic}-${partition}`);
     }
+    await removeReplacedStart(store, manifest, this.#manifestKeys.slice(0, this.isReplacing ? undefined : -1));
     await store.remove(this.#manifestKeys.filter(isBackupKey));
     this.#manifest = manifest;
     this.#manifestKeys = [key];
