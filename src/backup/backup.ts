@@ -106,7 +106,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
       leftOut.add(topicId);
       failed.push({ topic, error: `${error.message.replace(/\.$/, '')}. ${REPAIR}` });
     };
-    const saved = await continuedCopies(clients, store, found, options, leaveOut);
+    const { saved, losses } = await continuedCopies(clients, store, found, options, leaveOut);
     const [notes, sources] = [found.notes.filter(isKept), found.sources.filter(isKept)];
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const groupWrites = [];
@@ -126,6 +126,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
         leaveOut(source, error);
       }
     });
+    failed.push(...losses);
     for (const { write } of groupWrites.filter(isKept)) await write();
     const groups = committed.map((ofTopics) => ofTopics.filter(isKept)).filter(({ length }) => length > 0);
     await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
@@ -148,17 +149,21 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   }
 }
 
-/** Reads the existing manifests of the partitions. Checks them before any write, so that a refusal changes nothing. */
+/**
+ * Reads the existing manifests of the partitions. Checks them before any write, so that a refusal changes nothing.
+ * `losses`: offsets that the last run has found, and that neither a manifest nor the topic has now.
+ */
 async function continuedCopies(
   clients: readonly KafkaClient[],
   store: ObjectStore,
   { notes, sources }: { readonly notes: readonly TopicNote[]; readonly sources: readonly PartitionSource[] },
   options: BackupOptions,
   leaveOut: LeaveOut,
-): Promise<ReadonlyMap<PartitionSource, StoredManifest>> {
+): Promise<{ readonly saved: ReadonlyMap<PartitionSource, StoredManifest>; readonly losses: Backup['failed'] }> {
   const { parallel, signal } = options;
   await refuseClusterStore(store);
   const fromOtherCluster = new Set<string>();
+  const earlierRanges = new Map<string, TopicNote['ranges']>();
   await inParallel(parallel, notes, async (note) => {
     // A damaged note is replaced.
     const earlier = await readTopicNote(store, note).catch((error: unknown) => {
@@ -172,11 +177,20 @@ async function continuedCopies(
       );
     }
     if (earlier !== undefined && earlier.clusterId !== note.clusterId) fromOtherCluster.add(note.topicId);
+    earlierRanges.set(note.topicId, earlier?.ranges);
   });
   const saved = new Map<PartitionSource, StoredManifest>();
+  const losses: Backup['failed'][number][] = [];
   const check = async (source: PartitionSource, worker: number): Promise<void> => {
     const found = await newestManifest(store, source, signal);
-    if (found === undefined) return;
+    if (found === undefined) {
+      const { topic, topicId, partition, startOffset } = source;
+      const from = earlierRanges.get(topicId)?.[partition]?.startOffset ?? startOffset;
+      if (from >= startOffset) return;
+      const error = `${store.description} had no manifest of ${topic}-${partition}: it was lost, or the first run was interrupted. The backup lacks offsets ${from} to ${startOffset - 1}, which the topic has deleted since, and all earlier ones. If you have a good copy, keep it in another folder`;
+      losses.push({ topic, error });
+      return;
+    }
     const uploaded = found.keys.find((key) => !isBackupKey(key));
     if (uploaded !== undefined) throw storeOfCluster(store, uploaded);
     const reader = new SourceReader(new RawPartition(clients[worker]!, source, source.topicId), source, options);
@@ -187,7 +201,7 @@ async function continuedCopies(
   await inParallel(parallel, sources, (source, worker) =>
     check(source, worker).catch((error: unknown) => leaveOut(source, error)),
   );
-  return saved;
+  return { saved, losses };
 }
 
 async function chosenTopics(

@@ -58,3 +58,12 @@ test('a damaged manifest keeps only its own topic from being saved', async (t) =
   assert.match(failed[0]!.error, /another folder/);
   assert.deepEqual(await objects(), before);
 });
+
+test('a backup that has lost all objects of a partition reports the offsets that it cannot save again', async (t) => {
+  const { cluster, store, save } = await saved(t);
+  await partitionOf(cluster, 'orders').deleteRecordsBefore(1);
+  await store.remove(await keysOf(store, /\/0\//));
+  const { topics, failed } = await save();
+  assert.equal(topics[0]!.partitions[0]!.addedRecords, 1);
+  assert.match(failed[0]?.error ?? '', /offsets 0 to 0/);
+});
