@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
+import { memoryStore, ObjectStoreError, openObjectStore } from '../../src/object-store/index.ts';
+import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { keysOf, partitionOf, TIERED, upload } from './disasters.ts';
 import { done, type LostCluster, run, startCluster } from './lab.ts';
@@ -37,3 +38,23 @@ test('without snapshots, only the manifest of a backup makes a restored topic co
     await done(fromBackup, `cluster restore --from file://${folder}/backup`);
     assert.equal(policyOf(fromBackup, 'orders'), 'compact');
   }));
+
+test('a repeated restore tells of the policy that the first attempt has left out', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create orders --partitions 1 ${TIERED} --config cleanup.policy=compact`);
+  await done(lost, 'produce orders --key k', '1\n2\n');
+  await upload(partitionOf(lost, 'orders'), 2);
+  await lost.stop();
+  await store.remove(await keysOf(store, /^clusters/));
+  const cluster = await startCluster(t, store);
+  const put = store.put.bind(store);
+  store.put = (key, body, signal) =>
+    String(body) === 'done\n' ? Promise.reject(new ObjectStoreError('busy', 'no answer')) : put(key, body, signal);
+  assert.match((await run(cluster, 'cluster restore')).stderr, /no answer/);
+  store.put = put;
+  await eventually(() => (partitionOf(cluster, 'orders').status.remoteHead?.manifest ?? '') !== '', 'the upload');
+  const { code, stdout, stderr } = await run(cluster, 'cluster restore');
+  assert.equal(code, 0, stderr);
+  assert.match(stdout + stderr, /orders had cleanup.policy=compact at its last upload/);
+});

@@ -9,6 +9,7 @@ import { type Losses, readSuccession } from './succession.ts';
 
 export interface Findings extends Losses {
   readonly damage: readonly Damage[];
+  readonly notes: readonly Damage[];
 }
 
 /**
@@ -25,7 +26,7 @@ export async function abandonedFindings(
   for (const successor of successors) {
     const attempt = await readSuccession(store, lost.clusterId, successor);
     if (attempt?.state !== 'begun' || attempt.losses === undefined) continue;
-    const { losses, sources, damage = [] } = attempt;
+    const { losses, sources, damage = [], notes = [] } = attempt;
     const uploaded = topics.flatMap(({ id, partitions }) =>
       partitions.filter(({ partition, stored }) => {
         if (stored === undefined || stored.manifestKey === sources?.[id]?.[partition]?.manifestKey) return false;
@@ -41,12 +42,14 @@ export async function abandonedFindings(
       // What splits a transaction is the loss of another partition.
       transactions: losses.transactions.filter((each) => each.state === 'split' || places.has(placeOf(each))),
       damage: damage.filter(({ topicId }) => topicIds.has(topicId)),
+      notes: notes.filter(({ topicId }) => topicIds.has(topicId)),
     });
   }
   return {
     partitions: all.flatMap(({ partitions }) => partitions),
     transactions: all.flatMap(({ transactions }) => transactions),
     damage: all.flatMap(({ damage }) => damage),
+    notes: all.flatMap(({ notes }) => notes),
   };
 }
 

@@ -116,6 +116,7 @@ export class ClusterRestore {
     const remaining = topics.filter(({ id }) => metadata.topicById(id) === undefined || this.#isUnfinished(id));
     const abandoned = await abandonedFindings(source, lost, others, remaining);
     const damage = this.#damageOf(topics, [...abandoned.damage, ...problems], earlier?.damage ?? []);
+    const topicNotes = this.#damageOf(topics, [...abandoned.notes, ...planned.topicNotes], earlier?.notes ?? []);
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
@@ -136,7 +137,7 @@ export class ClusterRestore {
         ...begun,
         ...Object.fromEntries(topics.map(({ id, partitions }) => [id, partitions.map(sourceOf)])),
       };
-      await save({ losses: losses(), sources, damage, isSameStore: this.#isSameStore, hasSettings });
+      await save({ losses: losses(), sources, damage, notes: topicNotes, isSameStore: this.#isSameStore, hasSettings });
     }
     const counts = await restoreSettings(lost.metadata, metadata, controller, request.dryRun || hasSettings);
     if (!request.dryRun) {
@@ -154,6 +155,7 @@ export class ClusterRestore {
     const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text)];
     const notes = [
       ...unusable,
+      ...topicNotes.map(({ text }) => text),
       ...planned.notes,
       ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`),
     ];

@@ -12,7 +12,7 @@ import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from 
 import { listClusters } from '../source/cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
 import { type Damage, type Found, findStoredPartitions, type StoredPartition } from '../source/stored-partitions.ts';
-import { planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
+import { type PlannedTopic, planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
 import type { Attempt } from './succession.ts';
 
 const NAMED_MAX = 10;
@@ -33,6 +33,8 @@ interface ClusterPlan {
   readonly plan: RestorePlan;
   readonly problems: readonly Damage[];
   readonly notes: readonly string[];
+  /** Notes about the settings that a topic does not get. */
+  readonly topicNotes: readonly Damage[];
   readonly superseded: readonly LogId[];
 }
 
@@ -114,15 +116,20 @@ export async function planCluster(
     plan,
     problems: [...stored.problems, ...refused, ...groupProblems, ...unfinishedTopics(plan, lost)],
     notes,
+    topicNotes: plan.topics.flatMap(droppedSettings),
     superseded: stored.superseded,
   };
 }
 
+function droppedSettings({ id, name, policyNotes, dropsDeleteOnDisable }: PlannedTopic): Damage[] {
+  const texts = [...policyNotes];
+  if (dropsDeleteOnDisable)
+    texts.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
+  return texts.map((text) => ({ topicId: id, text }));
+}
+
 function settingsNotes(plan: RestorePlan, lost: ClusterSource): string[] {
   const notes = retentionNotes(plan.topics.map(({ name, retention }) => [name, retention]));
-  notes.push(...plan.topics.flatMap(({ policyNotes }) => policyNotes));
-  for (const { name } of plan.topics.filter((each) => each.dropsDeleteOnDisable))
-    notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
   const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
   if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
   return notes;
