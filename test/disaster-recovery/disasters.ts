@@ -30,7 +30,8 @@ export async function uploaded(partition: RaftPartition, endOffset: number): Pro
 /** Waits until the snapshots of the only cluster in the store have this high watermark. */
 export async function savedEnd(store: ObjectStore, topic: string, partition: number, offset: number): Promise<void> {
   await eventually(async () => {
-    const [cluster] = (await listClusters(store)).values();
+    // The mark of a restore without snapshots is listed as a cluster too, before or after the random id.
+    const cluster = [...(await listClusters(store)).values()].find(({ copies }) => copies.size > 0);
     const source = cluster && (await readClusterSource(store, cluster, '_schemas'));
     const id = source?.metadata?.topic(topic)?.id;
     return id !== undefined && source?.watermarks.get(id, partition)?.highWatermark === offset;
