@@ -77,9 +77,9 @@ export class LeavingReplicas {
     const answering = partition
       .followerState()
       .filter(({ isActive, lastCaughtUpMs }) => isActive && lastCaughtUpMs >= 0);
-    const others = answering.filter(
-      ({ nodeId }) => nodeId !== asking && isr.includes(nodeId) && target.includes(nodeId) && !offline.includes(nodeId),
-    );
+    // Not a replica that has joined the ISR during the calls, and was not asked.
+    const online = [this.#options.nodeId, ...peers].filter((id) => id !== asking && !offline.includes(id));
+    const others = answering.filter(({ nodeId }) => [online, isr, target].every((ids) => ids.includes(nodeId)));
     if (2 * others.length <= replicas.length || membership.votersOutgoing.length > 0) return false;
     // The replica may have the records that all others have lost.
     if (others.every(({ nodeId }) => damaged.includes(nodeId))) return false;

@@ -67,6 +67,13 @@ test('a leader that should be removed stays until another replica leads', () => 
   assert.deepEqual(after?.kind === 'change' && after.change.changes, [{ op: ConfChangeOp.Remove, id: 1 }]);
 });
 
+test('a leader that should be removed goes on leading while the others could not commit without it', () => {
+  assert.equal(
+    nextMembershipStep(plain, target([1, 2]), 3, (id) => id !== 2),
+    undefined,
+  );
+});
+
 test('two event loops of a node do not vote together, unless one is the only replica', () => {
   const twins = [[3, 4]];
   const learning = { ...plain, learners: [4] };

@@ -1,7 +1,7 @@
 import type { Assignment } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 
-/** `unchecked`: no damage is known, but a node forgets damage when it restarts. `unknown`: the member has not responded. */
+/** `unchecked`: no damage is known, but a node forgets damage when it restarts. `unknown`: the member has not responded, or lags. */
 export type ReplicaCondition = 'intact' | 'unchecked' | 'damaged' | 'unknown';
 
 /**

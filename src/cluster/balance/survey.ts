@@ -97,7 +97,11 @@ export class Surveyor {
       const usage = usages.get(member);
       if (usage === undefined) return 'unknown';
       if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
-      const isChecked = usage.checked === undefined || usage.checked[state.topic(topic)?.id ?? '']?.includes(partition);
+      const { id = '', partitions = [] } = state.topic(topic) ?? {};
+      // Only new replicas have to catch up before another one leaves.
+      const isVoter = state.assignment(id, partition)?.replicas.includes(member) === true;
+      if (isVoter && partitions[partition]?.isr.includes(member) !== true) return 'unknown';
+      const isChecked = usage.checked === undefined || usage.checked[id]?.includes(partition);
       return isChecked ? 'intact' : 'unchecked';
     };
     const partitions: SurveyedPartition[] = [];

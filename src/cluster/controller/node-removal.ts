@@ -199,7 +199,7 @@ export class NodeRemoval implements ControllerTask {
       isDamaged
         ? `the removal of a node waits, because ${name} would be left with only damaged replicas. Add a node, or replace the damaged replicas; ` +
             `to give up their damaged records instead, run: chronik cluster reassign ${topic}:${partition}=${kept.join(',')}`
-        : `the removal of a node waits until a remaining node runs and has checked its replica of ${name} for damage, which it does after each start. Other partitions may wait too`,
+        : `the removal of a node waits until a remaining node is in sync and has checked its replica of ${name} for damage, which it does after each start. Other partitions may wait too`,
     );
   }
 

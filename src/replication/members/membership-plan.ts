@@ -117,7 +117,9 @@ export function nextMembershipStep(
     ...leaving.filter((id) => !target.learners.includes(id)).map((id) => ({ op: ConfChangeOp.Remove, id })),
   ];
   if (changes.length > 0) return change(changes);
-  if (!staysLeader) return { kind: 'transfer-leadership' };
+  // A successor could not let this replica leave yet, and each change of leader would interrupt the others' copies.
+  if (!staysLeader)
+    return 2 * staying.filter(isCaughtUp).length > staying.length ? { kind: 'transfer-leadership' } : undefined;
   // Changes no member, but proves to the controller that no leader will act on an older target.
   return epoch > committedEpoch ? change([asMember(ConfChangeOp.AddVoter, self)]) : undefined;
 }
