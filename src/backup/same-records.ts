@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ObjectStore } from '../object-store/index.ts';
-import { batchHeader, iterateBatches, readRecords } from '../protocol/index.ts';
+import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
 import type { RemoteSegment } from '../tiering/index.ts';
 import { readSegment } from './segment-reader.ts';
 
-const DECOMPRESSION = { uncompressedBytesMax: 128 * 1024 * 1024 };
+const DECOMPRESSION = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX };
 
 /** The first batch of a segment that ends at or after `offset`, and what follows it in the same read. */
 export async function batchAt(

@@ -1,5 +1,5 @@
 import type { AbortedProducer } from '../client/index.ts';
-import { batchHeader, inspectRecords } from '../protocol/index.ts';
+import { batchHeader, inspectRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
 import {
   type AbortedTransactionRange,
   encodeSegmentIndex,
@@ -7,7 +7,7 @@ import {
   SegmentIndexBuilder,
 } from '../tiering/index.ts';
 
-const decompression = { uncompressedBytesMax: 128 * 1024 * 1024, gapsAllowed: true };
+const decompression = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, gapsAllowed: true };
 
 /** The content of a segment object: whole batches, then their index. */
 export interface CollectedSegment extends Omit<RemoteSegment, 'key' | 'copiedMs'> {

@@ -7,11 +7,11 @@ import {
   iterateBatches,
   RecordsError,
   readControlRecord,
+  STORED_UNCOMPRESSED_BYTES_MAX,
   validateBatch,
 } from '../../protocol/index.ts';
 
-/** The decompression limits are those for a producer's batch. */
-const decompression = { uncompressedBytesMax: 128 * 1024 * 1024, gapsAllowed: true };
+const decompression = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, gapsAllowed: true };
 
 export interface BatchRefusal {
   readonly errorCode: number;

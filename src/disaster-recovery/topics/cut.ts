@@ -10,10 +10,8 @@ import {
 } from '../../copies/index.ts';
 import type { Offset, TimestampMs } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { batchHeader, iterateBatches, readRecords } from '../../protocol/index.ts';
+import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
 import { abortedIn, type RemoteManifest, type RemoteSegment, storedBatches } from '../../tiering/index.ts';
-
-const UNCOMPRESSED_BYTES_MAX = 134_217_728;
 
 /** The end of a partition in a point-in-time restore. */
 export interface Cut {
@@ -127,7 +125,7 @@ function recordsBefore(batches: Buffer, at: number, point: RestorePoint): number
       : batchHeader.maxTimestamp(batches, at) < point.timestampMs;
   if (isBeforePoint) return undefined;
   if (batchHeader.isControl(batches, at)) return 0;
-  const records = readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
+  const records = readRecords(batches, at, { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX });
   const first = records.findIndex(({ offset, timestamp }) =>
     'offset' in point ? offset >= point.offset : timestamp >= point.timestampMs,
   );

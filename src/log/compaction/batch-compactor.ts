@@ -1,11 +1,13 @@
-import { batchHeader, type ScannedRecord, type ScanPace, scanRecords } from '../../protocol/index.ts';
+import {
+  batchHeader,
+  type ScannedRecord,
+  type ScanPace,
+  STORED_UNCOMPRESSED_BYTES_MAX,
+  scanRecords,
+} from '../../protocol/index.ts';
 import type { Offset, ProducerId, TimestampMs } from '../types.ts';
 import { RebuiltBatch } from './rebuilt-batch.ts';
 
-/**
- * Limit for a decompressed batch. Batches were checked against the same limit or a lower one before they were appended.
- */
-export const UNCOMPRESSED_BYTES_MAX = 512 << 20;
 /** Over 100,000 years from now. The timestamps of records are relative to the horizon, so it must be an exact number. */
 const HORIZON_MS_MAX = 2 ** 52;
 
@@ -133,7 +135,7 @@ export class BatchCompactor {
   }
 
   #scan(batch: Buffer, visit: (record: ScannedRecord) => Promise<void> | undefined | void): Promise<void> {
-    const options = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX, pace: this.#rules.pace };
+    const options = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, pace: this.#rules.pace };
     return scanRecords(batch, 0, options, visit);
   }
 }

@@ -1,5 +1,5 @@
 import { type Clock, type Random, Steps, withTimeout } from '../../base/index.ts';
-import { batchHeader, scanRecords } from '../../protocol/index.ts';
+import { batchHeader, STORED_UNCOMPRESSED_BYTES_MAX, scanRecords } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
@@ -11,7 +11,7 @@ import type { SegmentIndex } from '../segment/segment-index.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { LogError, type Offset } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
-import { asIs, BatchCompactor, UNCOMPRESSED_BYTES_MAX } from './batch-compactor.ts';
+import { asIs, BatchCompactor } from './batch-compactor.ts';
 import { dirtiness, groupsToMerge, isDue, type Plan, planOf } from './compaction-plan.ts';
 import { OffsetMap } from './offset-map.ts';
 import { SegmentOutput } from './segment-output.ts';
@@ -210,7 +210,7 @@ export class Compactor {
     // The offsets may jump further than the map can express.
     const from = Math.max(cleanOffset, segments.find(({ nextOffset }) => nextOffset > cleanOffset)!.baseOffset);
     const latest = new OffsetMap(from, segments.at(-1)!.nextOffset - from, settings().cleanerKeysBytesMax, random);
-    const options = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX, pace: this.#pace };
+    const options = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, pace: this.#pace };
     const { transactions } = log.entryLog.state;
     let fullAt: Offset | undefined;
     const mapBatch = (batch: Buffer): Promise<void> | undefined => {

@@ -1,4 +1,4 @@
-import { batchHeader, type KafkaRecord, readRecords } from '../../protocol/index.ts';
+import { batchHeader, type KafkaRecord, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { TimestampOffset } from '../record-log.ts';
@@ -8,11 +8,6 @@ import type { Segment } from './segment.ts';
 import { completeIndex } from './segment-files.ts';
 import type { IndexedPlace } from './segment-index.ts';
 import { checkBatch, type WalkedBatch, walkBatches } from './segment-walk.ts';
-
-/**
- * Limit for a decompressed batch. Batches were checked against the same limit or a lower one before they were appended.
- */
-const UNCOMPRESSED_BYTES_MAX = 512 << 20;
 
 /** The part of a log that a search needs: the segments, then the unflushed entries, oldest first. */
 export interface SearchedLog {
@@ -150,7 +145,7 @@ function latestRecord(batch: Buffer, inRange: (offset: Offset) => boolean): Time
 }
 
 function recordsOf(batch: Buffer): readonly KafkaRecord[] {
-  return readRecords(batch, 0, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
+  return readRecords(batch, 0, { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX });
 }
 
 function placeOf(batch: Buffer, { timestamp, offset }: KafkaRecord): TimestampOffset {

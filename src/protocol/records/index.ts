@@ -17,6 +17,7 @@ export {
   inspectDecompressed,
   inspectRecords,
   type RecordsSummary,
+  STORED_UNCOMPRESSED_BYTES_MAX,
   UNCOMPRESSED_BYTES_MAX,
 } from './inspect.ts';
 export { coordinatorPartition, javaHashCode, murmur2, partitionForKey } from './partitioner.ts';

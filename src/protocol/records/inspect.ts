@@ -23,6 +23,8 @@ export interface RecordsSummary {
  * bombs.
  */
 export const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
+/** The same for a batch of a log. A delete horizon can make the timestamp of each record longer. */
+export const STORED_UNCOMPRESSED_BYTES_MAX = 4 * UNCOMPRESSED_BYTES_MAX;
 
 export interface InspectOptions {
   /** Limit for the decompressed records, bytes. */

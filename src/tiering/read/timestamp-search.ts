@@ -1,10 +1,8 @@
 import type { Offset, TimestampMs, TimestampOffset } from '../../log/index.ts';
-import { batchHeader, type KafkaRecord, readRecords } from '../../protocol/index.ts';
+import { batchHeader, type KafkaRecord, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
 import { placeOfTimestamp, type RemoteManifest, type RemoteSegment } from '../format/index.ts';
 import type { Chunk, SegmentChunks } from './segment-chunks.ts';
 import { segmentsIn } from './segment-search.ts';
-
-const UNCOMPRESSED_BYTES_MAX = 512 << 20;
 
 /** Access to the objects that a manifest names. */
 export interface SearchedObjects {
@@ -130,7 +128,7 @@ async function searchChunks(
 }
 
 function recordsOf(batches: Buffer, at: number): readonly KafkaRecord[] {
-  return readRecords(batches, at, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
+  return readRecords(batches, at, { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX });
 }
 
 function placeOf(batches: Buffer, at: number, { timestamp, offset }: KafkaRecord): TimestampOffset {

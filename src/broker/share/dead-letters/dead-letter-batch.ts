@@ -7,7 +7,7 @@ import {
   type RecordInput,
   RecordsError,
   readRecordChunks,
-  UNCOMPRESSED_BYTES_MAX,
+  STORED_UNCOMPRESSED_BYTES_MAX,
 } from '../../../protocol/index.ts';
 import type { Partition } from '../../../replication/index.ts';
 import type { DeadLetters } from '../state/deliveries.ts';
@@ -118,7 +118,7 @@ async function readOriginals({ source, letters }: BatchOptions): Promise<Origina
 }
 
 function* recordsOf(buffers: readonly Buffer[], { first, last }: DeadLetters): Generator<KafkaRecord> {
-  const options = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX };
+  const options = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX };
   for (const buffer of buffers) {
     for (const at of iterateBatches(buffer)) {
       if (batchHeader.baseOffset(buffer, at) > last) return;
