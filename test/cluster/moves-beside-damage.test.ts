@@ -63,3 +63,35 @@ test('no replica is rebuilt while all others are damaged too', async (t) => {
   await nodes.sleep(120_000);
   assert.deepEqual(nodes.leader('t')!.status.membership.voters, OPTIONS.members);
 });
+
+test('a removal does not trust a lagging voter that only a new leader takes to be in sync', async (t) => {
+  const options = { ...OPTIONS, members: [1, 2, 3, 4] };
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const all = await nodes.found(options.members, options);
+  const topicId = await nodes.createTopic('t', options.members);
+  await nodes.sleep(500);
+  const { transport } = all[2]!;
+  const send = transport!.send.bind(transport);
+  // The leader never learns that node 3 has caught up.
+  t.mock.method(transport!, 'send', (...args: Parameters<typeof send>) =>
+    args[0].topicId === topicId && 'hintIndex' in args[1] ? true : send(...args),
+  );
+  await nodes.write('t', 9, 10);
+  nodes.network.refusedMethods.add('replication.read-batches');
+  nodes.network.lostMethods.add('replication.may-leave').add('replication.is-whole');
+  for (const id of [1, 2]) {
+    await nodes.nodes.get(id)!.replicas.get('t', 0)!.closeSegment();
+    await nodes.nodes.get(id)!.kill();
+    nodes.rot(id, 't-0/00000000000000000000.log');
+    await nodes.restart(id, options);
+    await nodes.sleep(5_000);
+  }
+  const { running, metadata } = nodes.nodes.get(1)!;
+  const other = nodes.leader('t')!.status.leaderId === 1 ? 2 : 1;
+  assert.equal(await nodes.leader('t')!.transferLeadership(other), true);
+  await nodes.sleep(500);
+  await running.admin.removeNode(4, new AbortController().signal)[Symbol.asyncIterator]().next();
+  await nodes.sleep(30_000);
+  assert.ok(metadata.state.assignment(topicId, 0)!.holders.includes(4));
+});

@@ -30,6 +30,8 @@ interface Usage {
   readonly damaged?: readonly string[];
   /** The partitions of each topic whose replicas have been checked for damage. Release 0.4 does not say. */
   readonly checked?: Readonly<Record<Uuid, readonly number[]>>;
+  /** By topic and partition that the member leads: the replicas seen to be in sync. The ISR of a new leader has all. */
+  readonly inSync?: Readonly<Record<Uuid, Readonly<Record<number, readonly NodeId[]>>>>;
 }
 
 export interface SurveyedPartition extends PlanPartition, TopicPartition {
@@ -93,17 +95,7 @@ export class Surveyor {
       sizes.set(member, new Map(usage?.sizes ?? []));
       yield;
     }
-    const conditionOf = (member: NodeId, { topic, partition }: TopicPartition): ReplicaCondition => {
-      const usage = usages.get(member);
-      if (usage === undefined) return 'unknown';
-      if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
-      const { id = '', partitions = [] } = state.topic(topic) ?? {};
-      // Only new replicas have to catch up before another one leaves.
-      const isVoter = state.assignment(id, partition)?.replicas.includes(member) === true;
-      if (isVoter && partitions[partition]?.isr.includes(member) !== true) return 'unknown';
-      const isChecked = usage.checked === undefined || usage.checked[id]?.includes(partition);
-      return isChecked ? 'intact' : 'unchecked';
-    };
+    const conditionOf: Survey['conditionOf'] = (member, partition) => this.#conditionOf(usages, member, partition);
     const partitions: SurveyedPartition[] = [];
     const uncopied = new Map<NodeId, number>();
     for (const topic of state.topics()) {
@@ -146,6 +138,24 @@ export class Surveyor {
     return { members, ownerOf, disks, partitions, silent, conditionOf };
   }
 
+  #conditionOf(
+    usages: ReadonlyMap<NodeId, Usage | undefined>,
+    member: NodeId,
+    { topic, partition }: TopicPartition,
+  ): ReplicaCondition {
+    const { state } = this.#options.metadata;
+    const usage = usages.get(member);
+    if (usage === undefined) return 'unknown';
+    if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
+    const id = state.topic(topic)?.id ?? '';
+    const replicas = state.assignment(id, partition)?.replicas ?? [];
+    const confirms = (each: Usage | undefined): boolean =>
+      each !== undefined && (each.inSync === undefined || each.inSync[id]?.[partition]?.includes(member) === true);
+    // A new replica has to catch up anyway before another one leaves.
+    if (replicas.includes(member) && ![...usages.values()].some(confirms)) return 'unknown';
+    return usage.checked === undefined || usage.checked[id]?.includes(partition) ? 'intact' : 'unchecked';
+  }
+
   async #usageOf(member: NodeId): Promise<Usage | undefined> {
     try {
       return await this.#options.calls.call<null, Usage>(member, 'cluster.usage', null, USAGE_TIMEOUT_MS);
@@ -160,6 +170,7 @@ export class Surveyor {
     const sizes: (readonly [Uuid, readonly number[]])[] = [];
     const withoutRoom: string[] = [];
     const checked: Record<Uuid, number[]> = {};
+    const inSync: Record<Uuid, Record<number, readonly NodeId[]>> = {};
     for (const { id, partitions } of metadata.state.topics()) {
       const bytes: number[] = [];
       const ofTopic: number[] = [];
@@ -168,13 +179,22 @@ export class Surveyor {
         bytes.push(replica?.status.sizeBytes ?? 0);
         if (replica?.lacksRoomForCopy === true) withoutRoom.push(`${id}:${partition}`);
         if (replica?.isChecked === true) ofTopic.push(partition);
+        if (replica?.status.isLeader === true) {
+          inSync[id] ??= {};
+          inSync[id][partition] = seenInSync(replica);
+        }
         yield;
       }
       if (ofTopic.length > 0) checked[id] = ofTopic;
       if (bytes.some((size) => size > 0)) sizes.push([id, bytes]);
     }
-    return { sizes, withoutRoom, checked };
+    return { sizes, withoutRoom, checked, inSync };
   }
+}
+
+function seenInSync(leader: Partition): readonly NodeId[] {
+  const seen = leader.followerState().filter(({ lastCaughtUpMs }) => lastCaughtUpMs >= 0);
+  return leader.status.isr.filter((member) => seen.some(({ nodeId }) => nodeId === member));
 }
 
 /** Runs `work` to its end, and lets the event loop run in between. */
