@@ -46,6 +46,8 @@ export class SegmentIndex {
   }
 
   addPlace(lastOffset: Offset, position: number, index: Index): void {
+    // Delete horizons can enlarge a full segment beyond 31 bits. Readers walk on from the last place.
+    if (position > 0x7fff_ffff) return;
     const at = this.#placeCount * 3;
     if (at === this.#places.length) {
       const grown = new Int32Array(this.#places.length * 2);

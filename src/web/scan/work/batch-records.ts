@@ -5,12 +5,11 @@ import {
   type KafkaRecord,
   type RecordHeader,
   RecordsError,
+  STORED_UNCOMPRESSED_BYTES_MAX,
   VarintCursor,
 } from '../../../protocol/index.ts';
 import { COMPRESSION_BITS } from '../reading/batch-span.ts';
 
-/** No producer can send a batch whose uncompressed size is larger. */
-const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
 const noHeaders: readonly RecordHeader[] = [];
 
 /** Returns the batch at `at`, decompressed if necessary. Throws RecordsError. */
@@ -19,7 +18,7 @@ export function uncompressedBatch(batches: Buffer, at: number): Buffer {
   const batch = batches.subarray(at, at + batchHeader.sizeBytes(batches, at));
   const codec = batchHeader.compression(batch, 0);
   if (codec === Compression.None) return batch;
-  const records = decompress(codec, batch.subarray(HEADER_BYTES), UNCOMPRESSED_BYTES_MAX);
+  const records = decompress(codec, batch.subarray(HEADER_BYTES), STORED_UNCOMPRESSED_BYTES_MAX);
   const whole = Buffer.allocUnsafeSlow(HEADER_BYTES + records.length);
   batch.copy(whole, 0, 0, HEADER_BYTES);
   records.copy(whole, HEADER_BYTES);
