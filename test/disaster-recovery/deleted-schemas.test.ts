@@ -5,6 +5,7 @@ import { readClusterSource } from '../../src/disaster-recovery/source/cluster-so
 import { memoryStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { done, startCluster } from './lab.ts';
+import { batchAt } from './stored-topic.ts';
 
 test('the snapshot of an earlier topic of the schema registry is not used for the present one', async (t) => {
   const store = memoryStore();
@@ -21,7 +22,7 @@ test('the snapshot of an earlier topic of the schema registry is not used for th
   await cluster.stop();
   const found = await listed();
   const metadata = found.copies.get('metadata')![0]!;
-  await store.put('other', Buffer.from('schemas'));
+  await store.put('other', batchAt(0, 1));
   const isUsed = async (series: string, laterMs: number): Promise<boolean> => {
     const copy = { ...metadata, key: 'other', modifiedMs: metadata.modifiedMs + laterMs };
     const copies = new Map([...found.copies, [series, [copy]]]);

@@ -67,6 +67,8 @@ export interface RestorePlan {
 
 const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 const LATE = 'The last records were not copied yet.';
+/** The snapshots of schemas and watermarks are written independently, so the store does not show which it is. */
+const NO_SCHEMAS = 'Schemas are missing: they were not copied yet, or their copy is lost, damaged or cut short.';
 /** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
 const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
 /** Maximum log end without a watermark; leaves room for the skipped offsets and new records below 2^53. */
@@ -145,7 +147,11 @@ export function planRestore(options: PlanOptions): RestorePlan {
         unknownOffsets,
       };
       const ofSegments = planPartition(topic, partition, found.get(partition), last, isCompacted);
-      if (name !== schemaTopic || partition !== 0 || !source.schemas?.length) return ofSegments;
+      if (name !== schemaTopic || partition !== 0) return ofSegments;
+      if (!source.schemas?.length)
+        return ofSegments.log === undefined && ofSegments.problem !== ''
+          ? { ...ofSegments, problem: NO_SCHEMAS }
+          : ofSegments;
       const ofSnapshot = planSchemas(name, source.schemas, last);
       const isWhole = ofSegments.log !== undefined && ofSegments.lostAtStart === 0;
       return isWhole && ofSegments.endOffset > ofSnapshot.endOffset ? ofSegments : ofSnapshot;
@@ -235,7 +241,7 @@ function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPa
     endOffset,
     continueAt: Math.max(endOffset, last.endOffset) + last.unknownOffsets,
     lostAtStart: 0,
-    problem: endOffset < last.endOffset ? LATE : '',
+    problem: endOffset < last.endOffset ? NO_SCHEMAS : '',
     schemas,
   };
 }

@@ -78,7 +78,7 @@ async function fillWithoutSegments(
   topic: PlannedTopic,
   { partition, startOffset, endOffset, continueAt, schemas = Buffer.alloc(0) }: PlannedPartition,
 ): Promise<void> {
-  for (const batches of splitBatches(schemas, 'the copied schemas')) {
+  for (const batches of splitBatches(schemas)) {
     await sendBatches(options, topic, partition, batches);
   }
   const end = new RestoredLog(ledgerOfSchemas(schemas), endOffset, options.clock.wallMs()).end(endOffset, continueAt);

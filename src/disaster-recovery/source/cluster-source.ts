@@ -8,6 +8,7 @@ import { schemasNumber } from '../format/keys.ts';
 import { decodeMetadataCopy, type MetadataCopy } from '../format/metadata-copy.ts';
 import { decodeOffsetsCopy } from '../format/offsets-copy.ts';
 import { CopyError } from '../format/packed-lines.ts';
+import { decodeSchemasCopy } from '../format/schemas-copy.ts';
 import { Watermarks } from '../format/watermarks-copy.ts';
 import { type ListedCluster, type ListedCopy, seriesOf } from './cluster-listing.ts';
 
@@ -53,7 +54,7 @@ export async function readClusterSource(
     copiedMs,
     watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
     groups,
-    schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs), (body) => body))?.value,
+    schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs), decodeSchemasCopy))?.value,
     problems,
   };
 }

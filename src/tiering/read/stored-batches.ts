@@ -8,7 +8,7 @@ import {
 } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { batchHeader, RecordsError, validateBatch } from '../../protocol/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
 import { decodeSegmentIndex, type RemoteSegment } from '../format/index.ts';
 import { segmentBatches } from './segment-batches.ts';
 
@@ -58,24 +58,14 @@ export async function ledgerAtEnd(
   return tracker.ledger;
 }
 
-/** Splits a buffer of whole batches into pieces of about `READ_BYTES`, and checks them. */
-export function* splitBatches(bytes: Buffer, description: string): Iterable<Buffer> {
-  checkBatches(bytes, description);
+/** Splits a buffer of whole batches into pieces of about `READ_BYTES`. */
+export function* splitBatches(bytes: Buffer): Iterable<Buffer> {
   let [from, at] = [0, 0];
   while (at < bytes.length) {
     at += batchHeader.sizeBytes(bytes, at);
     if (at - from < READ_BYTES && at < bytes.length) continue;
     yield bytes.subarray(from, at);
     from = at;
-  }
-}
-
-function checkBatches(bytes: Buffer, description: string): void {
-  try {
-    for (let at = 0; at < bytes.length; ) at += validateBatch(bytes, at, bytes.length);
-  } catch (error) {
-    if (error instanceof RecordsError) throw damaged(`A record batch of ${description} is damaged`);
-    throw error;
   }
 }
 

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
+import { batchHeader } from '../../src/protocol/index.ts';
+import { eventually } from '../support/patience.ts';
+import { keysOf, partitionOf, savedEnd, TIERED, upload } from './disasters.ts';
+import { done, run, startCluster } from './lab.ts';
+
+/** The store of a lost cluster whose `_schemas` has two batches, and the key of their snapshot. */
+async function lose(t: TestContext, options: string): Promise<{ store: ObjectStore; key: string }> {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create _schemas --partitions 1 ${options}`);
+  for (const name of ['first', 'second']) await done(lost, `produce _schemas --key ${name}`, `${name}\n`);
+  if (options.includes(TIERED)) await upload(partitionOf(lost, '_schemas'), 2);
+  await savedEnd(store, '_schemas', 0, 2);
+  await eventually(async () => {
+    const [key = '', ...others] = await keysOf(store, /\/schemas\//);
+    return others.length === 0 && (await store.get(key).catch(() => '')).includes('second');
+  }, 'the snapshot of the schemas');
+  await lost.stop();
+  // Without a heartbeat, the restore does not wait.
+  await store.remove(await keysOf(store, /\/alive\//));
+  return { store, key: (await keysOf(store, /\/schemas\//))[0]! };
+}
+
+function flipped(body: Buffer, at: number): Buffer {
+  const copy = Buffer.from(body);
+  copy[at]! ^= 1;
+  return copy;
+}
+
+test('the report names a damaged snapshot of the schemas, and says if schemas are missing', async (t) => {
+  const { store, key } = await lose(t, '--config cleanup.policy=compact');
+  const body = await store.get(key);
+  const second = batchHeader.sizeBytes(body, 0);
+  const cluster = await startCluster(t, store);
+  for (const damaged of [
+    flipped(body, body.length - 5),
+    flipped(body, 6),
+    flipped(body, second),
+    Buffer.alloc(body.length),
+    body.subarray(0, 30),
+  ]) {
+    await store.put(key, damaged);
+    assert.match(
+      (await run(cluster, 'cluster restore --dry-run')).stderr,
+      new RegExp(`The copy ${key} cannot be used`),
+    );
+  }
+  for (const length of [second, 0, undefined]) {
+    await (length === undefined ? store.remove([key]) : store.put(key, body.subarray(0, length)));
+    assert.match(await done(cluster, 'cluster restore --dry-run'), /^_schemas .* Schemas are missing/m);
+  }
+});
+
+test('the segments of the schemas replace a damaged snapshot', async (t) => {
+  const { store, key } = await lose(t, `--config cleanup.policy=compact ${TIERED}`);
+  await store.put(key, flipped(await store.get(key), 30));
+  const cluster = await startCluster(t, store);
+  const { code, stderr } = await run(cluster, 'cluster restore');
+  assert.match(stderr, new RegExp(`The copy ${key} cannot be used`));
+  assert.equal(code, 1);
+  assert.equal(await done(cluster, 'consume _schemas --format %v,'), 'first,second,');
+});
