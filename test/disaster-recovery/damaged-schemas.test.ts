@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { ApiError } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
-import { batchHeader } from '../../src/protocol/index.ts';
+import { batchHeader, ErrorCode } from '../../src/protocol/index.ts';
+import { manifestKey, parseObjectKey } from '../../src/tiering/index.ts';
 import { eventually } from '../support/patience.ts';
 import { keysOf, partitionOf, savedEnd, TIERED, upload } from './disasters.ts';
-import { done, run, startCluster } from './lab.ts';
+import { done, type LostCluster, run, startCluster } from './lab.ts';
 
 /** The store of a lost cluster whose `_schemas` has two batches, and the key of their snapshot. */
 async function lose(t: TestContext, options: string): Promise<{ store: ObjectStore; key: string }> {
@@ -63,3 +65,37 @@ test('the segments of the schemas replace a damaged snapshot', async (t) => {
   assert.equal(code, 1);
   assert.equal(await done(cluster, 'consume _schemas --format %v,'), 'first,second,');
 });
+
+for (const policy of ['compact', 'delete']) {
+  test(`the segments of the schemas replace a snapshot that is lost between two attempts: ${policy}`, async (t) => {
+    const { store, key } = await lose(t, `--config cleanup.policy=${policy} ${TIERED}`);
+    const cluster = await beginRestore(t, store);
+    await store.remove([key]);
+    await done(cluster, 'cluster restore');
+    assert.equal(await done(cluster, 'consume _schemas --format %v,'), 'first,second,');
+  });
+}
+
+test('a restore goes on from the snapshot of the schemas if their manifest is replaced', async (t) => {
+  const { store } = await lose(t, `--config cleanup.policy=compact ${TIERED}`);
+  const cluster = await beginRestore(t, store);
+  const keys = await keysOf(store, /_schemas.*manifest/);
+  const last = keys.at(-1)!;
+  await store.put(manifestKey(parseObjectKey(last)!.id, { term: 9, counter: 0 }), await store.get(last));
+  await store.remove(keys);
+  await done(cluster, 'cluster restore');
+  assert.equal(await done(cluster, 'consume _schemas --format %v,'), 'first,second,');
+});
+
+/** A cluster whose restore has created `_schemas`, and failed before its first batch. */
+async function beginRestore(t: TestContext, store: ObjectStore): Promise<LostCluster> {
+  const cluster = await startCluster(t, store);
+  const { calls } = cluster.servers[0]!.parts.node;
+  const call = calls.call.bind(calls);
+  const failing = t.mock.method(calls, 'call', (...args: Parameters<typeof call>) =>
+    args[1] === 'recovery.append' ? Promise.reject(new ApiError(ErrorCode.KAFKA_STORAGE_ERROR, 'full')) : call(...args),
+  );
+  assert.match((await run(cluster, 'cluster restore')).stderr, /the topic _schemas could not be restored/);
+  failing.mock.restore();
+  return cluster;
+}

@@ -9,6 +9,8 @@ import type { PlannedPartition, PlannedTopic } from './restore-plan.ts';
 export interface LogSource {
   /** '': no manifest. */
   readonly manifestKey: string;
+  /** Completes a log that was begun from the snapshot of the schemas, should that be lost. */
+  readonly spareManifestKey?: string | undefined;
   readonly startOffset: Offset;
   /** Markers that the source lacks may follow this offset. */
   readonly endOffset: Offset;
@@ -16,10 +18,11 @@ export interface LogSource {
 }
 
 export function sourceOf(planned: PlannedPartition): LogSource {
-  const { stored, log } = planned;
+  const { stored, log, spareManifestKey } = planned;
   const { startOffset, endOffset } = log ?? planned;
   return {
     manifestKey: stored?.manifestKey ?? '',
+    spareManifestKey,
     startOffset,
     endOffset,
     hasTransactions: log?.ledger.isUsed === true,
@@ -51,7 +54,7 @@ export async function continued(
     if (!isSameManifest && (beginsInStore || isPastLedger)) {
       throw new ApiError(
         ErrorCode.INVALID_REQUEST,
-        `${topic.name}-${partition} was begun with ${then.manifestKey}, which is no longer usable, and cannot be completed from an older state. Put its objects back. If they are lost, start the nodes with empty data folders, or delete the topic to go on without it.`,
+        `${topic.name}-${partition} was begun with ${then.manifestKey || 'the snapshot of the schemas'}, which is no longer usable, and cannot be completed from an older state. Put its objects back. If they are lost, start the nodes with empty data folders, or delete the topic to go on without it.`,
       );
     }
     if (log === undefined) continue;

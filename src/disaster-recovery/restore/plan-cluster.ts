@@ -58,8 +58,9 @@ export async function planCluster(
     if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
     return false;
   };
+  const begunWith = ({ topicId, partition }: LogId) => begun[topicId]?.[partition];
   // A newer manifest may lack the markers and tombstones for records that are appended already.
-  const lastManifest = ({ topicId, partition }: LogId) => begun[topicId]?.[partition]?.manifestKey;
+  const lastManifest = (id: LogId) => begunWith(id)?.spareManifestKey ?? begunWith(id)?.manifestKey;
   const found = await findStoredPartitions(source, isWanted, { lastManifest });
   // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
   const stored =
@@ -117,7 +118,7 @@ export async function planCluster(
     problems: [...stored.problems, ...refused, ...groupProblems, ...unfinishedTopics(plan, lost)],
     notes,
     topicNotes: plan.topics.flatMap(droppedSettings),
-    superseded: stored.superseded,
+    superseded: stored.superseded.filter((id) => begunWith(id)?.spareManifestKey === undefined),
   };
 }
 

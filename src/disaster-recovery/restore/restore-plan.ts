@@ -43,6 +43,8 @@ export interface PlannedPartition extends RestoredPartition {
   readonly log?: LogPlan;
   /** The batches of the schema registry's topic, which replace the segments. */
   readonly schemas?: Buffer;
+  /** The manifest of the segments that `schemas` replace. */
+  readonly spareManifestKey?: string | undefined;
 }
 
 export interface PlannedTopic {
@@ -154,7 +156,9 @@ export function planRestore(options: PlanOptions): RestorePlan {
           : ofSegments;
       const ofSnapshot = planSchemas(name, source.schemas, last);
       const isWhole = ofSegments.log !== undefined && ofSegments.lostAtStart === 0;
-      return isWhole && ofSegments.endOffset > ofSnapshot.endOffset ? ofSegments : ofSnapshot;
+      return isWhole && ofSegments.endOffset > ofSnapshot.endOffset
+        ? ofSegments
+        : { ...ofSnapshot, spareManifestKey: ofSegments.stored?.manifestKey };
     });
     return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, policyNotes, partitions };
   });
