@@ -26,7 +26,7 @@ export async function abandonedFindings(
   for (const successor of successors) {
     const attempt = await readSuccession(store, lost.clusterId, successor);
     if (attempt?.state !== 'begun' || attempt.losses === undefined) continue;
-    const { losses, sources, damage = [], notes = [] } = attempt;
+    const { losses, sources, damage = [], notes = [], unreadable } = attempt;
     const uploaded = topics.flatMap(({ id, partitions }) =>
       partitions.filter(({ partition, stored }) => {
         if (stored === undefined || stored.manifestKey === sources?.[id]?.[partition]?.manifestKey) return false;
@@ -34,9 +34,16 @@ export async function abandonedFindings(
         return parseObjectKey(stored.manifestKey)!.term > (lost.watermarks.get(id, partition)?.leaderEpoch ?? 0);
       }),
     );
+    const topicIds = new Set(uploaded.map(({ stored }) => stored!.id.topicId));
+    if (unreadable !== undefined) {
+      // Its unknown losses matter only if its uploads are restored.
+      const named = topics.map(({ id }) => ({ topicId: id, text: unreadable }));
+      const affected = named.filter(({ topicId }) => topicIds.has(topicId));
+      all.push({ ...losses, damage: affected, notes: affected.length === 0 ? named : [] });
+      continue;
+    }
     if (uploaded.length === 0) continue;
     const places = new Set(uploaded.map(placeOf));
-    const topicIds = new Set(uploaded.map(({ stored }) => stored!.id.topicId));
     all.push({
       partitions: losses.partitions.filter((each) => places.has(placeOf(each))),
       // What splits a transaction is the loss of another partition.

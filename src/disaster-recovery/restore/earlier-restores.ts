@@ -29,6 +29,12 @@ export async function unfinishedAttempts(
         `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
       );
     }
+    if (succession.unreadable !== undefined) {
+      throw new ApiError(
+        ErrorCode.INVALID_REQUEST,
+        `${succession.unreadable} Put a good copy of it back to continue, or start the nodes with empty data folders to restore again.`,
+      );
+    }
     attempts.set(clusterId, succession);
   }
   await refuseReplaced(stores);
@@ -59,7 +65,10 @@ export async function inheritedProblems(
 ): Promise<string[]> {
   const found = await unfinishedRestore(source, listed, cluster, metadata.clusterId);
   if (found === undefined) return [];
-  const problem = `The cluster ${found.successor} has not finished its restore of ${found.original}, so topics, records and groups may be missing.`;
+  const problem =
+    found.unreadable === undefined
+      ? `The cluster ${found.successor} has not finished its restore of ${found.original}, so topics, records and groups may be missing.`
+      : `${found.unreadable} If that restore had not finished, topics, records and groups may be missing.`;
   const remedy = `with --cluster=${found.original} and the --from of that restore, if it had one`;
   if (request.clusterId !== '') return [`${problem} To get them, restore on empty data folders ${remedy}.`];
   throw new ApiError(

@@ -33,7 +33,13 @@ export interface Attempt {
  * Content of a restore's marker object: the state in the first line, followed by the attempt as JSON. One that is begun
  * and has no losses only stops an earlier owner.
  */
-export type Succession = { readonly state: 'done' } | ({ readonly state: 'begun' } & Attempt);
+export type Succession = { readonly state: 'done' } | Begun;
+
+interface Begun extends Attempt {
+  readonly state: 'begun';
+  /** A sentence, if the object is damaged. It then counts as an unfinished attempt with unknown losses. */
+  readonly unreadable?: string;
+}
 
 /** Records in the store that a cluster owns the topics of a lost one, which leaves them alone if it comes back. */
 export function markSuccessor(store: ObjectStore, lost: Uuid, successor: Uuid, succession: Succession): Promise<void> {
@@ -99,14 +105,14 @@ export async function unfinishedRestore(
   clusters: ReadonlyMap<Uuid, ListedCluster>,
   chosen: ListedCluster,
   ownId: Uuid,
-): Promise<{ readonly original: Uuid; readonly successor: Uuid } | undefined> {
+): Promise<({ readonly original: Uuid; readonly successor: Uuid } & Begun) | undefined> {
   for (const original of clusters.values()) {
     for (const successor of original.successors) {
       const isChosen = successor === chosen.clusterId;
       if (successor === ownId || (!isChosen && chosen.copies.size > 0)) continue;
       const mark = await readSuccession(store, original.clusterId, successor);
       if (mark?.state !== 'begun' || mark.losses === undefined) continue;
-      if (isChosen || !wasSameStore(mark, original)) return { original: original.clusterId, successor };
+      if (isChosen || !wasSameStore(mark, original)) return { ...mark, original: original.clusterId, successor };
     }
   }
   return undefined;
@@ -114,16 +120,27 @@ export async function unfinishedRestore(
 
 /** How far `successor` was restored from `lost`; undefined: not at all. Rejects with ObjectStoreError. */
 export async function readSuccession(store: ObjectStore, lost: Uuid, successor: Uuid): Promise<Succession | undefined> {
+  const key = successorKey(lost || UNKNOWN, successor);
   try {
-    const [state, losses = '', rest = '{}'] = String(await store.get(successorKey(lost || UNKNOWN, successor))).split(
-      '\n',
-    );
-    if (state === 'done') return { state };
-    return losses === ''
-      ? { state: 'begun' }
-      : { ...(JSON.parse(rest) as Attempt), state: 'begun', losses: JSON.parse(losses) as Losses };
+    const unreadable = `The object ${key} in ${store.description} is damaged, so it is not known how far the restore into ${successor} got, or what it lost.`;
+    const losses = { partitions: [], transactions: [] };
+    return decodeSuccession(await store.get(key)) ?? { state: 'begun', losses, unreadable };
   } catch (error) {
     if (error instanceof ObjectStoreError && error.reason === 'missing') return undefined;
     throw error;
+  }
+}
+
+/** Undefined if the object is damaged. */
+function decodeSuccession(body: Buffer): Succession | undefined {
+  const [state, second = '', rest = '{}'] = String(body).split('\n');
+  if (state !== 'done' && state !== 'begun') return undefined;
+  if (state === 'done' || second === '') return { state };
+  try {
+    const losses = JSON.parse(second) as Losses;
+    if (!Array.isArray(losses.partitions) || !Array.isArray(losses.transactions)) return undefined;
+    return { ...(JSON.parse(rest) as Attempt), state, losses };
+  } catch {
+    return undefined;
   }
 }
