@@ -26,6 +26,7 @@ export { forwardedFor } from './forwarded-for.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { HttpError } from './http-error.ts';
 export { IntervalTask } from './interval-task.ts';
+export { setIntervalTimer } from './interval-timer.ts';
 export { isObject } from './is-object.ts';
 export { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
 export { withoutComments } from './json-comments.ts';

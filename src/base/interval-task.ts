@@ -1,4 +1,5 @@
 import type { Clock, Timer } from './clock.ts';
+import { setIntervalTimer } from './interval-timer.ts';
 
 export interface IntervalTaskOptions {
   readonly clock: Clock;
@@ -24,7 +25,7 @@ export class IntervalTask {
   /** Starts the next run at once, or when the present one has ended. */
   hurry(): void {
     if (this.#running !== undefined) this.#isHurried = true;
-    else this.#schedule(0);
+    else this.#schedule(() => 0);
   }
 
   /** Aborts the present run and resolves when it has ended. */
@@ -34,10 +35,10 @@ export class IntervalTask {
     await this.#running;
   }
 
-  #schedule(delayMs: number): void {
+  #schedule(delayMs: () => number): void {
     this.#timer?.cancel();
     if (this.#abort.signal.aborted) return;
-    this.#timer = this.#options.clock.setTimer(delayMs, () => {
+    this.#timer = setIntervalTimer(this.#options.clock, delayMs, () => {
       this.#running = this.#run();
     });
   }
@@ -46,6 +47,6 @@ export class IntervalTask {
     this.#isHurried = false;
     await this.#options.run(this.#abort.signal);
     this.#running = undefined;
-    this.#schedule(this.#isHurried ? 0 : this.#options.intervalMs());
+    this.#schedule(this.#isHurried ? () => 0 : this.#options.intervalMs);
   }
 }

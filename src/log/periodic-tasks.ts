@@ -1,4 +1,4 @@
-import { type Clock, type Logger, runInSteps, Steps, type Timer } from '../base/index.ts';
+import { type Clock, type Logger, runInSteps, Steps, setIntervalTimer, type Timer } from '../base/index.ts';
 import type { Compactor } from './compaction/compactor.ts';
 import { type Disk, DiskError } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
@@ -179,7 +179,8 @@ export class PeriodicTasks {
 
   #repeat(interval: Interval, action: () => Promise<void>): void {
     const { clock, settings } = this.#options;
-    const timer = clock.setTimer(settings()[interval], () => {
+    const intervalMs = (): number => settings()[interval];
+    const timer = setIntervalTimer(clock, intervalMs, () => {
       const run = action().finally(() => {
         this.#running.delete(run);
         if (!this.#isStopped) this.#repeat(interval, action);
