@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, partitionOf } from '../disaster-recovery/disasters.ts';
 import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { overridden } from '../log/overridden.ts';
 import { eventually } from '../support/patience.ts';
 import { backupsOf } from './support.ts';
 
@@ -43,7 +45,8 @@ test('a lost manifest that is put back too late does not cost its segments', asy
   const [key, segment] = (await keysOf(store, /manifests|segments/)) as [string, string];
   const good = await store.get(key);
   await store.remove([key]);
-  await save();
+  // Within one second, the order of two runs that do not see each other is random.
+  await save({ clock: overridden(systemClock, { wallMs: () => Date.now() + 2_000 }) });
   await store.put(key, good);
   assert.ok((await save()).failed[0]?.error.includes(segment));
 });

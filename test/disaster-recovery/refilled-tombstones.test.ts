@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { writeTopicNote } from '../../src/backup/notes.ts';
 import { PartitionWriter } from '../../src/backup/partition-writer.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
@@ -17,6 +18,7 @@ test('a tombstone that a cluster restore appends loses its delete horizon, and k
   await writer.add(buildBatch([{ key, value: Buffer.from('old'), timestamp: 4 }]), [0], []);
   await writer.add(buildBatch([{ key, value: null, timestamp: 5 }], { baseOffset: 1, deleteHorizonMs: 9 }), [0], []);
   await writer.finish(async () => Buffer.alloc(0));
+  await writeTopicNote(store, { ...id, partitions: 1, replicationFactor: 1, configs, clusterId: '', savedMs: 1 });
   const cluster = await startCluster(t, store, { settings: { 'log.cleaner.backoff.ms': 3_600_000 } });
   await done(cluster, 'cluster restore');
 

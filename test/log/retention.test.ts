@@ -275,7 +275,11 @@ for (const between of ['nothing', 'a restart', 'a compaction'] as const) {
     clock.nowMs += 50_000;
     await writer.append({ keys: ['new'], timestamps: [-1] });
     await writer.log.closeSegment();
+    // With this retention, segments so far apart would not be merged.
+    const withRetention = writer.log.settings;
+    manager.setCurrentSettings(async () => () => ({ ...withRetention, retentionMs: -1 }));
     await manager.runPeriodicTasks();
+    manager.setCurrentSettings(async () => () => withRetention);
     if (between === 'a restart') {
       await manager.close();
       ({ manager, writer } = await filled(disk, clock, settings));
