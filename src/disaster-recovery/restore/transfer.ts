@@ -1,12 +1,18 @@
 import type { LogId } from '../../log/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
-import { partitionPrefix, type RemoteSegment } from '../../tiering/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import {
+  abortedIn,
+  partitionPrefix,
+  RemoteFormatError,
+  type RemoteSegment,
+  storedBatches,
+} from '../../tiering/index.ts';
 
 const READ_BYTES = 8_388_608;
 
 /**
  * Copies segments of a partition from another store to that of this cluster, under the same keys. Those that are there
- * already are skipped. Rejects with ObjectStoreError.
+ * already and intact are kept, since the other store may be the damaged one. Rejects with ObjectStoreError.
  */
 export async function transferSegments(
   from: ObjectStore,
@@ -20,7 +26,21 @@ export async function transferSegments(
   for (const segment of segments) {
     const { key, recordsBytes, indexBytes } = segment;
     const sizeBytes = recordsBytes + indexBytes;
-    if (present.get(key) !== sizeBytes) await to.upload(key, sizeBytes, piecesOf(from, segment, signal), signal);
+    if (present.get(key) === sizeBytes && (await isIntact(to, segment, signal))) continue;
+    await to.upload(key, sizeBytes, piecesOf(from, segment, signal), signal);
+  }
+}
+
+async function isIntact(store: ObjectStore, segment: RemoteSegment, signal: AbortSignal): Promise<boolean> {
+  try {
+    // Reading checks the index and the batches.
+    await abortedIn(store, segment);
+    for await (const _batches of storedBatches(store, [segment], 0)) signal.throwIfAborted();
+    return true;
+  } catch (error) {
+    if (error instanceof RemoteFormatError || (error instanceof ObjectStoreError && error.reason === 'invalid'))
+      return false;
+    throw error;
   }
 }
 
