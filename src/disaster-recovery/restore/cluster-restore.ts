@@ -47,6 +47,18 @@ const AT_ONCE = 8;
 const SOURCE_GONE =
   'The store no longer has the state that it was begun with, perhaps because a backup has run since. Put its objects back, or start the nodes with empty data folders to restore the present state, or delete the topic to go on without it.';
 
+/** The `problems` of this attempt, and those that only earlier ones had. */
+function snapshotNotes(problems: readonly string[], earlier: Attempt | undefined): string[] {
+  const former = (earlier?.snapshotProblems ?? []).filter((text) => !problems.includes(text));
+  return [
+    ...problems,
+    ...former.map(
+      (text) =>
+        `An earlier attempt went on despite this damage: ${text} What it has restored may lack partitions, settings, offsets or schemas. To get them, restore from an intact copy of the store, on empty data folders and with an empty store.`,
+    ),
+  ];
+}
+
 export interface ClusterRestoreOptions {
   /** This cluster's store. */
   readonly store: ObjectStore;
@@ -126,7 +138,7 @@ export class ClusterRestore {
     // The operator may have deleted or reset what an earlier attempt has restored.
     const hasSettings = earlier?.hasSettings === true;
     const restoredGroups = new Set(earlier?.groups);
-    let attempt: Attempt = {};
+    let attempt: Attempt = { snapshotProblems: [...new Set([...lost.problems, ...(earlier?.snapshotProblems ?? [])])] };
     const save = (progress: Attempt): Promise<void> => {
       attempt = { ...attempt, ...progress, groups: [...restoredGroups] };
       return this.#mark(cluster.clusterId, { ...attempt, state: 'begun' });
@@ -152,7 +164,7 @@ export class ClusterRestore {
       if (plan.groups.length > 0) await save({});
       yield* this.#restoreTopics(topics, damage, () => save({ damage }));
     }
-    const unusable = [...inherited, ...lost.problems, ...damage.map(({ text }) => text)];
+    const unusable = [...inherited, ...snapshotNotes(lost.problems, earlier), ...damage.map(({ text }) => text)];
     const notes = [
       ...unusable,
       ...topicNotes.map(({ text }) => text),
@@ -203,7 +215,7 @@ export class ClusterRestore {
   async #continuable({ topics }: RestorePlan, begun: Sources, superseded: readonly LogId[]): Promise<PlannedTopic[]> {
     const lengths = new Map(topics.map(({ id, partitions }) => [id, partitions.length]));
     const gone = new Set(superseded.map(({ topicId }) => topicId));
-    for (const [id, { length }] of Object.entries(begun)) if ((lengths.get(id) ?? 0) < length) gone.add(id);
+    for (const [id, { length }] of Object.entries(begun)) if ((lengths.get(id) ?? 0) !== length) gone.add(id);
     for (const id of gone)
       this.#failures.push({
         name: `the topic ${this.#options.metadata.topicById(id)?.name ?? id}`,

@@ -19,6 +19,8 @@ export interface Attempt {
   readonly sources?: Readonly<Record<Uuid, readonly LogSource[]>>;
   /** The store no longer shows it once restored topics are uploaded. Absent from release 0.4. */
   readonly damage?: readonly Damage[];
+  /** Snapshots that were unusable. What is restored without them stays so. Absent from release 0.4. */
+  readonly snapshotProblems?: readonly string[];
   /** About settings that topics did not get, which their uploads lack too. Absent from release 0.4. */
   readonly notes?: readonly Damage[];
   /** Whether the source is the store of the new cluster. Absent from release 0.4. */
