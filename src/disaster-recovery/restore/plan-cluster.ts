@@ -115,11 +115,18 @@ export async function planCluster(
   return {
     lost,
     plan,
-    problems: [...stored.problems, ...refused, ...groupProblems, ...unfinishedTopics(plan, lost)],
+    problems: [...stored.problems, ...refused, ...groupProblems, ...plannedDamage(plan, lost)],
     notes,
     topicNotes: plan.topics.flatMap(droppedSettings),
     superseded: stored.superseded.filter((id) => begunWith(id)?.spareManifestKey === undefined),
   };
+}
+
+function plannedDamage(plan: RestorePlan, lost: ClusterSource): Damage[] {
+  const ofPartitions = plan.topics.flatMap(({ id, partitions }) =>
+    partitions.flatMap(({ damage }) => (damage === undefined ? [] : [{ topicId: id, text: damage }])),
+  );
+  return [...unfinishedTopics(plan, lost), ...ofPartitions];
 }
 
 function droppedSettings({ id, name, policyNotes, dropsDeleteOnDisable }: PlannedTopic): Damage[] {

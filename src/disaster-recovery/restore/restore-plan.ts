@@ -45,6 +45,8 @@ export interface PlannedPartition extends RestoredPartition {
   readonly schemas?: Buffer;
   /** The manifest of the segments that `schemas` replace. */
   readonly spareManifestKey?: string | undefined;
+  /** A sentence, if these segments are newer than `schemas`, but incomplete. */
+  readonly damage?: string;
 }
 
 export interface PlannedTopic {
@@ -154,11 +156,13 @@ export function planRestore(options: PlanOptions): RestorePlan {
         return ofSegments.log === undefined && ofSegments.problem !== ''
           ? { ...ofSegments, problem: NO_SCHEMAS }
           : ofSegments;
-      const ofSnapshot = planSchemas(name, source.schemas, last);
-      const isWhole = ofSegments.log !== undefined && ofSegments.lostAtStart === 0;
-      return isWhole && ofSegments.endOffset > ofSnapshot.endOffset
-        ? ofSegments
-        : { ...ofSnapshot, spareManifestKey: ofSegments.stored?.manifestKey };
+      const spareManifestKey = ofSegments.stored?.manifestKey;
+      const ofSnapshot = { ...planSchemas(name, source.schemas, last), spareManifestKey };
+      if (ofSegments.log === undefined || ofSegments.endOffset <= ofSnapshot.endOffset) return ofSnapshot;
+      if (ofSegments.lostAtStart === 0) return ofSegments;
+      const endOffset = Math.max(ofSegments.endOffset, ofSegments.lastKnownEnd);
+      const damage = `${name}-0: objects are missing, so the older snapshot of the schemas is used: offsets ${ofSnapshot.endOffset} to ${ofSegments.endOffset - 1} are lost.`;
+      return { ...planSchemas(name, source.schemas, { ...last, endOffset }), spareManifestKey, damage };
     });
     return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, policyNotes, partitions };
   });
@@ -235,13 +239,15 @@ function gapsOf({ manifest, manifestKey }: StoredPartition): string {
 /** The schema snapshot holds the whole log up to its time. */
 function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPartition {
   const batches = [...iterateBatches(schemas)];
-  const endOffset = batchHeader.lastOffset(schemas, batches.at(-1)!) + 1;
+  // A deletion of records causes no new snapshot.
+  const startOffset = Math.max(batchHeader.baseOffset(schemas, 0), last.startOffset);
+  const endOffset = Math.max(startOffset, batchHeader.lastOffset(schemas, batches.at(-1)!) + 1);
   return {
     topic,
     partition: 0,
     leaderEpoch: last.leaderEpoch,
     lastKnownEnd: last.endOffset,
-    startOffset: batchHeader.baseOffset(schemas, 0),
+    startOffset,
     endOffset,
     continueAt: Math.max(endOffset, last.endOffset) + last.unknownOffsets,
     lostAtStart: 0,

@@ -3,6 +3,7 @@ import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTr
 import type { RemoteHead } from '../../log/index.ts';
 import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
 import { encodeManifest, manifestKey, splitBatches } from '../../tiering/index.ts';
 import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { type FillOptions, fillLog } from './fill-log.ts';
@@ -60,8 +61,10 @@ export async function openTopic(controller: Controller, name: string): Promise<v
 /** Makes sure that the store of this cluster has the objects that the first head names. */
 async function prepareHead(
   { store, ownStore, isSameStore, clock, signal }: RestoreTopicOptions,
-  { log, stored, leaderEpoch, startOffset }: PlannedPartition,
+  { log, stored, leaderEpoch, startOffset, schemas }: PlannedPartition,
 ): Promise<RemoteHead> {
+  // The log start may lie within a batch, so it is raised when the log is finished.
+  if (schemas !== undefined) return emptyHead(batchHeader.baseOffset(schemas, 0), leaderEpoch);
   if (log === undefined || stored === undefined) return emptyHead(startOffset, leaderEpoch);
   if (log.kept.length === 0) return firstHead(log, '', leaderEpoch);
   if (isSameStore && log.appended.length === 0) return firstHead(log, stored.manifestKey, leaderEpoch);
