@@ -70,6 +70,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   }
   const topic = { name: request.as, id: newUuid(random) };
   const plans: PlannedCopy[] = [];
+  const problems: string[] = [];
   const firstHeads: (RemoteHead | null)[] = [];
   const keys: CopiedKeys = { begun: new Set(), done: new Set() };
   const copyPartition = async (partition: number, attempt = 1): Promise<void> => {
@@ -85,6 +86,8 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       firstHeads.push(copied?.head ?? null);
       const knownEnd = firstSeen.get(source.id, partition)?.highWatermark ?? 0;
       plans.push({ ...plan, log: copied?.plan, transactions: { ...plan.transactions, knownEnd } });
+      // A later listing may no longer show the damage that this copy has.
+      problems.push(...found.problems.filter((text) => text.startsWith(`${source.name}-${partition}:`)));
     } catch (error) {
       // Retention, merging and compaction of the source go on meanwhile.
       if (!(error instanceof ObjectStoreError && error.reason === 'missing') || attempt === ATTEMPTS_MAX) throw error;
@@ -117,11 +120,11 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       copiedMs: -1,
       partitions: plans.map((each) => each.report),
       transactions: affectedTransactions(plans.map((each) => each.transactions)),
-      notes: [...found.problems, ...notesOf(options, source, [...found.stored.values()].some(hasGaps))],
+      notes: [...problems, ...notesOf(options, source, [...found.stored.values()].some(hasGaps))],
       ...{ groups: [], users: 0, acls: 0, quotas: 0, settings: 0 },
     };
     yield { message: `${topic.name} is ready`, done: total, total, report };
-    if (found.problems.length > 0 || report.partitions.some(({ lostAtStart }) => lostAtStart > 0)) {
+    if (problems.length > 0 || report.partitions.some(({ lostAtStart }) => lostAtStart > 0)) {
       const message = `${topic.name} lacks records, because objects of ${source.name} are missing or damaged: see the report.`;
       throw new ApiError(ErrorCode.INVALID_REQUEST, message);
     }
@@ -136,6 +139,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
 interface FoundSource {
   readonly watermarks: Watermarks;
   readonly stored: ReadonlyMap<number, StoredPartition>;
+  /** Each begins with `topic-partition:`. */
   readonly problems: readonly string[];
 }
 
