@@ -29,6 +29,7 @@ export type * from './raft-log-storage.ts';
 export type * from './record-log.ts';
 export { encodeRemoteHead, epochBefore, type RemoteHead } from './remote-head.ts';
 export type { RemoteSegments } from './remote-segments.ts';
+export type { Pin } from './segment/pins.ts';
 export type * from './segment-copies.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';
 export type { Retracking } from './state/retracking.ts';

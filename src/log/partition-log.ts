@@ -8,6 +8,7 @@ import type { LogMetrics } from './metrics.ts';
 import type { RaftLogStorage } from './raft-log-storage.ts';
 import type { RecordLog } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
+import type { Pin } from './segment/pins.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
 import type { Retracking } from './state/retracking.ts';
 import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs, TrackedEnd } from './types.ts';
@@ -66,6 +67,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   verifySome(bytesMax: number, dueBeforeMs?: TimestampMs): Promise<number>;
   /** Whether the log is in use, and this process has created or checked all its segments. Only then is damage known. */
   readonly isChecked: boolean;
+  /** Resolves once compaction changes no segment until the pin is released. */
+  holdCompaction(): Promise<Pin>;
   readonly damage: LogDamage;
   /**
    * The last index that the state of the log includes, and the first offset beyond its transactions and start. After a

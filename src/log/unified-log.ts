@@ -20,6 +20,7 @@ import type {
   TimestampOffset,
 } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
+import type { Pin } from './segment/pins.ts';
 import { SegmentSet } from './segment/segment-set.ts';
 import { SegmentAccess } from './segment-access.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
@@ -322,6 +323,13 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   verifySome(bytesMax: number, dueBeforeMs = 0): Promise<number> {
     return this.access.verifySome(bytesMax, dueBeforeMs);
+  }
+
+  async holdCompaction(): Promise<Pin> {
+    // Beyond all segments, so that retention goes on.
+    const pin = this.owner.pin(Number.MAX_SAFE_INTEGER);
+    await this.owner.settled();
+    return pin;
   }
 
   get isChecked(): boolean {

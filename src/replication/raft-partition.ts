@@ -8,6 +8,7 @@ import type {
   LogRead,
   Offset,
   PartitionLog,
+  Pin,
   RemoteHead,
   SegmentCopies,
   TimestampMs,
@@ -268,6 +269,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   /** On the leader: deletes the records before `offset` with an entry. Resolves as `proposeRemoteHead` does. */
   proposeStart(offset: Offset): Promise<boolean> {
     return this.#ownEntries.proposeStart(offset);
+  }
+
+  holdCompaction(): Promise<Pin> {
+    return this.log.holdCompaction();
   }
 
   get isChecked(): boolean {

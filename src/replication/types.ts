@@ -9,6 +9,7 @@ import type {
   LogError,
   LogRead,
   Offset,
+  Pin,
   ProducerId,
   RemoteHead,
   TimestampMs,
@@ -183,6 +184,8 @@ export interface Partition {
   readonly lacksRoomForCopy?: boolean;
   /** See PartitionLog.isChecked. */
   readonly isChecked?: boolean;
+  /** See PartitionLog.holdCompaction. */
+  holdCompaction?(): Promise<Pin>;
 
   /**
    * Validates one record batch, assigns its offsets and proposes it. May change `records` in place (base offset, leader

@@ -1,5 +1,5 @@
 import { type Clock, type Logger, Steps } from '../../base/index.ts';
-import type { Offset } from '../../log/index.ts';
+import type { Offset, Pin } from '../../log/index.ts';
 import {
   batchHeader,
   CodecError,
@@ -60,6 +60,16 @@ export class PartitionLoader<Core, Rec> {
 
   /** Applies all records below `endOffset` to `core`. Rejects with LogError if the log cannot be read. */
   async replay(core: Core, endOffset: Offset): Promise<LoadedData> {
+    // An old record followed by a compacted rest is a history that never was, and cores derive state from the sequence.
+    const pin = await this.#partition.holdCompaction?.();
+    try {
+      return await this.#replay(core, endOffset, pin);
+    } finally {
+      pin?.release();
+    }
+  }
+
+  async #replay(core: Core, endOffset: Offset, pin: Pin | undefined): Promise<LoadedData> {
     const partition = this.#partition;
     let offset = partition.status.logStartOffset;
     let records = 0;
@@ -72,6 +82,7 @@ export class PartitionLoader<Core, Rec> {
       try {
         for (const buffer of read.buffers) records += await this.#applyBatches(core, buffer);
         sizeBytes += read.sizeBytes;
+        if (read.sizeBytes > 0) pin?.progress();
         // A read from a slow object store returns nothing at first, and later what has arrived meanwhile.
         if (read.nextOffset === offset && offset >= partition.status.localStartOffset) break;
         offset = read.nextOffset;
