@@ -52,7 +52,7 @@ export function deleteVersion(
           ...removals(state, [chosen]),
           ...(state.versions(subject).length === 1 ? settingsRemovals(state, subject) : []),
         ]
-      : [{ keytype: 'SCHEMA', subject, version, value: { ...value, deleted: true } }];
+      : [{ keytype: 'SCHEMA', subject, version, value: { ...value, deleted: true } }, highestIds(state)];
     return { changes, result: version };
   });
 }
@@ -82,13 +82,18 @@ function settingsRemovals(state: SchemaState, subject: string): Change[] {
   return changes;
 }
 
-/** Tombstones for the versions. A final record preserves the highest ids, which removed schemas may have had. */
+/** Belongs to each change that removes or overwrites a version: the highest ids may follow from its record. */
+export function highestIds(state: SchemaState): Change {
+  return { keytype: 'NOOP', value: { highestIds: state.highestIds() } };
+}
+
+/** Tombstones for the versions. */
 export function removals(state: SchemaState, versions: readonly SchemaVersion[]): Change[] {
   if (versions.length === 0) return [];
   const removed = versions.map(
     ({ subject, version }): Change => ({ keytype: 'SCHEMA', subject, version, value: null }),
   );
-  return [...removed, { keytype: 'NOOP', value: { highestIds: state.highestIds() } }];
+  return [...removed, highestIds(state)];
 }
 
 export function checkWritable(state: SchemaState, subject: string | null): void {

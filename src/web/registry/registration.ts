@@ -1,6 +1,6 @@
 import { compareWith } from './compatibility.ts';
 import { contractOf, isSameContract, VERSION_PROPERTY, withVersion } from './contract.ts';
-import { checkWritable, removals } from './deletion.ts';
+import { checkWritable, highestIds, removals } from './deletion.ts';
 import { inEarlierLayout } from './earlier-layout.ts';
 import { errors, INCOMPATIBLE, InvalidSchemaError, RegistryError } from './errors.ts';
 import {
@@ -195,6 +195,7 @@ function decideRecords(
         state.referrers(subject, each.version).length === 0,
     );
   const changes: Change[] = [...removals(state, outdated), { keytype: 'SCHEMA', subject, version, value }];
+  if (replaced !== undefined) changes.unshift(highestIds(state));
   if (context !== DEFAULT_CONTEXT && !state.contexts().includes(context))
     changes.unshift({ keytype: 'CONTEXT', context, value: { tenant: TENANT, context } });
   return { changes, result: toVersion(value, guid) };

@@ -3,10 +3,11 @@ import { type TestContext, test } from 'node:test';
 import { Fetcher, KafkaClient, visibleRecords } from '../../../src/client/index.ts';
 import { ServerConfig } from '../../../src/config/index.ts';
 import { startTestServer, type TestCluster } from '../../../src/server/testing.ts';
-import { deleteSubject } from '../../../src/web/registry/deletion.ts';
+import { deleteSubject, deleteVersion } from '../../../src/web/registry/deletion.ts';
 import { SchemaStore } from '../../../src/web/registry/index.ts';
 import { register } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
+import { setMode } from '../../../src/web/registry/settings.ts';
 import { decodeChange, encodeChange } from '../../../src/web/registry/storage/records.ts';
 import { eventually } from '../../support/patience.ts';
 
@@ -54,4 +55,23 @@ test('the record that begins a producer epoch is no tombstone for the highest id
   assert.notDeepEqual(empty.key, highest.key);
   const origin = { isOwn: true, timestamp: 0, offset: 0 };
   assert.deepEqual(decodeChange(empty.key, empty.value, origin), { keytype: 'NOOP', value: null });
+});
+
+test('each change that overwrites a version saves the highest ids', async (t) => {
+  await using server = await startTestServer();
+  const { client, registry } = registryOn(t, server);
+  const saved = async (): Promise<string[]> => {
+    const position = { topic: '_schemas', partition: 0, offset: 0 };
+    const fetched = await new Fetcher(client).read(position, { maxBytes: 1 << 20, maxWaitMs: 0 });
+    return [...visibleRecords(fetched)]
+      .flat()
+      .flatMap(({ key, value }) => (key?.includes('NOOP') ? String(value) : []));
+  };
+  const highest = '{"highestIds":{".":2}}';
+  await setMode(registry, 'imported', 'IMPORT', false);
+  await register(registry, 'imported', { ...fixed('A'), id: 2, version: 1 });
+  await deleteVersion(registry, 'imported', (state) => state.versions('imported')[0]!, false);
+  assert.deepEqual(await saved(), [highest]);
+  await register(registry, 'imported', { ...fixed('A'), id: 1, version: 1 });
+  assert.deepEqual(await saved(), [highest, highest]);
 });
