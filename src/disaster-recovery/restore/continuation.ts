@@ -11,6 +11,8 @@ export interface LogSource {
   readonly manifestKey: string;
   /** Completes a log that was begun from the snapshot of the schemas, should that be lost. */
   readonly spareManifestKey?: string | undefined;
+  /** See StoredPartition. The next attempt does not read newer manifests. */
+  readonly deletedTo?: Offset | undefined;
   readonly startOffset: Offset;
   /** Markers that the source lacks may follow this offset. */
   readonly endOffset: Offset;
@@ -23,6 +25,7 @@ export function sourceOf(planned: PlannedPartition): LogSource {
   return {
     manifestKey: stored?.manifestKey ?? '',
     spareManifestKey,
+    deletedTo: stored?.deletedTo,
     startOffset,
     endOffset,
     hasTransactions: log?.ledger.isUsed === true,

@@ -23,6 +23,8 @@ export interface StoredPartition {
   readonly manifest: RemoteManifest;
   /** Start of the gapless range: the manifest's start offset, or later if objects are missing. */
   readonly startOffset: Offset;
+  /** The log start by the newest readable manifest, which may be newer than `manifest`. */
+  readonly deletedTo: Offset;
 }
 
 /** The objects of one partition as the store lists them. */
@@ -53,6 +55,8 @@ export interface Found extends StoredTopics {
 interface Selection {
   readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
   readonly lastManifest?: (id: LogId) => string | undefined;
+  /** The log start by the manifests after `lastManifest`, as an earlier attempt has found it. */
+  readonly deletedTo?: (id: LogId) => Offset | undefined;
 }
 
 /**
@@ -62,7 +66,7 @@ interface Selection {
 export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
-  { topic, lastManifest }: Selection = {},
+  { topic, lastManifest, deletedTo }: Selection = {},
 ): Promise<Found> {
   const superseded: LogId[] = [];
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
@@ -76,7 +80,7 @@ export async function findStoredPartitions(
     const lastKey = lastManifest?.(id);
     if (lastKey && manifests.length > 0 && manifests.every((key) => manifestsByAge(key, lastKey) > 0))
       superseded.push(id);
-    found.push(newestUsable(store, listing, lastKey, problems).finally(() => reads.leave()));
+    found.push(newestUsable(store, listing, lastKey, deletedTo?.(id), problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
   for await (const listing of listPartitions(
@@ -122,7 +126,7 @@ export function startOf(
   stored: StoredPartition,
   deletedTo: Offset,
 ): { startOffset: Offset; lostAtStart: number; problem: string } {
-  const wanted = Math.max(stored.manifest.startOffset, deletedTo);
+  const wanted = Math.max(stored.manifest.startOffset, stored.deletedTo, deletedTo);
   const startOffset = Math.max(stored.startOffset, wanted);
   const lostAtStart = startOffset - wanted;
   // Nothing tells which transactions these were, unless they are among the last ones of this partition.
@@ -135,6 +139,7 @@ async function newestUsable(
   store: ObjectStore,
   { id, manifests, segments }: Listing,
   lastKey: string | undefined,
+  knownStart: Offset | undefined,
   problems: Damage[],
 ): Promise<StoredPartition | undefined> {
   const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
@@ -144,7 +149,10 @@ async function newestUsable(
     try {
       const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
       const startOffset = completeFrom(manifest, segments);
-      const usable = { id, manifestKey, manifest, startOffset };
+      // Not the highest start of all manifests: that of a deposed leader may never have been committed.
+      const deletedTo = knownStart ?? partial?.deletedTo ?? manifest.startOffset;
+      const usable: StoredPartition = { id, manifestKey, manifest, startOffset, deletedTo };
+      if (partial !== undefined && manifest.endOffset <= deletedTo) continue;
       if (startOffset !== manifest.startOffset) {
         partial ??= usable;
         continue;
