@@ -60,3 +60,20 @@ test('the newest manifest tells the start, and an older one with only deleted re
   await write(3, [[10], [10], [10]], 2);
   assert.deepEqual(await look(), [2, 5]);
 });
+
+test('the snapshot of the schemas does not undo a deletion that the manifest has', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create _schemas --partitions 1 ${TIERED}`);
+  for (const key of ['secret', 'kept']) await done(lost, `produce _schemas --key ${key}`, `${key}\n`);
+  await upload(partitionOf(lost, '_schemas'), 2);
+  await savedEnd(store, '_schemas', 0, 2);
+  await eventually(async () => {
+    const key = (await keysOf(store, /\/schemas\//)).at(-1) ?? '';
+    return (await store.get(key).catch(() => '')).includes('kept');
+  }, 'the snapshot of the schemas');
+  await deleteAndLose(store, lost, '_schemas');
+  const cluster = await startCluster(t, store);
+  await done(cluster, 'cluster restore');
+  assert.equal(await done(cluster, 'consume _schemas'), 'kept\n');
+});

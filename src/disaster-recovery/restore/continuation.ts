@@ -25,7 +25,7 @@ export function sourceOf(planned: PlannedPartition): LogSource {
   return {
     manifestKey: stored?.manifestKey ?? '',
     spareManifestKey,
-    deletedTo: stored?.deletedTo,
+    deletedTo: stored?.deletedTo ?? planned.deletedTo,
     startOffset,
     endOffset,
     hasTransactions: log?.ledger.isUsed === true,

@@ -20,7 +20,7 @@ import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import { isBackupKey, isLeaderKey, parseObjectKey } from '../../tiering/index.ts';
-import type { ClusterSource } from '../source/cluster-source.ts';
+import { type ClusterSource, schemaSeriesOf } from '../source/cluster-source.ts';
 import { type Damage, type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
 
@@ -45,6 +45,8 @@ export interface PlannedPartition extends RestoredPartition {
   readonly schemas?: Buffer;
   /** The manifest of the segments that `schemas` replace. */
   readonly spareManifestKey?: string | undefined;
+  /** The log start by the manifests of these segments. */
+  readonly deletedTo?: Offset | undefined;
   /** A sentence, if these segments are newer than `schemas`, but incomplete. */
   readonly damage?: string;
 }
@@ -157,12 +159,15 @@ export function planRestore(options: PlanOptions): RestorePlan {
           ? { ...ofSegments, problem: NO_SCHEMAS }
           : ofSegments;
       const spareManifestKey = ofSegments.stored?.manifestKey;
-      const ofSnapshot = { ...planSchemas(name, source.schemas, last), spareManifestKey };
+      // The snapshot may be of another topic with this name, whose offsets are unrelated.
+      const deletedTo = source.schemaSeries === schemaSeriesOf(id) ? ofSegments.stored?.deletedTo : undefined;
+      const known = { ...last, startOffset: Math.max(last.startOffset, deletedTo ?? 0) };
+      const ofSnapshot = { ...planSchemas(name, source.schemas, known), spareManifestKey, deletedTo };
       if (ofSegments.log === undefined || ofSegments.endOffset <= ofSnapshot.endOffset) return ofSnapshot;
       if (ofSegments.lostAtStart === 0) return ofSegments;
       const endOffset = Math.max(ofSegments.endOffset, ofSegments.lastKnownEnd);
       const damage = `${name}-0: objects are missing, so the older snapshot of the schemas is used: offsets ${ofSnapshot.endOffset} to ${ofSegments.endOffset - 1} are lost.`;
-      return { ...planSchemas(name, source.schemas, { ...last, endOffset }), spareManifestKey, damage };
+      return { ...planSchemas(name, source.schemas, { ...known, endOffset }), spareManifestKey, deletedTo, damage };
     });
     return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, policyNotes, partitions };
   });

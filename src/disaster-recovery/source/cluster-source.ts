@@ -24,6 +24,8 @@ export interface ClusterSource {
   readonly groups: readonly GroupOffsets[];
   /** The batches of the schema registry's topic. */
   readonly schemas: Buffer | undefined;
+  /** The series of `schemas`. */
+  readonly schemaSeries?: string;
   /** One sentence for each snapshot that cannot be read, or is certainly missing. */
   readonly problems: readonly string[];
 }
@@ -47,6 +49,7 @@ export async function readClusterSource(
   for (const series of cluster.copies.keys()) {
     if (series.startsWith('offsets/')) groups.push(...((await newest(series, decodeOffsetsCopy))?.value ?? []));
   }
+  const ofSchemas = schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs);
   return {
     clusterId: cluster.clusterId,
     metadata: state,
@@ -54,7 +57,8 @@ export async function readClusterSource(
     copiedMs,
     watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
     groups,
-    schemas: (await newest(schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs), decodeSchemasCopy))?.value,
+    schemas: (await newest(ofSchemas, decodeSchemasCopy))?.value,
+    schemaSeries: ofSchemas,
     problems,
   };
 }
@@ -77,12 +81,16 @@ export function missingCopyNotes({ copies }: ListedCluster, { metadata, watermar
   ];
 }
 
+export function schemaSeriesOf(topicId: Uuid): string {
+  return seriesOf({ kind: 'schemas', partition: schemasNumber(topicId) });
+}
+
 /**
  * The snapshot series of the topic with this id, or else the most recently written series. One of another id that is
  * older than the metadata, `copiedMs`, is of a deleted topic. That of release 0.2 has no id.
  */
 function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined, copiedMs: number): string {
-  const own = topicId === undefined ? '' : seriesOf({ kind: 'schemas', partition: schemasNumber(topicId) });
+  const own = topicId === undefined ? '' : schemaSeriesOf(topicId);
   if (copies.has(own)) return own;
   const all = [...copies].filter(
     ([series, [newest]]) => series === 'schemas' || (series.startsWith('schemas/') && newest!.modifiedMs >= copiedMs),
