@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
+import { eventually } from '../support/patience.ts';
 import { keysOf, partitionOf, savedEnd, TIERED, upload } from './disasters.ts';
 import { done, type LostCluster, run, startCluster } from './lab.ts';
 
@@ -13,6 +14,11 @@ async function startSaved(t: TestContext, store: ObjectStore): Promise<LostClust
   await done(cluster, 'produce orders', 'one\n');
   await upload(partitionOf(cluster, 'orders'), 1);
   await savedEnd(store, 'orders', 0, 1);
+  await done(cluster, 'produce _schemas --key one', 'one\n');
+  await eventually(async () => {
+    const key = (await keysOf(store, /\/schemas\//)).at(-1) ?? '';
+    return (await store.get(key).catch(() => '')).includes('one');
+  }, 'the snapshot of the schemas');
   return cluster;
 }
 
@@ -29,6 +35,7 @@ async function restoreWithout(t: TestContext, pattern: RegExp): Promise<{ code: 
 test('a restore of a cluster that has snapshots, but none of its metadata, is no success', async (t) => {
   const { code, text } = await restoreWithout(t, /\/metadata\//);
   assert.match(text, /none of its metadata/);
+  assert.match(text, /The schemas are missing too/);
   assert.equal(code, 1);
 });
 

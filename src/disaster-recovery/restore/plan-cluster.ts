@@ -18,6 +18,8 @@ import type { Attempt } from './succession.ts';
 const NAMED_MAX = 10;
 const UNKNOWN_POLICY =
   'The former default of cleanup.policy is not known. If it was compact, set that before producers continue, or topics without a policy of their own are not compacted, and lose records when they grow beyond retention.bytes.';
+const NO_SCHEMAS =
+  'The schemas are missing too: the store has their snapshot, but it cannot be restored without the metadata or uploads of their topic. New schemas may get the ids of the missing ones. To get them, restore from a copy of the store that has the metadata, on empty data folders and with an empty store.';
 
 export type Sources = NonNullable<Attempt['sources']>;
 
@@ -108,6 +110,7 @@ export async function planCluster(
   notes.push(...settingsNotes(plan, lost));
   if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun), ...attachedNotes(found));
   else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
+  if (metadata === undefined && lost.schemas?.length && !ids.has(schemaTopic)) notes.push(NO_SCHEMAS);
   if (unknown.size > 0) {
     notes.push(
       `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --tiered --generation ID" restores one.`,
