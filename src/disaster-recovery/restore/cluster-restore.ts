@@ -17,6 +17,7 @@ import { ErrorCode } from '../../protocol/index.ts';
 import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { asApiError } from '../source/api-error.ts';
 import { listClusters } from '../source/cluster-listing.ts';
+import { NO_WATERMARKS } from '../source/cluster-source.ts';
 import type { Damage } from '../source/stored-partitions.ts';
 import { abandonedFindings } from './abandoned.ts';
 import { chooseCluster } from './choose-cluster.ts';
@@ -46,6 +47,25 @@ import { deleteReplaced, topicsToReplace } from './target-check.ts';
 const AT_ONCE = 8;
 const SOURCE_GONE =
   'The store no longer has the state that it was begun with, perhaps because a backup has run since. Put its objects back, or start the nodes with empty data folders to restore the present state, or delete the topic to go on without it.';
+const HAD_NO_WATERMARKS =
+  'An earlier attempt had no copy of the high watermarks, so more records may be lost than the report shows.';
+
+/** What this attempt and earlier ones have found of the snapshots. `present` topics keep their earlier losses. */
+function snapshotFindings(
+  problems: readonly string[],
+  notes: readonly string[],
+  earlier: Attempt | undefined,
+  present: ReadonlySet<string>,
+): Attempt {
+  return {
+    snapshotProblems: [...new Set([...problems, ...(earlier?.snapshotProblems ?? [])])],
+    lacksWatermarks: notes.includes(NO_WATERMARKS) || (earlier?.lacksWatermarks === true && present.size > 0),
+  };
+}
+
+function withWatermarkNote(notes: readonly string[], { lacksWatermarks }: Attempt): readonly string[] {
+  return lacksWatermarks && !notes.includes(NO_WATERMARKS) ? [...notes, HAD_NO_WATERMARKS] : notes;
+}
 
 /** The `problems` of this attempt, and those that only earlier ones had. */
 function snapshotNotes(problems: readonly string[], earlier: Attempt | undefined): string[] {
@@ -138,7 +158,7 @@ export class ClusterRestore {
     // The operator may have deleted or reset what an earlier attempt has restored.
     const hasSettings = earlier?.hasSettings === true;
     const restoredGroups = new Set(earlier?.groups);
-    let attempt: Attempt = { snapshotProblems: [...new Set([...lost.problems, ...(earlier?.snapshotProblems ?? [])])] };
+    let attempt = snapshotFindings(lost.problems, planned.notes, earlier, present);
     const save = (progress: Attempt): Promise<void> => {
       attempt = { ...attempt, ...progress, groups: [...restoredGroups] };
       return this.#mark(cluster.clusterId, { ...attempt, state: 'begun' });
@@ -168,7 +188,7 @@ export class ClusterRestore {
     const notes = [
       ...unusable,
       ...topicNotes.map(({ text }) => text),
-      ...planned.notes,
+      ...withWatermarkNote(planned.notes, attempt),
       ...this.#failures.map(({ name, reason }) => `Not restored: ${name}. ${reason}`),
     ];
     yield* this.#finish(cluster.clusterId, clusterReport(lost, plan, losses(), counts, notes), unusable.length > 0);

@@ -21,6 +21,8 @@ export interface Attempt {
   readonly damage?: readonly Damage[];
   /** Snapshots that were unusable. What is restored without them stays so. Absent from release 0.4. */
   readonly snapshotProblems?: readonly string[];
+  /** Whether losses were computed without a snapshot of the watermarks. Absent from release 0.4. */
+  readonly lacksWatermarks?: boolean;
   /** About settings that topics did not get, which their uploads lack too. Absent from release 0.4. */
   readonly notes?: readonly Damage[];
   /** Whether the source is the store of the new cluster. Absent from release 0.4. */

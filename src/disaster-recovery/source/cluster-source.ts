@@ -63,11 +63,13 @@ export async function readClusterSource(
   };
 }
 
+export const NO_WATERMARKS =
+  'The store has no copy of the high watermarks, so more records may be lost than the report shows.';
+
 /** Sentences about snapshots that others imply. They need not be lost: the cluster may have ended before their turn. */
 export function missingCopyNotes({ copies }: ListedCluster, { metadata, watermarks }: ClusterSource): string[] {
   if (metadata === undefined) return [];
-  if (!copies.has('watermarks'))
-    return ['The store has no copy of the high watermarks, so more records may be lost than the report shows.'];
+  if (!copies.has('watermarks')) return [NO_WATERMARKS];
   const topic = metadata.topic(CONSUMER_OFFSETS);
   if (topic === undefined) return [];
   const missing = [...topic.partitions.keys()].filter(
