@@ -7,6 +7,7 @@ export const cachingMutants: readonly Mutant[] = [
   {
     name: 'count the vote of a node that lost its cached entries',
     bug: 'a leader without acknowledged records is elected after one power failure',
+    seedsMax: 300,
     parts: withRules({ areVotesSufficient: () => true }),
   },
   {

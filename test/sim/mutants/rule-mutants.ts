@@ -72,7 +72,7 @@ export const ruleMutants: readonly Mutant[] = [
   {
     name: 'accept a stale snapshot',
     bug: 'an old snapshot removes committed entries',
-    seedsMax: 200,
+    seedsMax: 500,
     parts: withRules({ isSnapshotNewer: () => true }),
   },
   {
