@@ -123,7 +123,7 @@ export async function reconcileSegments(
       `no manifest names ${named(earlier)}, which may have the only copy of old records: a manifest was lost, or the first run was interrupted. The present records are saved. Keep this folder and back up to another, or delete the segments that begin before offset ${firstOffset}`,
     );
   }
-  // After damage, they may be needed for a repair.
+  // In a damaged backup, segments that no manifest names may be needed for a repair.
   if (damage.length === 0 && unnamed.length > 0) await store.remove(unnamed);
   return damage;
 }

@@ -326,7 +326,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   }
 
   async holdCompaction(): Promise<Pin> {
-    // Beyond all segments, so that retention goes on.
+    // The pin lies beyond all segments, so that retention goes on.
     const pin = this.owner.pin(Number.MAX_SAFE_INTEGER);
     await this.owner.settled();
     return pin;

@@ -77,7 +77,7 @@ export class LeavingReplicas {
     const answering = partition
       .followerState()
       .filter(({ isActive, lastCaughtUpMs }) => isActive && lastCaughtUpMs >= 0);
-    // Not a replica that has joined the ISR during the calls, and was not asked.
+    // A replica that has joined the ISR during the calls was not asked, so it does not count.
     const online = [this.#options.nodeId, ...peers].filter((id) => id !== asking && !offline.includes(id));
     const others = answering.filter(({ nodeId }) => [online, isr, target].every((ids) => ids.includes(nodeId)));
     if (2 * others.length <= replicas.length || membership.votersOutgoing.length > 0) return false;

@@ -72,7 +72,7 @@ export class Surveyor {
     this.#options = options;
     options.calls.serve('cluster.usage', async (): Promise<Usage> => {
       const replicas = await inSteps(options.clock, this.#ownReplicas());
-      // After the replicas, whose check may find damage between two steps.
+      // The damage is read last, since the scrubber may find some between two steps.
       const damaged = options.damage
         .list()
         .flatMap(({ topic, partition, state }) => (state === 'repaired' ? [] : [`${topic}/${partition}`]));

@@ -36,7 +36,7 @@ export async function abandonedFindings(
     );
     const topicIds = new Set(uploaded.map(({ stored }) => stored!.id.topicId));
     if (unreadable !== undefined) {
-      // Its unknown losses matter only if its uploads are restored.
+      // The unknown losses of a restore with a damaged mark matter only if its uploads are restored.
       const named = topics.map(({ id }) => ({ topicId: id, text: unreadable }));
       const affected = named.filter(({ topicId }) => topicIds.has(topicId));
       all.push({ ...losses, damage: affected, notes: affected.length === 0 ? named : [] });

@@ -107,10 +107,10 @@ export function groupsToMerge(segments: readonly Segment[], settings: LogSetting
 
 /** A merged segment ages from its newest timestamp. That would keep old records, and delete young ones that have none. */
 function expireTogether({ cleanupDelete, retentionMs }: LogSettings, first: Segment, other: Segment): boolean {
-  // Also without retention, which may be set later.
+  // Segments with and without timestamps stay apart also without retention, which may be set later.
   if (first.maxTimestamp < 0 !== other.maxTimestamp < 0) return false;
   if (!cleanupDelete || retentionMs < 0) return true;
-  // Fixed periods, so that repeated merges do not add up.
+  // The periods are fixed, so that repeated merges do not keep renewing a segment's age.
   const periodOf = ({ newestMs }: Segment): number => Math.floor(newestMs / Math.max(1, retentionMs / 4));
   return periodOf(first) === periodOf(other);
 }

@@ -23,7 +23,7 @@ export interface RecordsSummary {
  * bombs.
  */
 export const UNCOMPRESSED_BYTES_MAX = 128 * 1024 * 1024;
-/** The same for a batch of a log. A delete horizon can make the timestamp of each record longer. */
+/** Maximum decompressed size of a stored batch. Above the producers' limit, since compaction can enlarge a batch. */
 export const STORED_UNCOMPRESSED_BYTES_MAX = 4 * UNCOMPRESSED_BYTES_MAX;
 
 export interface InspectOptions {

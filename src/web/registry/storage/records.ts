@@ -113,7 +113,7 @@ function keyOf(change: Change): object {
   if (keytype === 'SCHEMA') return { keytype, subject: change.subject, version: change.version, magic: 1 };
   if (keytype === 'CONTEXT') return { keytype, tenant: TENANT, context: change.context, magic: 0 };
   if (keytype !== 'NOOP') return { keytype, subject: change.subject, magic: 0 };
-  // Other bytes for the same key: as a tombstone, it would let compaction remove the record with the highest ids.
+  // An empty NOOP has its key fields in another order, or it would be a tombstone for the one with the highest ids.
   return change.value === null ? { magic: 0, keytype } : { keytype, magic: 0 };
 }
 
