@@ -76,13 +76,15 @@ export class TransactionalClient {
   }
 
   async addPartitions(topic: string, partitions: readonly number[]): Promise<number> {
-    const answer = await this.#client.request<AddPartitionsToTxnResponse>(ApiKey.AddPartitionsToTxn, 0, {
-      v3AndBelowTransactionalId: this.transactionalId,
-      v3AndBelowProducerId: this.producerId,
-      v3AndBelowProducerEpoch: this.producerEpoch,
-      v3AndBelowTopics: [{ name: topic, partitions }],
+    return afterPreviousTransaction(async () => {
+      const answer = await this.#client.request<AddPartitionsToTxnResponse>(ApiKey.AddPartitionsToTxn, 0, {
+        v3AndBelowTransactionalId: this.transactionalId,
+        v3AndBelowProducerId: this.producerId,
+        v3AndBelowProducerEpoch: this.producerEpoch,
+        v3AndBelowTopics: [{ name: topic, partitions }],
+      });
+      return answer.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode;
     });
-    return answer.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode;
   }
 
   /** Writes one record. With protocol 1, the partition must be added before. */
@@ -108,13 +110,15 @@ export class TransactionalClient {
         transactional: true,
       },
     );
-    const answer = await this.#client.request<ProduceResponse>(ApiKey.Produce, VERSIONS[this.protocol].produce, {
-      transactionalId: this.transactionalId,
-      acks: -1,
-      timeoutMs: 10_000,
-      topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
+    const errorCode = await afterPreviousTransaction(async () => {
+      const answer = await this.#client.request<ProduceResponse>(ApiKey.Produce, VERSIONS[this.protocol].produce, {
+        transactionalId: this.transactionalId,
+        acks: -1,
+        timeoutMs: 10_000,
+        topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
+      });
+      return answer.responses[0]!.partitionResponses[0]!.errorCode;
     });
-    const { errorCode } = answer.responses[0]!.partitionResponses[0]!;
     if (errorCode === ErrorCode.NONE) this.#sequences.set(place, baseSequence + 1);
     return errorCode;
   }
@@ -125,26 +129,30 @@ export class TransactionalClient {
     const producer = { transactionalId, producerId, producerEpoch };
     const notFound = await this.findCoordinator(GROUP, groupId);
     if (notFound !== ErrorCode.NONE) return notFound;
-    if (this.protocol === 1) {
-      const request = { ...producer, groupId };
-      const added = await this.#client.request<AddOffsetsToTxnResponse>(ApiKey.AddOffsetsToTxn, 0, request);
-      if (added.errorCode !== ErrorCode.NONE) return added.errorCode;
-    }
-    const version = VERSIONS[this.protocol].offsets;
-    const answer = await this.#client.request<TxnOffsetCommitResponse>(ApiKey.TxnOffsetCommit, version, {
-      ...producer,
-      groupId,
-      topics: [{ name: topic, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }],
+    return afterPreviousTransaction(async () => {
+      if (this.protocol === 1) {
+        const request = { ...producer, groupId };
+        const added = await this.#client.request<AddOffsetsToTxnResponse>(ApiKey.AddOffsetsToTxn, 0, request);
+        if (added.errorCode !== ErrorCode.NONE) return added.errorCode;
+      }
+      const version = VERSIONS[this.protocol].offsets;
+      const answer = await this.#client.request<TxnOffsetCommitResponse>(ApiKey.TxnOffsetCommit, version, {
+        ...producer,
+        groupId,
+        topics: [{ name: topic, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }],
+      });
+      return answer.topics[0]!.partitions[0]!.errorCode;
     });
-    return answer.topics[0]!.partitions[0]!.errorCode;
   }
 
   async end(committed: boolean): Promise<number> {
     const { transactionalId, producerId, producerEpoch } = this;
     const request = { transactionalId, producerId, producerEpoch, committed };
-    const answer = await this.#client.request<EndTxnResponse>(ApiKey.EndTxn, VERSIONS[this.protocol].end, request);
-    if (answer.errorCode === ErrorCode.NONE && this.protocol === 2) this.#continueAs(answer);
-    return answer.errorCode;
+    return afterPreviousTransaction(async () => {
+      const answer = await this.#client.request<EndTxnResponse>(ApiKey.EndTxn, VERSIONS[this.protocol].end, request);
+      if (answer.errorCode === ErrorCode.NONE && this.protocol === 2) this.#continueAs(answer);
+      return answer.errorCode;
+    });
   }
 
   close(): void {
@@ -164,6 +172,17 @@ const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.CONCURRENT_TRANSACTIONS,
 ]);
+
+const CONCURRENT_ATTEMPTS_MAX = 200;
+
+/** Repeats a request, as clients do, while the markers of the producer's previous transaction are being written. */
+async function afterPreviousTransaction(send: () => Promise<number>): Promise<number> {
+  for (let attempt = 1; ; attempt++) {
+    const errorCode = await send();
+    if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS || attempt === CONCURRENT_ATTEMPTS_MAX) return errorCode;
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+}
 
 /** Reads a partition from the start, as a consumer does; waits for `count` records. */
 export async function readCommitted(port: number, topic: string, partition: number, count: number): Promise<string[]> {
