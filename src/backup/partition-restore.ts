@@ -221,10 +221,12 @@ class TargetCheck {
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
     comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset,
   ) {
+    // A backup without records restores only markers, which the target's retention may have removed since.
     const isEmpty = manifest.startOffset === manifest.endOffset;
+    const startsAlike = target.startOffset >= manifest.startOffset && target.startOffset <= restoredEnd(manifest);
     this.#target = target;
     this.#reader = new SourceReader(log, target, context);
-    this.#isConfirmed = target.endOffset === 0 || (isEmpty && target.startOffset === manifest.startOffset);
+    this.#isConfirmed = target.endOffset === 0 || (isEmpty && startsAlike);
     this.#last = Math.min(target.endOffset, restoredEnd(manifest)) - 1;
     const first = Math.max(target.startOffset, manifest.startOffset);
     this.firstNeeded = comparesAll
