@@ -187,6 +187,10 @@ class NodeLogManager implements LogManager {
     return disk.persistent && sync ? this.#queue.nextSequence : undefined;
   }
 
+  get awaitedCommit(): number | undefined {
+    return this.#queue.queuedBytes > 0 ? this.#queue.nextSequence : undefined;
+  }
+
   get walDiskSize(): DiskSize | undefined {
     return this.#walFolder.space?.size;
   }

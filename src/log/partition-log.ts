@@ -131,6 +131,8 @@ export interface LogManager {
   readonly damage: DamageReports;
   /** Grows with each durable write, also across restarts. Undefined if writes are not synced. */
   readonly walSequence: number | undefined;
+  /** Sequence number of the WAL commit that writes are waiting for; undefined if none wait. */
+  readonly awaitedCommit: number | undefined;
   /** Writes a checkpoint now. Rejects with DiskError. */
   checkpoint(): Promise<void>;
   /**

@@ -18,6 +18,11 @@ export interface TransferBudget {
 const QUORUM_LOST_AFTER_MS = 3_000;
 /** A leader whose disk takes longer than this for an entry that the others have committed counts as stuck. */
 const DISK_STUCK_AFTER_MS = 5_000;
+/**
+ * A disk that finishes no write for this long hangs. Its node applies no metadata, so it would lead with outdated
+ * settings and never learn of a move.
+ */
+export const DISK_HUNG_AFTER_MS = 20_000;
 
 export interface PeriodicTasksOptions {
   readonly group: RaftGroup;
@@ -87,7 +92,7 @@ export class PeriodicTasks implements StateListener {
     this.#options.active.delete(this);
   }
 
-  run(nowMs: number, budget: TransferBudget): void {
+  run(nowMs: number, budget: TransferBudget, isDiskHung: boolean): void {
     if (this.#state !== 'active') return;
     const { group, replicas, appends, transfers, active } = this.#options;
     appends.expire(nowMs);
@@ -97,7 +102,9 @@ export class PeriodicTasks implements StateListener {
     const isDiskStuck = this.#isDiskStuck(nowMs);
     if (group.isLeader && (group.membership.voters.length > 1 || !replicas.isAsWanted)) {
       replicas.checkIsr(nowMs);
-      if (isDiskStuck && (!replicas.isAsWanted || group.log.isMemoryFull)) this.#leaveStuckDisk();
+      const isHeldUp = isDiskStuck && (!replicas.isAsWanted || group.log.isMemoryFull);
+      // A node whose disk hangs cannot vote, so the others must be a majority.
+      if (isHeldUp || (isDiskHung && replicas.isr.length > replicas.quorum)) this.#leaveStuckDisk();
       else this.#changeMembersOrLeader(nowMs, budget);
     }
     const isWaiting = appends.waiting > 0 || transfers.isUnderWay || this.#behind !== undefined;
@@ -131,7 +138,7 @@ export class PeriodicTasks implements StateListener {
 
   /**
    * The followers commit without their leader's disk, so nobody would replace it. But it applies no membership change,
-   * and its memory fills up. Only then does it hand over, so that a disk that is merely slow causes no elections.
+   * and its memory fills up. Only then does it hand over early, so that a disk that is merely slow causes no elections.
    */
   #isDiskStuck(nowMs: number): boolean {
     const { isLeader, commitIndex, log } = this.#options.group;

@@ -12,7 +12,7 @@ import { StoppingPeers } from './group/stopping-peers.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import { MoveThrottle, type ReplicaCopy, type Throttle } from './move-throttle.ts';
-import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
+import { DISK_HUNG_AFTER_MS, type PeriodicTasks, type TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
@@ -71,6 +71,8 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #metadataTopic: string | undefined;
   #isIgnored: (peer: NodeId) => boolean = () => false;
   #throttlesOf: (copy: ReplicaCopy) => readonly Throttle[] = () => [];
+  /** The WAL commit that the last run of the periodic tasks saw waiting, and since when. */
+  #awaited: { readonly commit: number; readonly sinceMs: number } | undefined;
   #closed = false;
 
   constructor(options: ReplicaManagerOptions) {
@@ -347,13 +349,22 @@ export class ReplicaManager implements PartitionDirectory {
     const steps = new Steps(clock, this.#defer);
     // Their ISRs shrink, which is logged and reported. Partitions without a leader need the time more.
     const { isFailingOver } = this.#scheduler;
+    const isDiskHung = this.#isDiskHung();
+    if (isDiskHung) for (const { group, tasks } of this.all()) if (group.isLeader) tasks.markActive();
     for (const tasks of [...this.#activeTasks]) {
       if (steps.isOver) await steps.next();
       if (this.#closed) return;
-      if (!isFailingOver || !tasks.canWait) tasks.run(clock.monotonicMs(), budget);
+      if (!isFailingOver || !tasks.canWait) tasks.run(clock.monotonicMs(), budget, isDiskHung);
     }
     this.#deletions?.retry();
     this.#snapshots?.expire();
+  }
+
+  #isDiskHung(): boolean {
+    const commit = this.#options.logs.awaitedCommit;
+    const nowMs = this.#options.clock.monotonicMs();
+    if (commit !== this.#awaited?.commit) this.#awaited = commit === undefined ? undefined : { commit, sinceMs: nowMs };
+    return this.#awaited !== undefined && nowMs - this.#awaited.sinceMs >= DISK_HUNG_AFTER_MS;
   }
 
   #replication(): ReplicationSettings {

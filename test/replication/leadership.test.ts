@@ -270,3 +270,22 @@ test('a leader whose disk hangs hands over to a replica whose disk works, once t
   cluster.setTarget([1, 2, 3, 4, 5, 6]);
   await cluster.until(() => cluster.leader() === 3, 1_500);
 });
+
+for (const [replicas, successor] of [
+  [[1, 2, 3], 2],
+  [[1, 2], 1],
+] as const) {
+  test(`node ${successor} leads ${replicas.length} replicas after the disk of node 1 has hung for 20 s`, async () => {
+    const cluster = new TestCluster(29, { nodes: [1, 2, 3], replicas: [...replicas] });
+    await cluster.until(() => cluster.leader() === 1);
+    await cluster.runFor(1_000);
+    cluster.world.slowDisk(1, Number.POSITIVE_INFINITY);
+    void cluster.append(['a']);
+    await cluster.runFor(19_000);
+    assert.equal(cluster.leader(), 1);
+    await cluster.runFor(3_000);
+    assert.equal(cluster.leader(), successor);
+    await cluster.runFor(20_000);
+    assert.equal(cluster.leader(), successor);
+  });
+}
