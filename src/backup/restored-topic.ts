@@ -180,7 +180,7 @@ async function createTopic(
   const { 'iceberg.enable': hadTable, ...others } = saved;
   if (isTrue(hadTable) && !('iceberg.enable' in given))
     onNote(`${name} is restored without iceberg.enable=true: set it afterwards to get a new table`);
-  const settings = await acceptedSettings(client, topic, { ...others, ...given }, onNote);
+  const settings = await acceptedSettings(client, topic, others, given, onNote);
   const whileRestoring = Object.entries({ ...settings, ...WHILE_RESTORING });
   const [result] = await createTopics(client, [{ ...topic, settings: whileRestoring }]);
   if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
@@ -223,11 +223,15 @@ function durationText(ms: number): string {
   return `${(ms / unitMs).toFixed(1)} ${name}`;
 }
 
-/** The settings that this cluster accepts; the backup may come from a cluster or release that supports others. */
+/**
+ * The user's settings, and the saved ones that this cluster accepts: the backup may come from a cluster or release that
+ * supports others. Throws BackupError if one of the user's is refused.
+ */
 async function acceptedSettings(
   client: KafkaClient,
   topic: { readonly name: string; readonly partitions: number; readonly replicationFactor: number },
-  settings: Settings,
+  saved: Settings,
+  given: Settings,
   onNote: (text: string) => void,
 ): Promise<Settings> {
   const refusalOf = async (some: readonly (readonly [string, string])[]): Promise<string | undefined> => {
@@ -236,10 +240,13 @@ async function acceptedSettings(
     if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
     return undefined;
   };
-  const all = Object.entries(settings);
-  if ((await refusalOf(all)) === undefined) return settings;
-  const accepted: [string, string][] = [];
-  for (const setting of all) {
+  const settings = { ...saved, ...given };
+  if ((await refusalOf(Object.entries(settings))) === undefined) return settings;
+  const accepted = Object.entries(given);
+  const givenRefusal = await refusalOf(accepted);
+  if (givenRefusal !== undefined)
+    throw new BackupError(`${topic.name} is not restored, because --config is refused: ${givenRefusal}`);
+  for (const setting of Object.entries(saved).filter(([name]) => !(name in given))) {
     const refusal = await refusalOf([setting]);
     if (refusal === undefined) accepted.push(setting);
     else onNote(`${topic.name} is restored without ${setting.join('=')}: ${refusal}`);
