@@ -88,6 +88,14 @@ async function end({ epoch = 0, coordinatorEpoch = 1, version = 1, committed = t
 }
 
 describe('the first batch of a transaction', () => {
+  test('is refused if its transaction ended while the topic was a read-only copy', async () => {
+    replicas.updateSettings(id.topic, { ...settings, isLinked: true });
+    const first = guard();
+    assert.equal(await end({ committed: false }), ErrorCode.NONE);
+    replicas.updateSettings(id.topic, settings);
+    assert.equal(await write({}, first), ErrorCode.INVALID_TXN_STATE);
+  });
+
   test('needs a verification, and later ones do not', async () => {
     const first = guard();
     assert.equal(first.needsVerification, true);

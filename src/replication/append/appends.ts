@@ -105,8 +105,12 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const { log } = group;
     group.writeAppended();
     const ofCopy = this.#verdictOfCopy(records, options);
-    // A leader that was deposed may not know that the topic has become writable.
-    if (ofCopy === 'needless') return this.#ifStillLeader(this.#appended(-1, -1, -1));
+    if (ofCopy === 'needless') {
+      // A batch of this transaction may still wait for its verification when the topic becomes writable.
+      this.#guards.onMarker(batchHeader.exactProducerId(records, 0), batchHeader.producerEpoch(records, 0));
+      // A leader that was deposed may not know that the topic has become writable.
+      return this.#ifStillLeader(this.#appended(-1, -1, -1));
+    }
     if (ofCopy !== undefined) return Promise.resolve(this.#refused(ofCopy));
     if (options.baseOffset !== undefined && options.copiedTo !== log.logEndOffset)
       return Promise.resolve(this.#refused(OTHER_END));
