@@ -82,7 +82,8 @@ export class PartitionLoader<Core, Rec> {
       try {
         for (const buffer of read.buffers) records += await this.#applyBatches(core, buffer);
         sizeBytes += read.sizeBytes;
-        if (read.sizeBytes > 0) pin?.progress();
+        if (read.sizeBytes > 0 && pin?.progress() === false)
+          throw new Error('The load took so long that the log may have been compacted meanwhile');
         // A read from a slow object store returns nothing at first, and later what has arrived meanwhile.
         if (read.nextOffset === offset && offset >= partition.status.localStartOffset) break;
         offset = read.nextOffset;

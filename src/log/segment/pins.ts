@@ -6,8 +6,8 @@ export const PIN_IDLE_MS_MAX = 300_000;
 
 /** Keeps segments in the log for a reader. Once it has lapsed, reads of segments that have left fail. */
 export interface Pin {
-  /** Extends the pin. To be called only when bytes of the segments were read. */
-  progress(): void;
+  /** Extends the pin; false if it had lapsed. To be called only when bytes of the segments were read. */
+  progress(): boolean;
   /** May be called more than once. */
   release(): void;
 }
@@ -35,8 +35,11 @@ export class Pins {
 
   add(from: Offset): Pin {
     const pin = { from, untilMs: 0 };
-    const progress = (): void => {
-      pin.untilMs = this.#clock.monotonicMs() + PIN_IDLE_MS_MAX;
+    const progress = (): boolean => {
+      const nowMs = this.#clock.monotonicMs();
+      const isValid = nowMs < pin.untilMs;
+      pin.untilMs = nowMs + PIN_IDLE_MS_MAX;
+      return isValid;
     };
     const release = (): void => {
       this.#all = this.#all.filter((each) => each !== pin);
