@@ -28,7 +28,7 @@ test('a share group without lag continues at the end, although Kafka reports an 
   });
   const startWith = async (...answers: number[]): Promise<number | undefined> => {
     lags = answers;
-    return (await offsetsOf(client, { group: 'workers', isShare: true }, false))[0]?.committed;
+    return (await offsetsOf(client, { group: 'workers', isShare: true }))[0]?.committed;
   };
   assert.equal(await startWith(0, 0), 10);
   assert.equal(await startWith(0, 1), 2, 'a record has arrived before the end was read');

@@ -292,9 +292,7 @@ class LinkCheck {
             group,
             'of a share group only the start offsets are copied: records behind them are delivered again, also acknowledged ones',
           );
-        const offsets = await limiter.run(() =>
-          this.#part('error', 'group', group, () => offsetsOf(source, name, false)),
-        );
+        const offsets = await limiter.run(() => this.#part('error', 'group', group, () => offsetsOf(source, name)));
         const topics = [...new Set(offsets?.map(({ topic }) => topic))];
         const others = topics.filter((topic) => !isCopied(topic));
         if (others.length > 0 && others.length < topics.length)

@@ -51,9 +51,9 @@ export async function compareGroups(options: GroupComparisonOptions): Promise<Gr
   const compare = async (name: GroupName): Promise<ComparedOffset[]> => {
     for (;;) {
       signal?.throwIfAborted();
-      const theirs = (await offsetsOf(clients.source, name, false)).filter((each) => keys.has(partitionKey(each)));
+      const theirs = (await offsetsOf(clients.source, name)).filter((each) => keys.has(partitionKey(each)));
       if (theirs.length === 0) return [];
-      const ours = await offsetsOf(clients.copy, name, false);
+      const ours = await offsetsOf(clients.copy, name);
       const present = new Map(ours.map((each) => [partitionKey(each), each.committed]));
       const rows = theirs.toSorted(byTopicAndPartition).map(({ topic, partition, committed: source }) => {
         const here = present.get(partitionKey({ topic, partition })) ?? null;

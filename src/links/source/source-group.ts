@@ -61,20 +61,21 @@ export async function hasMembers(client: KafkaClient, { group, isShare }: GroupN
 }
 
 /**
- * Returns a group's committed offsets, or a share group's start offsets. With `isFinal`, rejects while an open
- * transaction may replace one.
+ * Returns a group's committed offsets, or a share group's start offsets. With `finalTopics`, rejects while an open
+ * transaction may replace one, or add one in those topics.
  */
 export async function offsetsOf(
   client: KafkaClient,
   { group, isShare }: GroupName,
-  isFinal: boolean,
+  finalTopics?: readonly string[],
 ): Promise<readonly CommittedOffset[]> {
   if (isShare) {
     const exists = (await unlessMissing(shareGroupState(client, group))) !== undefined;
     return exists ? shareStarts(client, group) : [];
   }
   return client.retry(async () => {
-    const request = { groupId: group, topics: null, requireStable: isFinal };
+    if (finalTopics !== undefined) await requireStable(client, group, finalTopics);
+    const request = { groupId: group, topics: null, requireStable: finalTopics !== undefined };
     const { errorCode, topics } = await (await client.coordinator(group)).ask(
       offsetFetchApi,
       request,
@@ -88,6 +89,23 @@ export async function offsetsOf(
       }),
     );
   }, RETRY_MS);
+}
+
+/** A request for all offsets leaves out a partition whose first offset is in an open transaction. */
+async function requireStable(client: KafkaClient, groupId: string, names: readonly string[]): Promise<void> {
+  if (names.length === 0) return;
+  const topics = (await client.metadata(names)).topics.flatMap(({ name, partitions }) =>
+    name === null || partitions.length === 0
+      ? []
+      : [{ name, partitionIndexes: partitions.map((each) => each.partitionIndex) }],
+  );
+  const request = { groupId, topics, requireStable: true };
+  const answer = await (await client.coordinator(groupId)).ask(offsetFetchApi, request, OFFSET_FETCH_VERSION);
+  if (answer.errorCode !== ErrorCode.NONE) throw new KafkaError(answer.errorCode);
+  for (const { name, partitions } of answer.topics) {
+    const open = partitions.find(({ errorCode }) => errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    if (open !== undefined) throw new KafkaError(open.errorCode, undefined, `${name}-${open.partitionIndex}`);
+  }
 }
 
 /**

@@ -119,7 +119,7 @@ export class GroupGate {
       takeOver: async (waiting) => {
         if (isNew) await controller.catchUp();
         const departure = new Departure(sides, name);
-        const asked = (await offsetsOf(sides.source, name, false)).filter((each) => keys.has(partitionKey(each)));
+        const asked = (await offsetsOf(sides.source, name)).filter((each) => keys.has(partitionKey(each)));
         return this.#copyOffsets(name, asked, departure, [], waiting);
       },
     });
@@ -226,7 +226,11 @@ export class GroupGate {
       waiting.hadMembers = true;
       return 'it still has members at the source';
     }
-    const committed = await offsetsOf(sides.source, join, true);
+    const committed = await offsetsOf(
+      sides.source,
+      join,
+      this.#topicsOf(join).map(({ name }) => name),
+    );
     if (!join.isShare) await dropStaleOffsets(sides, join.group, committed);
     const reason = await this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting);
     // With all offsets here, no client repeats a read that was held.

@@ -82,7 +82,7 @@ export class GroupSync {
     const read = await this.#each(listed.groups, async (name): Promise<SourceGroup[]> => {
       try {
         const isActive = name.isActive ?? (await hasMembers(sides.source, name));
-        const all = await offsetsOf(sides.source, name, finalTopics !== undefined && !isActive);
+        const all = await offsetsOf(sides.source, name, isActive ? undefined : finalTopics);
         const offsets = linkedOffsets(all, topics);
         return offsets.length > 0
           ? [{ ...name, isActive, offsets, departure: new Departure(sides, name, stored) }]

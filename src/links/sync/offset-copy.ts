@@ -159,7 +159,7 @@ export async function offsetsHere(
   { here }: Pick<Sides, 'here'>,
   name: GroupName,
 ): Promise<ReadonlyMap<string, number>> {
-  return new Map((await offsetsOf(here, name, false)).map((each) => [partitionKey(each), each.committed]));
+  return new Map((await offsetsOf(here, name)).map((each) => [partitionKey(each), each.committed]));
 }
 
 /** The message for an offset with `isKept`. */

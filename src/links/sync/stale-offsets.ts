@@ -18,7 +18,7 @@ export async function dropStaleOffsets(
   const suspects = followed(sides, group, without(await drop(sides, group, []), atSource));
   if (suspects.length === 0) return;
   // Ask again: the offsets may have been copied after `atSource` was read, and a source may not list an idle group.
-  const missing = without(suspects, await offsetsOf(sides.source, name, false));
+  const missing = without(suspects, await offsetsOf(sides.source, name));
   // If the source has lost the topic, the copy and its offsets may be all that is left.
   const topics = await sides.topicsAtSource(missing.map(({ topic }) => topic));
   const stale = followed(sides, group, missing).filter(({ topic }) => topics.has(topic));

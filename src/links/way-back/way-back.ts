@@ -165,9 +165,10 @@ async function stableOffsets(
   name: SelectedGroup,
   deadlineMs: number,
 ): Promise<readonly CommittedOffset[]> {
+  const finalTopics = name.isActive === true ? undefined : options.topics.map((topic) => topic.name);
   for (;;) {
     try {
-      return await offsetsOf(options.clients.copy, name, name.isActive !== true);
+      return await offsetsOf(options.clients.copy, name, finalTopics);
     } catch (error) {
       if (!(error instanceof KafkaError && error.is(ErrorCode.UNSTABLE_OFFSET_COMMIT))) throw error;
     }
@@ -254,7 +255,7 @@ async function returnGroup(
   const { source } = clients;
   const { group, isShare } = name;
   const read = async (): Promise<ReadonlyMap<string, number>> =>
-    new Map((await offsetsOf(source, name, false)).map((each) => [partitionKey(each), each.committed]));
+    new Map((await offsetsOf(source, name)).map((each) => [partitionKey(each), each.committed]));
   let before: ReadonlyMap<string, number> = new Map();
   const rowOf = ({ topic, partition, committed: here }: CommittedOffset) => {
     const known = before.get(partitionKey({ topic, partition })) ?? null;
