@@ -328,6 +328,17 @@ describe('Expiry and deletion of offsets', () => {
     assert.equal(committed(harness), 5);
   });
 
+  it('a late call of a link for a deleted topic leaves the offset in the new topic of its name', () => {
+    const harness = new CoreHarness();
+    harness.topic('t', 1);
+    commit(harness, {});
+    const topicId = harness.topic('deleted', 1).id;
+    const offsets = [{ topic: 't', topicId, partition: 0, offset: 9, metadata: '', goesBack: false }];
+    const errors: number[] = [];
+    harness.ask(() => commitLinkedOffsets(harness.core, GROUP, offsets, ({ errorCode }) => errors.push(errorCode)));
+    assert.deepEqual([errors, committed(harness)], [[ErrorCode.UNKNOWN_TOPIC_ID], 5]);
+  });
+
   it('offsets are deleted with their topic', () => {
     const harness = new CoreHarness();
     const { id } = harness.topic('t', 2);

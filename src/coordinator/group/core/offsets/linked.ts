@@ -64,13 +64,19 @@ export function commitLinkedOffsets(
   for (const [index, { topic, topicId, partition, offset, metadata, goesBack, isShort }] of offsets.entries()) {
     const stored = core.offsets.get(groupId, topic, partition);
     const present = stored?.topicId === topicId || stored?.topicId === ZERO_UUID ? stored : undefined;
+    // The call is for a deleted topic of this name, or this node does not know the new one yet.
+    if (stored !== present && stored?.topicId === core.env.topics.byName(topic)?.id) {
+      reply({ errorCode: ErrorCode.UNKNOWN_TOPIC_ID, kept: [] });
+      return;
+    }
     const isOwn = present !== undefined && present.leaderEpoch !== LINKED_EPOCH;
     own.push(isOwn ? present.offset : -1);
     if (isOwn && present.offset < offset) kept.push(index);
     // An offset in an open transaction may become the group's own, and a later record would replace it.
     if (isOwn || core.pendingOffsets.has(groupId, topic, partition) || (hasMembers && isShort === true)) continue;
     if (present !== undefined) {
-      if (offset === present.offset && commitTimestampMs - present.commitTimestampMs < refreshMs) continue;
+      const isSame = offset === present.offset && metadata === present.metadata;
+      if (isSame && commitTimestampMs - present.commitTimestampMs < refreshMs) continue;
       if (offset < present.offset && (hasMembers || !goesBack)) continue;
     }
     const value = { offset, leaderEpoch: LINKED_EPOCH, metadata, commitTimestampMs, expireTimestampMs: -1, topicId };
