@@ -64,21 +64,19 @@ const FORMS: readonly Form[] = [
 
 /** Parses the headers of a dead letter. Undefined for other records, or if the origin is missing. */
 export function deadLetterOf(record: KafkaRecord): DeadLetter | undefined {
-  for (const form of FORMS) {
-    // A letter that failed again has the headers twice; the last ones are those of its last origin.
-    const header = (name: string): Buffer | undefined =>
-      record.headers.findLast(({ key }) => key === `${form.prefix}${name}`)?.value ?? undefined;
-    const topic = header(form.topic)?.toString();
-    if (topic === undefined) continue;
-    const [partition, offset] = [form.partition, form.offset].map((name) =>
-      form.number(header(name) ?? Buffer.alloc(0)),
-    );
-    if (!Number.isSafeInteger(partition) || !Number.isSafeInteger(offset)) return undefined;
-    const name = header(form.name)?.toString() ?? '';
-    const originId = header('topic.id')?.toString();
-    return { source: form.source, name, origin: { topic, partition: partition! }, originId, offset: offset!, record };
-  }
-  return undefined;
+  // A letter that failed again has several sets of headers; the last one names its last origin.
+  const formOf = (key: string): Form | undefined => FORMS.find(({ prefix, topic }) => key === `${prefix}${topic}`);
+  const last = record.headers.findLast(({ key, value }) => value !== null && formOf(key) !== undefined);
+  if (last === undefined) return undefined;
+  const form = formOf(last.key)!;
+  const header = (name: string): Buffer | undefined =>
+    record.headers.findLast(({ key }) => key === `${form.prefix}${name}`)?.value ?? undefined;
+  const topic = last.value!.toString();
+  const [partition, offset] = [form.partition, form.offset].map((name) => form.number(header(name) ?? Buffer.alloc(0)));
+  if (!Number.isSafeInteger(partition) || !Number.isSafeInteger(offset)) return undefined;
+  const name = header(form.name)?.toString() ?? '';
+  const originId = header('topic.id')?.toString();
+  return { source: form.source, name, origin: { topic, partition: partition! }, originId, offset: offset!, record };
 }
 
 /** Returns the headers of the original record, without the added ones. */
