@@ -224,7 +224,7 @@ export class SegmentUploader {
         this.#note(uploads),
       );
       if (contents === undefined) throw error;
-      if (await this.#agree(head, contents, contents, async () => true, signal)) {
+      if (await this.#agree(head, contents, contents, async () => true, signal, { isReplacement: true })) {
         logger.warn(
           { topic: partition.topic, partition: partition.partition, term: this.term },
           `replaced the missing manifest ${head.manifest} with the help of a later one: it began at offset ` +
@@ -291,6 +291,7 @@ export class SegmentUploader {
     contents: RemoteContents,
     mayAgree: () => Promise<boolean>,
     signal: AbortSignal,
+    { isReplacement = false } = {},
   ): Promise<boolean> {
     const { partition } = this;
     const { store, health, manifests, configsOf } = this.#services;
@@ -310,10 +311,18 @@ export class SegmentUploader {
     // An empty manifest would hide the objects from which the log was restored, and no upload replaces them.
     const staysEmpty = head?.manifest === '' && segments.length === 0 && !mayCopy(partition.settings);
     const key = staysEmpty ? '' : manifestKey(id, this.#nextWriter());
+    // The replacement of a missing manifest has no previous objects to look for.
+    const confirmStore = async (): Promise<void> =>
+      isReplacement ? undefined : this.#confirmStore(head, previous, signal);
     if (!staysEmpty) {
+      const earlier = new Set(previous.segments.map((segment) => segment.key));
+      for (const added of segments) if (!earlier.has(added.key)) await this.#requireAny([added.key], head, signal);
+      // A manifest in another store could be taken for the replacement of a missing one.
+      await confirmStore();
       const bytes = encodeManifest(manifest);
       this.#loose.set(key, { key, sizeBytes: bytes.length });
       await store.put(key, bytes, signal);
+      await confirmStore();
       health.succeeded();
     }
     // The head deletes the expired records, and the store may have taken long.
@@ -333,6 +342,23 @@ export class SegmentUploader {
       if (head !== undefined) manifests.remove(head.manifest);
     }
     return isAgreed;
+  }
+
+  /** The empty folder below an unmounted disk accepts writes too, so only older objects show that this is the store. */
+  #confirmStore(head: RemoteHead | undefined, { segments }: RemoteContents, signal: AbortSignal): Promise<void> {
+    if (head === undefined || head.manifest === '') return this.#services.check.confirmAgain(signal);
+    // If only the manifest was deleted, the next one repairs that.
+    return this.#requireAny([head.manifest, ...segments.slice(-1).map(({ key }) => key)], head, signal);
+  }
+
+  /** If the store has none of the objects, rejects, and the next round relies on nothing that was read or uploaded. */
+  async #requireAny(keys: readonly string[], head: RemoteHead | undefined, signal: AbortSignal): Promise<void> {
+    const { check, manifests, store } = this.#services;
+    for (const key of keys) if (await check.has(key, signal)) return;
+    if (head !== undefined) manifests.remove(head.manifest);
+    this.#compacted = undefined;
+    this.#firstUpload = undefined;
+    throw new ObjectStoreError('missing', `There is no ${keys[0]} in ${store.description}. Is its disk mounted?`);
   }
 
   /** Partitions without transactions are not read for it. */

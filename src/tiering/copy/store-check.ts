@@ -20,11 +20,16 @@ export class StoreCheck {
 
   /** Call this before a partition's first upload. Throws ObjectStoreError. */
   async confirm(signal: AbortSignal): Promise<void> {
-    if (this.#isConfirmed) return;
+    if (!this.#isConfirmed) await this.confirmAgain(signal);
+  }
+
+  /** Like `confirm`, but does not rely on an earlier answer. */
+  async confirmAgain(signal: AbortSignal): Promise<void> {
+    this.#isConfirmed = false;
     const missing: string[] = [];
     for (const { topic, partition, settings, remoteHead } of this.#partitions()) {
       if (settings.remoteSource !== '' || remoteHead === undefined || remoteHead.manifest === '') continue;
-      if (await this.#has(remoteHead.manifest, signal)) {
+      if (await this.has(remoteHead.manifest, signal)) {
         this.#isConfirmed = true;
         return;
       }
@@ -38,7 +43,8 @@ export class StoreCheck {
     this.#isConfirmed = true;
   }
 
-  async #has(key: string, signal: AbortSignal): Promise<boolean> {
+  /** Throws ObjectStoreError. */
+  async has(key: string, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#store.get(key, { from: 0, to: 1 }, signal);
       return true;

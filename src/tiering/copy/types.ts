@@ -110,7 +110,11 @@ export interface CopyServices {
   /** Whether the cluster was given the store, as by a recovery, and no other one has objected since this node started. */
   readonly hasTakenOver: () => boolean;
   /** See StoreCheck. */
-  readonly check: { confirm(signal: AbortSignal): Promise<void> };
+  readonly check: {
+    confirm(signal: AbortSignal): Promise<void>;
+    confirmAgain(signal: AbortSignal): Promise<void>;
+    has(key: string, signal: AbortSignal): Promise<boolean>;
+  };
   readonly health: StoreHealth;
   readonly pace: CopyPace;
   readonly manifests: ManifestCache;

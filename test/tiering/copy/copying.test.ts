@@ -264,6 +264,7 @@ test('a store that fails is asked again later, by one partition first, with one 
       },
     },
     put: { value: working.put.bind(working) },
+    get: { value: working.get.bind(working) },
     list: { value: working.list.bind(working) },
   });
   const { copier, run, warnings } = newCopier(clock, partitions, { store });
