@@ -32,6 +32,8 @@ export interface StoredTopicOptions {
   readonly counter?: number;
   readonly configs?: Record<string, string>;
   readonly startOffset?: number;
+  /** Gives the batches `term` as their leader epoch, which the reads of a server check. */
+  readonly hasEpochs?: boolean;
 }
 
 /** Writes a partition as its leader does: `segments` are lists of batches, each given by its number of records. */
@@ -39,7 +41,13 @@ export async function storePartition(
   store: ObjectStore,
   id: LogId,
   segments: readonly (readonly number[])[],
-  { term = 3, counter = 1, configs = { 'remote.storage.enable': 'true' }, startOffset = 0 }: StoredTopicOptions = {},
+  {
+    term = 3,
+    counter = 1,
+    configs = { 'remote.storage.enable': 'true' },
+    startOffset = 0,
+    hasEpochs = false,
+  }: StoredTopicOptions = {},
 ): Promise<{ readonly key: string; readonly manifest: RemoteManifest }> {
   const stored: RemoteSegment[] = [];
   let offset = startOffset;
@@ -48,6 +56,7 @@ export async function storePartition(
     const builder = new SegmentIndexBuilder();
     const batches = counts.map((count) => {
       const batch = batchAt(offset, count);
+      if (hasEpochs) batchHeader.setPartitionLeaderEpoch(batch, 0, term);
       offset += count;
       return batch;
     });

@@ -89,8 +89,7 @@ export class AttachedTopics {
     const manifest = decodeManifest(found.bytes, found.key);
     const problem = isBackupKey(found.key) && (await backupProblem(sourceStore, id, [manifest], { isWhole: false }));
     if (problem) throw new Error(problem);
-    const head = headOf(manifest, key, partition.status.logEndOffset);
-    if (head.endOffset < partition.status.logEndOffset) return;
+    const head = keepingEnd(headOf(manifest, key, partition.status.logEndOffset), partition);
     await store.put(key, found.bytes);
     if (!(await partition.proposeRemoteHead(head))) return;
     this.#seen.set(partition, { term: leaderEpoch, key: found.key });
@@ -136,4 +135,16 @@ export class AttachedTopics {
     for await (const { key } of store.list(folder)) keys.push(key);
     if (keys.length > 0) await store.remove(keys);
   }
+}
+
+/**
+ * A source ends before what was shown if it never committed a manifest, or has lost records. A log cannot become
+ * shorter, so reads of the difference fail until the source has it again. Such a manifest can also be an old one from
+ * a listing that lags, so it brings no deleted records back.
+ */
+function keepingEnd(head: RemoteHead, { status, remoteHead }: HeadedPartition): RemoteHead {
+  const { logEndOffset } = status;
+  if (head.endOffset >= logEndOffset) return head;
+  const startOffset = Math.max(head.startOffset, remoteHead?.startOffset ?? 0);
+  return { ...head, startOffset, endOffset: logEndOffset, beginAt: logEndOffset };
 }

@@ -61,11 +61,14 @@ export class Catalog {
   async manifest(offset: Offset, isWanted = true): Promise<RemoteManifest> {
     const known = this.#indexes.manifest(this.#manifestKey);
     if (known !== undefined && known.endOffset > offset) return known;
-    const { manifest: key } = this.#head();
+    const { manifest: key, beginAt = 0 } = this.#head();
     const manifest = await this.#indexes.loadManifest(key, isWanted);
     this.#manifestKey = key;
     if (manifest.endOffset > offset) return manifest;
-    throw new RemoteFormatError(`The manifest ${key} ends at offset ${manifest.endOffset}, but should have ${offset}.`);
+    const message = `The manifest ${key} ends at offset ${manifest.endOffset}, but should have ${offset}.`;
+    // These are records of another log, as in an attached topic.
+    if (offset < beginAt) throw new ObjectStoreError('busy', `${message} Its source may upload the records again.`);
+    throw new RemoteFormatError(message);
   }
 
   /**
