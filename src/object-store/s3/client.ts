@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { S3Client } from '@aws-sdk/client-s3';
 import type { S3Start } from './messages.ts';
+import { checkResult, type HttpResponse } from './results.ts';
 import type { TrafficMeter } from './traffic-meter.ts';
 
 /** More than the store's thread ever uses at the same time, because waiting for a socket would count as a timeout. */
@@ -61,6 +62,15 @@ export function makeClient(start: S3Start, region: string, meter: TrafficMeter, 
       return result;
     },
     { step: 'deserialize', priority: 'high', name: 'keepGoogleHash' },
+  );
+  client.middlewareStack.add(
+    (next, { commandName = '' }) =>
+      async (args) => {
+        const result = await next(args);
+        await checkResult(commandName, result.response as HttpResponse);
+        return result;
+      },
+    { step: 'deserialize', priority: 'low', name: 'checkResult' },
   );
   return client;
 }

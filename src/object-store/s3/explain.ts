@@ -56,6 +56,8 @@ const CODES: Readonly<Record<string, Meaning>> = {
   XAmzContentChecksumMismatch: ['invalid', 'the bytes were damaged on the way: their checksum differs', 'soon'],
   IncompleteBody: ['unreachable', 'the store received only a part of the bytes', 'soon'],
   RequestTimeout: ['unreachable', 'the store waited too long for the bytes', 'soon'],
+  // Not a code of the store: see results.ts.
+  IncompleteResult: ['unreachable', 'its answer ends before the result', 'soon'],
   SlowDown: ['busy', 'it gets too many requests', 'later'],
   NotImplemented: [
     'denied',

@@ -58,6 +58,10 @@ export const operations: { readonly [Name in keyof S3Calls]: Send<Name> } = {
       ...(from !== undefined || after === undefined ? {} : { StartAfter: after }),
     });
     const page = await client.send(command, { abortSignal: signal });
+    if (page.IsTruncated === true && !page.NextContinuationToken) {
+      const message = `The object store lists only a part of "${prefix}", and gives no token for the rest. It must support ListObjectsV2.`;
+      throw new ObjectStoreError('invalid', message);
+    }
     const objects = (page.Contents ?? []).map(({ Key = '', Size = 0, LastModified }) => ({
       key: Key,
       sizeBytes: Size,
