@@ -124,7 +124,10 @@ export class RemoteCopier {
       const uploader = this.#uploaderOf(partition);
       if (!this.#running.has(uploader) && uploader.isDue) this.#waiting.add(uploader);
     }
-    for (const partition of known) this.#forget(partition);
+    for (const partition of known) {
+      // A second uploader in the same term could commit a head that ends before this one's.
+      if (!this.#running.has(this.#uploaders.get(partition)!)) this.#forget(partition);
+    }
   }
 
   /** Resolves when nothing is under way; what waits for a time or for the store may be left. */
