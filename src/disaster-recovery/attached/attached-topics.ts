@@ -3,6 +3,7 @@ import { IntervalTask } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
 import type { Metadata, MetadataChange } from '../../metadata/index.ts';
+import { ObjectStoreError } from '../../object-store/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { decodeManifest, isBackupKey, manifestKey, manifestsPrefix, topicPrefix } from '../../tiering/index.ts';
 import type { OwnedStore } from '../copies/owned-store.ts';
@@ -82,6 +83,7 @@ export class AttachedTopics {
     const found = await newestManifest(sourceStore, id, known);
     if (found === undefined) {
       if (await isDeleted(sourceStore, id)) await this.#dropRecords(partition);
+      else if (known !== undefined && (await this.#lacksManifest(partition))) this.#seen.delete(partition);
       return;
     }
     const own = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
@@ -94,6 +96,17 @@ export class AttachedTopics {
     if (!(await partition.proposeRemoteHead(head))) return;
     this.#seen.set(partition, { term: leaderEpoch, key: found.key });
     await this.#removeOlder(manifestsPrefix(own), key);
+  }
+
+  /** The duplicate may have been deleted, or written below a disk that was mounted later. */
+  async #lacksManifest({ remoteHead }: HeadedPartition): Promise<boolean> {
+    try {
+      if (remoteHead !== undefined) await this.#options.store.get(remoteHead.manifest, { from: 0, to: 1 });
+      return false;
+    } catch (error) {
+      // Other errors are not those of the source, and prove nothing.
+      return error instanceof ObjectStoreError && error.reason === 'missing';
+    }
   }
 
   /** Empties a partition whose source objects were deleted. The records return if the source was only unreachable. */
