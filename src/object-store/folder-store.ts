@@ -21,6 +21,7 @@ export class FolderStore implements ObjectStore {
   readonly #random: Random;
   readonly #closing = new AbortController();
   #prepared: Promise<void> | undefined;
+  #hasFolder = false;
 
   constructor(folder: string, { clock, random }: { readonly clock: Clock; readonly random: Random }) {
     this.#root = resolve(folder);
@@ -60,7 +61,9 @@ export class FolderStore implements ObjectStore {
     if (start !== '') checkKey(start.slice(0, -1));
     try {
       yield* this.#walk(join(this.#root, start), start, { prefix, after });
+      await this.#confirmFolder();
     } catch (error) {
+      if (isMissing(error)) throw this.#vanished(`list ${prefix}`, error);
       throw folderError(error, `list ${prefix}`, this.#root);
     }
   }
@@ -70,6 +73,7 @@ export class FolderStore implements ObjectStore {
       await this.#run(`delete ${key}`, [key], undefined, async () => {
         const path = this.#path(key);
         await rm(path, { force: true });
+        await this.#confirmFolder();
         await this.#removeEmptyFolders(dirname(path));
       });
     }
@@ -138,6 +142,7 @@ export class FolderStore implements ObjectStore {
   async #prepare(): Promise<void> {
     const folder = join(this.#root, UNFINISHED);
     await mkdir(folder, { recursive: true });
+    this.#hasFolder = true;
     for (const name of await readdir(folder)) {
       const path = join(folder, name);
       const { mtimeMs } = await stat(path).catch(() => ({ mtimeMs: Number.POSITIVE_INFINITY }));
@@ -150,10 +155,14 @@ export class FolderStore implements ObjectStore {
       return await open(this.#path(key), 'r');
     } catch (error) {
       if (!isMissing(error)) throw error;
-      // An unmounted disk leaves an empty folder: its objects are not lost.
-      if (this.#prepared !== undefined) await stat(join(this.#root, UNFINISHED));
+      await this.#confirmFolder();
       throw new ObjectStoreError('missing', `There is no ${key} in the folder ${this.#root}.`, { cause: error });
     }
+  }
+
+  /** An unmounted disk leaves an empty folder: its objects are neither lost nor deleted. */
+  async #confirmFolder(): Promise<void> {
+    if (this.#hasFolder) await stat(join(this.#root, UNFINISHED));
   }
 
   #vanished(doing: string, error: unknown): ObjectStoreError {

@@ -19,6 +19,8 @@ describe('an object store in a folder', () => {
     await rm(folder, { recursive: true });
     await rejects(store.get('a/b'), 'unreachable');
     await rejects(store.put('a/b', Buffer.from('lost')), 'unreachable');
+    await rejects(store.list('a/')[Symbol.asyncIterator]().next(), 'unreachable');
+    await rejects(store.remove(['a/b']), 'unreachable');
   });
 
   it('creates no folder for reading, and leaves none that is empty', async () => {
