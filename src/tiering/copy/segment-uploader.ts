@@ -63,6 +63,8 @@ export class SegmentUploader {
   /** The inputs of the last round: without a change, there is nothing to do before `#nextMs`. */
   #seen: readonly unknown[] = [];
   #nextMs: TimestampMs = 0;
+  /** When `#nextMs` was computed. It does not hold if the clock has been set back since. */
+  #plannedMs: TimestampMs = 0;
   #retryMs = 0;
   #failures = 0;
   #lastError: CopyError | undefined;
@@ -91,7 +93,8 @@ export class SegmentUploader {
     const { clock } = this.#services;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#retryMs) return false;
-    if (this.isFailing || clock.wallMs() >= this.#nextMs || this.#isSearchDue) return true;
+    const wallMs = clock.wallMs();
+    if (this.isFailing || wallMs >= this.#nextMs || wallMs < this.#plannedMs || this.#isSearchDue) return true;
     return this.#look().some((fact, at) => fact !== this.#seen[at]);
   }
 
@@ -157,6 +160,7 @@ export class SegmentUploader {
     const closeMs = mayCopy(partition.settings) ? await partition.log.closeDueSegments() : Number.POSITIVE_INFINITY;
     signal.throwIfAborted();
     const nowMs = clock.wallMs();
+    this.#plannedMs = nowMs;
     const idleUntilMs = this.#idleCheck.idleUntil(partition, nowMs);
     if (idleUntilMs !== undefined && !this.#isManifestRefused) {
       this.#nextMs = Math.min(idleUntilMs, closeMs);
@@ -244,6 +248,7 @@ export class SegmentUploader {
   /** Deletes the objects of a partition whose topic no longer uses the store. */
   async #deleteAll(head: RemoteHead | undefined, signal: AbortSignal): Promise<boolean> {
     this.#nextMs = Number.POSITIVE_INFINITY;
+    this.#plannedMs = 0;
     // Discard the state of compacted uploads: it refers to objects that are being deleted.
     this.#compacted = undefined;
     if (head === undefined || head.manifest === '') return false;

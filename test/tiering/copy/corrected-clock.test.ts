@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../log/manual-clock.ts';
+import { DAY_MS, FakePartition, newCopier } from './support.ts';
+
+test('uploads do not wait for a time that was planned while the clock was ahead', async (t) => {
+  const clock = new ManualClock(1_750_000_000_000);
+  const partition = new FakePartition(clock, { remoteCopyIntervalMs: 60_000, retentionMs: -1 });
+  const { run } = newCopier(clock, [partition]);
+  const aheadMs = clock.wallMs() + 30 * DAY_MS;
+  const { mock } = t.mock.method(clock, 'wallMs', () => aheadMs);
+  for (let count = 0; count < 2; count++) {
+    partition.append();
+    await run();
+  }
+  assert.equal(partition.remoteHead?.endOffset, 10);
+  mock.restore();
+  clock.advance(60_000);
+  await run();
+  assert.equal(partition.remoteHead?.endOffset, 20);
+});
