@@ -78,13 +78,15 @@ export class Catalog {
   async run<Result>(read: () => Promise<Result>): Promise<Result> {
     for (;;) {
       const newest = this.#head().manifest;
+      // Another read may change it meanwhile.
+      const first = this.#manifestKey;
       try {
         return await read();
       } catch (error) {
         if (!(error instanceof ObjectStoreError) || error.reason !== 'missing') throw error;
         // Without any, it was the newest manifest that is missing.
-        const used = this.#manifestKey === '' ? newest : this.#manifestKey;
-        const isNewer = (): boolean => this.#head().manifest !== used;
+        const used = [first, this.#manifestKey].map((key) => (key === '' ? newest : key));
+        const isNewer = (): boolean => used.some((key) => key !== this.#head().manifest);
         for (let waitedMs = 0; !isNewer() && waitedMs < NEWER_HEAD_MS; waitedMs += LOOK_MS) await this.#pause();
         if (!isNewer()) throw error;
         this.#manifestKey = '';
