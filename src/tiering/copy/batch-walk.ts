@@ -6,8 +6,7 @@ const { HEADER_BYTES } = batchHeader;
 
 /**
  * Follows the batches of a segment through pieces that end anywhere, and indexes them. Does not compute their
- * checksums, which would double the cost of an upload: the log has verified those that this process did not write
- * itself, and readers of the object verify them again.
+ * checksums: the log has verified them, and readers of the object verify them again.
  */
 export class BatchWalk {
   readonly #index: SegmentIndexBuilder;
