@@ -68,6 +68,15 @@ export function restoreOffsets(runtime: GroupRuntime, { group, offsets }: GroupO
       // An offset for a topic that the restore has replaced is about to be deleted.
       return own === undefined || (own.topicId !== topicId && ![own.topicId, topicId].includes(ZERO_UUID));
     });
+    // Either a client has taken the topic's name, or this node does not know of the deletion yet.
+    const isLive = ({ topic, partition }: CopiedOffset): boolean => {
+      const own = core.offsets.get(group, topic, partition);
+      return own !== undefined && own.topicId === core.env.topics.byName(topic)?.id;
+    };
+    if (missing.some(isLive)) {
+      reply(ErrorCode.UNKNOWN_TOPIC_ID);
+      return;
+    }
     // A later record would replace the offset of an open transaction, and none would be left if that aborts.
     const records = missing
       .filter(({ topic, partition }) => !core.pendingOffsets.has(group, topic, partition))

@@ -189,6 +189,20 @@ describe('TxnOffsetCommit', () => {
 });
 
 describe('A restored offset', () => {
+  it('does not replace the offset in a live topic that has taken the name', async () => {
+    const transactions = await Transactions.start();
+    await transactions.commit();
+    await transactions.end(true);
+    const offsets = [
+      { topic: 't', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, offset: 2, leaderEpoch: -1, metadata: '' },
+    ];
+    assert.equal(
+      await transactions.cluster.groups.restoreOffsets({ group: GROUP, offsets }),
+      ErrorCode.UNKNOWN_TOPIC_ID,
+    );
+    assert.deepEqual(await transactions.fetch(true), { offset: 5, errorCode: 0 });
+  });
+
   for (const commits of [true, false])
     it(`waits for a transaction with an offset of its partition, which ${commits ? 'commits' : 'aborts'}`, async () => {
       const transactions = await Transactions.start();
