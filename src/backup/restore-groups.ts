@@ -1,4 +1,11 @@
-import { commitOffsets, committedOffsets, type KafkaClient, partitionKey } from '../client/index.ts';
+import {
+  commitOffsets,
+  committedOffsets,
+  type KafkaClient,
+  partitionKey,
+  requireStableOffsets,
+  type TopicPartition,
+} from '../client/index.ts';
 import type { GroupNote } from './notes.ts';
 import { confirmTopic } from './restored-topic.ts';
 
@@ -32,7 +39,10 @@ export async function restoreGroups(client: KafkaClient, topics: readonly TopicW
   for (const [group, ofTopics] of Map.groupBy(saved, ({ note }) => note.group)) {
     const result = { group, partitions: 0, kept: 0, setBack: 0, error: null as string | null };
     try {
-      const own = new Map((await committedOffsets(client, group)).map((each) => [partitionKey(each), each.committed]));
+      const places = ofTopics.flatMap(({ topic, note }) =>
+        note.offsets.map(({ partition }) => ({ topic: topic.name, partition })),
+      );
+      const own = await ownOffsets(client, group, places);
       for (const { topic, note } of ofTopics) {
         const rows = note.offsets.flatMap(({ partition, committed, metadata = '' }) => {
           const { endOffset, wasEmpty } = topic.partitions[partition] ?? {};
@@ -58,4 +68,23 @@ export async function restoreGroups(client: KafkaClient, topics: readonly TopicW
     groups.push(result);
   }
   return groups;
+}
+
+/** The group's offsets by `partitionKey`, once no open transaction has its first one in any of `places`. */
+function ownOffsets(
+  client: KafkaClient,
+  group: string,
+  places: readonly TopicPartition[],
+): Promise<Map<string, number>> {
+  const read = async (): Promise<Map<string, number>> =>
+    new Map((await committedOffsets(client, group)).map((each) => [partitionKey(each), each.committed]));
+  return client.retry(async () => {
+    const before = await read();
+    await requireStableOffsets(
+      client,
+      group,
+      places.filter((each) => !before.has(partitionKey(each))),
+    );
+    return read();
+  });
 }

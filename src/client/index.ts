@@ -81,6 +81,7 @@ export {
   committedOffsets,
   groupState,
   partitionNames,
+  requireStableOffsets,
 } from './groups/group-state.ts';
 export { type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
 export { isRedriveProgress, resumeOffset } from './groups/redrive-progress.ts';

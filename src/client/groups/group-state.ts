@@ -88,6 +88,29 @@ export function committedOffsets(client: KafkaClient, group: string): Promise<Co
   });
 }
 
+/**
+ * Rejects with UNSTABLE_OFFSET_COMMIT while an open transaction has an offset of the group in one of the partitions. A
+ * request for all offsets leaves out a partition whose first offset is in such a transaction.
+ */
+export async function requireStableOffsets(
+  client: KafkaClient,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+): Promise<void> {
+  if (partitions.length === 0) return;
+  const topics = [...groupByTopic(partitions)].map(([name, partitionIndexes]) => ({ name, partitionIndexes }));
+  const answer = await (await client.coordinator(groupId)).ask(
+    offsetFetchApi,
+    { groupId, topics, requireStable: true },
+    7,
+  );
+  if (answer.errorCode !== NONE) throw new KafkaError(answer.errorCode);
+  for (const { name, partitions: results } of answer.topics) {
+    const open = results.find(({ errorCode }) => errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT);
+    if (open !== undefined) throw new KafkaError(open.errorCode, undefined, `${name}-${open.partitionIndex}`);
+  }
+}
+
 export function byTopicAndPartition(a: TopicPartition, b: TopicPartition): number {
   return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
 }

@@ -7,8 +7,10 @@ import {
   LATEST,
   offsetsAt,
   partitionKey,
+  requireStableOffsets,
   shareGroupState,
   shareProgress,
+  type TopicPartition,
 } from '../../client/index.ts';
 import { offsetFetchApi } from '../../protocol/generated/offset-fetch.ts';
 import { ErrorCode } from '../../protocol/index.ts';
@@ -74,7 +76,7 @@ export async function offsetsOf(
     return exists ? shareStarts(client, group) : [];
   }
   return client.retry(async () => {
-    if (finalTopics !== undefined) await requireStable(client, group, finalTopics);
+    if (finalTopics !== undefined) await requireStableOffsets(client, group, await partitionsOf(client, finalTopics));
     const request = { groupId: group, topics: null, requireStable: finalTopics !== undefined };
     const { errorCode, topics } = await (await client.coordinator(group)).ask(
       offsetFetchApi,
@@ -91,21 +93,15 @@ export async function offsetsOf(
   }, RETRY_MS);
 }
 
-/** A request for all offsets leaves out a partition whose first offset is in an open transaction. */
-async function requireStable(client: KafkaClient, groupId: string, names: readonly string[]): Promise<void> {
-  if (names.length === 0) return;
-  const topics = (await client.metadata(names)).topics.flatMap(({ name, partitions }) =>
-    name === null || partitions.length === 0
-      ? []
-      : [{ name, partitionIndexes: partitions.map((each) => each.partitionIndex) }],
-  );
-  const request = { groupId, topics, requireStable: true };
-  const answer = await (await client.coordinator(groupId)).ask(offsetFetchApi, request, OFFSET_FETCH_VERSION);
-  if (answer.errorCode !== ErrorCode.NONE) throw new KafkaError(answer.errorCode);
-  for (const { name, partitions } of answer.topics) {
-    const open = partitions.find(({ errorCode }) => errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT);
-    if (open !== undefined) throw new KafkaError(open.errorCode, undefined, `${name}-${open.partitionIndex}`);
-  }
+/** The partitions of those topics that exist, and that the client may see. */
+async function partitionsOf(client: KafkaClient, names: readonly string[]): Promise<TopicPartition[]> {
+  if (names.length === 0) return [];
+  return (await client.metadata(names)).topics.flatMap(({ name, errorCode, partitions }) => {
+    if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+      return [];
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode, undefined, name ?? '');
+    return partitions.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex }));
+  });
 }
 
 /**

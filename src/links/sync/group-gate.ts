@@ -226,11 +226,8 @@ export class GroupGate {
       waiting.hadMembers = true;
       return 'it still has members at the source';
     }
-    const committed = await offsetsOf(
-      sides.source,
-      join,
-      this.#topicsOf(join).map(({ name }) => name),
-    );
+    const read = [...this.#topicsOf(join).map(({ name }) => name), ...(join.topics?.filter(sides.awaited()) ?? [])];
+    const committed = await offsetsOf(sides.source, join, read);
     if (!join.isShare) await dropStaleOffsets(sides, join.group, committed);
     const reason = await this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting);
     // With all offsets here, no client repeats a read that was held.

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { committedOffset, TransactionalClient } from '../support/transactional-client.ts';
+import { done, run, startCluster } from './lab.ts';
+
+test('a restore fails, and creates no topic, if a value of --config is invalid', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 1');
+    await done(cluster, 'produce orders', 'a\n');
+    await done(cluster, `backup orders --to ${folder}`);
+    const { code, stdout, stderr } = await run(
+      cluster,
+      `restore orders --from ${folder} --as copy --config retention.ms=1y`,
+    );
+    assert.notEqual(code, 0);
+    assert.match(stdout + stderr, /copy is not restored, because --config is refused: .*retention\.ms/);
+    assert.equal(cluster.servers[0]!.partitions.get('copy', 0), undefined);
+  }));
+
+test('a restore waits for a transaction that has the first offset of a group, and keeps that offset', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 1');
+    await done(cluster, 'produce orders', 'a\nb\n');
+    await done(cluster, 'group reset-offsets g --topic orders --to-earliest');
+    await done(cluster, `backup orders --to ${folder} --groups g`);
+    await done(cluster, 'group delete g');
+    const port = Number(cluster.bootstrapServers.split(':')[1]);
+    const producer = await TransactionalClient.start(port, 'p', 2);
+    t.after(() => producer.close());
+    await eventually(async () => (await producer.commitOffset('g', 'orders', 2)) === 0, 'the offset');
+    const restored = done(cluster, `restore orders --from ${folder}`);
+    await Promise.race([restored, sleep(1_000)]);
+    assert.equal(await producer.end(true), 0);
+    await restored;
+    assert.equal(await committedOffset(port, 'g', 'orders'), 2);
+  }));
