@@ -175,8 +175,8 @@ export async function writeOffsets<Change extends OffsetChange>(
 ): Promise<Written<Change>> {
   if (changes.length === 0) return { hasMembers: false, offsets: [] };
   if (name.isShare) return writeShareStarts(sides, name, changes);
-  const linked = changes.map(({ topic, topicId, partition, offset, metadata = '', goesBack, isShort }) => {
-    return { topic, topicId, partition, offset, metadata, goesBack, isShort };
+  const linked = changes.map(({ topic, topicId, partition, offset, committed, metadata = '', goesBack, isShort }) => {
+    return { topic, topicId, partition, offset, metadata, goesBack, isShort, isAdjusted: offset !== committed };
   });
   const result = await sides.here.retry(async () => {
     const answer = await sides.commit(name.group, { offsets: linked });

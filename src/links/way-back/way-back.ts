@@ -165,7 +165,8 @@ async function stableOffsets(
   name: SelectedGroup,
   deadlineMs: number,
 ): Promise<readonly CommittedOffset[]> {
-  const finalTopics = name.isActive === true ? undefined : options.topics.map((topic) => topic.name);
+  const promoted = options.topics.filter(({ endOffsets }) => endOffsets !== undefined);
+  const finalTopics = name.isActive === true ? undefined : promoted.map((topic) => topic.name);
   for (;;) {
     try {
       return await offsetsOf(options.clients.copy, name, finalTopics);
@@ -254,11 +255,11 @@ async function returnGroup(
 ): Promise<ReturnedOffset[]> {
   const { source } = clients;
   const { group, isShare } = name;
-  const read = async (): Promise<ReadonlyMap<string, number>> =>
-    new Map((await offsetsOf(source, name)).map((each) => [partitionKey(each), each.committed]));
-  let before: ReadonlyMap<string, number> = new Map();
+  const read = async (): Promise<ReadonlyMap<string, CommittedOffset>> =>
+    new Map((await offsetsOf(source, name)).map((each) => [partitionKey(each), each]));
+  let before: ReadonlyMap<string, CommittedOffset> = new Map();
   const rowOf = ({ topic, partition, committed: here }: CommittedOffset) => {
-    const known = before.get(partitionKey({ topic, partition })) ?? null;
+    const known = before.get(partitionKey({ topic, partition }))?.committed ?? null;
     return { group, topic, partition, here, before: known, after: known };
   };
   try {
@@ -266,11 +267,12 @@ async function returnGroup(
     const targets = name.offsets.map((each) => {
       const { task, matching } = returned.get(partitionKey(each)) ?? {};
       const same = matching?.offsetAtSource(each.committed) ?? each.committed;
-      const known = before.get(partitionKey(each));
+      const { committed: known, metadata: knownMetadata } = before.get(partitionKey(each)) ?? {};
       const after = Math.min(same, matching?.otherFrom(known ?? 0) ?? same);
       // Keep the metadata only for an unchanged offset, since it describes the position in this cluster.
       const metadata = after === each.committed && !namesChangedRecord(each, task) ? (each.metadata ?? '') : '';
-      return { ...each, after, metadata, isHeldBack: after < same, advances: after > (known ?? -1) };
+      const advances = after > (known ?? -1) || (after === known && metadata !== '' && metadata !== knownMetadata);
+      return { ...each, after, metadata, isHeldBack: after < same, advances };
     });
     const advancing = targets.filter(({ advances }) => advances);
     if (advancing.length > 0 && diverged.has(group))
@@ -282,7 +284,7 @@ async function returnGroup(
     }
     const stored = advancing.length === 0 ? before : await read();
     return targets.map((each) => {
-      const row = { ...rowOf(each), after: stored.get(partitionKey(each)) ?? null };
+      const row = { ...rowOf(each), after: stored.get(partitionKey(each))?.committed ?? null };
       if ((row.after ?? -1) < each.after) return { ...row, result: 'failed', message: 'the source has not stored it' };
       const message = each.isHeldBack ? 'it repeats records, to read those that only the source has' : null;
       return { ...row, result: each.advances ? 'set' : 'unchanged', message };

@@ -23,6 +23,8 @@ export interface LinkedOffset {
   readonly goesBack: boolean;
   /** The copy has not reached the offset of the source yet, so a member must not begin here. */
   readonly isShort?: boolean;
+  /** The source has another offset, so it has no metadata for this one. */
+  readonly isAdjusted?: boolean;
 }
 
 /** A copied offset of a group that has no members, and has committed nothing here in that topic. */
@@ -61,7 +63,8 @@ export function commitLinkedOffsets(
   const records: GroupRecord[] = [];
   const kept: number[] = [];
   const own: number[] = [];
-  for (const [index, { topic, topicId, partition, offset, metadata, goesBack, isShort }] of offsets.entries()) {
+  for (const [index, linked] of offsets.entries()) {
+    const { topic, topicId, partition, offset, goesBack, isShort, isAdjusted } = linked;
     const stored = core.offsets.get(groupId, topic, partition);
     const present = stored?.topicId === topicId || stored?.topicId === ZERO_UUID ? stored : undefined;
     // The call is for a deleted topic of this name, or this node does not know the new one yet.
@@ -74,6 +77,7 @@ export function commitLinkedOffsets(
     if (isOwn && present.offset < offset) kept.push(index);
     // An offset in an open transaction may become the group's own, and a later record would replace it.
     if (isOwn || core.pendingOffsets.has(groupId, topic, partition) || (hasMembers && isShort === true)) continue;
+    const { metadata } = isAdjusted === true && offset === present?.offset ? present : linked;
     if (present !== undefined) {
       const isSame = offset === present.offset && metadata === present.metadata;
       if (isSame && commitTimestampMs - present.commitTimestampMs < refreshMs) continue;
