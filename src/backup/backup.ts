@@ -104,9 +104,9 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const leaveOut: LeaveOut = ({ topic, topicId }, error) => {
       if (!isDamage(error)) throw error;
       leftOut.add(topicId);
-      failed.push({ topic, error: `${error.message.replace(/\.$/, '')}. ${REPAIR}` });
+      failed.push({ topic, error: withRepair(error.message) });
     };
-    const { saved, losses } = await continuedCopies(clients, store, found, options, leaveOut);
+    const { saved, losses, damage } = await continuedCopies(clients, store, found, options, leaveOut);
     const [notes, sources] = [found.notes.filter(isKept), found.sources.filter(isKept)];
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     const groupWrites = [];
@@ -126,7 +126,8 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
         leaveOut(source, error);
       }
     });
-    failed.push(...losses);
+    // The copy of a partition reports missing segments too.
+    failed.push(...damage.filter(({ topic }) => !failed.some((each) => each.topic === topic)), ...losses);
     for (const { write } of groupWrites.filter(isKept)) await write();
     const groups = committed.map((ofTopics) => ofTopics.filter(isKept)).filter(({ length }) => length > 0);
     await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
@@ -151,7 +152,8 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
 
 /**
  * Reads the existing manifests of the partitions. Checks them before any write, so that a refusal changes nothing.
- * `losses`: offsets that the last run has found, and that neither a manifest nor the topic has now.
+ * `losses`: offsets that the last run has found, and that neither a manifest nor the topic has now. `damage`: in
+ * segments that were to be compared with the topic.
  */
 async function continuedCopies(
   clients: readonly KafkaClient[],
@@ -159,7 +161,11 @@ async function continuedCopies(
   { notes, sources }: { readonly notes: readonly TopicNote[]; readonly sources: readonly PartitionSource[] },
   options: BackupOptions,
   leaveOut: LeaveOut,
-): Promise<{ readonly saved: ReadonlyMap<PartitionSource, StoredManifest>; readonly losses: Backup['failed'] }> {
+): Promise<{
+  readonly saved: ReadonlyMap<PartitionSource, StoredManifest>;
+  readonly losses: Backup['failed'];
+  readonly damage: Backup['failed'];
+}> {
   const { parallel, signal } = options;
   await refuseClusterStore(store);
   const fromOtherCluster = new Set<string>();
@@ -181,6 +187,7 @@ async function continuedCopies(
   });
   const saved = new Map<PartitionSource, StoredManifest>();
   const losses: Backup['failed'][number][] = [];
+  const damage: Backup['failed'][number][] = [];
   const check = async (source: PartitionSource, worker: number): Promise<void> => {
     const found = await newestManifest(store, source, signal);
     if (found === undefined) {
@@ -195,13 +202,18 @@ async function continuedCopies(
     if (uploaded !== undefined) throw storeOfCluster(store, uploaded);
     const reader = new SourceReader(new RawPartition(clients[worker]!, source, source.topicId), source, options);
     const isOtherCluster = fromOtherCluster.has(source.topicId);
-    await checkSameLog(found.manifest, source, reader, { store, signal, isOtherCluster });
+    const onDamage = (text: string) => damage.push({ topic: source.topic, error: withRepair(text) });
+    await checkSameLog(found.manifest, source, reader, { store, signal, isOtherCluster, onDamage });
     saved.set(source, found);
   };
   await inParallel(parallel, sources, (source, worker) =>
     check(source, worker).catch((error: unknown) => leaveOut(source, error)),
   );
-  return { saved, losses };
+  return { saved, losses, damage };
+}
+
+function withRepair(damage: string): string {
+  return `${damage.replace(/\.$/, '')}. ${REPAIR}`;
 }
 
 async function chosenTopics(

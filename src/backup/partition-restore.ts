@@ -5,14 +5,11 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, DamageError } from './errors.ts';
-import { batchesFrom, isSameBatch } from './same-records.ts';
+import { batchesFrom, isSameBatch, OFFSETS_COMPARED } from './same-records.ts';
 import { isCompacted } from './saved-settings.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
-
-/** Offsets before a target's last one that are compared too, since the markers of any two topics look alike. */
-const OFFSETS_COMPARED = 100;
 
 /** A partition of the cluster into which a backup is restored. */
 export interface RestoreTarget {

@@ -3,8 +3,11 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
 import type { RemoteSegment } from '../tiering/index.ts';
 import { readSegment } from './segment-reader.ts';
+import type { SourceReader } from './source-reader.ts';
 
 const DECOMPRESSION = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX };
+/** Offsets before a log's last one that are compared too, since the markers of any two topics look alike. */
+export const OFFSETS_COMPARED = 100;
 
 /** The first batch of a segment that ends at or after `offset`, and what follows it in the same read. */
 export async function batchAt(
@@ -18,6 +21,44 @@ export async function batchAt(
     if (rest.length > 0) return rest;
   }
   return Buffer.alloc(0);
+}
+
+/**
+ * Compares the last records of a segment with those of a log that begins at `startOffset`. Returns the first offset at
+ * which they differ. Either may lack records of the other, since each replica compacts on its own.
+ */
+export async function compareEnd(
+  store: ObjectStore,
+  segment: RemoteSegment,
+  startOffset: number,
+  reader: SourceReader,
+  signal: AbortSignal,
+): Promise<number | 'same' | 'unproven'> {
+  const from = Math.max(startOffset, segment.nextOffset - OFFSETS_COMPARED);
+  const [saved, present] = [new Map<number, unknown>(), new Map<number, unknown>()];
+  const collect = (bytes: Buffer, at: number, into: typeof saved): void => {
+    for (const { offset, timestamp, key, value } of readRecords(bytes, at, DECOMPRESSION))
+      if (offset >= from) into.set(offset, [timestamp, key, value]);
+  };
+  let savedBytes = 0;
+  for await (const whole of readSegment(store, segment, signal)) {
+    const bytes = batchesFrom(whole, from);
+    savedBytes += bytes.length;
+    for (const at of iterateBatches(bytes)) collect(bytes, at, saved);
+  }
+  for (let offset = from; offset < segment.nextOffset; ) {
+    const bytes = await reader.pending(offset, Math.max(1, savedBytes));
+    if (bytes.length === 0) break;
+    for (const at of iterateBatches(bytes)) {
+      offset = batchHeader.lastOffset(bytes, at) + 1;
+      if (batchHeader.baseOffset(bytes, at) >= segment.nextOffset) break;
+      // A restore puts markers in place of lost records.
+      if (!batchHeader.isControl(bytes, at)) collect(bytes, at, present);
+    }
+  }
+  const shared = [...present.keys()].filter((offset) => saved.has(offset));
+  if (shared.length === 0) return 'unproven';
+  return shared.find((offset) => !isDeepStrictEqual(saved.get(offset), present.get(offset))) ?? 'same';
 }
 
 /** Drops the batches that end before `offset`. */

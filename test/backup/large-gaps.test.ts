@@ -21,7 +21,8 @@ async function checkAfterGap(savedEpoch: number, presentEpoch: number): Promise<
   await writer.add(batch(0, savedEpoch), [0], []);
   await writer.finish(async () => Buffer.alloc(0));
   const { manifest } = (await newestManifest(store, id))!;
-  const reader = { batchAt: async () => batch(UNKNOWN_OFFSETS, presentEpoch) } as unknown as SourceReader;
+  const read = async () => batch(UNKNOWN_OFFSETS, presentEpoch);
+  const reader = { batchAt: read, pending: read } as unknown as SourceReader;
   await checkSameLog(manifest, source, reader, { store, signal: new AbortController().signal, isOtherCluster: false });
 }
 

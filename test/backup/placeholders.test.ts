@@ -66,7 +66,7 @@ test('the backup of a compacted topic is not continued after a recovery has lost
   await writer.finish(async () => Buffer.alloc(0));
   const { manifest } = (await newestManifest(store, id))!;
   const present = buildEmptyBatch(0, source.endOffset);
-  const reader = { batchAt: async () => present } as unknown as SourceReader;
+  const reader = { batchAt: async () => present, pending: async () => present } as unknown as SourceReader;
   const context = { store, signal: new AbortController().signal, isOtherCluster: false };
   // A gap that compaction has left.
   await checkSameLog(manifest, source, reader, context);
