@@ -44,6 +44,8 @@ export interface PartitionResult {
   readonly added: Pick<RestoredPartition, 'addedRecords' | 'addedBytes'>;
   /** See RestoredLog. */
   readonly unverified: readonly Transaction[];
+  /** Set if the log still begins before this offset, at which the restored records begin. */
+  readonly deletedTo?: number | undefined;
 }
 
 /** A partition's result before any record is restored. `deletedTo`: its log start offset at the last backup. */
@@ -144,10 +146,11 @@ export async function restorePartition(
       if (!batchHeader.isControl(missing, at)) addedRecords += batchHeader.recordsCount(missing, at);
   }
   check.confirm();
-  // An earlier restore may have written the deleted records.
-  if (context.withoutDeleted === true && addedBytes === 0 && target.startOffset < Math.min(startOffset, end))
-    await log.restore(Buffer.alloc(0), startOffset, end);
-  return { added: { addedRecords, addedBytes }, unverified: copy.unverified };
+  // An earlier restore may have written the deleted records, and on purpose. So they go only on request.
+  const hasDeleted = addedBytes === 0 && target.startOffset < Math.min(startOffset, end);
+  if (hasDeleted && context.withoutDeleted === true) await log.restore(Buffer.alloc(0), startOffset, end);
+  const deletedTo = hasDeleted && context.withoutDeleted === undefined ? startOffset : undefined;
+  return { added: { addedRecords, addedBytes }, unverified: copy.unverified, deletedTo };
 }
 
 /** The batches that a restored partition has: those of the backup, and the markers that it lacks. */

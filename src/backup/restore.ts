@@ -93,6 +93,8 @@ interface TopicResult {
   readonly incompletePartitions: number;
   /** Why some partitions are not restored to their end, by partition. */
   readonly damage: ReadonlyMap<number, string>;
+  /** See PartitionResult; by partition. */
+  readonly deletedTo: readonly (number | undefined)[];
   readonly groups: TopicWithGroups;
   readonly transactions: readonly RestoredTransactions[];
 }
@@ -139,6 +141,12 @@ export async function restore(
         for (const [partition, text] of [...result.damage].sort(([a], [b]) => a - b)) {
           const error = `partition ${partition} is not restored to its end, and gets no offsets of groups: ${text.replace(/\.$/, '')}. Repeat the command when the backup is repaired`;
           failed.push({ topic: result.restored.topic, error });
+        }
+        for (const [partition, offset] of result.deletedTo.entries()) {
+          if (offset === undefined) continue;
+          const { topic } = result.restored;
+          const error = `partition ${partition} still has the offsets before ${offset}, which the saved topic had deleted. Delete them with "chronik topic delete-records ${topic} --partitions ${partition} --before-offset ${offset}", or repeat the restore with --with-deleted to keep them`;
+          failed.push({ topic, error });
         }
         for (const damage of new Set(saved.groupDamage)) {
           const error = `${damage}, so the offsets of a group may be missing: set them before its consumers start. --no-groups restores the topics without offsets`;
@@ -256,6 +264,7 @@ async function restoreTopic(
     restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: restored },
     incompletePartitions: isUnharmed ? 0 : intact.filter((each) => uncopiedOffsets(note, each) > 0).length,
     damage,
+    deletedTo: results.map(({ deletedTo }) => deletedTo),
     groups: { name, topicId, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
   };
