@@ -22,6 +22,7 @@ import {
   removeReplacedStart,
   type StoredManifest,
 } from './manifests.ts';
+import { standsForLost } from './same-log.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 
@@ -122,14 +123,20 @@ export class PartitionWriter {
 
   /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
   async add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): Promise<void> {
+    const to = batchHeader.lastOffset(bytes, 0) + 1;
+    const isGap = positions.length === 1 && standsForLost(bytes, 0) && batchHeader.partitionLeaderEpoch(bytes, 0) < 0;
+    // A broker's empty batch for a gap would take the offsets that a restore needs for markers.
+    if (isGap && this.#tracker.skipCompacted(this.#nextOffset, to)) return this.skipCompacted(to);
     this.#collector.add(bytes, positions, aborted);
     this.#tracker.expect(aborted);
     for (const at of positions) {
+      const baseOffset = batchHeader.baseOffset(bytes, at);
+      if (baseOffset > this.#nextOffset) this.skipCompacted(baseOffset);
       this.#tracker.add(bytes, at);
+      this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
       const epoch = batchHeader.partitionLeaderEpoch(bytes, at);
-      if (epoch > (this.#epochs.at(-1)?.[0] ?? -1)) this.#epochs.push([epoch, batchHeader.baseOffset(bytes, at)]);
+      if (epoch > (this.#epochs.at(-1)?.[0] ?? -1)) this.#epochs.push([epoch, baseOffset]);
     }
-    this.#nextOffset = batchHeader.lastOffset(bytes, positions.at(-1)!) + 1;
     if (this.#collector.recordsBytes >= SEGMENT_BYTES) await this.#store();
   }
 
@@ -141,6 +148,7 @@ export class PartitionWriter {
 
   /** Compaction has removed everything from here to `offset`. */
   skipCompacted(offset: number): void {
+    this.#tracker.skipCompacted(this.#nextOffset, offset);
     this.#nextOffset = Math.max(this.#nextOffset, offset);
   }
 

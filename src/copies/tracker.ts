@@ -71,11 +71,24 @@ export class TransactionTracker {
 
   /** The source has deleted the offsets in [from, to), and the stored log continues after them. */
   skip(from: number, to: number): void {
-    for (const { nextOffset, wholeOffset: _, ...transaction } of this.#open.values()) {
-      if (nextOffset >= to) continue;
-      this.#open.delete(transaction.producerId);
-      this.#broken.push({ ...transaction, gapOffset: from });
-    }
+    for (const open of this.#open.values()) if (open.nextOffset < to) this.#break(open, from);
+  }
+
+  /**
+   * Compaction has removed the offsets in [from, to). Returns whether a transaction ends there: without its marker, it
+   * would share the outcome of its producer's next one. A partial one goes on, since an abort would hide its records.
+   */
+  skipCompacted(from: number, to: number): boolean {
+    const ended = [...this.#open.values()].filter(
+      ({ outcome, nextOffset }) => outcome !== 'partial' && nextOffset >= from && nextOffset < to,
+    );
+    for (const open of ended) this.#break(open, from);
+    return ended.length > 0;
+  }
+
+  #break({ producerId, producerEpoch, firstOffset, outcome }: Tracked, gapOffset: number): void {
+    this.#open.delete(producerId);
+    this.#broken.push({ producerId, producerEpoch, firstOffset, outcome, gapOffset });
   }
 
   /** Finds the next batch of each open transaction in the source: a marker means that all its records are stored. */
