@@ -158,7 +158,7 @@ export class PartitionWriter {
    */
   async finish(read: (offset: number) => Promise<Buffer>): Promise<string[]> {
     try {
-      await this.#tracker.lookAhead(this.#nextOffset, read);
+      await this.#tracker.lookAhead(this.#nextOffset, read, { doubtsGaps: true });
     } catch (error) {
       await this.keep().catch(() => {});
       throw error;

@@ -91,13 +91,18 @@ export class TransactionTracker {
     this.#broken.push({ producerId, producerEpoch, firstOffset, outcome, gapOffset });
   }
 
-  /** Finds the next batch of each open transaction in the source: a marker means that all its records are stored. */
-  async lookAhead(endOffset: number, read: ReadSource): Promise<void> {
+  /**
+   * Finds the next batch of each open transaction in the source: a marker means that all its records are stored.
+   * `doubtsGaps`: a commit behind a gap stays unverified, since compaction may have removed further records of it.
+   */
+  async lookAhead(endOffset: number, read: ReadSource, { doubtsGaps = false } = {}): Promise<void> {
+    let isInDoubt = false;
     const wanted = new Map([...this.#open].filter(([, { nextOffset }]) => nextOffset < endOffset));
     for (let offset = endOffset; wanted.size > 0; ) {
       const bytes = await read(offset);
       if (bytes.length === 0) break;
       for (const at of iterateBatches(bytes)) {
+        isInDoubt ||= doubtsGaps && batchHeader.baseOffset(bytes, at) > offset;
         offset = batchHeader.lastOffset(bytes, at) + 1;
         const open = batchHeader.isTransactional(bytes, at) && wanted.get(batchHeader.producerId(bytes, at));
         if (!open) continue;
@@ -105,6 +110,7 @@ export class TransactionTracker {
         open.nextOffset = batchHeader.baseOffset(bytes, at);
         if (batchHeader.isControl(bytes, at)) open.outcome = isAbort(bytes, at) ? 'aborted' : 'whole';
         else if (open.outcome === 'whole') open.outcome = 'partial';
+        if (isInDoubt && open.outcome === 'whole') open.nextOffset = -1;
       }
     }
     // An attached topic can end before the marker, and compaction removes markers. The source shows these transactions

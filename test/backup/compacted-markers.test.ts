@@ -49,3 +49,14 @@ test('a committed transaction is not hidden because its next records were compac
   await save(['2:7 commit'], { startOffset: 1 });
   assert.deepEqual((await restored()).words, ['0:7', '2:7 commit']);
 });
+
+test('a transaction is reported if compaction may have removed records of it behind the end of the backup', async (t) => {
+  const { save, restored } = backup(t.signal);
+  await save(['0:7', '1:8', '2:8 commit', '4:7 commit'], { endOffset: 2 });
+  const { words, unverified } = await restored();
+  assert.deepEqual(words, ['0:7', '1:8', '2:7 commit', '3:8 commit']);
+  assert.deepEqual(
+    unverified.map(({ producerId }) => producerId),
+    [7],
+  );
+});
