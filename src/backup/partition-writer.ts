@@ -62,7 +62,7 @@ export class PartitionWriter {
   readonly #source: Written;
   readonly #context: WriterContext;
   readonly #names: Generator<ObjectWriter>;
-  readonly #collector = new SegmentCollector();
+  #collector = new SegmentCollector();
   readonly #tracker: TransactionTracker;
   readonly #epochs: (readonly [number, number])[];
   readonly #segments: RemoteSegment[];
@@ -119,6 +119,8 @@ export class PartitionWriter {
       if (deleted.length > 0) this.#collector.add(bytes.subarray(0, all[deleted.length]), deleted, aborted);
     }
     if (this.#collector.recordsBytes > 0) await this.#store();
+    // The markers of these transactions may be compacted by now. The broker lists the others again.
+    this.#collector = new SegmentCollector();
   }
 
   /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
