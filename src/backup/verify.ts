@@ -1,6 +1,6 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
-import { epochAt, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
+import { missedEpoch, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { isAttached, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError, isUnreadable, withoutManifest, withoutNote } from './errors.ts';
@@ -163,8 +163,8 @@ async function verifyPartition(
         for (const at of iterateBatches(bytes)) {
           const baseOffset = batchHeader.baseOffset(bytes, at);
           // A cluster that reads its store refuses such a batch. The CRC does not cover the epoch.
-          const epoch = isTiered ? epochAt(manifest.epochs, baseOffset) : undefined;
-          if (epoch !== undefined && batchHeader.partitionLeaderEpoch(bytes, at) !== epoch) {
+          const epoch = isTiered ? missedEpoch(manifest.epochs, bytes, at) : undefined;
+          if (epoch !== undefined) {
             throw new BackupError(
               `${store.description}/${segment.key}, byte ${position + at}: the leader epoch is not ${epoch}`,
             );

@@ -1,4 +1,4 @@
 export * from './copy/index.ts';
 export * from './format/index.ts';
-export { epochAt } from './read/chunk-check.ts';
+export { missedEpoch } from './read/chunk-check.ts';
 export * from './read/index.ts';

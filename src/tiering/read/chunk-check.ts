@@ -24,17 +24,24 @@ export function checkChunk(bytes: Buffer, chunk: Chunk): void {
     if (!follows || lastOffset < baseOffset || lastOffset >= chunk.nextOffset) {
       throw damaged(chunk, at, `the batch has offsets ${baseOffset} to ${lastOffset}, and ${expected} is the next one`);
     }
-    const epoch = epochAt(chunk.epochs, baseOffset);
-    if (epoch !== undefined && batchHeader.partitionLeaderEpoch(bytes, at) !== epoch) {
-      throw damaged(chunk, at, `the leader epoch of the batch is not ${epoch}`);
-    }
+    const epoch = missedEpoch(chunk.epochs, bytes, at);
+    if (epoch !== undefined) throw damaged(chunk, at, `the leader epoch of the batch is not ${epoch}`);
     expected = lastOffset + 1;
   }
   if (chunk.loadTo > chunk.to) decodeSegmentIndex(bytes, chunk.objectKey);
 }
 
+/** The leader epoch that a batch should have, if it has another one. */
+export function missedEpoch(epochs: Epochs, bytes: Buffer, at: number): LeaderEpoch | undefined {
+  const own = batchHeader.partitionLeaderEpoch(bytes, at);
+  // A backup may have the empty batch that a broker returns for a gap, which has no epoch.
+  if (own === -1 && batchHeader.recordsCount(bytes, at) === 0) return undefined;
+  const epoch = epochAt(epochs, batchHeader.baseOffset(bytes, at));
+  return epoch === own ? undefined : epoch;
+}
+
 /** The epoch of the record at `offset`; undefined if it is older than all known ones. */
-export function epochAt(epochs: Epochs, offset: Offset): LeaderEpoch | undefined {
+function epochAt(epochs: Epochs, offset: Offset): LeaderEpoch | undefined {
   return epochs.findLast(([, start]) => start <= offset)?.[0];
 }
 
