@@ -92,9 +92,10 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const described = await topicNotes(client, topics, savedMs);
     // The settings are read before the offsets, so a restore that has ended by now is within the ranges.
     const unfinished = described.filter(({ configs }) => isBeingRestored(configs));
+    const groupsOf = Map.groupBy(committed.flat(), ({ topicId }) => topicId);
     const wanted = described
       .filter((note) => !unfinished.includes(note))
-      .map((note) => withSavedSettings(note, options));
+      .map((note) => withGroups(withSavedSettings(note, options), groupsOf.get(note.topicId)));
     const found = await findSources(client, await asNewest(store, wanted, options));
     await checkIds(client, found.notes);
     const failed = unfinished.map(({ topic }) => ({ topic, error: UNFINISHED }));
@@ -299,6 +300,10 @@ function withSavedSettings(note: TopicNote, { onNote }: BackupOptions): TopicNot
   const kept = Object.entries(KEEPS_EVERYTHING).map((setting) => setting.join('='));
   onNote?.(`${note.topic} is attached, so it is saved with settings that keep all records: ${kept.join(', ')}`);
   return { ...note, configs: { ...configs, ...KEEPS_EVERYTHING } };
+}
+
+function withGroups(note: TopicNote, groups: readonly GroupNote[] | undefined): TopicNote {
+  return groups === undefined ? note : { ...note, groups: groups.map(({ group }) => group) };
 }
 
 /** Adds the ranges to the notes. `pending`: by topic, see BackedUpTopic. */

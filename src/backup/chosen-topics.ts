@@ -11,7 +11,7 @@ import {
 } from './catalog.ts';
 import { BackupError, withoutManifest, withoutNote } from './errors.ts';
 import { unnamedSegments } from './manifests.ts';
-import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote } from './notes.ts';
+import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote, unsavedGroups } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 
 const NAMED_MAX = 20;
@@ -82,6 +82,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
       const groupDamage = damaged
         .filter(({ topicId }) => topicId === undefined || topicId === generation.topicId)
         .map(({ damage }) => damage);
+      if (choice.groups) groupDamage.push(...(await unsavedGroups(store, saved.note)));
       chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], groupDamage, notes });
     } catch (error) {
       choice.onFailure(name, error);

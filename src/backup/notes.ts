@@ -27,6 +27,8 @@ export interface TopicNote {
   readonly orderMs?: number | undefined;
   /** Offset ranges by partition at `savedMs`. Absent in notes of release 0.2. */
   readonly ranges?: readonly SavedRange[];
+  /** The groups whose notes the run writes at its end. Absent if there are none, and in notes of releases up to 0.4.0. */
+  readonly groups?: readonly string[];
 }
 
 export interface SavedRange {
@@ -94,12 +96,34 @@ export async function groupNoteWriter(
   note: Required<GroupNote>,
   clock: Clock,
 ): Promise<() => Promise<void>> {
-  const key = `${groupPrefix(note.group)}${note.topicId}.json`;
+  const key = groupNoteKey(note.group, note.topicId);
   const earlierMs = await storedMs(store, key);
   return async () => {
     const presentMs = await storedMs(store, key);
     if (presentMs === earlierMs || !isLater(presentMs, note.savedMs, clock)) await write(store, key, note);
   };
+}
+
+/** Names each group that the last run of a topic has not saved, or whose note is lost. Leaves out damaged notes. */
+export async function unsavedGroups(store: ObjectStore, note: TopicNote): Promise<string[]> {
+  const problems: string[] = [];
+  for (const group of note.groups ?? []) {
+    const key = groupNoteKey(group, note.topicId);
+    const saved = await read<GroupNote>(store, key).catch((error: unknown) => {
+      if (!(error instanceof BackupError)) throw error;
+      return note;
+    });
+    if (saved !== undefined && saved.savedMs >= note.savedMs) continue;
+    const state = saved === undefined ? 'missing' : 'from an earlier run';
+    problems.push(
+      `the last backup of ${note.topic} lacks the offsets of group ${group}: ${store.description}/${key} is ${state}`,
+    );
+  }
+  return problems;
+}
+
+function groupNoteKey(group: string, topicId: string): string {
+  return `${groupPrefix(group)}${topicId}.json`;
 }
 
 /** The ids of the topics for which a group has a note. */

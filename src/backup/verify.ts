@@ -5,7 +5,7 @@ import { isAttached, readSavedTopic, type SavedTopic, savedGenerations } from '.
 import { uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError, isUnreadable, withoutManifest, withoutNote } from './errors.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
-import { readGroupNotes } from './notes.ts';
+import { readGroupNotes, unsavedGroups } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
 import type { Transfer } from './transfer.ts';
@@ -109,6 +109,7 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
     if (topics === null || topicId === undefined || saved.some(({ note }) => note.topicId === topicId))
       onDamage(damage);
   }
+  for (const { note } of saved) for (const text of await unsavedGroups(store, note)) onDamage(text);
   return saved.flatMap((topic) =>
     readableManifests(topic).map((manifest) => ({
       ...results.get(manifest)!,

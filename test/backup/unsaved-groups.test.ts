@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Transfer } from '../../src/backup/transfer.ts';
+import { verifyBackup } from '../../src/backup/verify.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { refuse } from '../disaster-recovery/disasters.ts';
+import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { backupsOf } from './support.ts';
+
+test('offsets that the last run has failed to save are reported', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const store = memoryStore();
+  const { save, restore } = backupsOf(t, cluster, store, 'orders');
+  const verify = () => verifyBackup(store, { topics: null, parallel: 1, signal: t.signal, transfer: new Transfer() });
+  await done(cluster, 'topic create orders --partitions 1');
+  await done(cluster, 'produce orders', 'a\n');
+  await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+  for (const problem of [/group billing: .* is missing/, /group billing: .* is from an earlier run/]) {
+    const allow = refuse(store, 'put', /^groups/);
+    await assert.rejects(save({ groups: ['billing'] }));
+    allow();
+    await assert.rejects(verify(), problem);
+    assert.match((await restore({ groups: true })).failed[0]?.error ?? '', problem);
+    assert.deepEqual((await restore()).failed, []);
+
+    await save({ groups: ['billing'] });
+    await verify();
+    assert.deepEqual((await restore({ groups: true })).failed, []);
+  }
+});
