@@ -54,6 +54,8 @@ export interface Found extends StoredTopics {
 
 interface Selection {
   readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
+  /** The owner of the store runs, so segments without a manifest may be a first upload that is under way. */
+  readonly isLive?: boolean;
   readonly lastManifest?: (id: LogId) => string | undefined;
   /** The log start by the manifests after `lastManifest`, as an earlier attempt has found it. */
   readonly deletedTo?: (id: LogId) => Offset | undefined;
@@ -66,7 +68,7 @@ interface Selection {
 export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
-  { topic, lastManifest, deletedTo }: Selection = {},
+  { topic, isLive = false, lastManifest, deletedTo }: Selection = {},
 ): Promise<Found> {
   const superseded: LogId[] = [];
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
@@ -76,7 +78,11 @@ export async function findStoredPartitions(
   const read = async (listing: Listing): Promise<void> => {
     // Waits before more is listed, so that only a few listings are in memory.
     await reads.enter();
-    const { id, manifests } = listing;
+    const { id, manifests, segments } = listing;
+    if (manifests.length === 0 && !isLive) {
+      const text = `${id.topic}-${id.partition}: the store has ${segments.size} segments and no manifest, so they cannot be used.`;
+      problems.push({ topicId: id.topicId, text });
+    }
     const lastKey = lastManifest?.(id);
     if (lastKey && manifests.length > 0 && manifests.every((key) => manifestsByAge(key, lastKey) > 0))
       superseded.push(id);
@@ -166,9 +172,6 @@ async function newestUsable(
       if (!(error instanceof RemoteFormatError)) throw error;
       report(error.message);
     }
-  }
-  if (manifests.length === 0 && segments.size > 0) {
-    report(`the store has ${segments.size} segments and no manifest, so they cannot be used.`);
   }
   return partial;
 }

@@ -148,7 +148,7 @@ async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): 
   // Before the listing, which then has at least these uploads.
   const uploaded = await uploadedEnds(calls, [...metadata.brokers.keys()], id);
   const watermarks = await currentWatermarks(options);
-  const found = await findStoredPartitions(store, () => true, { topic: { topic: name, topicId: id } });
+  const found = await findStoredPartitions(store, () => true, { topic: { topic: name, topicId: id }, isLive: true });
   const stored = new Map(found.partitions.map((each) => [each.id.partition, each]));
   const problems = found.problems.map(({ text }) => text);
   for (const [partition, endOffset] of uploaded) {
