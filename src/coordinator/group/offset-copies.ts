@@ -57,7 +57,8 @@ export function* coordinatedGroups(runtime: GroupRuntime): Iterable<CoordinatedG
 
 /**
  * Commits the offsets of a group that has none for these partitions; its own are kept. The topics need not exist yet.
- * Resolves with the error code for the caller; UNSTABLE_OFFSET_COMMIT if it must call again after a transaction.
+ * Resolves with the error code for the caller; UNSTABLE_OFFSET_COMMIT if it must call again after a transaction,
+ * UNKNOWN_TOPIC_ID if the group has an offset in another topic of the same name.
  */
 export function restoreOffsets(runtime: GroupRuntime, { group, offsets }: GroupOffsets): Promise<number> {
   const fail = (errorCode: number): number => errorCode;
@@ -73,18 +74,15 @@ export function restoreOffsets(runtime: GroupRuntime, { group, offsets }: GroupO
       const own = core.offsets.get(group, topic, partition);
       return own !== undefined && own.topicId === core.env.topics.byName(topic)?.id;
     };
-    if (missing.some(isLive)) {
-      reply(ErrorCode.UNKNOWN_TOPIC_ID);
-      return;
-    }
     // A later record would replace the offset of an open transaction, and none would be left if that aborts.
     const records = missing
-      .filter(({ topic, partition }) => !core.pendingOffsets.has(group, topic, partition))
+      .filter((each) => !isLive(each) && !core.pendingOffsets.has(group, each.topic, each.partition))
       .map(({ topic, partition, ...rest }): GroupRecord => {
         const value = { ...rest, commitTimestampMs, expireTimestampMs: -1 };
         return { kind: 'offset-commit', groupId: group, topic, partition, value };
       });
-    const result = records.length < missing.length ? ErrorCode.UNSTABLE_OFFSET_COMMIT : ErrorCode.NONE;
+    const obstacle = missing.some(isLive) ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNSTABLE_OFFSET_COMMIT;
+    const result = records.length < missing.length ? obstacle : ErrorCode.NONE;
     if (records.length === 0) reply(result);
     else core.persist(records, (errorCode) => reply(errorCode === ErrorCode.NONE ? result : errorCode));
   });

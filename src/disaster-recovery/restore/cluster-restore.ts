@@ -182,7 +182,8 @@ export class ClusterRestore {
       // Restore groups before topics, so that no consumer finds a topic without its offsets.
       yield* this.#restoreGroups(plan, restoredGroups, present);
       if (plan.groups.length > 0) await save({});
-      yield* this.#restoreTopics(topics, damage, () => save({ damage }));
+      const failed = plan.groups.filter(({ group }) => !restoredGroups.has(group));
+      yield* this.#restoreTopics(topics, failed, damage, () => save({ damage }));
     }
     const unusable = [...inherited, ...snapshotNotes(lost.problems, earlier), ...damage.map(({ text }) => text)];
     const notes = [
@@ -308,6 +309,7 @@ export class ClusterRestore {
   /** Adds the topics' problems to `damage` and saves it, since another attempt skips the topics that exist. */
   async *#restoreTopics(
     topics: readonly PlannedTopic[],
+    failedGroups: RestorePlan['groups'],
     damage: Damage[],
     save: () => Promise<void>,
   ): AsyncIterable<RestoreStep> {
@@ -316,14 +318,20 @@ export class ClusterRestore {
       damage.push(...this.#topicProblems.splice(0));
       await save();
     };
-    for await (const step of this.#each('topics', topics, (topic) => this.#restoreTopic(topic))) {
+    const readers = new Map(failedGroups.flatMap(({ group, offsets }) => offsets.map(({ topic }) => [topic, group])));
+    for await (const step of this.#each('topics', topics, (topic) =>
+      this.#restoreTopic(topic, readers.get(topic.name)),
+    )) {
       await saveProblems();
       yield step;
     }
     await saveProblems();
   }
 
-  async #restoreTopic(topic: PlannedTopic): Promise<void> {
+  /** `failedGroup`: a group that may lack its offsets in the topic, and would begin by `auto.offset.reset`. */
+  async #restoreTopic(topic: PlannedTopic, failedGroup: string | undefined): Promise<void> {
+    if (failedGroup !== undefined)
+      throw new ApiError(ErrorCode.COORDINATOR_NOT_AVAILABLE, `It waits for the offsets of the group ${failedGroup}.`);
     const { source, store } = this.#options;
     const onProblem = (text: string): void => void this.#topicProblems.push({ topicId: topic.id, text });
     const options = { ...this.#options, store: source, ownStore: store, isSameStore: this.#isSameStore, onProblem };

@@ -10,12 +10,19 @@ const CALL_TIMEOUT_MS = 15_000;
 /** Maximum time to wait for a group's coordinator; a new cluster must first create the offsets topic. */
 const COORDINATOR_WAIT_MS = 60_000;
 const RETRY_MS = 200;
+const REASONS: ReadonlyMap<number, string> = new Map([
+  [ErrorCode.UNSTABLE_OFFSET_COMMIT, 'an open transaction has one of them'],
+  [ErrorCode.UNKNOWN_TOPIC_ID, 'it reads a new topic that has the name of a restored one'],
+]);
 
 export function serveOffsets(calls: NodeCalls, groups: Pick<GroupCoordinator, 'restoreOffsets'>): void {
   calls.serve(METHOD, async (offsets: GroupOffsets): Promise<void> => {
     const errorCode = await groups.restoreOffsets(offsets);
-    if (errorCode !== ErrorCode.NONE)
-      throw new ApiError(errorCode, `The offsets of ${offsets.group} are not restored.`);
+    if (errorCode === ErrorCode.NONE) return;
+    throw new ApiError(
+      errorCode,
+      `Its offsets are not restored: ${REASONS.get(errorCode) ?? 'its coordinator is not ready'}.`,
+    );
   });
 }
 
