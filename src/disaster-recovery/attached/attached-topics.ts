@@ -118,7 +118,7 @@ export class AttachedTopics {
     const { topic, partition: number, settings } = partition;
     this.#options.logger.warn(
       { topic, partition: number, source: settings.remoteSource },
-      'the source of an attached topic was deleted, so the topic has no records any more',
+      'the source of an attached partition was deleted, so the partition has no records any more',
     );
   }
 

@@ -1,7 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { manifestsByAge, manifestsPrefix, TOPICS_PREFIX, topicPrefix } from '../../tiering/index.ts';
+import { manifestsByAge, manifestsPrefix, partitionPrefix, TOPICS_PREFIX, topicPrefix } from '../../tiering/index.ts';
 
 /** Maximum attempts to read the newest manifest, which may be replaced between listing and reading. */
 const ATTEMPTS_MAX = 5;
@@ -24,9 +24,11 @@ export async function hasObjects(store: ObjectStore, topic: Pick<LogId, 'topic' 
   return (await firstKey(store, topicPrefix(topic), '')) !== undefined;
 }
 
-/** Whether the store has nothing of a topic. A store without any object proves nothing: its disk may not be mounted. */
-export async function isDeleted(store: ObjectStore, topic: Pick<LogId, 'topic' | 'topicId'>): Promise<boolean> {
-  return !(await hasObjects(store, topic)) && (await firstKey(store, '', '')) !== undefined;
+/** Whether the store has nothing of a partition. A store without any object proves nothing: its disk may not be mounted. */
+export async function isDeleted(store: ObjectStore, id: LogId): Promise<boolean> {
+  return (
+    (await firstKey(store, partitionPrefix(id), '')) === undefined && (await firstKey(store, '', '')) !== undefined
+  );
 }
 
 /** The names between `prefix` and the next `/`. Makes one request for each, instead of listing all their objects. */
