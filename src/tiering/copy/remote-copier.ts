@@ -167,7 +167,8 @@ export class RemoteCopier {
       if (this.#isClosed || this.#running.size >= this.#options.settings().partitionsMax) return;
       if (!health.mayBegin(this.#running.size)) break;
       this.#waiting.delete(uploader);
-      this.#start(uploader);
+      // The leadership may have left, and even returned, while it waited.
+      if (uploader.partition.isLeader && uploader.partition.leaderEpoch === uploader.term) this.#start(uploader);
     }
     if (this.#waiting.size === 0 || this.#running.size > 0) return;
     this.#retryTimer?.cancel();

@@ -13,6 +13,7 @@ import {
   RemoteFormatError,
   type RemoteManifest,
 } from '../format/index.ts';
+import { hasObject } from '../read/store-presence.ts';
 import { copyAppended, type Round } from './appended-segments.ts';
 import { CompactedSegments } from './compacted-segments.ts';
 import { extendLedger } from './copy-ledger.ts';
@@ -94,7 +95,8 @@ export class SegmentUploader {
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#retryMs) return false;
     const wallMs = clock.wallMs();
-    if (this.isFailing || wallMs >= this.#nextMs || wallMs < this.#plannedMs || this.#isSearchDue) return true;
+    if (this.isFailing || !this.#isSettled) return true;
+    if (wallMs >= this.#nextMs || wallMs < this.#plannedMs || this.#isSearchDue) return true;
     return this.#look().some((fact, at) => fact !== this.#seen[at]);
   }
 
@@ -266,7 +268,11 @@ export class SegmentUploader {
     this.#searchMs = 0;
     // The node may still have records that have expired.
     const startOffset = Math.max(this.partition.log.localStartOffset, this.partition.log.logStartOffset);
-    await this.#propose({ startOffset, endOffset: startOffset, sizeBytes: 0, manifest: '', epochs: [] }, new Set());
+    await this.#propose(
+      head,
+      { startOffset, endOffset: startOffset, sizeBytes: 0, manifest: '', epochs: [] },
+      new Set(),
+    );
     return false;
   }
 
@@ -321,9 +327,9 @@ export class SegmentUploader {
       isReplacement ? undefined : this.#confirmStore(head, previous, signal);
     if (!staysEmpty) {
       const earlier = new Set(previous.segments.map((segment) => segment.key));
-      for (const added of segments) if (!earlier.has(added.key)) await this.#requireAny([added.key], head, signal);
       // A manifest in another store could be taken for the replacement of a missing one.
       await confirmStore();
+      for (const added of segments) if (!earlier.has(added.key)) await this.#requireAny([added.key], head, signal);
       const bytes = encodeManifest(manifest);
       this.#loose.set(key, { key, sizeBytes: bytes.length });
       await store.put(key, bytes, signal);
@@ -334,14 +340,12 @@ export class SegmentUploader {
     this.#isManifestRefused = !(await mayAgree());
     signal.throwIfAborted();
     if (this.#isManifestRefused) return false;
-    // This round began with something outdated.
-    if (partition.leaderEpoch !== this.term || partition.remoteHead !== head) return false;
     this.#release(head, previous);
     const sizeBytes = segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
     const needed = new Set([key, ...segments.map((segment) => segment.key)]);
     const maxTimestamp = segments.reduce((max, segment) => Math.max(max, segment.maxTimestamp), -1);
     const next = { startOffset, endOffset, sizeBytes, maxTimestamp, manifest: key, epochs };
-    const isAgreed = await this.#propose(next, needed);
+    const isAgreed = await this.#propose(head, next, needed);
     if (isAgreed && !staysEmpty) {
       manifests.add(key, manifest);
       if (head !== undefined) manifests.remove(head.manifest);
@@ -358,8 +362,8 @@ export class SegmentUploader {
 
   /** If the store has none of the objects, rejects, and the next round relies on nothing that was read or uploaded. */
   async #requireAny(keys: readonly string[], head: RemoteHead | undefined, signal: AbortSignal): Promise<void> {
-    const { check, manifests, store } = this.#services;
-    for (const key of keys) if (await check.has(key, signal)) return;
+    const { manifests, store } = this.#services;
+    for (const key of keys) if (await hasObject(store, key, signal)) return;
     if (head !== undefined) manifests.remove(head.manifest);
     this.#compacted = undefined;
     this.#firstUpload = undefined;
@@ -380,13 +384,19 @@ export class SegmentUploader {
     for (const { key, recordsBytes } of segments) this.#loose.set(key, { key, sizeBytes: recordsBytes });
   }
 
-  /** Once `head` is committed, objects that are not `needed` are never named again. */
-  async #propose(head: RemoteHead, needed: ReadonlySet<string>): Promise<boolean> {
+  /** Every head is proposed here: only in this uploader's term, and only if the head it is based on is still in force. */
+  async #commit(basis: RemoteHead | undefined, head: RemoteHead): Promise<boolean> {
     const { partition } = this;
-    const isAgreed = await partition.proposeRemoteHead(head);
+    const isCurrent = partition.leaderEpoch === this.term && partition.remoteHead === basis;
     // If it is committed later, a round of the next leader sees that.
-    this.#isSettled = isAgreed;
-    if (!isAgreed) return false;
+    this.#isSettled = isCurrent && (await partition.proposeRemoteHead(head));
+    return this.#isSettled;
+  }
+
+  /** Once `head` is committed, objects that are not `needed` are never named again. */
+  async #propose(basis: RemoteHead | undefined, head: RemoteHead, needed: ReadonlySet<string>): Promise<boolean> {
+    const { partition } = this;
+    if (!(await this.#commit(basis, head))) return false;
     const unneeded = [...this.#loose.values()].filter(({ key }) => !needed.has(key) && this.#isOwn(key));
     this.#services.removals.add(unneeded, partition.settings.fileDeleteDelayMs);
     this.#loose.clear();
@@ -405,8 +415,10 @@ export class SegmentUploader {
   async #searchOrphans(signal: AbortSignal): Promise<void> {
     const { partition } = this;
     const { store, clock, removals, settings } = this.#services;
-    const head = partition.remoteHead ?? (await this.#headForOrphans(signal));
-    if (head !== undefined && (await partition.proposeRemoteHead(head))) {
+    const basis = partition.remoteHead;
+    const head = basis ?? (await this.#headForOrphans(signal));
+    if (head !== undefined) {
+      if (!(await this.#commit(basis, head))) return;
       const { segments } = await this.#read(head, signal);
       const needed = new Set([head.manifest, ...segments.map(({ key }) => key)]);
       const orphans: UnneededObject[] = [];
@@ -436,7 +448,6 @@ export class SegmentUploader {
     if (partition.log.highWatermark === 0) return undefined;
     for await (const _object of this.#services.store.list(partitionPrefix(partition.log.id))) {
       signal.throwIfAborted();
-      if (partition.leaderEpoch !== this.term || partition.remoteHead !== undefined) return undefined;
       const { startOffset, endOffset } = this.#empty();
       return { startOffset, endOffset, sizeBytes: 0, manifest: '', epochs: [] };
     }

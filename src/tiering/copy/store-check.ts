@@ -1,8 +1,10 @@
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { findsManifest } from '../read/store-presence.ts';
 import type { CopiedPartition } from './types.ts';
 
-/** This many are looked for, since somebody may have deleted the objects of one. */
-const PARTITIONS_MAX = 3;
+/** Several partitions and topics are looked for, since somebody may have deleted the objects of one. */
+const PARTITIONS_PER_TOPIC_MAX = 3;
+const PARTITIONS_MAX = 30;
 
 /**
  * Checks that the store is the one that has this node's older partitions. With a wrong address, or without its disk,
@@ -26,31 +28,22 @@ export class StoreCheck {
   /** Like `confirm`, but does not rely on an earlier answer. */
   async confirmAgain(signal: AbortSignal): Promise<void> {
     this.#isConfirmed = false;
-    const missing: string[] = [];
+    const missing: { readonly topic: string; readonly partition: number }[] = [];
     for (const { topic, partition, settings, remoteHead } of this.#partitions()) {
       if (settings.remoteSource !== '' || remoteHead === undefined || remoteHead.manifest === '') continue;
-      if (await this.has(remoteHead.manifest, signal)) {
+      if (missing.filter((each) => each.topic === topic).length === PARTITIONS_PER_TOPIC_MAX) continue;
+      if (await findsManifest(this.#store, remoteHead.manifest, signal)) {
         this.#isConfirmed = true;
         return;
       }
-      missing.push(`${topic}-${partition}`);
+      missing.push({ topic, partition });
       if (missing.length === PARTITIONS_MAX) break;
     }
     if (missing.length > 0) {
-      const message = `It has nothing of ${missing.join(', ')}. Is its disk mounted, and is object.store.url right?`;
-      throw new ObjectStoreError('unreachable', message);
+      const names = missing.slice(0, PARTITIONS_PER_TOPIC_MAX).map(({ topic, partition }) => `${topic}-${partition}`);
+      const message = `The store has nothing of ${names.join(', ')}. Is its disk mounted, and is object.store.url right?`;
+      throw new ObjectStoreError('missing', message);
     }
     this.#isConfirmed = true;
-  }
-
-  /** Throws ObjectStoreError. */
-  async has(key: string, signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#store.get(key, { from: 0, to: 1 }, signal);
-      return true;
-    } catch (error) {
-      if (error instanceof ObjectStoreError && error.reason === 'missing') return false;
-      throw error;
-    }
   }
 }

@@ -113,7 +113,6 @@ export interface CopyServices {
   readonly check: {
     confirm(signal: AbortSignal): Promise<void>;
     confirmAgain(signal: AbortSignal): Promise<void>;
-    has(key: string, signal: AbortSignal): Promise<boolean>;
   };
   readonly health: StoreHealth;
   readonly pace: CopyPace;

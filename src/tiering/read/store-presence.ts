@@ -20,22 +20,29 @@ export class StorePresence {
   async has(manifest: string): Promise<boolean | undefined> {
     const clock = this.#clock;
     if (clock.monotonicMs() < this.#pausedUntilMs) return undefined;
-    const asking = this.#finds(manifest).catch(() => undefined);
+    const asking = findsManifest(this.#store, manifest).catch(() => undefined);
     const answer = await withTimeout(clock, ANSWER_MS_MAX, asking, () => undefined);
     if (answer === undefined) this.#pausedUntilMs = clock.monotonicMs() + PAUSE_MS;
     return answer;
   }
+}
 
-  async #finds(manifest: string): Promise<boolean> {
-    try {
-      // First, because listings may lag.
-      await this.#store.get(manifest, { from: 0, to: 1 });
-      return true;
-    } catch (error) {
-      if (!(error instanceof ObjectStoreError && error.reason === 'missing')) throw error;
-    }
-    const prefix = manifest.slice(0, manifest.lastIndexOf('/') + 1);
-    for await (const { key } of this.#store.list(prefix)) if (key >= manifest) return true;
-    return false;
+/** Whether the store has this manifest or one that has replaced it. Rejects with ObjectStoreError. */
+export async function findsManifest(store: ObjectStore, manifest: string, signal?: AbortSignal): Promise<boolean> {
+  // First, because listings may lag.
+  if (await hasObject(store, manifest, signal)) return true;
+  const prefix = manifest.slice(0, manifest.lastIndexOf('/') + 1);
+  for await (const { key } of store.list(prefix)) if (key >= manifest) return true;
+  return false;
+}
+
+/** An object without bytes counts as absent. Rejects with ObjectStoreError. */
+export async function hasObject(store: ObjectStore, key: string, signal?: AbortSignal): Promise<boolean> {
+  try {
+    await store.get(key, { from: 0, to: 1 }, signal);
+    return true;
+  } catch (error) {
+    if (error instanceof ObjectStoreError && (error.reason === 'missing' || error.reason === 'invalid')) return false;
+    throw error;
   }
 }

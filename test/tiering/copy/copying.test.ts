@@ -301,7 +301,7 @@ test('a new partition is not copied to a store that lacks the older ones', async
   await run();
   assert.equal(newer.remoteHead, undefined);
   assert.deepEqual(await keysOf(wrong), []);
-  assert.match(warnings.join(), /It has nothing of orders-0. Is its disk mounted/);
+  assert.match(warnings.join(), /The store has nothing of orders-0. Is its disk mounted/);
   await newCopier(clock, [older, newer], { store: right }).run();
   assert.equal((await manifestOf(right, newer)).endOffset, 10);
 });

@@ -75,3 +75,34 @@ test('a manifest that somebody has deleted is replaced from memory', async () =>
   await run();
   assert.ok((await keysOf(disk)).includes(partition.remoteHead!.manifest));
 });
+
+test('no head is committed if the disk of the store returns right after a segment was checked', async () => {
+  const { run, store, state, partition } = await uploaded();
+  const head = partition.remoteHead;
+  const { get } = store;
+  store.get = (...given) =>
+    get(...given).then((bytes) => {
+      state.isAway &&= !given[0].includes('/segments/');
+      return bytes;
+    });
+  state.isAway = true;
+  partition.fill(1);
+  await run();
+  assert.equal(partition.remoteHead, head);
+});
+
+test('a topic whose objects are lost does not keep new partitions from the store', async () => {
+  const { clock, run, disk, partitions } = await uploaded();
+  const lost = [0, 1, 2, 3].map((partition) =>
+    Object.assign(new FakePartition(clock, SETTINGS, 'lost'), { partition }),
+  );
+  partitions.unshift(...lost);
+  for (const each of lost) each.fill(1);
+  await run();
+  await disk.remove((await keysOf(disk)).filter((key) => key.startsWith('topics/lost/')));
+  const added = new FakePartition(clock, SETTINGS, 'added');
+  partitions.push(added);
+  added.fill(1);
+  await run();
+  assert.equal(added.remoteHead?.endOffset, 10);
+});
