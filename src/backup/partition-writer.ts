@@ -128,7 +128,9 @@ export class PartitionWriter {
     const to = batchHeader.lastOffset(bytes, 0) + 1;
     const isGap = positions.length === 1 && standsForLost(bytes, 0) && batchHeader.partitionLeaderEpoch(bytes, 0) < 0;
     // A broker's empty batch for a gap would take the offsets that a restore needs for markers.
-    if (isGap && this.#tracker.skipCompacted(this.#nextOffset, to)) return this.skipCompacted(to);
+    // Without a ledger of all saved records, any gap may be needed.
+    if (isGap && (this.#tracker.skipCompacted(this.#nextOffset, to) || this.#tracker.ledger.knownFrom > 0))
+      return this.skipCompacted(to);
     this.#collector.add(bytes, positions, aborted);
     this.#tracker.expect(aborted);
     for (const at of positions) {

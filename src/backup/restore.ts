@@ -145,7 +145,7 @@ export async function restore(
         for (const [partition, offset] of result.deletedTo.entries()) {
           if (offset === undefined) continue;
           const { topic } = result.restored;
-          const error = `partition ${partition} still has the offsets before ${offset}, which the saved topic had deleted. Delete them with "chronik topic delete-records ${topic} --partitions ${partition} --before-offset ${offset}", or repeat the restore with --with-deleted to keep them`;
+          const error = `partition ${partition} still has the offsets before ${offset}, which the saved topic had deleted. Repeat the restore with --without-deleted to delete them, or with --with-deleted to keep them`;
           failed.push({ topic, error });
         }
         for (const damage of new Set(saved.groupDamage)) {

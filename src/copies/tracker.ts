@@ -79,8 +79,10 @@ export class TransactionTracker {
    * would share the outcome of its producer's next one. A partial one goes on, since an abort would hide its records.
    */
   skipCompacted(from: number, to: number): boolean {
+    // A marker whose offset is unknown may be in any gap.
+    const isInGap = (offset: number): boolean => (offset === -1 ? from < to : offset >= from && offset < to);
     const ended = [...this.#open.values()].filter(
-      ({ outcome, nextOffset }) => outcome !== 'partial' && nextOffset >= from && nextOffset < to,
+      ({ outcome, nextOffset }) => outcome !== 'partial' && isInGap(nextOffset),
     );
     for (const open of ended) this.#break(open, from);
     return ended.length > 0;

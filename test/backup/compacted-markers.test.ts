@@ -60,3 +60,21 @@ test('a transaction is reported if compaction may have removed records of it beh
     [7],
   );
 });
+
+test('a transaction stays committed if its marker was behind a gap, and is compacted between two backups', async (t) => {
+  const { save, restored } = backup(t.signal);
+  await save(['0:7', '1:8', '3:7 commit'], { endOffset: 1 });
+  await save(['1:8', '4:8 commit', '5:7', '6:7 abort'], {
+    startOffset: 1,
+    aborted: [{ producerId: 7, firstOffset: 5 }],
+  });
+  assert.deepEqual((await restored()).words, ['0:7', '1:8', '2:7 commit', '4:8 commit', '5:7', '6:7 abort']);
+});
+
+test('a transaction stays aborted if the partition is saved anew and ends in the gap of its marker', async (t) => {
+  const { save, restored } = backup(t.signal);
+  await save(['0:7', '1:-', '2:7 abort'], { aborted: ABORTED });
+  await save(['1:-'], { startOffset: 1, endOffset: 5 });
+  await save(['1:-', '5:7', '6:7 commit'], { startOffset: 1 });
+  assert.deepEqual((await restored()).words, ['0:7', '1:-', '2:7 abort', '5:7', '6:7 commit']);
+});

@@ -14,7 +14,7 @@ test('a repeated restore reports the deleted records that its target has, and de
   await done(cluster, 'topic delete-records table --before-offset 2 --yes');
   await save();
 
-  assert.match((await restore()).failed[0]?.error ?? '', /delete-records copy --partitions 0 --before-offset 2/);
+  assert.match((await restore()).failed[0]?.error ?? '', /still has the offsets before 2.*--without-deleted/);
   assert.deepEqual((await restore({ withoutDeleted: false })).failed, []);
   assert.equal(await done(cluster, 'consume copy'), 'a\nb\nc\n');
   assert.deepEqual((await restore({ withoutDeleted: true })).failed, []);
