@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
+import { keysOf, partitionOf, TIERED, upload } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
 test('the restore of a partition with segments and no manifest is no success', (t) =>
@@ -26,3 +27,20 @@ test('the restore of a partition with segments and no manifest is no success', (
     assert.equal(code, 1);
     assert.match(stdout + stderr, /no manifest/);
   }));
+
+test('topic restore is no success if a partition has no manifest, and its leader does not answer', async (t) => {
+  const store = memoryStore();
+  const cluster = await startCluster(t, store);
+  await done(cluster, `topic create orders --partitions 2 ${TIERED}`);
+  for (const partition of [0, 1]) {
+    await done(cluster, `produce orders --partition ${partition}`, 'one\n');
+    await upload(partitionOf(cluster, 'orders', partition), 1);
+  }
+  await store.remove(await keysOf(store, /\/1\/manifests\//));
+  const { partitions } = cluster.servers[0]!;
+  const answering = [...partitions.all()].filter(({ topic, partition }) => topic !== 'orders' || partition === 0);
+  t.mock.method(partitions, 'all', () => answering);
+  const { code, stderr } = await run(cluster, 'topic restore orders --as copy');
+  assert.equal(code, 1);
+  assert.match(stderr, /orders-1: the store has 1 segments and no manifest/);
+});

@@ -54,8 +54,8 @@ export interface Found extends StoredTopics {
 
 interface Selection {
   readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
-  /** The owner of the store runs, so segments without a manifest may be a first upload that is under way. */
-  readonly isLive?: boolean;
+  /** Partitions whose leader needs nothing in the store. Segments without a manifest are a first upload there. */
+  readonly unstored?: ReadonlySet<number>;
   readonly lastManifest?: (id: LogId) => string | undefined;
   /** The log start by the manifests after `lastManifest`, as an earlier attempt has found it. */
   readonly deletedTo?: (id: LogId) => Offset | undefined;
@@ -68,7 +68,7 @@ interface Selection {
 export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
-  { topic, isLive = false, lastManifest, deletedTo }: Selection = {},
+  { topic, unstored, lastManifest, deletedTo }: Selection = {},
 ): Promise<Found> {
   const superseded: LogId[] = [];
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
@@ -79,7 +79,7 @@ export async function findStoredPartitions(
     // Waits before more is listed, so that only a few listings are in memory.
     await reads.enter();
     const { id, manifests, segments } = listing;
-    if (manifests.length === 0 && !isLive) {
+    if (manifests.length === 0 && unstored?.has(id.partition) !== true) {
       const text = `${id.topic}-${id.partition}: the store has ${segments.size} segments and no manifest, so they cannot be used.`;
       problems.push({ topicId: id.topicId, text });
     }

@@ -148,7 +148,8 @@ async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): 
   // Before the listing, which then has at least these uploads.
   const uploaded = await uploadedEnds(calls, [...metadata.brokers.keys()], id);
   const watermarks = await currentWatermarks(options);
-  const found = await findStoredPartitions(store, () => true, { topic: { topic: name, topicId: id }, isLive: true });
+  const unstored = new Set(uploaded.flatMap(([partition, endOffset]) => (endOffset === 0 ? [partition] : [])));
+  const found = await findStoredPartitions(store, () => true, { topic: { topic: name, topicId: id }, unstored });
   const stored = new Map(found.partitions.map((each) => [each.id.partition, each]));
   const problems = found.problems.map(({ text }) => text);
   for (const [partition, endOffset] of uploaded) {

@@ -9,14 +9,14 @@ const TIMEOUT_MS = 5_000;
 
 type Ends = readonly (readonly [partition: number, endOffset: Offset])[];
 
-/** Serves up to where the store must have the partitions of a topic that this node leads. */
+/** Serves up to where the store must have the partitions of a topic that this node leads; 0 if nothing. */
 export function serveUploadedEnds(calls: NodeCalls, partitions: Pick<PartitionDirectory, 'all'>): void {
   calls.serve(
     METHOD,
     (wanted: Uuid): Ends =>
       [...partitions.all()].flatMap(({ topicId, partition, status: { isLeader, remoteHead: head } }) =>
-        topicId === wanted && isLeader && head !== undefined && head.startOffset < head.endOffset
-          ? [[partition, head.endOffset] as const]
+        topicId === wanted && isLeader
+          ? [[partition, head !== undefined && head.startOffset < head.endOffset ? head.endOffset : 0] as const]
           : [],
       ),
   );
