@@ -4,7 +4,7 @@ import { Transfer } from '../../src/backup/transfer.ts';
 import { verifyBackup } from '../../src/backup/verify.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { refuse } from '../disaster-recovery/disasters.ts';
-import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { backupsOf } from './support.ts';
 
 test('offsets that the last run has failed to save are reported', async (t) => {
@@ -27,4 +27,17 @@ test('offsets that the last run has failed to save are reported', async (t) => {
     await verify();
     assert.deepEqual((await restore({ groups: true })).failed, []);
   }
+});
+
+test('cluster restore names a group whose offsets the run has failed to save', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const store = memoryStore();
+  await done(cluster, 'topic create orders --partitions 1');
+  await done(cluster, 'produce orders', 'a\n');
+  await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+  refuse(store, 'put', /^groups/);
+  await assert.rejects(backupsOf(t, cluster, store, 'orders').save({ groups: ['billing'] }));
+  const { code, stderr } = await run(await startCluster(t, store), 'cluster restore');
+  assert.equal(code, 1);
+  assert.match(stderr, /Not restored: the offsets of billing/);
 });

@@ -12,6 +12,7 @@ interface Note {
   readonly savedMs?: number;
   readonly orderMs?: number;
   readonly partitions?: number;
+  readonly groups?: readonly string[];
   readonly configs?: Readonly<Record<string, string>>;
   readonly retentionDefaults?: RetentionDefaults;
   readonly ranges?: readonly { readonly startOffset: number; readonly endOffset: number }[];
@@ -91,6 +92,10 @@ export async function savedGroupProblems(
     const { group = '', topicId, offsets = [] } = note ?? {};
     for (const of of new Set(offsets.map(({ topic }) => topicId ?? topic))) saved.push({ of, group });
   }
+  // The run may have failed before it wrote their notes.
+  for (const id of backups)
+    for (const group of (await readNote<Note>(store, backupNoteKey(id)))?.groups ?? [])
+      saved.push({ of: id.topicId, group });
   const savedOf = Map.groupBy(saved, ({ of }) => of);
   const unrestored = backups.flatMap(({ topic, topicId }) => {
     const groups = new Set([topicId, topic].flatMap((of) => savedOf.get(of) ?? []).map(({ group }) => group));
