@@ -166,7 +166,10 @@ test('stored batches are read whole, from an offset on, and damage is noticed', 
 test('the lost cluster is the one that is asked for, or the only one that was not restored yet', () => {
   const copies = new Map([['metadata', []]]);
   const cluster = (clusterId: string, ...successors: string[]) =>
-    [clusterId, { clusterId, copies, successors, heirs: successors, topics: 2 as number }] as const;
+    [
+      clusterId,
+      { clusterId, copies, successors, heirs: successors, restoredAs: successors, topics: 2 as number },
+    ] as const;
   const attempt = (clusterId: string) => [clusterId, { ...cluster(clusterId)[1], topics: 0 }] as const;
   const choose = (asked: string, ...found: ReturnType<typeof cluster>[]) =>
     chooseCluster(new Map(found), 'own', asked, 's3://x').clusterId;
@@ -202,8 +205,9 @@ test('a cluster with fewer topics than the one it was restored from is no full r
   };
   await copy('lost', 'a', 'b');
   await copy('next');
-  await markSuccessor(store, 'lost', 'next', { state: 'done' });
   assert.equal(await chosen(), 'lost');
+  await markSuccessor(store, 'lost', 'next', { state: 'done' });
+  await assert.rejects(chosen, /lost \(2 topics, .*next \(0 topics, /);
   await copy('next', 'a');
   await assert.rejects(chosen, /lost \(2 topics, .*next \(1 topic, /);
   await copy('next', 'a', 'b');

@@ -4,12 +4,20 @@ import { ErrorCode } from '../../protocol/index.ts';
 import { UNKNOWN } from './succession.ts';
 import type { SurveyedCluster } from './survey.ts';
 
-const ONLY_TOPICS: SurveyedCluster = { clusterId: '', copies: new Map(), successors: [], heirs: [], topics: undefined };
+const ONLY_TOPICS: SurveyedCluster = {
+  clusterId: '',
+  copies: new Map(),
+  successors: [],
+  heirs: [],
+  restoredAs: [],
+  topics: undefined,
+};
 
 /**
  * Chooses the cluster to restore: the requested one, or else the only one that is neither this cluster nor already
- * restored into another. A cluster without topics is ignored if another has some, since it was only started as a
- * restore target. If there is no candidate, returns a cluster of which only the topics are known. Throws ApiError.
+ * restored into another. A cluster without topics or a completed restore is ignored if another has topics, since it was
+ * only started as a restore target. If there is no candidate, returns a cluster of which only the topics are known.
+ * Throws ApiError.
  */
 export function chooseCluster(
   clusters: ReadonlyMap<Uuid, SurveyedCluster>,
@@ -27,7 +35,8 @@ export function chooseCluster(
     );
   }
   const free = others.filter(({ heirs }) => heirs.every((id) => id === ownId));
-  const full = free.filter(({ topics }) => topics !== 0);
+  const restored = new Set(others.flatMap(({ restoredAs }) => restoredAs));
+  const full = free.filter(({ clusterId, topics }) => topics !== 0 || restored.has(clusterId));
   const lost = full.length === 0 ? free : full;
   if (lost.length > 1) throw refuse(`${store} has several clusters. Name one with --cluster: ${listed(lost)}.`);
   if (lost.length === 0 && others.length > 0) {

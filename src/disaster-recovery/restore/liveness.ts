@@ -31,8 +31,10 @@ export async function* watchLiveness(options: LivenessOptions): AsyncGenerator<n
   const first = await newestAlive(options);
   if (first === undefined) return false;
   const silentMs = INTERVALS * (await intervalOf(store, first)) + GRACE_MS;
+  // A heartbeat from a clock that was ahead counts as written now.
+  const endMs = clock.monotonicMs() + Math.min(silentMs, first.modifiedMs + silentMs - storeMs());
   for (let isFirst = true; ; isFirst = false) {
-    const leftMs = first.modifiedMs + silentMs - storeMs();
+    const leftMs = endMs - clock.monotonicMs();
     if (leftMs <= 0 || signal.aborted) return false;
     if (isFirst) yield Math.ceil(leftMs / 1_000);
     await sleep(clock, Math.min(leftMs, POLL_INTERVAL_MS));

@@ -10,6 +10,8 @@ export interface SurveyedCluster extends ListedCluster {
    * snapshots covered them all.
    */
   readonly heirs: readonly Uuid[];
+  /** The successors whose restore is complete, also those with fewer topics. */
+  readonly restoredAs: readonly Uuid[];
   /** Number of topics that the cluster had; undefined if unknown. */
   readonly topics: number | undefined;
 }
@@ -27,12 +29,11 @@ export async function surveyClusters(
   }
   const surveyed = new Map<Uuid, SurveyedCluster>();
   for (const [id, cluster] of clusters) {
-    const heirs: Uuid[] = [];
-    for (const successor of cluster.successors) {
-      const hasAll = (topics.get(successor) ?? Number.POSITIVE_INFINITY) >= (topics.get(id) ?? 0);
-      if (hasAll && (await readSuccession(store, id, successor))?.state === 'done') heirs.push(successor);
-    }
-    surveyed.set(id, { ...cluster, heirs, topics: topics.get(id) });
+    const restoredAs: Uuid[] = [];
+    for (const successor of cluster.successors)
+      if ((await readSuccession(store, id, successor))?.state === 'done') restoredAs.push(successor);
+    const heirs = restoredAs.filter((each) => (topics.get(each) ?? Number.POSITIVE_INFINITY) >= (topics.get(id) ?? 0));
+    surveyed.set(id, { ...cluster, heirs, restoredAs, topics: topics.get(id) });
   }
   return surveyed;
 }
