@@ -82,7 +82,7 @@ export class AttachedTopics {
     const sourceStore = await sources.open(source.url);
     const found = await newestManifest(sourceStore, id, known);
     if (found === undefined) {
-      if (await isDeleted(sourceStore, id)) await this.#dropRecords(partition);
+      if (await isDeleted(sourceStore, id)) await this.#dropRecords(partition, leaderEpoch);
       else if (known !== undefined && (await this.#lacksManifest(partition))) this.#seen.delete(partition);
       return;
     }
@@ -93,7 +93,7 @@ export class AttachedTopics {
     if (problem) throw new Error(problem);
     const head = keepingEnd(headOf(manifest, key, partition.status.logEndOffset), partition);
     await store.put(key, found.bytes);
-    if (!(await partition.proposeRemoteHead(head))) return;
+    if (!(await proposeInTerm(partition, leaderEpoch, head))) return;
     this.#seen.set(partition, { term: leaderEpoch, key: found.key });
     await this.#removeOlder(manifestsPrefix(own), key);
   }
@@ -110,10 +110,10 @@ export class AttachedTopics {
   }
 
   /** Empties a partition whose source objects were deleted. The records return if the source was only unreachable. */
-  async #dropRecords(partition: HeadedPartition): Promise<void> {
+  async #dropRecords(partition: HeadedPartition, term: number): Promise<void> {
     const head = partition.remoteHead;
     if (head === undefined || head.startOffset === head.endOffset) return;
-    if (!(await partition.proposeRemoteHead({ ...head, startOffset: head.endOffset, sizeBytes: 0 }))) return;
+    if (!(await proposeInTerm(partition, term, { ...head, startOffset: head.endOffset, sizeBytes: 0 }))) return;
     this.#seen.delete(partition);
     const { topic, partition: number, settings } = partition;
     this.#options.logger.warn(
@@ -148,6 +148,11 @@ export class AttachedTopics {
     for await (const { key } of store.list(folder)) keys.push(key);
     if (keys.length > 0) await store.remove(keys);
   }
+}
+
+/** In a later term, another leader may have committed a newer head meanwhile. */
+async function proposeInTerm(partition: HeadedPartition, term: number, head: RemoteHead): Promise<boolean> {
+  return partition.status.leaderEpoch === term && partition.proposeRemoteHead(head);
 }
 
 /**

@@ -26,9 +26,9 @@ export async function hasObjects(store: ObjectStore, topic: Pick<LogId, 'topic' 
 
 /** Whether the store has nothing of a partition. A store without any object proves nothing: its disk may not be mounted. */
 export async function isDeleted(store: ObjectStore, id: LogId): Promise<boolean> {
-  return (
-    (await firstKey(store, partitionPrefix(id), '')) === undefined && (await firstKey(store, '', '')) !== undefined
-  );
+  const isEmpty = async (prefix: string): Promise<boolean> => (await firstKey(store, prefix, '')) === undefined;
+  // The partition is listed twice, since the disk may return in between.
+  return (await isEmpty(partitionPrefix(id))) && !(await isEmpty('')) && isEmpty(partitionPrefix(id));
 }
 
 /** The names between `prefix` and the next `/`. Makes one request for each, instead of listing all their objects. */
