@@ -2,6 +2,8 @@ import { type Clock, Pacer } from '../../base/index.ts';
 
 /** Unused time that may be made up for, so that short pauses do not lower the rate. */
 const CREDIT_MS = 1_000;
+/** How often a waiting read looks whether the rate has changed. */
+const WAIT_MS_MAX = 1_000;
 
 /** Limits the combined reads of a node's uploads: bytes per second, and one piece per turn of the event loop. */
 export class CopyPace {
@@ -10,7 +12,8 @@ export class CopyPace {
   readonly #defer: (callback: () => void) => void;
   /** Ends with the turn that was given away last. */
   #turn = Promise.resolve();
-  readonly #pacer = new Pacer(CREDIT_MS);
+  #pacer = new Pacer(CREDIT_MS);
+  #rate = 0;
 
   /** `bytesPerSecondMax` is called each time, because it may change. `defer` runs a callback in a later turn. */
   constructor(clock: Clock, bytesPerSecondMax: () => number, defer: (callback: () => void) => void) {
@@ -22,9 +25,13 @@ export class CopyPace {
   /** Resolves when `bytes` may be read. Rejects with the signal's reason. */
   async take(bytes: number, signal: AbortSignal): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
-    const waitMs = this.#pacer.delayMs(nowMs);
-    this.#pacer.count(bytes, this.#bytesPerSecondMax(), nowMs);
-    if (waitMs > 0) await this.#wait(waitMs, signal);
+    const rate = this.#bytesPerSecondMax();
+    // The debt of a rate that was set too low could last for hours.
+    if (rate !== this.#rate) [this.#pacer, this.#rate] = [new Pacer(CREDIT_MS), rate];
+    const dueMs = nowMs + this.#pacer.delayMs(nowMs);
+    this.#pacer.count(bytes, rate, nowMs);
+    while (this.#clock.monotonicMs() < dueMs && !signal.aborted && this.#bytesPerSecondMax() === rate)
+      await this.#wait(Math.min(WAIT_MS_MAX, Math.ceil(dueMs - this.#clock.monotonicMs())), signal);
     this.#turn = this.#turn.then(() => new Promise((resolve) => this.#defer(resolve)));
     await this.#turn;
     signal.throwIfAborted();

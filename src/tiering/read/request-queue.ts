@@ -1,6 +1,9 @@
 import { type Clock, Pacer, type Timer } from '../../base/index.ts';
 import type { RemoteReadSettings } from './settings.ts';
 
+/** How often waiting requests look whether the rate has changed. */
+const WAIT_MS_MAX = 1_000;
+
 /** Why something is loaded; may change while it waits for its turn. */
 export interface Urgency {
   /** Somebody waits for it. Else it is read ahead. */
@@ -22,7 +25,8 @@ export class RequestQueue {
   readonly #settings: () => RemoteReadSettings;
   readonly #waiting = new Set<Waiting>();
   #running = 0;
-  readonly #pacer = new Pacer();
+  #pacer = new Pacer();
+  #rate = 0;
   #timer: Timer | undefined;
 
   constructor(clock: Clock, settings: () => RemoteReadSettings) {
@@ -57,11 +61,13 @@ export class RequestQueue {
 
   #next(): void {
     const { requestsMax, bytesPerSecondMax } = this.#settings();
+    // The debt of a rate that was set too low could last for hours.
+    if (bytesPerSecondMax !== this.#rate) [this.#pacer, this.#rate] = [new Pacer(), bytesPerSecondMax];
     while (this.#running < requestsMax && this.#waiting.size > 0) {
       const nowMs = this.#clock.monotonicMs();
       const delayMs = this.#pacer.delayMs(nowMs);
       if (delayMs > 0) {
-        this.#timer ??= this.#clock.setTimer(Math.ceil(delayMs), () => {
+        this.#timer ??= this.#clock.setTimer(Math.min(WAIT_MS_MAX, Math.ceil(delayMs)), () => {
           this.#timer = undefined;
           this.#next();
         });
