@@ -168,7 +168,7 @@ export class FolderStore implements ObjectStore {
   #vanished(doing: string, error: unknown): ObjectStoreError {
     return new ObjectStoreError(
       'unreachable',
-      `Cannot ${doing}: the folder ${this.#root} has vanished. Is its disk mounted?`,
+      `Cannot ${doing}: the folder ${this.#root} has vanished. Is its disk mounted? If only the empty folder ${UNFINISHED} in it was removed, create that again.`,
       { cause: error },
     );
   }

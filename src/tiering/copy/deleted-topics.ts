@@ -37,7 +37,7 @@ export class DeletedTopics {
 
   async run(): Promise<void> {
     const { health, metrics, logger } = this.#services;
-    if (this.#isRunning || health.pauseMs > 0) return;
+    if (this.#isRunning) return;
     this.#isRunning = true;
     try {
       for (const topic of this.#source.list()) {
@@ -73,7 +73,7 @@ export class DeletedTopics {
         `deleted ${count} objects of the deleted topic ${topic.topic} from the object store`,
       );
     }
-    if (!isFinal) return;
+    if (!isFinal || this.#isClosed) return;
     await this.#source.forget(topicId);
     this.#emptied.delete(topicId);
   }

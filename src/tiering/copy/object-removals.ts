@@ -53,7 +53,7 @@ export class ObjectRemovals {
 
   /** Deletes what is due. Errors are counted, and the next run tries again. */
   async run(): Promise<void> {
-    if (this.#isRunning || this.#waiting.size === 0 || this.#health.pauseMs > 0) return;
+    if (this.#isRunning || this.#waiting.size === 0) return;
     this.#isRunning = true;
     try {
       const nowMs = this.#clock.monotonicMs();

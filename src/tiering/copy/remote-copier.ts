@@ -203,7 +203,7 @@ export class RemoteCopier {
       }
       const message = failureOf(error);
       if (!uploader.isFailing && message !== undefined) this.#warn(uploader, error, message);
-      uploader.postpone(message);
+      uploader.postpone(message, { isByStore: error instanceof ObjectStoreError });
       return false;
     }
   }

@@ -37,6 +37,8 @@ const FIRST_SEARCH_MS = 10 * 60_000;
 /** Retry delay after an error that concerns this partition alone. Doubles each time. */
 const RETRY_MS_MIN = 10_000;
 const RETRY_MS_MAX = 3_600_000;
+/** The store may be repaired at any time, and a request to it costs little. */
+const STORE_RETRY_MS_MAX = 60_000;
 
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
 
@@ -76,6 +78,8 @@ export class SegmentUploader {
   #wasConfirmed = true;
   /** The newest manifest lacks records that are to stay, so another one must follow. */
   #isManifestRefused = false;
+  /** The next round only lets records expire: a full store accepts no upload before that. */
+  #hasUploadFailed = false;
   #lastCounter = 0;
   /** Whether batches of transactions were uploaded in this term. */
   #hasTransactions = false;
@@ -117,10 +121,10 @@ export class SegmentUploader {
   }
 
   /** To be called when a round failed because of this partition. `message`: undefined for a reason that is normal. */
-  postpone(message: string | undefined): void {
+  postpone(message: string | undefined, { isByStore = false } = {}): void {
     const { clock, random } = this.#services;
     if (message !== undefined) this.#lastError = { message, timeMs: clock.wallMs(), isCurrent: true };
-    const delayMs = backoffMs(this.#failures + 1, RETRY_MS_MIN, RETRY_MS_MAX);
+    const delayMs = backoffMs(this.#failures + 1, RETRY_MS_MIN, isByStore ? STORE_RETRY_MS_MAX : RETRY_MS_MAX);
     this.#failures++;
     this.#retryMs = clock.monotonicMs() + delayMs * (0.5 + random.next() / 2);
   }
@@ -140,9 +144,12 @@ export class SegmentUploader {
     const head = partition.remoteHead;
     const { remoteEnabled, remoteDeleteOnDisable } = partition.settings;
     const isUnwanted = !remoteEnabled && remoteDeleteOnDisable;
+    const hadFailed = this.#hasUploadFailed;
     const hasMore = isUnwanted ? await this.#deleteAll(head, signal) : await this.#copy(head, signal);
     // Until the uploads after a restore are complete, the objects of the lost cluster are the only copy.
     if (this.#isSearchDue && !hasMore) await this.#searchOrphans(signal);
+    // The upload that has failed is not repeated yet.
+    if (hasMore && hadFailed) return true;
     this.#failures = 0;
     if (this.#lastError?.isCurrent === true) this.#lastError = { ...this.#lastError, isCurrent: false };
     return hasMore;
@@ -174,6 +181,8 @@ export class SegmentUploader {
     const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
     const { settings } = partition;
     const mayExpire = this.#wasConfirmed || (await this.#confirm(settings));
+    uploads.areSkipped = this.#hasUploadFailed;
+    this.#hasUploadFailed = false;
     let round: Round;
     try {
       if (isCopiedWhole(partition)) {
@@ -192,6 +201,9 @@ export class SegmentUploader {
           return true;
         }
       }
+    } catch (error) {
+      this.#hasUploadFailed = error instanceof ObjectStoreError;
+      throw error;
     } finally {
       this.#note(uploads);
     }

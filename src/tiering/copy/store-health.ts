@@ -7,8 +7,9 @@ const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 60_000;
 
 /**
- * Whether the object store works. After an error, all work on it pauses, longer after each further error; then one task
+ * Whether the object store works. After an error, all uploads pause, longer after each further error; then one task
  * tries again, and the others follow when it has succeeded. So a store that is overloaded is left alone.
+ * Deletions do not pause, since they free a full store.
  */
 export class StoreHealth {
   readonly #clock: Clock;

@@ -12,6 +12,8 @@ const DURATION_MS_MAX = 60_000;
 export class Uploads {
   /** Whether any of the stored batches belongs to a transaction. */
   hasTransactions = false;
+  /** Set for a round that uploads nothing, and only lets records expire. */
+  areSkipped = false;
   readonly #partition: CopiedPartition;
   readonly #services: CopyServices;
   readonly #nextWriter: () => ObjectWriter;
@@ -34,6 +36,7 @@ export class Uploads {
   }
 
   get isEnough(): boolean {
+    if (this.areSkipped) return true;
     const durationMs = this.#services.clock.monotonicMs() - this.#beganMs;
     return this.#sizeBytes >= BYTES_MAX || this.#done.length >= OBJECTS_MAX || durationMs >= DURATION_MS_MAX;
   }
