@@ -1,6 +1,6 @@
 import { batchHeader, buildEmptyBatch, buildTransactionMarker, iterateBatches } from '../protocol/index.ts';
 import { EMPTY_LEDGER, type Ledger, type Outcome, type Transaction } from './ledger.ts';
-import { type AbortedTransaction, TransactionTracker } from './tracker.ts';
+import { type AbortedTransaction, isAbort, TransactionTracker } from './tracker.ts';
 
 /**
  * A log that lacks its end skips this many offsets beyond the last known one. The lost nodes may have given them to
@@ -38,7 +38,7 @@ export class RestoredLog {
    * Committed transactions whose marker was never seen: they may lack records. Set by {@link end}.
    */
   unverified: readonly Transaction[] = [];
-  /** An aborted transaction for whose marker a gap had no room. The batches after the gap could commit it. */
+  /** An aborted transaction for whose marker no gap had room, and that the added batches would commit. */
   unaborted: Transaction | undefined;
 
   /** `from`: the base offset of the first batch. `timestampMs`: for markers that follow no batch. */
@@ -74,7 +74,7 @@ export class RestoredLog {
         from = at;
       }
       this.#tracker.add(batches, at);
-      if (batchHeader.isControl(batches, at)) this.#due.delete(batchHeader.producerId(batches, at));
+      if (batchHeader.isTransactional(batches, at)) this.#dropDue(batches, at);
       this.#nextOffset = batchHeader.lastOffset(batches, at) + 1;
       this.#timestampMs = Math.max(this.#timestampMs, batchHeader.maxTimestamp(batches, at));
     }
@@ -111,8 +111,17 @@ export class RestoredLog {
     // A transaction without a marker shares the outcome of its producer's next one.
     if (due.length > room) due.sort((a, b) => URGENCY.indexOf(a.outcome) - URGENCY.indexOf(b.outcome));
     for (const each of due.slice(0, room)) markers.push(this.#marker(each));
-    this.unaborted ??= reached.find(({ outcome, producerId }) => outcome === 'aborted' && this.#due.has(producerId));
     return markers;
+  }
+
+  /** A transaction whose marker has found no room shares the outcome of this batch of its producer. */
+  #dropDue(batches: Buffer, at: number): void {
+    const isMarker = batchHeader.isControl(batches, at);
+    const due = this.#due.get(batchHeader.producerId(batches, at));
+    if (due === undefined || (!isMarker && batchHeader.recordsCount(batches, at) === 0)) return;
+    this.#due.delete(due.producerId);
+    const aborts = isMarker ? isAbort(batches, at) : this.#tracker.isAborting(due.producerId);
+    if (due.outcome === 'aborted' && !aborts) this.unaborted ??= due;
   }
 
   #marker(ending: Ending): Buffer {

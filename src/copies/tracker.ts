@@ -24,6 +24,8 @@ export class TransactionTracker {
   readonly #open = new Map<number, Tracked>();
   readonly #broken: BrokenTransaction[];
   readonly #commits: Commit[];
+  /** The open transactions of the ledger. One that goes on gets a new entry in `#open`. */
+  readonly #inherited: ReadonlySet<Tracked>;
   /** By producer id, the newest first. */
   #aborted = new Map<number, AbortedTransaction[]>();
 
@@ -32,6 +34,7 @@ export class TransactionTracker {
     this.#knownFrom = knownFrom;
     this.#isUsed = isUsed;
     for (const each of open) this.#open.set(each.producerId, { ...each });
+    this.#inherited = new Set(this.#open.values());
     this.#broken = [...broken];
     this.#commits = [...commits];
   }
@@ -79,10 +82,10 @@ export class TransactionTracker {
    * would share the outcome of its producer's next one. A partial one goes on, since an abort would hide its records.
    */
   skipCompacted(from: number, to: number): boolean {
-    // A marker whose offset is unknown may be in any gap.
+    // A marker whose offset is unknown may be in any gap, unless this run has read the transaction's records.
     const isInGap = (offset: number): boolean => (offset === -1 ? from < to : offset >= from && offset < to);
     const ended = [...this.#open.values()].filter(
-      ({ outcome, nextOffset }) => outcome !== 'partial' && isInGap(nextOffset),
+      (each) => each.outcome !== 'partial' && this.#inherited.has(each) && isInGap(each.nextOffset),
     );
     for (const open of ended) this.#break(open, from);
     return ended.length > 0;
@@ -127,7 +130,9 @@ export class TransactionTracker {
     const producerId = batchHeader.producerId(bytes, at);
     const markerOffset = batchHeader.baseOffset(bytes, at);
     const aborted = this.#aborted.get(producerId) ?? [];
-    while (aborted.length > 0 && aborted.at(-1)!.firstOffset <= markerOffset) aborted.pop();
+    // A marker that a restore inserts can lie within an aborted transaction.
+    const endOf = ({ firstOffset, lastOffset = firstOffset }: AbortedTransaction): number => lastOffset;
+    while (aborted.length > 0 && endOf(aborted.at(-1)!) <= markerOffset) aborted.pop();
     const open = this.#open.get(producerId);
     this.#open.delete(producerId);
     if (open === undefined || isAbort(bytes, at)) return;
@@ -166,6 +171,6 @@ export function hasTransactions(batches: Buffer): boolean {
 }
 
 /** Kafka's compaction leaves markers without a record. Their transactions have no records left either. */
-function isAbort(bytes: Buffer, at: number): boolean {
+export function isAbort(bytes: Buffer, at: number): boolean {
   return batchHeader.recordsCount(bytes, at) === 0 || readControlRecord(bytes, at).type !== ControlType.Commit;
 }
