@@ -103,6 +103,7 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
     const head = headOf(manifest, key);
     heads.set(partition, { ...head, epochs: raised(head, manifest, topic.firstHeads?.[partition]) });
   }
+  if (heads.size === 0 && isRestored) return { ...topic, problem: `${url} has no manifest of ${source.topic}.` };
   if (heads.size === 0) throw refuse(`${url} has no records of ${source.topic} yet.`);
   const isWhole = ofBackup.length === heads.size;
   const problem =
@@ -113,7 +114,7 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
     if (isRestored) return { ...topic, problem };
     throw refuse(problem);
   }
-  const count = Math.max(partitions.at(-1)! + 1, tiered?.partitions ?? 0);
+  const count = Math.max(partitions.at(-1)! + 1, tiered?.partitions ?? 0, topic.firstHeads?.length ?? 0);
   const epochOf = (head: RemoteHead | null | undefined): number => head?.epochs.at(-1)?.[0] ?? 0;
   const highestEpoch = [...heads.values()].reduce((highest, head) => Math.max(highest, epochOf(head)), 0);
   const withoutRecords = (partition: number): RemoteHead =>
