@@ -84,8 +84,6 @@ export class CompactedSegments {
           const nextMs = mayContinue ? Math.min(expiryMs, this.#restUntilMs) : expiryMs;
           return { contents: from(contents, startOffset), hasMore: false, nextMs, expiryMs };
         }
-        if (uploads.areSkipped)
-          return { contents: from(contents, startOffset), hasMore: true, nextMs: nowMs, expiryMs };
         if (uploads.isEnough) return { contents, hasMore: true, nextMs: nowMs, expiryMs };
         const added = await this.#upload(missing, uploads);
         copiedTo = Math.max(copiedTo, added.nextOffset);

@@ -147,7 +147,8 @@ export class SegmentUploader {
     const hadFailed = this.#hasUploadFailed;
     const hasMore = isUnwanted ? await this.#deleteAll(head, signal) : await this.#copy(head, signal);
     // Until the uploads after a restore are complete, the objects of the lost cluster are the only copy.
-    if (this.#isSearchDue && !hasMore) await this.#searchOrphans(signal);
+    // Orphans may be what fills the store.
+    if (this.#isSearchDue && (!hasMore || hadFailed)) await this.#searchOrphans(signal);
     // The upload that has failed is not repeated yet.
     if (hasMore && hadFailed) return true;
     this.#failures = 0;
@@ -203,6 +204,8 @@ export class SegmentUploader {
       }
     } catch (error) {
       this.#hasUploadFailed = error instanceof ObjectStoreError;
+      // Only the uploads of a compacted log are used by the next round. The others would fill the store.
+      if (this.#compacted === undefined && !signal.aborted) this.#services.removals.add(objectsOf(uploads), 0);
       throw error;
     } finally {
       this.#note(uploads);
@@ -222,9 +225,9 @@ export class SegmentUploader {
     return round.hasMore;
   }
 
-  #note({ hasTransactions, done }: Uploads): void {
-    this.#hasTransactions ||= hasTransactions;
-    for (const { key, recordsBytes } of done) this.#loose.set(key, { key, sizeBytes: recordsBytes });
+  #note(uploads: Uploads): void {
+    this.#hasTransactions ||= uploads.hasTransactions;
+    for (const each of objectsOf(uploads)) this.#loose.set(each.key, each);
   }
 
   /** Undefined if the manifest is missing, and another head was proposed for that reason. */
@@ -474,6 +477,10 @@ export class SegmentUploader {
     this.#lastCounter = Math.max(this.#lastCounter + 1, this.#services.clock.wallMs());
     return { term: this.term, counter: this.#lastCounter };
   }
+}
+
+function objectsOf({ done }: Uploads): UnneededObject[] {
+  return done.map(({ key, recordsBytes }) => ({ key, sizeBytes: recordsBytes }));
 }
 
 function isMissing(error: unknown): boolean {

@@ -332,7 +332,7 @@ test('a segment without whole batches is not copied', async () => {
   const { store, run, warnings } = newCopier(clock, [partition]);
   await run();
   assert.equal(partition.remoteHead, undefined);
-  assert.equal((await keysOf(store)).length, 1);
+  assert.equal((await keysOf(store)).length, 0);
   assert.match(warnings[0]!, /ends within a batch at offset 10/);
 });
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { emptyHead } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { memoryStore, ObjectStoreError } from '../../../src/object-store/index.ts';
+import { partitionPrefix, segmentKey } from '../../../src/tiering/format/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 import { FakePartition, keysOf, newCopier } from './support.ts';
 
@@ -41,13 +43,47 @@ test('the objects of a deleted topic are removed while uploads pause', async (t)
   );
 });
 
-for (const cleanupCompact of [false, true]) {
-  test(`retention frees a store that refuses uploads${cleanupCompact ? ' of a compacted topic' : ''}`, async (t) => {
-    const { store, live, pass } = await full(t, { cleanupCompact });
-    live.settings = { ...live.settings, retentionBytes: 3_000 };
-    await pass(3);
-    assert.ok(live.remoteHead!.startOffset > 0);
-    assert.ok(!(await keysOf(store)).some((key) => /^topics\/live\/.*\/segments\/0+-/.test(key)));
+test('retention frees a store that refuses uploads', async (t) => {
+  const { store, live, pass } = await full(t);
+  live.settings = { ...live.settings, retentionBytes: 3_000 };
+  await pass(3);
+  assert.ok(live.remoteHead!.startOffset > 0);
+  assert.ok(!(await keysOf(store)).some((key) => /^topics\/live\/.*\/segments\/0+-/.test(key)));
+});
+
+test('a restored compacted log stores no manifest before its records, also after a failed upload', async (t) => {
+  const { live, pass } = await full(t, { cleanupCompact: true });
+  const head = emptyHead(0, live.leaderEpoch);
+  Object.assign(live, { remoteHead: head, deletedOffset: 5 });
+  live.setLeader(true, 7);
+  await pass(3);
+  assert.equal(live.remoteHead, head);
+});
+
+for (const isElectedAgain of [false, true]) {
+  test(`the objects of a failed round do not keep a store full${isElectedAgain ? ', after an election' : ''}`, async (t) => {
+    const { store, clock, live, refusing, pass } = await full(t);
+    refusing.mock.restore();
+    const upload = store.upload.bind(store);
+    const stored = async () => (await keysOf(store)).filter((key) => /^topics\/live\/.*\/segments\//.test(key)).length;
+    let room = 8;
+    store.upload = async (...given) => {
+      if ((await stored()) >= room) throw new ObjectStoreError('busy', 'It is full.');
+      return upload(...given);
+    };
+    live.fill(4);
+    // What an earlier leader has left.
+    if (isElectedAgain) {
+      for (const counter of [1, 2, 3])
+        await store.put(segmentKey(partitionPrefix(live.log.id), 50, { term: 5, counter }), Buffer.from('x'));
+      live.setLeader(true, 7);
+    }
+    await pass(2);
+    room = 10;
+    // The search for orphans becomes due.
+    clock.advance(3_600_000);
+    await pass(30);
+    assert.equal(live.remoteHead!.endOffset, live.end - 1);
   });
 }
 
