@@ -62,6 +62,9 @@ export function makeLinkPlan(seed: number): LinkPlan {
     timeoutMs: 2_000,
     thinkMs: 20,
   } as const;
+  const excluded = ['recreate', 'delete-records', 'old-copy'];
+  // These also separate the nodes of the source. Only a peer that has heard from a node recognizes its old copy.
+  if (source.faults.some(({ kind }) => kind === 'old-copy')) excluded.push('partition', 'one-way');
   return {
     ...source,
     layer: 'links',
@@ -69,9 +72,7 @@ export function makeLinkPlan(seed: number): LinkPlan {
     load: { ...source.load, pipeliningGapMs: 0, transactions: source.load.transactions ?? transactions },
     target: {
       nodes: { ...nodes, firstId: TARGET_ID },
-      faults: faults.filter(
-        ({ kind, atMs }) => !['recreate', 'delete-records', 'old-copy'].includes(kind) && atMs < chaosMs,
-      ),
+      faults: faults.filter(({ kind, atMs }) => !excluded.includes(kind) && atMs < chaosMs),
     },
     acceptsGaps: random.permille(400),
     bytesPerSecond: random.pick([0, 0, 0, 30_000, 200_000]),
