@@ -42,8 +42,8 @@ const STORE_RETRY_MS_MAX = 60_000;
 
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
 
-/** What the rounds of a restored log have uploaded for its first manifest. */
-interface FirstUpload {
+/** Uploads that the next round continues: their manifest has failed, or a restored log needs more for its first one. */
+interface Uncommitted {
   /** The head, the settings and whether records could expire. After a change, the uploads begin again. */
   readonly basis: readonly unknown[];
   readonly contents: RemoteContents;
@@ -59,7 +59,7 @@ export class SegmentUploader {
   readonly term: number;
   readonly #services: CopyServices;
   #compacted: CompactedSegments | undefined;
-  #firstUpload: FirstUpload | undefined;
+  #uncommitted: Uncommitted | undefined;
   readonly #idleCheck = new IdleCheck();
   /** Objects that were stored in this term, or that an earlier manifest names: unneeded if the newest one does not. */
   readonly #loose = new Map<string, UnneededObject>();
@@ -147,8 +147,8 @@ export class SegmentUploader {
     const hadFailed = this.#hasUploadFailed;
     const hasMore = isUnwanted ? await this.#deleteAll(head, signal) : await this.#copy(head, signal);
     // Until the uploads after a restore are complete, the objects of the lost cluster are the only copy.
-    // Orphans may be what fills the store.
-    if (this.#isSearchDue && (!hasMore || hadFailed)) await this.#searchOrphans(signal);
+    // Orphans may be what fills the store. Without a head, the search would commit an empty one, like that of a restore.
+    if (this.#isSearchDue && (!hasMore || (hadFailed && head !== undefined))) await this.#searchOrphans(signal);
     // The upload that has failed is not repeated yet.
     if (hasMore && hadFailed) return true;
     this.#failures = 0;
@@ -193,18 +193,17 @@ export class SegmentUploader {
         this.#compacted = undefined;
         const refilledTo = awaitsFirstUpload(partition) ? partition.log.lastStableOffset : 0;
         const basis = [head, settings, mayExpire];
-        if (this.#firstUpload?.basis.some((fact, at) => fact !== basis[at])) this.#firstUpload = undefined;
-        const neededTo = this.#firstUpload?.neededTo ?? refilledTo;
-        const begun = this.#firstUpload?.contents ?? previous;
+        if (this.#uncommitted?.basis.some((fact, at) => fact !== basis[at])) this.#uncommitted = undefined;
+        const neededTo = this.#uncommitted?.neededTo ?? refilledTo;
+        const begun = this.#uncommitted?.contents ?? previous;
         round = await copyAppended(partition, begun, uploads, nowMs, mayExpire, neededTo);
-        if (round.hasMore && round.contents.endOffset < neededTo) {
-          this.#firstUpload = { basis, contents: round.contents, neededTo };
-          return true;
-        }
+        const isPartial = round.hasMore && round.contents.endOffset < neededTo;
+        if (isPartial || uploads.done.length > 0) this.#uncommitted = { basis, contents: round.contents, neededTo };
+        if (isPartial) return true;
       }
     } catch (error) {
       this.#hasUploadFailed = error instanceof ObjectStoreError;
-      // Only the uploads of a compacted log are used by the next round. The others would fill the store.
+      // Only a compacted log uses the uploads of a failed round later. The others would fill the store.
       if (this.#compacted === undefined && !signal.aborted) this.#services.removals.add(objectsOf(uploads), 0);
       throw error;
     } finally {
@@ -245,6 +244,8 @@ export class SegmentUploader {
         this.#note(uploads),
       );
       if (contents === undefined) throw error;
+      // The new head frees the uploads that no manifest names yet.
+      this.#compacted = undefined;
       if (await this.#agree(head, contents, contents, async () => true, signal, { isReplacement: true })) {
         logger.warn(
           { topic: partition.topic, partition: partition.partition, term: this.term },
@@ -381,7 +382,7 @@ export class SegmentUploader {
     for (const key of keys) if (await hasObject(store, key, signal)) return;
     if (head !== undefined) manifests.remove(head.manifest);
     this.#compacted = undefined;
-    this.#firstUpload = undefined;
+    this.#uncommitted = undefined;
     throw new ObjectStoreError('missing', `There is no ${keys[0]} in ${store.description}. Is its disk mounted?`);
   }
 

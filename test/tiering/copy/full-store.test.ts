@@ -94,3 +94,29 @@ test('uploads resume within a minute after a long time of invalid answers', asyn
   await pass(1);
   assert.equal(live.remoteHead!.endOffset, live.end - 1);
 });
+
+test('segments are not uploaded again while their manifest fails', async (t) => {
+  const { store, live, refusing, pass } = await full(t);
+  refusing.mock.restore();
+  const uploads = t.mock.method(store, 'upload');
+  const failing = t.mock.method(store, 'put', () => Promise.reject(new ObjectStoreError('busy', 'It is overloaded.')));
+  await pass(5);
+  failing.mock.restore();
+  await pass(2);
+  assert.deepEqual([uploads.mock.callCount(), live.remoteHead!.endOffset], [1, live.end - 1]);
+});
+
+test('a first upload that keeps failing commits no empty head', async (t) => {
+  const clock = new ManualClock(1_750_000_000_000);
+  const partition = new FakePartition(clock, SETTINGS);
+  const { store, copier, run } = newCopier(clock, [partition], { mayDelete: () => false });
+  await store.put(segmentKey(partitionPrefix(partition.log.id), 0, { term: 4, counter: 1 }), Buffer.from('x'));
+  t.mock.method(store, 'upload', () => Promise.reject(new ObjectStoreError('busy', 'It is full.')));
+  partition.fill(2);
+  for (let minute = 0; minute < 30; minute++) {
+    await run();
+    clock.advance(60_000);
+    await copier.idle();
+  }
+  assert.equal(partition.remoteHead, undefined);
+});
