@@ -64,3 +64,14 @@ test('a restored attached topic keeps its empty last partition although its sour
       await cluster.stop();
     }
   }));
+
+test("a restore ends if only the description is left of an attached topic's source", (t) =>
+  withFolder(async (folder) => {
+    const { sourceStore, cluster } = await loseCluster(t, folder);
+    const keys = await keysOf(sourceStore, /^topics\/orders\//);
+    await sourceStore.remove(keys);
+    await sourceStore.put([...keys[0]!.split('/').slice(0, 3), 'topic.json'].join('/'), Buffer.from('{}'));
+    const { stderr } = await run(cluster, 'cluster restore');
+    await cluster.stop();
+    assert.match(stderr, /has no manifest of orders.*The rest is restored and ready/s);
+  }));

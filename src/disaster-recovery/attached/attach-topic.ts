@@ -68,7 +68,7 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
   const isRestored = topic.firstHeads !== undefined && exact !== undefined;
   if (isRestored && !(await hasObjects(await sources.open(url), exact))) return topic;
   const known = await findTieredTopics(await sources.open(url));
-  const source = { url, ...(await findSource(await sources.open(url), text, known)) };
+  const source = { url, ...(isRestored ? exact : await findSource(await sources.open(url), text, known)) };
   if (metadata.topicById(source.topicId) !== undefined) {
     throw refuse(`${source.topic} in ${url} belongs to this cluster. To copy it, use "chronik topic restore".`);
   }
