@@ -169,11 +169,12 @@ class SavedBatches {
     const { store, signal } = this.#context;
     const { startOffset, endOffset, segments: all } = this.#manifest;
     const ledger = ledgerOf(this.#manifest);
-    // Without a ledger, only the batches tell which transactions are open.
-    const first = ledger.knownFrom > startOffset ? 0 : all.findLastIndex(({ baseOffset }) => baseOffset <= offset);
+    // Only the batches tell which transactions are open if there is no ledger, and which markers have found no room.
+    const needsAll = ledger.knownFrom > startOffset || ledger.broken.length > 0;
+    const first = needsAll ? 0 : all.findLastIndex(({ baseOffset }) => baseOffset <= offset);
     const segments = all.slice(Math.max(0, first)).filter(({ nextOffset }) => nextOffset > startOffset);
     const from = segments[0]?.baseOffset ?? Math.max(0, endOffset - 1);
-    const log = new RestoredLog(ledger, from, lastWriteMs(all.slice(0, Math.max(0, first))));
+    const log = new RestoredLog(ledger, from, lastWriteMs(all.slice(0, all.length - segments.length)));
     for (const segment of segments) {
       log.beginSegment();
       let hasIndex = false;

@@ -30,7 +30,19 @@ function backup(signal: AbortSignal) {
     await restorePartition(await manifest(), log, target, context);
     return words.join();
   };
+  /** Goes on with a restore whose target has `words`. The topic counts as not compacted, so only its end is compared. */
+  const continueRestore = async (words: string) => {
+    const { log, source } = logOf(batches(words), {});
+    const target = { topic: 'copy', partition: 0, startOffset: 0, endOffset: source.endOffset };
+    return restorePartition(
+      { ...(await manifest()), configs: {} },
+      Object.assign(log, { restore: async () => 0 }),
+      target,
+      context,
+    );
+  };
   return {
+    continueRestore,
     save: (words: string, script: Script) => save(batches(words), script),
     saveChanging,
     fetchOf: (words: string, script: Script) => logOf(batches(words), script).log.fetch,
@@ -81,4 +93,15 @@ test('an aborted transaction needs no offset in a gap if the next marker of its 
   await assert.rejects(saveChanging('0:7,1:8', { endOffset: 4, aborted }, interrupt), /interrupted/);
   await save('3:8 abort,4:7,5:7 commit', { startOffset: 3, aborted: [abortedAt(1, 8)] });
   assert.equal(await restored(), '0:7,1:8,2:7 abort,3:8 abort,4:7,5:7 commit');
+});
+
+test('a continued restore knows of an abort marker that found no room in an earlier gap', async (t) => {
+  const { save, saveChanging, restored, continueRestore } = backup(t.signal);
+  const aborted = [abortedAt(0, 7), abortedAt(1, 8)];
+  await assert.rejects(saveChanging('0:7,1:8', { endOffset: 4, aborted }, interrupt), /interrupted/);
+  const plain = Array.from({ length: 120 }, (_, at) => `${at + 3}:-`).join();
+  await save(plain, { startOffset: 3 });
+  await save(`${plain},123:8,124:8 commit`, { startOffset: 3 });
+  await assert.rejects(restored(), /no free offset/);
+  await assert.rejects(continueRestore(`0:7,1:8,2:7 abort,${plain}`), /no free offset/);
 });
