@@ -1,7 +1,7 @@
 import type { CopyError } from '../../api/index.ts';
 import { backoffMs } from '../../base/index.ts';
 import { firstHiddenOffset, type Ledger, ledgerOf } from '../../copies/index.ts';
-import type { Offset, RemoteHead, TimestampMs } from '../../log/index.ts';
+import { LogError, type Offset, type RemoteHead, type TimestampMs } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import {
   decodeManifest,
@@ -60,6 +60,8 @@ export class SegmentUploader {
   readonly #services: CopyServices;
   #compacted: CompactedSegments | undefined;
   #uncommitted: Uncommitted | undefined;
+  /** The contents that are to replace the missing manifest of `head`. */
+  #rebuilt: { readonly head: RemoteHead; readonly contents: AgreedContents } | undefined;
   readonly #idleCheck = new IdleCheck();
   /** Objects that were stored in this term, or that an earlier manifest names: unneeded if the newest one does not. */
   readonly #loose = new Map<string, UnneededObject>();
@@ -78,7 +80,7 @@ export class SegmentUploader {
   #wasConfirmed = true;
   /** The newest manifest lacks records that are to stay, so another one must follow. */
   #isManifestRefused = false;
-  /** The next round only lets records expire: a full store accepts no upload before that. */
+  /** The next round only lets records expire: a full store accepts no upload before that, and damage none at all. */
   #hasUploadFailed = false;
   #lastCounter = 0;
   /** Whether batches of transactions were uploaded in this term. */
@@ -202,7 +204,8 @@ export class SegmentUploader {
         if (isPartial) return true;
       }
     } catch (error) {
-      this.#hasUploadFailed = error instanceof ObjectStoreError;
+      this.#hasUploadFailed =
+        error instanceof ObjectStoreError || (error instanceof LogError && error.reason === 'damaged');
       // Only a compacted log uses the uploads of a failed round later. The others would fill the store.
       if (this.#compacted === undefined && !signal.aborted) this.#services.removals.add(objectsOf(uploads), 0);
       throw error;
@@ -213,6 +216,8 @@ export class SegmentUploader {
     const mayAgree = async (): Promise<boolean> => !hasExpired || this.#confirm(settings);
     // A restore would use the manifest even without a head. The next round keeps everything, or has the new settings.
     if (!(await mayAgree())) return true;
+    // A round without uploads must not pass for the first upload of a restored log.
+    if (head?.manifest === '' && partition.settings !== settings) return true;
     this.#nextMs = Math.min(round.nextMs, closeMs);
     // Only a new head frees uploads whose records have expired before a manifest named them.
     const hasLeftovers = !round.hasMore && round.contents.segments.length === 0 && this.#loose.size > 0;
@@ -239,10 +244,7 @@ export class SegmentUploader {
       // For a former leader, or a copy of a running cluster, the later manifests are those of the present history.
       const mayReplace = isMissing(error) && mayCopy(partition.settings) && hasTakenOver();
       if (!mayReplace || !(await this.#isLatestLeader())) throw error;
-      const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
-      const contents = await rebuildContents(partition, head, this.#services, uploads, signal).finally(() =>
-        this.#note(uploads),
-      );
+      const contents = await this.#rebuild(head, signal);
       if (contents === undefined) throw error;
       // The new head frees the uploads that no manifest names yet.
       this.#compacted = undefined;
@@ -254,6 +256,22 @@ export class SegmentUploader {
         );
       }
       return undefined;
+    }
+  }
+
+  /** See rebuildContents. Keeps the result, so that a manifest that fails does not repeat the uploads. */
+  async #rebuild(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents | undefined> {
+    const { partition } = this;
+    if (this.#rebuilt?.head === head) return this.#rebuilt.contents;
+    const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
+    this.#rebuilt = undefined;
+    try {
+      const contents = await rebuildContents(partition, head, this.#services, uploads, signal);
+      this.#rebuilt = contents && { head, contents };
+      return contents;
+    } finally {
+      this.#note(uploads);
+      if (this.#rebuilt === undefined && !signal.aborted) this.#services.removals.add(objectsOf(uploads), 0);
     }
   }
 
@@ -324,6 +342,8 @@ export class SegmentUploader {
     const { store, health, manifests, configsOf } = this.#services;
     const { id } = partition.log;
     const { startOffset, endOffset, segments } = contents;
+    // An empty manifest would hide the objects from which the log was restored, and no upload replaces them.
+    const staysEmpty = head?.manifest === '' && segments.length === 0 && !mayCopy(partition.settings);
     const epochs = epochsOf(partition, head, contents);
     const manifest: RemoteManifest = {
       version: 1,
@@ -335,8 +355,6 @@ export class SegmentUploader {
       segments,
       ledger: await this.#ledgerOf(previous, contents, signal),
     };
-    // An empty manifest would hide the objects from which the log was restored, and no upload replaces them.
-    const staysEmpty = head?.manifest === '' && segments.length === 0 && !mayCopy(partition.settings);
     const key = staysEmpty ? '' : manifestKey(id, this.#nextWriter());
     // The replacement of a missing manifest has no previous objects to look for.
     const confirmStore = async (): Promise<void> =>
@@ -383,6 +401,7 @@ export class SegmentUploader {
     if (head !== undefined) manifests.remove(head.manifest);
     this.#compacted = undefined;
     this.#uncommitted = undefined;
+    this.#rebuilt = undefined;
     throw new ObjectStoreError('missing', `There is no ${keys[0]} in ${store.description}. Is its disk mounted?`);
   }
 
