@@ -8,7 +8,6 @@ import {
   encodeManifest,
   manifestKey,
   type ObjectWriter,
-  parseObjectKey,
   partitionPrefix,
   RemoteFormatError,
   type RemoteManifest,
@@ -20,6 +19,7 @@ import { extendLedger } from './copy-ledger.ts';
 import { IdleCheck } from './idle-check.ts';
 import { rebuildContents } from './missing-manifest.ts';
 import type { UnneededObject } from './object-removals.ts';
+import { findOrphans, headForOrphans } from './orphans.ts';
 import { epochsOf } from './remote-epochs.ts';
 import {
   type AgreedContents,
@@ -451,42 +451,19 @@ export class SegmentUploader {
     const { partition } = this;
     const { store, clock, removals, settings } = this.#services;
     const basis = partition.remoteHead;
-    const head = basis ?? (await this.#headForOrphans(signal));
+    const head = basis ?? (await headForOrphans(store, partition, signal));
     if (head !== undefined) {
       if (!(await this.#commit(basis, head))) return;
       const { segments } = await this.#read(head, signal);
       const needed = new Set([head.manifest, ...segments.map(({ key }) => key)]);
-      const orphans: UnneededObject[] = [];
-      const later: UnneededObject[] = [];
-      for await (const { key, sizeBytes } of store.list(partitionPrefix(partition.log.id))) {
-        signal.throwIfAborted();
-        const name = parseObjectKey(key);
-        // Objects that this leader has uploaded but not yet committed are not orphans.
-        const isKnown = needed.has(key) || this.#loose.has(key) || removals.has(key);
-        if (name === undefined || isKnown) continue;
-        if (name.term <= this.term) orphans.push({ key, sizeBytes });
-        else if (name.baseOffset === undefined) later.push({ key, sizeBytes });
-      }
+      // Objects that this leader has uploaded but not yet committed are not orphans.
+      const isKnown = (key: string): boolean => needed.has(key) || this.#loose.has(key) || removals.has(key);
+      const { orphans, later } = await findOrphans(store, partition.log.id, this.term, isKnown, signal);
       removals.add(orphans, 0);
       // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
       if (later.length > 0 && this.#services.detectsCopies() && (await this.#isLatestLeader())) removals.add(later, 0);
     }
     this.#searchMs = clock.monotonicMs() + settings().orphanSearchMs;
-  }
-
-  /**
-   * An empty first head, if the store has objects although no head was ever committed: a leader failed during the first
-   * upload, and its successor has nothing to upload. Not for a log without records, which may have been lost.
-   */
-  async #headForOrphans(signal: AbortSignal): Promise<RemoteHead | undefined> {
-    const { partition } = this;
-    if (partition.log.highWatermark === 0) return undefined;
-    for await (const _object of this.#services.store.list(partitionPrefix(partition.log.id))) {
-      signal.throwIfAborted();
-      const { startOffset, endOffset } = this.#empty();
-      return { startOffset, endOffset, sizeBytes: 0, manifest: '', epochs: [] };
-    }
-    return undefined;
   }
 
   async #isLatestLeader(): Promise<boolean> {
