@@ -69,7 +69,10 @@ export async function checkTarget(
   context: RestoreContext,
 ): Promise<TargetState> {
   const check = new TargetCheck(manifest, log, target, context);
-  if (check.isConfirmed) return target.endOffset > restoredEnd(manifest) ? 'unproven' : 'empty';
+  if (check.isConfirmed) {
+    const hasExpired = target.endOffset > 0 && manifest.startOffset < manifest.endOffset;
+    return hasExpired || target.endOffset > restoredEnd(manifest) ? 'unproven' : 'empty';
+  }
   const state = await stateOf(check, manifest, target, context);
   if (state !== 'unproven' || check.firstNeeded <= Math.max(target.startOffset, manifest.startOffset)) return state;
   // The end of the log has only markers and gaps, so the batches before them decide.
@@ -222,12 +225,12 @@ class TargetCheck {
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
     comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset,
   ) {
-    // A backup without records restores only markers, which the target's retention may have removed since.
+    // The target's retention may have removed all that a restore has written, so that nothing can be compared.
     const isEmpty = manifest.startOffset === manifest.endOffset;
-    const startsAlike = target.startOffset >= manifest.startOffset && target.startOffset <= restoredEnd(manifest);
+    const comparedTo = isEmpty ? manifest.startOffset : restoredEnd(manifest);
     this.#target = target;
     this.#reader = new SourceReader(log, target, context);
-    this.#isConfirmed = target.endOffset === 0 || (isEmpty && startsAlike);
+    this.#isConfirmed = target.endOffset === 0 || target.startOffset >= comparedTo;
     this.#last = Math.min(target.endOffset, restoredEnd(manifest)) - 1;
     const first = Math.max(target.startOffset, manifest.startOffset);
     this.firstNeeded = comparesAll

@@ -40,3 +40,17 @@ test('a restore waits for a transaction that has the first offset of a group, an
     await restored;
     assert.equal(await committedOffset(port, 'g', 'orders'), 2);
   }));
+
+test('a restore can be repeated after one partition has lost all its restored records', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 2');
+    for (const partition of [0, 1]) await done(cluster, `produce orders --partition ${partition}`, 'a\n');
+    await done(cluster, `backup orders --to ${folder}`);
+    const restore = `restore orders --from ${folder} --as copy`;
+    await done(cluster, restore);
+    await done(cluster, 'topic delete-records copy --partitions 0 --all --yes');
+    await done(cluster, restore);
+    await done(cluster, 'topic delete-records copy --all --yes');
+    assert.match((await run(cluster, restore)).stderr, /has other records than the backup/);
+  }));
