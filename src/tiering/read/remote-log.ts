@@ -109,6 +109,7 @@ export class RemoteLog implements RemoteSegments {
     /** End of the last batch; compaction may have removed what follows it. */
     let readTo = request.offset;
     let last: Chunk | undefined;
+    let lastIndex: SegmentIndex | undefined;
     while (nextOffset < request.endOffset && nextOffset < localStartOffset) {
       const place = this.#catalog.find(nextOffset);
       const loaded = place === undefined || place === 'end' ? undefined : chunks.get(place.chunk);
@@ -118,6 +119,10 @@ export class RemoteLog implements RemoteSegments {
         break;
       }
       if (loaded === undefined || place === undefined) break;
+      // A restored log can lack the marker of an aborted transaction that goes beyond its segment. In one response with
+      // the next segment, clients would skip the next transactions of its producer.
+      if (place.index !== lastIndex && lastIndex?.abortedTransactions.some(({ lastOffset }) => lastOffset >= readTo))
+        break;
       const wanted = {
         offset: nextOffset,
         endOffset: request.endOffset,
@@ -131,6 +136,7 @@ export class RemoteLog implements RemoteSegments {
         sizeBytes += end - start;
         indexes.add(place.index);
         last = place.chunk;
+        lastIndex = place.index;
         readTo = next;
       }
       nextOffset = isDone ? next : place.chunk.nextOffset;
