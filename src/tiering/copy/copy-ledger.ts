@@ -15,7 +15,7 @@ const READ_BYTES = 256 << 10;
 export async function extendLedger(
   { log }: CopiedPartition,
   ledger: Ledger,
-  { from, to }: { readonly from: Offset; readonly to: Offset },
+  { from, to, startOffset = 0 }: { readonly from: Offset; readonly to: Offset; readonly startOffset?: Offset },
   { clock }: CopyServices,
   signal: AbortSignal,
 ): Promise<Ledger> {
@@ -26,9 +26,10 @@ export async function extendLedger(
     return readFrom(log, offset, endOffset);
   };
   const tracker = new TransactionTracker(ledger);
-  // Records may have been deleted before they were uploaded.
-  if (log.logStartOffset > from) tracker.skip(from, log.logStartOffset);
-  for (let offset = from; offset < to; ) {
+  // Records may have been deleted, or have expired, before they were uploaded. They may be damaged.
+  const first = Math.max(from, log.logStartOffset, startOffset);
+  if (first > from) tracker.skip(from, first);
+  for (let offset = first; offset < to; ) {
     const batches = await read(offset, to);
     if (batches.length === 0) break;
     offset = batchHeader.lastOffset(batches, [...iterateBatches(batches)].at(-1)!) + 1;

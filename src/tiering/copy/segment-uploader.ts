@@ -78,7 +78,7 @@ export class SegmentUploader {
   #isSettled = false;
   /** False: rounds let nothing expire, so that uploads go on, until the settings are confirmed again. */
   #wasConfirmed = true;
-  /** The newest manifest lacks records that are to stay, so another one must follow. */
+  /** The newest manifest may lack records that are to stay, so another one must follow. */
   #isManifestRefused = false;
   /** The next round only lets records expire: a full store accepts no upload before that, and damage none at all. */
   #hasUploadFailed = false;
@@ -191,6 +191,8 @@ export class SegmentUploader {
       if (isCopiedWhole(partition)) {
         this.#compacted ??= new CompactedSegments(partition);
         round = await this.#compacted.copy(previous, uploads, nowMs, mayExpire, firstHiddenOffset(ledgerOf(previous)));
+        // Any manifest hides the objects from which the log was restored.
+        if (round.hasMore && awaitsFirstUpload(partition)) return true;
       } else {
         this.#compacted = undefined;
         const refilledTo = awaitsFirstUpload(partition) ? partition.log.lastStableOffset : 0;
@@ -360,12 +362,14 @@ export class SegmentUploader {
     const confirmStore = async (): Promise<void> =>
       isReplacement ? undefined : this.#confirmStore(head, previous, signal);
     if (!staysEmpty) {
-      const earlier = new Set(previous.segments.map((segment) => segment.key));
+      const earlier = new Set(isReplacement ? [] : previous.segments.map((segment) => segment.key));
       // A manifest in another store could be taken for the replacement of a missing one.
       await confirmStore();
       for (const added of segments) if (!earlier.has(added.key)) await this.#requireAny([added.key], head, signal);
       const bytes = encodeManifest(manifest);
       this.#loose.set(key, { key, sizeBytes: bytes.length });
+      // A write that fails may have been stored.
+      this.#isManifestRefused = true;
       await store.put(key, bytes, signal);
       await confirmStore();
       health.succeeded();
@@ -406,10 +410,20 @@ export class SegmentUploader {
   }
 
   /** Partitions without transactions are not read for it. */
-  async #ledgerOf(previous: AgreedContents, { endOffset }: RemoteContents, signal: AbortSignal): Promise<Ledger> {
+  async #ledgerOf(
+    previous: AgreedContents,
+    { startOffset, endOffset }: RemoteContents,
+    signal: AbortSignal,
+  ): Promise<Ledger> {
     const ledger = ledgerOf(previous);
     if (endOffset <= previous.endOffset || (!this.#hasTransactions && ledger.open.length === 0)) return ledger;
-    return extendLedger(this.partition, ledger, { from: previous.endOffset, to: endOffset }, this.#services, signal);
+    return extendLedger(
+      this.partition,
+      ledger,
+      { from: previous.endOffset, to: endOffset, startOffset },
+      this.#services,
+      signal,
+    );
   }
 
   /** Once another head is committed, it decides which of these objects are still needed. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyHead } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { LogError } from '../../../src/log/index.ts';
-import { ObjectStoreError } from '../../../src/object-store/index.ts';
+import { memoryStore, ObjectStoreError } from '../../../src/object-store/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 import { FakePartition, keysOf, newCopier, type TestCopier } from './support.ts';
 
@@ -30,23 +30,37 @@ test('a restored log whose uploads are enabled during a round gets a manifest wi
   assert.equal(partition.remoteHead!.endOffset, 40);
 });
 
+/** A recovered partition whose manifest a leader of the lost history has replaced. */
+async function recovered() {
+  const clock = new ManualClock(NOW_MS);
+  const [lost, survivor] = [new FakePartition(clock, SETTINGS), new FakePartition(clock, SETTINGS)];
+  const { store, run } = newCopier(clock, [lost]);
+  lost.fill(4);
+  await run();
+  Object.assign(survivor, { remoteHead: lost.remoteHead, segments: lost.segments.slice(0, 4), leaderEpoch: 6 });
+  lost.fill(1);
+  await run();
+  return { store, survivor, copier: newCopier(clock, [survivor], { store, hasTakenOver: () => true }) };
+}
+
+test('the replacement of a missing manifest names no object that went to another store', async (t) => {
+  const { store, survivor, copier } = await recovered();
+  const head = survivor.remoteHead;
+  const other = memoryStore();
+  t.mock.method(store, 'upload', other.upload.bind(other));
+  await pass(copier, 2);
+  assert.equal(survivor.remoteHead, head);
+});
+
 for (const method of ['put', 'upload'] as const) {
   test(`the replacement of a missing manifest leaves no duplicates while ${method} fails`, async (t) => {
-    const clock = new ManualClock(NOW_MS);
-    const [lost, survivor] = [new FakePartition(clock, SETTINGS), new FakePartition(clock, SETTINGS)];
-    const { store, run } = newCopier(clock, [lost]);
-    lost.fill(4);
-    await run();
-    Object.assign(survivor, { remoteHead: lost.remoteHead, segments: lost.segments.slice(0, 4), leaderEpoch: 6 });
-    lost.fill(1);
-    await run();
+    const { store, survivor, copier } = await recovered();
     const before = (await keysOf(store)).length;
     const working = store[method].bind(store) as (key: string, ...rest: unknown[]) => Promise<void>;
     const failing = t.mock.method(store, method, async (key: string, ...rest: unknown[]) => {
       if (/manifests|0030-/.test(key)) throw new ObjectStoreError('busy', 'It is overloaded.');
       await working(key, ...rest);
     });
-    const copier = newCopier(clock, [survivor], { store, hasTakenOver: () => true });
     await pass(copier, 10);
     assert.ok((await keysOf(store)).length <= before + 4);
     failing.mock.restore();
@@ -66,4 +80,46 @@ test('stored records expire although a damaged segment stops the uploads', async
   partition.settings = { ...partition.settings, retentionBytes: 3_000 };
   await pass(copier, 3);
   assert.ok(partition.remoteHead!.startOffset > 0);
+});
+
+test('a restored compacted log commits no empty manifest after a refused one', async (t) => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, { ...SETTINGS, cleanupCompact: true, retentionBytes: 5_000 });
+  partition.fill(6);
+  const head = emptyHead(0, 4);
+  partition.remoteHead = head;
+  let confirmations = 0;
+  const confirmSettings = async (): Promise<boolean> => {
+    if (++confirmations !== 2) return true;
+    partition.append(1);
+    t.mock.method(copier.store, 'upload', () => Promise.reject(new ObjectStoreError('busy', 'It is full.')));
+    return false;
+  };
+  const copier = newCopier(clock, [partition], { confirmSettings });
+  await pass(copier, 3);
+  assert.ok(confirmations >= 2);
+  assert.equal(partition.remoteHead, head);
+});
+
+test('a manifest whose write fails although it is stored does not stay the newest', async (t) => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const copier = newCopier(clock, [partition]);
+  const { store } = copier;
+  partition.fill(4);
+  await copier.run();
+  const { settings } = partition;
+  const put = store.put.bind(store);
+  const failing = t.mock.method(store, 'put', async (key: string, bytes: Buffer) => {
+    await put(key, bytes);
+    failing.mock.restore();
+    partition.settings = settings;
+    throw new ObjectStoreError('unreachable', 'It does not answer.');
+  });
+  partition.settings = { ...settings, retentionBytes: 2_000 };
+  await pass(copier, 3);
+  assert.equal(
+    (await keysOf(store)).findLast((key) => key.includes('/manifests/')),
+    partition.remoteHead!.manifest,
+  );
 });
