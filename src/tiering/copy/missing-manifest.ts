@@ -81,9 +81,9 @@ async function findOlder(
 ): Promise<Older | undefined> {
   const keys = new Set<string>();
   let storedFrom = Number.POSITIVE_INFINITY;
-  for await (const { key } of store.list(partitionPrefix(log.id))) {
+  for await (const { key, sizeBytes } of store.list(partitionPrefix(log.id))) {
     signal.throwIfAborted();
-    keys.add(key);
+    if (sizeBytes > 0) keys.add(key);
     storedFrom = Math.min(storedFrom, parseObjectKey(key)?.baseOffset ?? storedFrom);
   }
   let best: Older | undefined;

@@ -368,8 +368,8 @@ export class SegmentUploader {
       for (const added of segments) if (!earlier.has(added.key)) await this.#requireAny([added.key], head, signal);
       const bytes = encodeManifest(manifest);
       this.#loose.set(key, { key, sizeBytes: bytes.length });
-      // A write that fails may have been stored.
-      this.#isManifestRefused = true;
+      // A write that fails may have been stored, without records that have not expired by the next round.
+      this.#isManifestRefused ||= startOffset > previous.startOffset;
       await store.put(key, bytes, signal);
       await confirmStore();
       health.succeeded();

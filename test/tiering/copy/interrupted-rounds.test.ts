@@ -123,3 +123,29 @@ test('a manifest whose write fails although it is stored does not stay the newes
     partition.remoteHead!.manifest,
   );
 });
+
+test('the replacement of a missing manifest uploads nothing while an older object is empty', async () => {
+  const { store, survivor, copier } = await recovered();
+  survivor.segments.shift();
+  const before = await keysOf(store);
+  await store.put(before.find((key) => key.includes('/segments/'))!, Buffer.alloc(0));
+  await pass(copier, 5);
+  assert.deepEqual(await keysOf(store), before);
+});
+
+test('a failed first manifest of a restored log is not followed by one without its records', async (t) => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const copier = newCopier(clock, [partition]);
+  partition.fill(2);
+  await copier.run();
+  const head = { ...partition.remoteHead!, beginAt: 20 };
+  partition.remoteHead = head;
+  const failing = t.mock.method(copier.store, 'put', () => Promise.reject(new ObjectStoreError('busy', 'It is full.')));
+  await pass(copier, 2);
+  assert.ok(failing.mock.callCount() > 0);
+  failing.mock.restore();
+  partition.settings = { ...partition.settings, remoteCopyDisabled: true };
+  await pass(copier, 3);
+  assert.equal(partition.remoteHead, head);
+});
