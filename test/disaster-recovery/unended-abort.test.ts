@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
+import { ApiKey, type FetchResponse } from '../../src/protocol/index.ts';
+import { wordsOf } from '../copies/batches.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { partitionOf } from './disasters.ts';
 import { done, type LostCluster, startCluster } from './lab.ts';
 
@@ -40,4 +43,14 @@ test('a read ends with a segment that lists an aborted transaction whose marker 
     const read = await partitionOf(reader, 'orders').read(1, 1 << 20, true, true);
     read.release();
     assert.equal(read.nextOffset, 2);
+
+    // A fetch that waits for more bytes reads again when the partition grows.
+    const client = await WireClient.connect(portOf(reader));
+    t.after(() => client.close());
+    const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1 << 20 }] }];
+    const request = { maxWaitMs: 1_000, minBytes: 2 << 20, maxBytes: 50 << 20, isolationLevel: 1, topics };
+    const waiting = client.request<FetchResponse>(ApiKey.Fetch, 11, request);
+    await done(source, 'produce orders', 'more\n');
+    await backUp(5, 8);
+    assert.deepEqual(wordsOf((await waiting).responses[0]!.partitions[0]!.records!), ['1:-']);
   }));

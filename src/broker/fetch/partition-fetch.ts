@@ -45,6 +45,8 @@ export class PartitionFetch implements PartitionOutcome {
   #endOffset = 0;
   #caughtUp = false;
   #hasRecords = false;
+  /** Records from the store came with aborted transactions. A restored log can lack their markers, so nothing may follow. */
+  #isComplete = false;
   #leaderEpoch = -1;
 
   constructor(topic: string, topicId: Uuid, request: PartitionRequest, session: SessionPartition | undefined) {
@@ -129,7 +131,7 @@ export class PartitionFetch implements PartitionOutcome {
       return this.#fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     const room = Math.min(this.request.partitionMaxBytes - this.sizeBytes, bytesMax);
-    if (this.#caughtUp || (room <= 0 && !atLeastOneBatch)) return undefined;
+    if (this.#caughtUp || this.#isComplete || (room <= 0 && !atLeastOneBatch)) return undefined;
     if (this.#nextOffset < partition.status.localStartOffset) {
       this.loading = partition.prepareRead(this.#nextOffset, Math.max(room, 0));
       if (this.loading !== undefined) return undefined;
@@ -235,8 +237,11 @@ export class PartitionFetch implements PartitionOutcome {
       // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records
       // that were deleted while they were read are not returned.
       if (from < partition.status.logStartOffset) this.#fail(ErrorCode.OFFSET_OUT_OF_RANGE);
-      else
-        this.#noteAborted(read.abortedTransactions?.() ?? partition.abortedTransactions(from, read.nextOffset), from);
+      else {
+        const stored = read.abortedTransactions?.();
+        this.#isComplete = this.#hasRecords && stored !== undefined && stored.length > 0;
+        this.#noteAborted(stored ?? partition.abortedTransactions(from, read.nextOffset), from);
+      }
     }
     return !this.#hasRecords && !this.urgent && this.#nextOffset < this.#endOffset;
   }
