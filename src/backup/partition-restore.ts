@@ -225,12 +225,12 @@ class TargetCheck {
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
     comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset,
   ) {
-    // The target's retention may have removed all that a restore has written, so that nothing can be compared.
+    // The target may have no records, or its retention may have removed all that a restore has written.
     const isEmpty = manifest.startOffset === manifest.endOffset;
     const comparedTo = isEmpty ? manifest.startOffset : restoredEnd(manifest);
     this.#target = target;
     this.#reader = new SourceReader(log, target, context);
-    this.#isConfirmed = target.endOffset === 0 || target.startOffset >= comparedTo;
+    this.#isConfirmed = target.startOffset >= Math.min(target.endOffset, comparedTo);
     this.#last = Math.min(target.endOffset, restoredEnd(manifest)) - 1;
     const first = Math.max(target.startOffset, manifest.startOffset);
     this.firstNeeded = comparesAll

@@ -95,6 +95,8 @@ interface TopicResult {
   readonly damage: ReadonlyMap<number, string>;
   /** See PartitionResult; by partition. */
   readonly deletedTo: readonly (number | undefined)[];
+  /** See lackingIn. */
+  readonly lacking: readonly string[];
   readonly groups: TopicWithGroups;
   readonly transactions: readonly RestoredTransactions[];
 }
@@ -147,6 +149,14 @@ export async function restore(
           const { topic } = result.restored;
           const error = `partition ${partition} still has the offsets before ${offset}, which the saved topic had deleted. Repeat the restore with --without-deleted to delete them, or with --with-deleted to keep them`;
           failed.push({ topic, error });
+        }
+        // These options ask for old records.
+        const isNeeded =
+          options.withoutDeleted === false ||
+          Object.keys(options.settings).some((name) => name.startsWith('retention.'));
+        for (const text of result.lacking) {
+          if (isNeeded) failed.push({ topic: result.restored.topic, error: text });
+          else options.onNote(text);
         }
         for (const damage of new Set(saved.groupDamage)) {
           const error = `${damage}, so the offsets of a group may be missing: set them before its consumers start. --no-groups restores the topics without offsets`;
@@ -264,6 +274,7 @@ async function restoreTopic(
     restored: { topic: name, from: note.topic, fromId: note.topicId, partitions: restored },
     incompletePartitions: isUnharmed ? 0 : intact.filter((each) => uncopiedOffsets(note, each) > 0).length,
     damage,
+    lacking: isUnharmed ? [] : lackingIn(targets, manifests),
     deletedTo: results.map(({ deletedTo }) => deletedTo),
     groups: { name, topicId, groups, partitions },
     transactions: isUnharmed ? [] : transactions,
@@ -286,6 +297,16 @@ async function checkTargets(
   const uncompared = targets.find(({ partition, endOffset }) => damage.has(partition) && endOffset > 0);
   if (uncompared !== undefined) throw new BackupError(damage.get(uncompared.partition)!);
   if (states.includes('unproven')) throw otherRecords(targets[states.indexOf('unproven')]!);
+}
+
+/** Names the saved offsets that lie before the start of a target, as after an earlier restore and its retention. */
+function lackingIn(targets: readonly RestoreTarget[], manifests: readonly RemoteManifest[]): string[] {
+  return targets.flatMap(({ topic, partition, startOffset }) => {
+    const { startOffset: from, endOffset } = manifests[partition]!;
+    const last = Math.min(startOffset, endOffset) - 1;
+    if (last < from) return [];
+    return `${topic}-${partition} has deleted the offsets ${from} to ${last}, and cannot get them back: restore the backup beside it with --as`;
+  });
 }
 
 /** Infinity if no record has a timestamp. */

@@ -57,7 +57,11 @@ export async function checkSameLog(
   const last = isMissing ? undefined : await batchAt(store, saved.segments.at(-1)!, offset, signal);
   if (last !== undefined && isSameBatch(last, present) && standsForLost(last, 0) === standsForLost(present, 0)) return;
   // A restore replaces lost records with markers and an empty batch.
-  if (!isMissing && !batchHeader.isControl(present, 0) && batchHeader.recordsCount(present, 0) > 0) throw other(offset);
+  if (!isMissing && !batchHeader.isControl(present, 0) && batchHeader.recordsCount(present, 0) > 0) {
+    // Another leader may not have compacted the gap at which the backup ends.
+    if (!isOtherCluster && standsForLost(last!, 0) && batchHeader.partitionLeaderEpoch(last!, 0) < 0) return;
+    throw other(offset);
+  }
   // At a gap the backup would be replaced from the topic, which would destroy the only copy of the lost records.
   if (isOtherCluster && (isMissing || isCompacted(configs))) throw lost();
   // A recovery keeps the cluster id. Unlike the empty batch for a compacted range, its placeholder has a leader epoch.

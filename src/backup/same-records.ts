@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isSameProducer } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
 import type { RemoteSegment } from '../tiering/index.ts';
@@ -78,6 +79,7 @@ export function isSameBatch(saved: Buffer, present: Buffer): boolean {
   if (batchHeader.recordsCount(present, 0) === 0) return true;
   // Markers that a restore adds get their time from the batches that it has read.
   const hasTimes = !batchHeader.isControl(saved, 0);
+  if (!hasTimes && !isSameProducer(batchHeader.producerId(saved, 0), batchHeader.producerId(present, 0))) return false;
   const records = new Map(readRecords(saved, 0, DECOMPRESSION).map((record) => [record.offset, record]));
   return readRecords(present, 0, DECOMPRESSION).every(({ offset, key, value, timestamp }) => {
     const record = records.get(offset);

@@ -32,3 +32,8 @@ export function adoptBatch(batch: Buffer, sequence = batchHeader.baseSequence(ba
     batchHeader.setProducer(batch, 0, adopted, batchHeader.producerEpoch(batch, 0), sequence);
   return batch;
 }
+
+/** Whether two producer ids are the same, apart from what transfers between clusters have added. */
+export function isSameProducer(one: number, other: number): boolean {
+  return one % FOREIGN_PRODUCERS === other % FOREIGN_PRODUCERS;
+}

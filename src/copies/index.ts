@@ -1,4 +1,4 @@
-export { adoptBatch } from './adopt-batch.ts';
+export { adoptBatch, isSameProducer } from './adopt-batch.ts';
 export {
   type AffectedTransaction,
   affectedTransactions,

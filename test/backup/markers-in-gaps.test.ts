@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { newestManifest } from '../../src/backup/manifests.ts';
 import { copyPartition } from '../../src/backup/partition-copy.ts';
 import { restorePartition } from '../../src/backup/partition-restore.ts';
+import { checkSameLog } from '../../src/backup/same-log.ts';
+import { SourceReader } from '../../src/backup/source-reader.ts';
 import type { RawPartition } from '../../src/client/index.ts';
+import { batchHeader } from '../../src/protocol/index.ts';
 import { batchesOf, wordsOf } from '../copies/batches.ts';
 import { scriptedBackup } from './scripted-backup.ts';
 
@@ -104,4 +107,22 @@ test('a continued restore knows of an abort marker that found no room in an earl
   await save(`${plain},123:8,124:8 commit`, { startOffset: 3 });
   await assert.rejects(restored(), /no free offset/);
   await assert.rejects(continueRestore(`0:7,1:8,2:7 abort,${plain}`), /no free offset/);
+});
+
+test('a marker that a restore has added does not pass for that of another producer', async (t) => {
+  const { save, continueRestore } = backup(t.signal);
+  await save('0:7,1:9 abort,2:7,3:7 commit', {});
+  await assert.rejects(continueRestore('0:7,1:7 abort'), /has other records/);
+});
+
+test('a backup that ends in a gap goes on with a leader that has not compacted it', async (t) => {
+  const { context, save, manifest, logOf } = scriptedBackup(t.signal);
+  await save([batchesOf('0:-')], { endOffset: 2 });
+  const all = ['0:-', '1:-', '2:-'].map((word) => batchesOf(word));
+  const { log, source } = logOf(all);
+  for (const batch of all.slice(1)) batchHeader.setPartitionLeaderEpoch(batch, 0, 1);
+  const reader = new SourceReader(log, source, context);
+  await assert.doesNotReject(
+    checkSameLog(await manifest(), source, reader, { ...context, isOtherCluster: false, onDamage: assert.fail }),
+  );
 });

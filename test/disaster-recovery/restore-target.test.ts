@@ -50,7 +50,26 @@ test('a restore can be repeated after one partition has lost all its restored re
     const restore = `restore orders --from ${folder} --as copy`;
     await done(cluster, restore);
     await done(cluster, 'topic delete-records copy --partitions 0 --all --yes');
-    await done(cluster, restore);
+    const [repeated, keeping] = [
+      await run(cluster, restore),
+      await run(cluster, `${restore} --config retention.ms=-1`),
+    ];
+    assert.deepEqual([repeated.code, keeping.code], [0, 1]);
+    for (const { stderr } of [repeated, keeping]) assert.match(stderr, /copy-0 has deleted the offsets 0 to 0/);
     await done(cluster, 'topic delete-records copy --all --yes');
     assert.match((await run(cluster, restore)).stderr, /has other records than the backup/);
+  }));
+
+test('a restore goes on in a partition that had no records at the first backup', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 2');
+    for (const partition of [0, 1]) await done(cluster, `produce orders --partition ${partition}`, 'a\n');
+    await done(cluster, 'topic delete-records orders --partitions 0 --all --yes');
+    for (const value of ['b', 'c']) {
+      await done(cluster, `backup orders --to ${folder}`);
+      await done(cluster, `restore orders --from ${folder} --as copy`);
+      await done(cluster, 'produce orders --partition 0', `${value}\n`);
+    }
+    assert.equal(await done(cluster, 'consume copy --partitions 0'), 'b\n');
   }));
