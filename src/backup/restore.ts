@@ -1,14 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import {
-  EARLIEST,
-  type KafkaClient,
-  KafkaError,
-  LATEST,
-  offsetsAt,
-  partitionKey,
-  RawPartition,
-  requireRestore,
-} from '../client/index.ts';
+import { type KafkaClient, KafkaError, RawPartition, requireRestore } from '../client/index.ts';
 import {
   type AffectedTransaction,
   affectedTransactions,
@@ -40,6 +31,7 @@ import { confirmTopic, prepareTopic } from './restored-topic.ts';
 import { hasLostEnd } from './same-log.ts';
 import { portable } from './saved-settings.ts';
 import { SourceReader } from './source-reader.ts';
+import { lackingIn, refuseOpenTransactions, targetsOf } from './targets.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
@@ -243,6 +235,7 @@ async function restoreTopic(
     for (const { startOffset, endOffset } of manifests) options.transfer.skip(endOffset - startOffset);
   } else {
     await checkTargets(inIntact, targets, damage, { store, ...options });
+    await refuseOpenTransactions(client, targets, manifests);
     await begin();
     const context = { store, ...options, confirmTarget: () => confirmTopic(client, name, topicId) };
     for (const text of saved.notes) options.onNote(text);
@@ -299,16 +292,6 @@ async function checkTargets(
   if (states.includes('unproven')) throw otherRecords(targets[states.indexOf('unproven')]!);
 }
 
-/** Names the saved offsets that lie before the start of a target, as after an earlier restore and its retention. */
-function lackingIn(targets: readonly RestoreTarget[], manifests: readonly RemoteManifest[]): string[] {
-  return targets.flatMap(({ topic, partition, startOffset }) => {
-    const { startOffset: from, endOffset } = manifests[partition]!;
-    const last = Math.min(startOffset, endOffset) - 1;
-    if (last < from) return [];
-    return `${topic}-${partition} has deleted the offsets ${from} to ${last}, and cannot get them back: restore the backup beside it with --as`;
-  });
-}
-
 /** Infinity if no record has a timestamp. */
 function oldestMs(manifests: readonly RemoteManifest[]): number {
   const first = manifests.map(({ segments, startOffset }) => segments.find((each) => each.nextOffset > startOffset));
@@ -321,19 +304,4 @@ function missingSinceMs({ note }: ChosenTopic, manifest: RemoteManifest, newestM
   const range = note.ranges?.[manifest.partition];
   if (range === undefined || manifest.endOffset < range.highWatermark) return lastWriteMs(manifest.segments);
   return note.savedMs < newestMs ? note.savedMs : undefined;
-}
-
-async function targetsOf(client: KafkaClient, topic: string, count: number): Promise<RestoreTarget[]> {
-  const partitions = Array.from({ length: count }, (_, partition) => ({ topic, partition }));
-  const patience = { patienceMs: 15_000 };
-  const [starts, ends] = await Promise.all([
-    offsetsAt(client, partitions, EARLIEST, patience),
-    offsetsAt(client, partitions, LATEST, patience),
-  ]);
-  return partitions.map((each) => {
-    const [startOffset, endOffset] = [starts.get(partitionKey(each)), ends.get(partitionKey(each))];
-    if (typeof startOffset !== 'number' || typeof endOffset !== 'number')
-      throw new BackupError(`${topic}-${each.partition} has no leader now; restore again when it has one`);
-    return { ...each, startOffset, endOffset };
-  });
 }

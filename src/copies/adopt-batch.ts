@@ -37,3 +37,8 @@ export function adoptBatch(batch: Buffer, sequence = batchHeader.baseSequence(ba
 export function isSameProducer(one: number, other: number): boolean {
   return one % FOREIGN_PRODUCERS === other % FOREIGN_PRODUCERS;
 }
+
+/** Whether a producer id is that of an adopted batch. */
+export function isAdopted(producerId: number): boolean {
+  return producerId >= FOREIGN_PRODUCERS;
+}

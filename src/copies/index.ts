@@ -1,4 +1,4 @@
-export { adoptBatch, isSameProducer } from './adopt-batch.ts';
+export { adoptBatch, isAdopted, isSameProducer } from './adopt-batch.ts';
 export {
   type AffectedTransaction,
   affectedTransactions,

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { basename } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { committedOffset, TransactionalClient } from '../support/transactional-client.ts';
+import { partitionOf } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
 test('a restore fails, and creates no topic, if a value of --config is invalid', (t) =>
@@ -72,4 +75,28 @@ test('a restore goes on in a partition that had no records at the first backup',
       await done(cluster, 'produce orders --partition 0', `${value}\n`);
     }
     assert.equal(await done(cluster, 'consume copy --partitions 0'), 'b\n');
+  }));
+
+test('a restore refuses an old copy of the topic in which a transaction is open', (t) =>
+  withFolder(async (folder) => {
+    const source = await startCluster(t, memoryStore(), { folder: `${folder}/present` });
+    await done(source, 'topic create orders --partitions 1');
+    const producer = await TransactionalClient.start(Number(source.bootstrapServers.split(':')[1]), 'p', 2);
+    await eventually(async () => (await producer.produce('orders', 0, 'debit')) === 0, 'a record');
+    cpSync(`${folder}/present`, `${folder}/old`, {
+      recursive: true,
+      filter: (path) => !/lock|\.sock/i.test(basename(path)),
+    });
+    await producer.produce('orders', 0, 'credit');
+    await producer.end(true);
+    producer.close();
+    await eventually(() => partitionOf(source, 'orders').status.lastStableOffset === 3, 'the marker');
+    await done(source, `backup orders --to ${folder}/backup`);
+    await source.stop();
+
+    const old = await startCluster(t, memoryStore(), { folder: `${folder}/old` });
+    const { code, stderr } = await run(old, `restore orders --from ${folder}/backup`);
+    await old.stop();
+    assert.equal(code, 1);
+    assert.match(stderr, /orders-0 has an open transaction from offset 0 on/);
   }));
