@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryStore } from '../../src/object-store/index.ts';
-import { ApiKey, type FetchResponse } from '../../src/protocol/index.ts';
+import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
+import { ApiKey, batchHeader, buildEmptyBatch, type FetchResponse } from '../../src/protocol/index.ts';
 import { wordsOf } from '../copies/batches.ts';
+import { batch, marker } from '../log/batches.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
 import { WireClient } from '../support/wire-client.ts';
+import { StoredPartition } from '../tiering/read/stored-partition.ts';
 import { partitionOf } from './disasters.ts';
 import { done, type LostCluster, startCluster } from './lab.ts';
 
@@ -53,4 +55,28 @@ test('a read ends with a segment that lists an aborted transaction whose marker 
     await done(source, 'produce orders', 'more\n');
     await backUp(5, 8);
     assert.deepEqual(wordsOf((await waiting).responses[0]!.partitions[0]!.records!), ['1:-']);
+  }));
+
+test('a fetch that begins at an empty batch does not get the aborted transactions of its segment', (t) =>
+  withFolder(async (folder) => {
+    const producer = { term: 1, producerId: 7, producerEpoch: 0, timestamps: [Date.now()] };
+    const empty = buildEmptyBatch(1, 2);
+    batchHeader.setPartitionLeaderEpoch(empty, 0, 1);
+    const record = (baseOffset: number) =>
+      batch({ ...producer, baseOffset, baseSequence: 0, attributes: 0x10, values: ['v'] });
+    const batches = [record(0), empty, record(5), marker({ ...producer, baseOffset: 6 }, true)];
+    const aborted = [{ producerId: 7, firstOffset: 0, lastOffset: 2 }];
+    const stored = new StoredPartition(await openObjectStore(`file://${folder}`), batches, aborted);
+    await stored.add(2);
+    await stored.add(2);
+    const reader = await startCluster(t, memoryStore());
+    await done(reader, `topic attach orders --from file://${folder}`);
+    await done(reader, 'consume orders');
+    const client = await WireClient.connect(portOf(reader));
+    t.after(() => client.close());
+    const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1 << 20 }] }];
+    const request = { maxWaitMs: 500, minBytes: 1, maxBytes: 1 << 20, isolationLevel: 1, topics };
+    const { records, abortedTransactions } = (await client.request<FetchResponse>(ApiKey.Fetch, 11, request))
+      .responses[0]!.partitions[0]!;
+    assert.deepEqual([wordsOf(records!), abortedTransactions], [['1..1', '5:7', '6:7 commit'], []]);
   }));

@@ -228,6 +228,7 @@ export class PartitionFetch implements PartitionOutcome {
       read.release();
       return false;
     }
+    const isFirst = !this.#hasRecords;
     this.reads.push(read);
     this.sizeBytes += read.sizeBytes;
     this.#hasRecords ||= this.sizeBytes > EMPTY_BYTES_MAX || read.buffers.some(hasRecords);
@@ -237,21 +238,21 @@ export class PartitionFetch implements PartitionOutcome {
       // The log forgets aborted transactions when their records were deleted. So they are looked up now, and records
       // that were deleted while they were read are not returned.
       if (from < partition.status.logStartOffset) this.#fail(ErrorCode.OFFSET_OUT_OF_RANGE);
-      else {
+      else if (this.#hasRecords) {
         const stored = read.abortedTransactions?.();
-        this.#isComplete = this.#hasRecords && stored !== undefined && stored.length > 0;
-        this.#noteAborted(stored ?? partition.abortedTransactions(from, read.nextOffset), from);
+        this.#isComplete = stored !== undefined && stored.length > 0;
+        this.#noteAborted(stored ?? partition.abortedTransactions(from, read.nextOffset), isFirst ? 0 : from);
       }
     }
     return !this.#hasRecords && !this.urgent && this.#nextOffset < this.#endOffset;
   }
 
+  /** An earlier read has reported those that began before `from`, and clients expect each once. */
   #noteAborted(found: Aborted, from: number): void {
     if (!(found instanceof Promise) && found.length === 0) return;
     this.#aborted ??= [];
-    // An earlier read has reported those that began before this one, and clients expect each once.
     const news = (each: readonly AbortedTransaction[]) => each.filter(({ firstOffset }) => firstOffset >= from);
-    if (this.reads.length === 1) this.#aborted.push(found);
+    if (from === 0) this.#aborted.push(found);
     else this.#aborted.push(found instanceof Promise ? found.then(news) : news(found));
   }
 
