@@ -227,7 +227,8 @@ export class SegmentUploader {
       if (!(await this.#agree(head, previous, round.contents, mayAgree, signal))) return this.#isManifestRefused;
       this.#compacted?.agreed(previous, round.contents, nowMs);
     }
-    if (!round.hasMore) this.#idleCheck.note(partition, round);
+    // The time of the next expiry follows from the round's settings.
+    if (!round.hasMore && partition.settings === settings) this.#idleCheck.note(partition, round);
     return round.hasMore;
   }
 

@@ -149,3 +149,19 @@ test('a failed first manifest of a restored log is not followed by one without i
   await pass(copier, 3);
   assert.equal(partition.remoteHead, head);
 });
+
+test('a retention that is shortened during a round applies to the store', async (t) => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const copier = newCopier(clock, [partition]);
+  const put = copier.store.put.bind(copier.store);
+  const changing = t.mock.method(copier.store, 'put', (key: string, bytes: Buffer) => {
+    changing.mock.restore();
+    partition.settings = { ...partition.settings, retentionMs: 60_000, remoteCopyDisabled: true };
+    return put(key, bytes);
+  });
+  partition.fill(2);
+  await copier.run();
+  await pass(copier, 3);
+  assert.equal(partition.remoteHead!.startOffset, 20);
+});
