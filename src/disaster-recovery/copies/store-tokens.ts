@@ -64,14 +64,12 @@ export class StoreTokens {
 
   /** Returns the key of a token that this cluster has not made, if there is one. Rejects with ObjectStoreError. */
   async findForeign(): Promise<string | undefined> {
-    const { store, metadata, clock } = this.#options;
+    const { metadata, clock } = this.#options;
     if (metadata.clusterId === '') return undefined;
     const begunMs = clock.monotonicMs();
-    const found: (StoreToken & { readonly key: string })[] = [];
-    for await (const { key } of store.list(tokensPrefix(metadata.clusterId))) {
-      const token = parseTokenKey(key);
-      if (token !== undefined) found.push({ ...token, key });
-    }
+    let found = await this.#list();
+    // A listing during which the owner replaces its token can miss both.
+    if (found.length === 0 && storeTokenOf(metadata).generation > 0) found = await this.#list();
     const generation = found.at(-1)?.generation ?? 0;
     // A copy inherits a token that is committed but not stored, so storing that one proves nothing.
     const isNextCommitted = storeTokenOf(metadata).generation === generation + 1;
@@ -86,6 +84,16 @@ export class StoreTokens {
     this.#keys = found.map(({ key }) => key);
     this.#isProven ||= generation === 0 || generation > this.#first.generation;
     return undefined;
+  }
+
+  async #list(): Promise<(StoreToken & { readonly key: string })[]> {
+    const { store, metadata } = this.#options;
+    const found = [];
+    for await (const { key } of store.list(tokensPrefix(metadata.clusterId))) {
+      const token = parseTokenKey(key);
+      if (token !== undefined) found.push({ ...token, key });
+    }
+    return found;
   }
 
   /**
