@@ -33,6 +33,8 @@ export class IdleCheck {
       return undefined;
     const { retentionBytes, cleanupDelete, remoteCopyIntervalMs } = settings;
     const behind = log.extentFrom(head.endOffset);
+    // Without a stored segment, the oldest one may have closed since the last round.
+    if (this.#oldestBytes === Number.POSITIVE_INFINITY && behind.closed.length > 0) return undefined;
     const excessBytes = head.sizeBytes + behind.sizeBytesMin - retentionBytes;
     const isTooLarge = cleanupDelete && retentionBytes >= 0 && excessBytes >= this.#oldestBytes;
     if (isTooLarge || log.logStartOffset > head.startOffset || awaitsFirstUpload(partition)) return undefined;

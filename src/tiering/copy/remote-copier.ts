@@ -2,6 +2,7 @@ import type { CopyError } from '../../api/index.ts';
 import { runInSteps, type Timer, withTimeout } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
+import { RemoteFormatError } from '../format/index.ts';
 import { CopyMetrics } from './copy-metrics.ts';
 import { CopyPace } from './copy-pace.ts';
 import { DeletedTopics, type DeletedTopicsSource } from './deleted-topics.ts';
@@ -203,7 +204,9 @@ export class RemoteCopier {
       }
       const message = failureOf(error);
       if (!uploader.isFailing && message !== undefined) this.#warn(uploader, error, message);
-      uploader.postpone(message, { isByStore: error instanceof ObjectStoreError });
+      uploader.postpone(message, {
+        isByStore: error instanceof ObjectStoreError || error instanceof RemoteFormatError,
+      });
       return false;
     }
   }

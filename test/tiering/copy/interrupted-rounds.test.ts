@@ -4,7 +4,7 @@ import { emptyHead } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { LogError } from '../../../src/log/index.ts';
 import { memoryStore, ObjectStoreError } from '../../../src/object-store/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
-import { FakePartition, keysOf, newCopier, type TestCopier } from './support.ts';
+import { DAY_MS, FakePartition, keysOf, newCopier, type TestCopier } from './support.ts';
 
 const SETTINGS = { segmentBytesMax: 1500, retentionMs: -1 };
 const NOW_MS = 1_750_000_000_000;
@@ -164,4 +164,33 @@ test('a retention that is shortened during a round applies to the store', async 
   await copier.run();
   await pass(copier, 3);
   assert.equal(partition.remoteHead!.startOffset, 20);
+});
+
+test('segments expire before an upload that waits for longer than the retention', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, { ...SETTINGS, retentionMs: 60_000, remoteCopyLagMs: DAY_MS });
+  const copier = newCopier(clock, [partition]);
+  for (const start of [10, 20]) {
+    partition.append();
+    partition.roll();
+    await pass(copier, 3);
+    assert.equal(partition.remoteHead?.startOffset, start);
+  }
+});
+
+test('uploads go on within a minute after a damaged manifest is put back', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const { store, run } = newCopier(clock, [partition]);
+  partition.fill(1);
+  await run();
+  const head = partition.remoteHead!;
+  const intact = Buffer.from(await store.get(head.manifest));
+  await store.put(head.manifest, Buffer.alloc(intact.length));
+  const copier = newCopier(clock, [partition], { store });
+  partition.fill(1);
+  await pass(copier, 100);
+  await store.put(head.manifest, intact);
+  await pass(copier, 1);
+  assert.notEqual(partition.remoteHead, head);
 });
