@@ -108,8 +108,14 @@ function lastRecordsFrom({ segments }: RemoteManifest, last: number): number {
   return nextOffset - baseOffset > recordsCount ? Math.min(from, baseOffset) : from;
 }
 
+/** Gaps count under any policy: it may have changed, and an attached topic has none. */
+function mayBeCompacted({ configs, segments, startOffset, endOffset }: RemoteManifest): boolean {
+  const records = segments.reduce((sum, { recordsCount }) => sum + recordsCount, 0);
+  return isCompacted(configs) || records < endOffset - Math.min(startOffset, segments[0]?.baseOffset ?? startOffset);
+}
+
 /** A restore adds a marker for each open transaction. */
-function restoredEnd(manifest: RemoteManifest): number {
+export function restoredEnd(manifest: RemoteManifest): number {
   return manifest.endOffset + ledgerOf(manifest).open.length;
 }
 
@@ -223,7 +229,7 @@ class TargetCheck {
     target: RestoreTarget,
     context: RestoreContext,
     // An earlier backup of a compacted topic may have had values that this one lacks, together with their tombstones.
-    comparesAll = isCompacted(manifest.configs) && target.endOffset < manifest.endOffset,
+    comparesAll = mayBeCompacted(manifest) && target.endOffset < manifest.endOffset,
   ) {
     // The target may have no records, or its retention may have removed all that a restore has written.
     const isEmpty = manifest.startOffset === manifest.endOffset;

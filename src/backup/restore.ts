@@ -31,7 +31,7 @@ import { confirmTopic, prepareTopic } from './restored-topic.ts';
 import { hasLostEnd } from './same-log.ts';
 import { portable } from './saved-settings.ts';
 import { SourceReader } from './source-reader.ts';
-import { lackingIn, refuseOpenTransactions, targetsOf } from './targets.ts';
+import { checkTransactionsEnded, lackingIn, refuseOpenTransactions, targetsOf } from './targets.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
@@ -242,6 +242,7 @@ async function restoreTopic(
     await inIntact(async (manifest, log, target) => {
       results[target.partition] = await restorePartition(manifest, log, target, context);
     });
+    await checkTransactionsEnded(client, targets, manifests, damage);
     // Retention would delete the records that the next attempt has to compare.
     if (damage.size === 0) await complete();
   }

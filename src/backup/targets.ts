@@ -2,7 +2,7 @@ import { EARLIEST, type KafkaClient, LATEST, offsetsAt, openProducers, partition
 import { isAdopted } from '../copies/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
-import type { RestoreTarget } from './partition-restore.ts';
+import { type RestoreTarget, restoredEnd } from './partition-restore.ts';
 
 /** The partitions into which a backup is restored, with their present ranges. */
 export async function targetsOf(client: KafkaClient, topic: string, count: number): Promise<RestoreTarget[]> {
@@ -30,13 +30,30 @@ export async function refuseOpenTransactions(
   manifests: readonly RemoteManifest[],
 ): Promise<void> {
   const continued = targets.filter(
-    ({ partition, endOffset }) => endOffset > 0 && endOffset < manifests[partition]!.endOffset,
+    ({ partition, endOffset }) => endOffset > 0 && endOffset < restoredEnd(manifests[partition]!),
   );
   if (continued.length === 0) return;
   for (const { topic, partition, producerId, startOffset } of await openProducers(client, continued)) {
     if (isAdopted(producerId) && targets[partition]!.endOffset >= manifests[partition]!.startOffset) continue;
     throw new BackupError(
       `${topic}-${partition} has an open transaction from offset ${startOffset} on, which the backup cannot continue. Restore the backup beside it with --as`,
+    );
+  }
+}
+
+/** Throws BackupError if a transaction that was in a target before the restore is still open after it. */
+export async function checkTransactionsEnded(
+  client: KafkaClient,
+  targets: readonly RestoreTarget[],
+  manifests: readonly RemoteManifest[],
+  damaged: ReadonlyMap<number, unknown>,
+): Promise<void> {
+  const continued = targets.filter(({ partition, endOffset }) => endOffset > 0 && !damaged.has(partition));
+  if (continued.length === 0) return;
+  for (const { topic, partition, startOffset } of await openProducers(client, continued)) {
+    if (startOffset >= restoredEnd(manifests[partition]!)) continue;
+    throw new BackupError(
+      `${topic}-${partition} has an open transaction from offset ${startOffset} on, which this backup has not ended. Restore the backup beside it with --as`,
     );
   }
 }

@@ -126,3 +126,11 @@ test('a backup that ends in a gap goes on with a leader that has not compacted i
     checkSameLog(await manifest(), source, reader, { ...context, isOtherCluster: false, onDamage: assert.fail }),
   );
 });
+
+test('a restore does not go on in a target with a record that the backup has lost to compaction, under any policy', async (t) => {
+  const { save, continueRestore } = backup(t.signal);
+  const plain = Array.from({ length: 120 }, (_, at) => `${at + 1}:-`).join();
+  await save(plain, {});
+  await save(`${plain},121:-`, {});
+  await assert.rejects(continueRestore(`0:-,${plain}`), /has other records/);
+});

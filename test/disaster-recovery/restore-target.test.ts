@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync } from 'node:fs';
+import { cpSync, globSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -99,4 +99,27 @@ test('a restore refuses an old copy of the topic in which a transaction is open'
     await old.stop();
     assert.equal(code, 1);
     assert.match(stderr, /orders-0 has an open transaction from offset 0 on/);
+  }));
+
+test('a restore fails if the backup of a copy leaves a transaction open that another backup has begun', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 1');
+    const port = Number(cluster.bootstrapServers.split(':')[1]);
+    const producers = await Promise.all(['p', 'q'].map((id) => TransactionalClient.start(port, id, 2)));
+    t.after(() => producers.map((each) => each.close()));
+    for (const each of producers)
+      await eventually(async () => (await each.produce('orders', 0, 'v')) === 0, 'a record');
+    for (const [at, each] of producers.entries()) {
+      await each.end(true);
+      await eventually(() => partitionOf(cluster, 'orders').status.highWatermark === 3 + at, 'the marker');
+      await done(cluster, `backup orders --to ${folder}/first`);
+    }
+    await done(cluster, `restore orders --from ${folder}/first --as standby`);
+    await done(cluster, `backup standby --to ${folder}/second`);
+    rmSync(globSync(`${folder}/first/**/segments/*`).sort().at(-1)!);
+    assert.equal((await run(cluster, `restore orders --from ${folder}/first --as copy`)).code, 1);
+    const { code, stderr } = await run(cluster, `restore standby --from ${folder}/second --as copy`);
+    assert.equal(code, 1);
+    assert.match(stderr, /copy-0 has an open transaction from offset 0 on, which this backup has not ended/);
   }));
