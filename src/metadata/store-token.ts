@@ -29,9 +29,16 @@ export function storeTokenSettings({ generation, id, skippedFrom }: StoreToken):
   return new Map([[NAME, generation === 0 ? null : JSON.stringify({ generation, id, skippedFrom })]]);
 }
 
-/** Returns a token that is later than all which another cluster can have made from `token`. */
-export function skipGenerations({ generation }: StoreToken, id: string): StoreToken {
-  return { generation: generation + GENERATIONS_SKIPPED, id, skippedFrom: generation };
+/**
+ * Returns a token that is later than all which another cluster can have made from `token`. With `wallMs`, also if that
+ * cluster has skipped generations itself before.
+ */
+export function skipGenerations({ generation }: StoreToken, id: string, wallMs = 0): StoreToken {
+  return {
+    generation: Math.max(generation + GENERATIONS_SKIPPED, Math.floor(wallMs) * 1_000),
+    id,
+    skippedFrom: generation,
+  };
 }
 
 /** For a recovery: the survivors own the store, although they may have missed its newest tokens. */

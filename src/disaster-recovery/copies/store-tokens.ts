@@ -37,6 +37,8 @@ export class StoreTokens {
   #first: { readonly generation: number; readonly atMs: number } | undefined;
   #isProven: boolean;
   #isTakingOver = false;
+  /** Whether a look has found a foreign token since this process last committed one. */
+  #wasRefused = false;
   /** Of the last look. */
   #keys: readonly string[] = [];
   /** The token that the store has refused last. */
@@ -77,6 +79,7 @@ export class StoreTokens {
     if (generation > storeTokenOf(metadata).generation) await this.#catchUp();
     const own = storeTokenOf(metadata);
     const foreign = found.findLast((each) => each.generation >= own.generation && each.id !== own.id);
+    this.#wasRefused ||= foreign !== undefined;
     if (foreign !== undefined) return foreign.key;
     const hasSkipped = generation > 0 && own.generation - generation > GENERATIONS_SKIPPED / 2;
     if (hasSkipped && generation > Math.max(this.#first.generation, own.skippedFrom ?? 0)) return found.at(-1)!.key;
@@ -108,18 +111,21 @@ export class StoreTokens {
     let token = storeTokenOf(metadata);
     // A token that is not in the store yet must not be skipped: generations would overtake those of another cluster.
     const isStored =
-      older.length === 0 ? token.id !== this.#unstoredId : older.includes(tokenKey(metadata.clusterId, token));
+      older.length === 0
+        ? token.id !== this.#unstoredId || this.#wasRefused
+        : older.includes(tokenKey(metadata.clusterId, token));
     if (isStored) {
       // The original of a copy gets the time to replace the token first.
       if (!this.#isProven && !this.#isSilenceOver(clock.monotonicMs())) return [];
       const options = { validateOnly: false, basis: storeTokenSettings(token) };
       // The operator has deleted the tokens to give the store to this cluster. The other one may start again.
-      const isGiven = token.generation > 0 && older.length === 0;
+      const isGiven = (token.generation > 0 || this.#wasRefused) && older.length === 0;
       const id = newUuid(random);
-      token = isGiven ? skipGenerations(token, id) : { ...token, generation: token.generation + 1, id };
+      token = isGiven ? skipGenerations(token, id, clock.wallMs()) : { ...token, generation: token.generation + 1, id };
       const { resourceType, resourceName } = STORE_TOKEN;
       const changed = controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options);
       if (!(await this.#unlessStopping(changed))) return [];
+      this.#wasRefused = false;
     }
     const key = tokenKey(metadata.clusterId, token);
     this.#unstoredId = token.id;
