@@ -174,15 +174,28 @@ export class FolderStore implements ObjectStore {
   }
 
   async *#walk(folder: string, start: string, wanted: { prefix: string; after: string }): AsyncIterable<StoredObject> {
-    this.#throwIfEnded();
-    for (const { entry, key } of await entriesOf(folder, start)) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory()) {
-        const mayHave = key.startsWith(wanted.prefix) || wanted.prefix.startsWith(key);
-        if (mayHave && (key > wanted.after || wanted.after.startsWith(key))) yield* this.#walk(path, key, wanted);
-      } else if (key.startsWith(wanted.prefix) && key > wanted.after) {
-        const found = await stat(path).catch(ignoreMissing);
-        if (found !== undefined) yield { key, sizeBytes: found.size, modifiedMs: Math.floor(found.mtimeMs) };
+    let passed = '';
+    const vanished = new Set<string>();
+    // An object that vanishes may have been replaced by a later one, so the rest of its folder is read again.
+    for (let known = -1; vanished.size > known; ) {
+      this.#throwIfEnded();
+      known = vanished.size;
+      for (const { entry, key } of await entriesOf(folder, start)) {
+        if (key <= passed) continue;
+        const path = join(folder, entry.name);
+        if (entry.isDirectory()) {
+          passed = key;
+          const mayHave = key.startsWith(wanted.prefix) || wanted.prefix.startsWith(key);
+          if (mayHave && (key > wanted.after || wanted.after.startsWith(key))) yield* this.#walk(path, key, wanted);
+        } else if (key.startsWith(wanted.prefix) && key > wanted.after) {
+          const found = await stat(path).catch(ignoreMissing);
+          if (found === undefined) {
+            vanished.add(key);
+            continue;
+          }
+          passed = key;
+          yield { key, sizeBytes: found.size, modifiedMs: Math.floor(found.mtimeMs) };
+        }
       }
     }
   }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { openObjectStore } from '../../src/object-store/index.ts';
+import { withFolder } from '../support/process.ts';
 import { rejects, storeContract } from './contract.ts';
 
 describe('an object store in a folder', () => {
@@ -47,3 +48,16 @@ async function openTemporary() {
   const folder = await mkdtemp(join(tmpdir(), 'chronik-folder-store-'));
   return { folder, store: await openObjectStore(pathToFileURL(folder).href) };
 }
+
+it('a listing finds the successor of an object that is replaced during it', () =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    for (const key of ['series/1', 'series/2']) await store.put(key, Buffer.from('x'));
+    const keys: string[] = [];
+    for await (const { key } of store.list('series/')) {
+      if (keys.push(key) > 1) continue;
+      await store.put('series/3', Buffer.from('x'));
+      await store.remove(['series/2']);
+    }
+    assert.deepEqual(keys, ['series/1', 'series/3']);
+  }));
