@@ -2,12 +2,17 @@ import type { Uuid } from '../../base/index.ts';
 import type { TieredTopic } from '../../copies/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import type { MetadataCopy } from '../format/metadata-copy.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { readMetadataCopy } from './cluster-source.ts';
 
+const ATTEMPTS_MAX = 5;
+
+type Snapshot = ListedCluster & MetadataCopy & { readonly descendants: number; readonly copiedMs: number };
+
 /**
  * The topics in the newest metadata snapshot of each cluster in the store; none if the reader's keys exclude the
- * snapshots. Rejects with ObjectStoreError.
+ * snapshots. Rejects with ObjectStoreError, also if those of a cluster are damaged.
  */
 export async function findTieredTopics(store: ObjectStore): Promise<readonly TieredTopic[]> {
   const snapshots = await readSnapshots(store).catch((error: unknown) => {
@@ -35,12 +40,19 @@ export async function findTieredTopics(store: ObjectStore): Promise<readonly Tie
 }
 
 /** Each cluster before those that were restored from it. A copy of the bucket changes the times of its objects. */
-async function readSnapshots(store: ObjectStore) {
-  const snapshots = [];
+async function readSnapshots(store: ObjectStore, attempt = 1): Promise<Snapshot[]> {
+  const snapshots: Snapshot[] = [];
   const clusters = await listClusters(store);
   for (const cluster of clusters.values()) {
-    const found = await readMetadataCopy(store, cluster, []);
-    if (found === undefined) continue;
+    const problems: string[] = [];
+    const found = await readMetadataCopy(store, cluster, problems);
+    if (found === undefined && problems.length === 0) continue;
+    // A running cluster may have replaced its snapshot since the listing.
+    if (found === undefined && attempt < ATTEMPTS_MAX) return readSnapshots(store, attempt + 1);
+    if (found === undefined) {
+      const advice = 'Put it back, or delete it to go on without the settings and partition counts of its topics.';
+      throw new ObjectStoreError('invalid', `${problems[0]} ${advice}`);
+    }
     const descendants = countDescendants(clusters, cluster);
     snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs });
   }
