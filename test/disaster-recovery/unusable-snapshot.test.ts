@@ -19,6 +19,10 @@ test('the metadata of a source are read again if they were just replaced, and ar
   });
   assert.equal((await findTieredTopics(store)).find(({ topic }) => topic === 'orders')?.partitions, 3);
 
-  for (const key of keys) await store.put(key, Buffer.from('garbage'));
+  // The intact snapshot stays as an older one.
+  await store.put(
+    keys.at(-1)!.replace(/\d+$/, (count) => String(Number(count) + 1).padStart(count.length, '0')),
+    Buffer.from('garbage'),
+  );
   await assert.rejects(findTieredTopics(store), /\/metadata\/.* cannot be used.*delete it/);
 });

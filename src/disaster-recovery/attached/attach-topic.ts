@@ -67,7 +67,7 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
   // A restore brings back a topic whose source was deleted as it was: attached, and empty.
   const isRestored = topic.firstHeads !== undefined && exact !== undefined;
   if (isRestored && !(await hasObjects(await sources.open(url), exact))) return topic;
-  const known = await findTieredTopics(await sources.open(url));
+  const known = isRestored ? [] : await findTieredTopics(await sources.open(url));
   const source = { url, ...(isRestored ? exact : await findSource(await sources.open(url), text, known)) };
   if (metadata.topicById(source.topicId) !== undefined) {
     throw refuse(`${source.topic} in ${url} belongs to this cluster. To copy it, use "chronik topic restore".`);

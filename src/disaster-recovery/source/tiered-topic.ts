@@ -12,7 +12,7 @@ type Snapshot = ListedCluster & MetadataCopy & { readonly descendants: number; r
 
 /**
  * The topics in the newest metadata snapshot of each cluster in the store; none if the reader's keys exclude the
- * snapshots. Rejects with ObjectStoreError, also if those of a cluster are damaged.
+ * snapshots. Rejects with ObjectStoreError, also if a newest snapshot is damaged.
  */
 export async function findTieredTopics(store: ObjectStore): Promise<readonly TieredTopic[]> {
   const snapshots = await readSnapshots(store).catch((error: unknown) => {
@@ -46,13 +46,13 @@ async function readSnapshots(store: ObjectStore, attempt = 1): Promise<Snapshot[
   for (const cluster of clusters.values()) {
     const problems: string[] = [];
     const found = await readMetadataCopy(store, cluster, problems);
-    if (found === undefined && problems.length === 0) continue;
     // A running cluster may have replaced its snapshot since the listing.
-    if (found === undefined && attempt < ATTEMPTS_MAX) return readSnapshots(store, attempt + 1);
-    if (found === undefined) {
-      const advice = 'Put it back, or delete it to go on without the settings and partition counts of its topics.';
+    if (problems.length > 0 && attempt < ATTEMPTS_MAX) return readSnapshots(store, attempt + 1);
+    if (problems.length > 0) {
+      const advice = 'Put it back, or delete it to go on with older settings and partition counts, or none.';
       throw new ObjectStoreError('invalid', `${problems[0]} ${advice}`);
     }
+    if (found === undefined) continue;
     const descendants = countDescendants(clusters, cluster);
     snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs });
   }
