@@ -53,6 +53,7 @@ export { isDeletedRestore, RESTORING } from './restoring.ts';
 export { MetadataState } from './state.ts';
 export {
   GENERATIONS_SKIPPED,
+  givenToken,
   overtakeStoreToken,
   STORE_TOKEN,
   type StoreToken,

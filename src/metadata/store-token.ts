@@ -6,6 +6,8 @@ export const STORE_TOKEN = { resourceType: PrivateResource.StoreToken, resourceN
 const NAME = 'token';
 /** More generations than lost nodes or a copy can have made. */
 export const GENERATIONS_SKIPPED = 1_000_000_000;
+/** Keeps generations exact, whatever the clock says. */
+const CLOCK_GENERATION_MAX = 2 ** 52;
 
 /**
  * Tells a cluster from copies of its data folders, which have the same id. The controller keeps replacing the token, here
@@ -18,6 +20,8 @@ export interface StoreToken {
   readonly id: string;
   /** The generation before the latest skip. Its token may still reach the store, or be the newest in the right store. */
   readonly skippedFrom?: number;
+  /** The generation after a skip for which the store had no token. The store's disk may only have been absent. */
+  readonly givenAt?: number;
 }
 
 export function storeTokenOf(state: Pick<MetadataState, 'dynamicConfigs'>): StoreToken {
@@ -25,20 +29,28 @@ export function storeTokenOf(state: Pick<MetadataState, 'dynamicConfigs'>): Stor
   return stored === undefined ? { generation: 0, id: '' } : (JSON.parse(stored) as StoreToken);
 }
 
-export function storeTokenSettings({ generation, id, skippedFrom }: StoreToken): ReadonlyMap<string, string | null> {
-  return new Map([[NAME, generation === 0 ? null : JSON.stringify({ generation, id, skippedFrom })]]);
+export function storeTokenSettings({
+  generation,
+  id,
+  skippedFrom,
+  givenAt,
+}: StoreToken): ReadonlyMap<string, string | null> {
+  return new Map([[NAME, generation === 0 ? null : JSON.stringify({ generation, id, skippedFrom, givenAt })]]);
+}
+
+/** Returns a token that is later than all which another cluster can have made from `token`. */
+export function skipGenerations({ generation }: StoreToken, id: string): StoreToken {
+  return { generation: generation + GENERATIONS_SKIPPED, id, skippedFrom: generation };
 }
 
 /**
- * Returns a token that is later than all which another cluster can have made from `token`. With `wallMs`, also if that
- * cluster has skipped generations itself before.
+ * Returns the token of a cluster that finds none in its store. The former owner may have skipped generations too, so it
+ * goes beyond the last one seen of that, and to the clock's microseconds in case none was seen.
  */
-export function skipGenerations({ generation }: StoreToken, id: string, wallMs = 0): StoreToken {
-  return {
-    generation: Math.max(generation + GENERATIONS_SKIPPED, Math.floor(wallMs) * 1_000),
-    id,
-    skippedFrom: generation,
-  };
+export function givenToken(token: StoreToken, id: string, foreignGeneration: number, wallMs: number): StoreToken {
+  const skipped = Math.max(token.generation, foreignGeneration) + GENERATIONS_SKIPPED;
+  const generation = Math.max(skipped, Math.min(Math.floor(wallMs) * 1_000, CLOCK_GENERATION_MAX));
+  return { generation, id, skippedFrom: token.generation, givenAt: generation };
 }
 
 /** For a recovery: the survivors own the store, although they may have missed its newest tokens. */

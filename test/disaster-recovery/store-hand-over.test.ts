@@ -34,3 +34,17 @@ for (const rounds of [0, 5]) {
     assert.deepEqual([returning.owned.isReplaced, chosen.owned.isReplaced], [true, false]);
   });
 }
+
+test('refused folders do not get the store by a start without its disk', async () => {
+  const store = memoryStore();
+  const owner = new Folders(store);
+  await owner.run(5);
+  const old = new Map(owner.settings);
+  await owner.run(5);
+  const away = new Folders(memoryStore(), old);
+  await away.run();
+  const back = new Folders(store, away.settings);
+  await back.run(5);
+  await owner.run();
+  assert.deepEqual([back.owned.isReplaced, owner.owned.isReplaced], [true, false]);
+});

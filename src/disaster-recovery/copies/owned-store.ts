@@ -120,6 +120,6 @@ export class OwnedStore implements ObjectStore {
       return `this cluster was lost and restored as another one, which owns its object store now: stop this node. If the restore was a mistake, delete ${key} in the store`;
     }
     if (token === undefined) return undefined;
-    return `another cluster with a copy of these data folders, or their original, owns the object store: stop one of the two. If this one is to go on, then delete all objects in ${token.slice(0, token.lastIndexOf('/') + 1)}`;
+    return `another cluster with a copy of these data folders, or their original, owns the object store: stop one of the two. If this one is to go on, keep it running and delete all objects in ${token.slice(0, token.lastIndexOf('/') + 1)}`;
   }
 }

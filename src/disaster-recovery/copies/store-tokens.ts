@@ -3,11 +3,11 @@ import {
   ApiError,
   type Controller,
   GENERATIONS_SKIPPED,
+  givenToken,
   type MetadataView,
   SAFETY_LEVEL,
   STORE_TOKEN,
   type StoreToken,
-  skipGenerations,
   storeTokenOf,
   storeTokenSettings,
 } from '../../metadata/index.ts';
@@ -37,8 +37,8 @@ export class StoreTokens {
   #first: { readonly generation: number; readonly atMs: number } | undefined;
   #isProven: boolean;
   #isTakingOver = false;
-  /** Whether a look has found a foreign token since this process last committed one. */
-  #wasRefused = false;
+  /** Of the last foreign token that a look has found since this process last committed one; 0 if none. */
+  #foreignGeneration = 0;
   /** Of the last look. */
   #keys: readonly string[] = [];
   /** The token that the store has refused last. */
@@ -71,7 +71,8 @@ export class StoreTokens {
     const begunMs = clock.monotonicMs();
     let found = await this.#list();
     // A listing during which the owner replaces its token can miss both.
-    if (found.length === 0 && storeTokenOf(metadata).generation > 0) found = await this.#list();
+    if (found.length === 0 && storeTokenOf(metadata).generation + this.#foreignGeneration > 0)
+      found = await this.#list();
     const generation = found.at(-1)?.generation ?? 0;
     // A copy inherits a token that is committed but not stored, so storing that one proves nothing.
     const isNextCommitted = storeTokenOf(metadata).generation === generation + 1;
@@ -79,8 +80,12 @@ export class StoreTokens {
     if (generation > storeTokenOf(metadata).generation) await this.#catchUp();
     const own = storeTokenOf(metadata);
     const foreign = found.findLast((each) => each.generation >= own.generation && each.id !== own.id);
-    this.#wasRefused ||= foreign !== undefined;
-    if (foreign !== undefined) return foreign.key;
+    if (foreign !== undefined) {
+      this.#foreignGeneration = foreign.generation;
+      return foreign.key;
+    }
+    // The tokens that were missing at the skip are back, and the newest is not this cluster's.
+    if (generation > (own.skippedFrom ?? 0) && generation < (own.givenAt ?? 0)) return found.at(-1)!.key;
     const hasSkipped = generation > 0 && own.generation - generation > GENERATIONS_SKIPPED / 2;
     if (hasSkipped && generation > Math.max(this.#first.generation, own.skippedFrom ?? 0)) return found.at(-1)!.key;
     this.#isTakingOver = hasSkipped && !this.#isSilenceOver(begunMs);
@@ -109,23 +114,26 @@ export class StoreTokens {
     if (metadata.featureLevel < SAFETY_LEVEL || this.#first === undefined || this.#isTakingOver) return [];
     const older = this.#keys;
     let token = storeTokenOf(metadata);
+    const wasRefused = this.#foreignGeneration > 0;
     // A token that is not in the store yet must not be skipped: generations would overtake those of another cluster.
     const isStored =
       older.length === 0
-        ? token.id !== this.#unstoredId || this.#wasRefused
+        ? token.id !== this.#unstoredId || wasRefused
         : older.includes(tokenKey(metadata.clusterId, token));
     if (isStored) {
       // The original of a copy gets the time to replace the token first.
       if (!this.#isProven && !this.#isSilenceOver(clock.monotonicMs())) return [];
       const options = { validateOnly: false, basis: storeTokenSettings(token) };
       // The operator has deleted the tokens to give the store to this cluster. The other one may start again.
-      const isGiven = (token.generation > 0 || this.#wasRefused) && older.length === 0;
+      const isGiven = (token.generation > 0 || wasRefused) && older.length === 0;
       const id = newUuid(random);
-      token = isGiven ? skipGenerations(token, id, clock.wallMs()) : { ...token, generation: token.generation + 1, id };
+      token = isGiven
+        ? givenToken(token, id, this.#foreignGeneration, clock.wallMs())
+        : { ...token, generation: token.generation + 1, id };
       const { resourceType, resourceName } = STORE_TOKEN;
       const changed = controller.alterConfigs(resourceType, resourceName, storeTokenSettings(token), options);
       if (!(await this.#unlessStopping(changed))) return [];
-      this.#wasRefused = false;
+      this.#foreignGeneration = 0;
     }
     const key = tokenKey(metadata.clusterId, token);
     this.#unstoredId = token.id;
