@@ -108,10 +108,13 @@ function lastRecordsFrom({ segments }: RemoteManifest, last: number): number {
   return nextOffset - baseOffset > recordsCount ? Math.min(from, baseOffset) : from;
 }
 
-/** Gaps count under any policy: it may have changed, and an attached topic has none. */
-function mayBeCompacted({ configs, segments, startOffset, endOffset }: RemoteManifest): boolean {
-  const records = segments.reduce((sum, { recordsCount }) => sum + recordsCount, 0);
-  return isCompacted(configs) || records < endOffset - Math.min(startOffset, segments[0]?.baseOffset ?? startOffset);
+/**
+ * Gaps count under any policy: it may have changed, and an attached topic has none. Not those between segments, which
+ * deletions between two runs leave.
+ */
+function mayBeCompacted({ configs, segments, startOffset }: RemoteManifest): boolean {
+  const hasGaps = segments.some(({ baseOffset, nextOffset, recordsCount }) => recordsCount < nextOffset - baseOffset);
+  return isCompacted(configs) || hasGaps || (segments[0]?.baseOffset ?? 0) > startOffset;
 }
 
 /** A restore adds a marker for each open transaction. */
@@ -135,7 +138,8 @@ export async function restorePartition(
   const { signal, transfer } = context;
   const { startOffset, endOffset } = manifest;
   const copy = new SavedBatches(manifest, context);
-  const check = new TargetCheck(manifest, log, target, context);
+  // After checkTarget, the end suffices. The target's retention may have passed its start since.
+  const check = new TargetCheck(manifest, log, target, context, false);
   let end = target.endOffset;
   let addedRecords = 0;
   let addedBytes = 0;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newestManifest } from '../../src/backup/manifests.ts';
 import { copyPartition } from '../../src/backup/partition-copy.ts';
-import { restorePartition } from '../../src/backup/partition-restore.ts';
+import { checkTarget, restorePartition } from '../../src/backup/partition-restore.ts';
 import { checkSameLog } from '../../src/backup/same-log.ts';
 import { SourceReader } from '../../src/backup/source-reader.ts';
 import type { RawPartition } from '../../src/client/index.ts';
@@ -37,12 +37,9 @@ function backup(signal: AbortSignal) {
   const continueRestore = async (words: string) => {
     const { log, source } = logOf(batches(words), {});
     const target = { topic: 'copy', partition: 0, startOffset: 0, endOffset: source.endOffset };
-    return restorePartition(
-      { ...(await manifest()), configs: {} },
-      Object.assign(log, { restore: async () => 0 }),
-      target,
-      context,
-    );
+    const saved = { ...(await manifest()), configs: {} };
+    await checkTarget(saved, log, target, context);
+    return restorePartition(saved, Object.assign(log, { restore: async () => 0 }), target, context);
   };
   return {
     continueRestore,
