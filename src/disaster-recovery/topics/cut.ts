@@ -11,7 +11,7 @@ import {
 import type { Offset, TimestampMs } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
-import { abortedIn, type RemoteManifest, type RemoteSegment, storedBatches } from '../../tiering/index.ts';
+import { abortedIn, isBackupKey, type RemoteManifest, type RemoteSegment, storedBatches } from '../../tiering/index.ts';
 
 /** The end of a partition in a point-in-time restore. */
 export interface Cut {
@@ -41,7 +41,11 @@ export async function findCut(
 ): Promise<Cut> {
   const stored = ledgerOf(manifest);
   const present = manifest.segments.filter(({ nextOffset }) => nextOffset > startOffset);
-  const needsAll = stored.isUsed && (stored.knownFrom > startOffset || !present.every((each) => isBefore(each, point)));
+  // The timestamp of a backup's segment leaves out its markers.
+  const mayHaveLaterMarkers =
+    typeof point === 'object' && 'timestampMs' in point && present.some(({ key }) => isBackupKey(key));
+  const isCut = mayHaveLaterMarkers || !present.every((each) => isBefore(each, point));
+  const needsAll = stored.isUsed && (stored.knownFrom > startOffset || isCut);
   const tracker = new TransactionTracker(EMPTY_LEDGER);
   for (const segment of present.filter((each) => needsAll || !isBefore(each, point))) {
     let hasIndex = false;
