@@ -48,3 +48,15 @@ test('refused folders do not get the store by a start without its disk', async (
   await owner.run();
   assert.deepEqual([back.owned.isReplaced, owner.owned.isReplaced], [true, false]);
 });
+
+test("a recovered copy that has started once without the store's disk is refused beside its running original", async () => {
+  const store = memoryStore();
+  const owner = new Folders(store);
+  await owner.run(5);
+  const token = skipGenerations(storeTokenOf({ dynamicConfigs: () => owner.settings }), 'AAAAAAAAAAAAAAAAAAAAAQ');
+  const away = new Folders(memoryStore(), storeTokenSettings(token) as Map<string, string>);
+  await away.run();
+  const copy = new Folders(store, away.settings);
+  for (let round = 0; round < 6; round++) for (const each of [owner, copy]) await each.run();
+  assert.deepEqual([copy.owned.isReplaced, owner.owned.isReplaced], [true, false]);
+});

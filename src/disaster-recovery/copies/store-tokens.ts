@@ -87,7 +87,11 @@ export class StoreTokens {
     // The tokens that were missing at the skip are back, and the newest is not this cluster's.
     if (generation > (own.skippedFrom ?? 0) && generation < (own.givenAt ?? 0)) return found.at(-1)!.key;
     const hasSkipped = generation > 0 && own.generation - generation > GENERATIONS_SKIPPED / 2;
-    if (hasSkipped && generation > Math.max(this.#first.generation, own.skippedFrom ?? 0)) return found.at(-1)!.key;
+    // The store's disk was mounted after the first look.
+    if (hasSkipped && this.#first.generation === 0) this.#first = { generation, atMs: clock.monotonicMs() };
+    // The token from before the skip may not have been stored.
+    const isFromBeforeSkip = [generation, generation + 1].includes(own.skippedFrom ?? 0);
+    if (hasSkipped && generation > this.#first.generation && !isFromBeforeSkip) return found.at(-1)!.key;
     this.#isTakingOver = hasSkipped && !this.#isSilenceOver(begunMs);
     this.#keys = found.map(({ key }) => key);
     this.#isProven ||= generation === 0 || generation > this.#first.generation;
