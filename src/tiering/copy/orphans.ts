@@ -1,6 +1,7 @@
 import type { LogId, RemoteHead } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { parseObjectKey, partitionPrefix } from '../format/index.ts';
+import { hasObject } from '../read/store-presence.ts';
 import type { UnneededObject } from './object-removals.ts';
 import type { CopiedPartition } from './types.ts';
 
@@ -9,6 +10,8 @@ interface Orphans {
   readonly orphans: readonly UnneededObject[];
   /** Manifests of later terms. */
   readonly later: readonly UnneededObject[];
+  /** A needed segment that the store lacks. No object counts as an orphan then: one may have replaced it. */
+  readonly missing?: string;
 }
 
 /** Lists the objects of a partition that its leader in `term` does not know. Rejects with ObjectStoreError. */
@@ -16,18 +19,24 @@ export async function findOrphans(
   store: ObjectStore,
   id: LogId,
   term: number,
-  isKnown: (key: string) => boolean,
+  { needed, isKnown }: { readonly needed: ReadonlySet<string>; readonly isKnown: (key: string) => boolean },
   signal: AbortSignal,
 ): Promise<Orphans> {
   const orphans: UnneededObject[] = [];
   const later: UnneededObject[] = [];
+  const unlisted = new Set([...needed].filter((key) => parseObjectKey(key)?.baseOffset !== undefined));
   for await (const { key, sizeBytes } of store.list(partitionPrefix(id))) {
     signal.throwIfAborted();
     const name = parseObjectKey(key);
-    if (name === undefined || isKnown(key)) continue;
+    unlisted.delete(key);
+    if (name === undefined || needed.has(key) || isKnown(key)) continue;
     if (name.term <= term) orphans.push({ key, sizeBytes });
     else if (name.baseOffset === undefined) later.push({ key, sizeBytes });
   }
+  if (orphans.length + later.length === 0) return { orphans, later };
+  // Listings may lag.
+  for (const key of unlisted)
+    if (!(await hasObject(store, key, signal))) return { orphans: [], later: [], missing: key };
   return { orphans, later };
 }
 

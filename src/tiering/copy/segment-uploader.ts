@@ -366,7 +366,7 @@ export class SegmentUploader {
       const earlier = new Set(isReplacement ? [] : previous.segments.map((segment) => segment.key));
       // A manifest in another store could be taken for the replacement of a missing one.
       await confirmStore();
-      for (const added of segments) if (!earlier.has(added.key)) await this.#requireAny([added.key], head, signal);
+      for (const added of segments) if (!earlier.has(added.key)) await this.#require(added.key, head, signal);
       const bytes = encodeManifest(manifest);
       this.#loose.set(key, { key, sizeBytes: bytes.length });
       // A write that fails may have been stored, without records that have not expired by the next round.
@@ -393,21 +393,23 @@ export class SegmentUploader {
   }
 
   /** The empty folder below an unmounted disk accepts writes too, so only older objects show that this is the store. */
-  #confirmStore(head: RemoteHead | undefined, { segments }: RemoteContents, signal: AbortSignal): Promise<void> {
+  async #confirmStore(head: RemoteHead | undefined, { segments }: RemoteContents, signal: AbortSignal): Promise<void> {
     if (head === undefined || head.manifest === '') return this.#services.check.confirmAgain(signal);
-    // If only the manifest was deleted, the next one repairs that.
-    return this.#requireAny([head.manifest, ...segments.slice(-1).map(({ key }) => key)], head, signal);
+    if (await hasObject(this.#services.store, head.manifest, signal)) return;
+    // If only the manifest was deleted, the next one repairs that. Another owner's retention deletes the first segments.
+    const ends = segments.length === 0 ? [head.manifest] : [segments[0]!.key, segments.at(-1)!.key];
+    for (const key of ends) await this.#require(key, head, signal);
   }
 
-  /** If the store has none of the objects, rejects, and the next round relies on nothing that was read or uploaded. */
-  async #requireAny(keys: readonly string[], head: RemoteHead | undefined, signal: AbortSignal): Promise<void> {
+  /** If the store lacks the object, rejects, and the next round relies on nothing that was read or uploaded. */
+  async #require(key: string, head: RemoteHead | undefined, signal: AbortSignal): Promise<void> {
     const { manifests, store } = this.#services;
-    for (const key of keys) if (await hasObject(store, key, signal)) return;
+    if (await hasObject(store, key, signal)) return;
     if (head !== undefined) manifests.remove(head.manifest);
     this.#compacted = undefined;
     this.#uncommitted = undefined;
     this.#rebuilt = undefined;
-    throw new ObjectStoreError('missing', `There is no ${keys[0]} in ${store.description}. Is its disk mounted?`);
+    throw new ObjectStoreError('missing', `There is no ${key} in ${store.description}. Is its disk mounted?`);
   }
 
   /** Partitions without transactions are not read for it. */
@@ -464,7 +466,7 @@ export class SegmentUploader {
    */
   async #searchOrphans(signal: AbortSignal): Promise<void> {
     const { partition } = this;
-    const { store, clock, removals, settings } = this.#services;
+    const { store, clock, logger, removals, settings } = this.#services;
     const basis = partition.remoteHead;
     const head = basis ?? (await headForOrphans(store, partition, signal));
     if (head !== undefined) {
@@ -472,8 +474,21 @@ export class SegmentUploader {
       const { segments } = await this.#read(head, signal);
       const needed = new Set([head.manifest, ...segments.map(({ key }) => key)]);
       // Objects that this leader has uploaded but not yet committed are not orphans.
-      const isKnown = (key: string): boolean => needed.has(key) || this.#loose.has(key) || removals.has(key);
-      const { orphans, later } = await findOrphans(store, partition.log.id, this.term, isKnown, signal);
+      const isKnown = (key: string): boolean => this.#loose.has(key) || removals.has(key);
+      const { orphans, later, missing } = await findOrphans(
+        store,
+        partition.log.id,
+        this.term,
+        { needed, isKnown },
+        signal,
+      );
+      if (missing !== undefined) {
+        const fields = { topic: partition.topic, partition: partition.partition, term: this.term };
+        logger.warn(
+          fields,
+          `the object store lacks ${missing}, so unnamed objects of the partition are kept: they may have its records. "chronik topic restore" saves those of the newest manifest`,
+        );
+      }
       removals.add(orphans, 0);
       // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
       if (later.length > 0 && this.#services.detectsCopies() && (await this.#isLatestLeader())) removals.add(later, 0);

@@ -194,3 +194,32 @@ test('uploads go on within a minute after a damaged manifest is put back', async
   await pass(copier, 1);
   assert.notEqual(partition.remoteHead, head);
 });
+
+test('no orphans are deleted while the store lacks a segment of the head', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const copier = newCopier(clock, [partition]);
+  const { store, warnings } = copier;
+  partition.fill(2);
+  await copier.run();
+  const segment = (await keysOf(store)).find((key) => key.includes('/segments/'))!;
+  const successor = segment.replace(/\d+$/, '1');
+  await store.copy(segment, successor);
+  await store.remove([segment]);
+  await pass(copier, 30);
+  assert.ok((await keysOf(store)).includes(successor));
+  assert.match(warnings.join(), /so unnamed objects of the partition are kept/);
+});
+
+test('a deleted manifest is not replaced from memory if its first segment is gone too', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const copier = newCopier(clock, [partition]);
+  partition.fill(2);
+  await copier.run();
+  const head = partition.remoteHead;
+  await copier.store.remove((await keysOf(copier.store)).slice(0, 2));
+  partition.fill(1);
+  await pass(copier, 2);
+  assert.equal(partition.remoteHead, head);
+});
