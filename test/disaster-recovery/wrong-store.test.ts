@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { Folders } from './folders.ts';
@@ -37,4 +38,19 @@ test('a node keeps its store if the disk is mounted after the start', async (t) 
   await node.run(5);
   await node.owned.put('topics/b', Buffer.from('b'));
   await node.owned.remove(KEYS);
+});
+
+test('a node keeps its store after two controllers in turn have run with an empty one', async () => {
+  const store = memoryStore();
+  let controller = new Folders(store);
+  await controller.run(3);
+  const other = new Folders(store, controller.settings);
+  await other.owned.lookForOwner();
+  await controller.run(10);
+  for (const _ of ['first', 'second']) {
+    controller = new Folders(memoryStore(), controller.settings);
+    await controller.run(2);
+    other.settings.set('token', controller.settings.get('token')!);
+    assert.equal(await other.owned.lookForOwner(), undefined);
+  }
 });

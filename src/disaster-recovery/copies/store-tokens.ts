@@ -39,6 +39,8 @@ export class StoreTokens {
   #isTakingOver = false;
   /** Of the last foreign token that a look has found since this process last committed one; 0 if none. */
   #foreignGeneration = 0;
+  /** The generation that this cluster had in the store before a skip. A second skip replaces `skippedFrom`. */
+  #beforeSkip = 0;
   /** Of the last look. */
   #keys: readonly string[] = [];
   /** The token that the store has refused last. */
@@ -90,8 +92,8 @@ export class StoreTokens {
     // The store's disk was mounted after the first look.
     if (hasSkipped && this.#first.generation === 0) this.#first = { generation, atMs: clock.monotonicMs() };
     // The token from before the skip may not have been stored.
-    const isFromBeforeSkip = [generation, generation + 1].includes(own.skippedFrom ?? 0);
-    if (hasSkipped && generation > this.#first.generation && !isFromBeforeSkip) return found.at(-1)!.key;
+    if ([generation, generation + 1].includes(own.skippedFrom ?? 0)) this.#beforeSkip = generation;
+    if (hasSkipped && generation > Math.max(this.#first.generation, this.#beforeSkip)) return found.at(-1)!.key;
     this.#isTakingOver = hasSkipped && !this.#isSilenceOver(begunMs);
     this.#keys = found.map(({ key }) => key);
     this.#isProven ||= generation === 0 || generation > this.#first.generation;
