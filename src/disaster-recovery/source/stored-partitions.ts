@@ -159,7 +159,8 @@ async function newestUsable(
       const deletedTo = knownStart ?? partial?.deletedTo ?? manifest.startOffset;
       const usable: StoredPartition = { id, manifestKey, manifest, startOffset, deletedTo };
       if (partial !== undefined && manifest.endOffset <= deletedTo) continue;
-      if (startOffset !== manifest.startOffset) {
+      // Objects with records that were deleted later are not needed.
+      if (startOffset > Math.max(manifest.startOffset, deletedTo)) {
         partial ??= usable;
         continue;
       }

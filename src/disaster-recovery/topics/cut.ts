@@ -66,7 +66,7 @@ export async function findCut(
         const nextMs = Math.max(0, batchHeader.maxTimestamp(batches, at));
         const later = present.slice(present.indexOf(segment) + 1);
         const isOutOfOrder =
-          later.some((each) => isBefore(each, point)) ||
+          later.some((each) => each.maxTimestamp >= 0 && isBefore(each, point)) ||
           [...iterateBatches(batches)].some((each) => each > at && isOlder(batches, each, point));
         return { endOffset, ledger: tracker.ledger, nextMs, leftOut, isOutOfOrder, unverified: [] };
       }

@@ -486,7 +486,7 @@ export class SegmentUploader {
         const fields = { topic: partition.topic, partition: partition.partition, term: this.term };
         logger.warn(
           fields,
-          `the object store lacks ${missing}, so unnamed objects of the partition are kept: they may have its records. "chronik topic restore" saves those of the newest manifest`,
+          `the object store lacks ${missing}, so unnamed objects of the partition are kept: they may have its records. See "A manifest is missing" in the runbook`,
         );
       }
       removals.add(orphans, 0);
