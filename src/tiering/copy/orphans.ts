@@ -10,7 +10,7 @@ interface Orphans {
   readonly orphans: readonly UnneededObject[];
   /** Manifests of later terms. */
   readonly later: readonly UnneededObject[];
-  /** A needed segment that the store lacks. No object counts as an orphan then: one may have replaced it. */
+  /** A needed object that the store lacks. No object counts as an orphan then: one may have replaced it. */
   readonly missing?: string;
 }
 
@@ -24,7 +24,7 @@ export async function findOrphans(
 ): Promise<Orphans> {
   const orphans: UnneededObject[] = [];
   const later: UnneededObject[] = [];
-  const unlisted = new Set([...needed].filter((key) => parseObjectKey(key)?.baseOffset !== undefined));
+  const unlisted = new Set([...needed].filter((key) => key !== ''));
   for await (const { key, sizeBytes } of store.list(partitionPrefix(id))) {
     signal.throwIfAborted();
     const name = parseObjectKey(key);

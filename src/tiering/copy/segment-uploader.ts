@@ -78,7 +78,7 @@ export class SegmentUploader {
   #isSettled = false;
   /** False: rounds let nothing expire, so that uploads go on, until the settings are confirmed again. */
   #wasConfirmed = true;
-  /** The newest manifest may lack records that are to stay, so another one must follow. */
+  /** The newest manifest is gone, or may lack records that are to stay, so another one must follow. */
   #isManifestRefused = false;
   /** The next round only lets records expire: a full store accepts no upload before that, and damage none at all. */
   #hasUploadFailed = false;
@@ -396,9 +396,9 @@ export class SegmentUploader {
   async #confirmStore(head: RemoteHead | undefined, { segments }: RemoteContents, signal: AbortSignal): Promise<void> {
     if (head === undefined || head.manifest === '') return this.#services.check.confirmAgain(signal);
     if (await hasObject(this.#services.store, head.manifest, signal)) return;
-    // If only the manifest was deleted, the next one repairs that. Another owner's retention deletes the first segments.
-    const ends = segments.length === 0 ? [head.manifest] : [segments[0]!.key, segments.at(-1)!.key];
-    for (const key of ends) await this.#require(key, head, signal);
+    // If only the manifest was deleted, the next one repairs that. Another owner may have deleted any segment too.
+    const keys = segments.length === 0 ? [head.manifest] : segments.map(({ key }) => key);
+    for (const key of keys) await this.#require(key, head, signal);
   }
 
   /** If the store lacks the object, rejects, and the next round relies on nothing that was read or uploaded. */
@@ -482,7 +482,9 @@ export class SegmentUploader {
         { needed, isKnown },
         signal,
       );
-      if (missing !== undefined) {
+      // It came from memory. The next round writes it again, or rebuilds it.
+      if (missing === head.manifest) [this.#isManifestRefused, this.#nextMs] = [true, 0];
+      else if (missing !== undefined) {
         const fields = { topic: partition.topic, partition: partition.partition, term: this.term };
         logger.warn(
           fields,

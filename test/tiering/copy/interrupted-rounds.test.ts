@@ -211,15 +211,29 @@ test('no orphans are deleted while the store lacks a segment of the head', async
   assert.match(warnings.join(), /so unnamed objects of the partition are kept/);
 });
 
-test('a deleted manifest is not replaced from memory if its first segment is gone too', async () => {
+test('a deleted manifest is not replaced from memory if one of its segments is gone too', async () => {
   const clock = new ManualClock(NOW_MS);
   const partition = new FakePartition(clock, SETTINGS);
   const copier = newCopier(clock, [partition]);
-  partition.fill(2);
+  partition.fill(3);
   await copier.run();
   const head = partition.remoteHead;
-  await copier.store.remove((await keysOf(copier.store)).slice(0, 2));
+  await copier.store.remove((await keysOf(copier.store)).filter((key) => /manifests|0010-/.test(key)));
   partition.fill(1);
   await pass(copier, 2);
   assert.equal(partition.remoteHead, head);
+});
+
+test('a quiet partition keeps a manifest in the store if another owner has replaced its own', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const copier = newCopier(clock, [partition]);
+  const { store } = copier;
+  partition.fill(2);
+  await copier.run();
+  const { manifest } = partition.remoteHead!;
+  await store.copy(manifest, manifest.replace(/\d$/, '9'));
+  await store.remove([manifest]);
+  await pass(copier, 30);
+  assert.ok((await keysOf(store)).includes(partition.remoteHead!.manifest));
 });
