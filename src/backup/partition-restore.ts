@@ -109,8 +109,8 @@ function lastRecordsFrom({ segments }: RemoteManifest, last: number): number {
 }
 
 /**
- * Gaps count under any policy: it may have changed, and an attached topic has none. Not those between segments, which
- * deletions between two runs leave.
+ * Whether compaction may have removed saved records. Gaps within segments count under any policy, since that may have
+ * changed and an attached topic has none. Gaps between segments are those of deletions between two runs.
  */
 function mayBeCompacted({ configs, segments, startOffset }: RemoteManifest): boolean {
   const hasGaps = segments.some(({ baseOffset, nextOffset, recordsCount }) => recordsCount < nextOffset - baseOffset);
@@ -138,7 +138,7 @@ export async function restorePartition(
   const { signal, transfer } = context;
   const { startOffset, endOffset } = manifest;
   const copy = new SavedBatches(manifest, context);
-  // After checkTarget, the end suffices. The target's retention may have passed its start since.
+  // Only the target's end is compared again after checkTarget, since retention may have deleted its first records.
   const check = new TargetCheck(manifest, log, target, context, false);
   let end = target.endOffset;
   let addedRecords = 0;

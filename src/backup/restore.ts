@@ -87,7 +87,7 @@ interface TopicResult {
   readonly damage: ReadonlyMap<number, string>;
   /** See PartitionResult; by partition. */
   readonly deletedTo: readonly (number | undefined)[];
-  /** See lackingIn. */
+  /** Sentences about saved offsets that the target has deleted. */
   readonly lacking: readonly string[];
   readonly groups: TopicWithGroups;
   readonly transactions: readonly RestoredTransactions[];
@@ -142,7 +142,7 @@ export async function restore(
           const error = `partition ${partition} still has the offsets before ${offset}, which the saved topic had deleted. Repeat the restore with --without-deleted to delete them, or with --with-deleted to keep them`;
           failed.push({ topic, error });
         }
-        // These options ask for old records.
+        // With --with-deleted or a retention, the user expects the offsets that the target has deleted.
         const isNeeded =
           options.withoutDeleted === false ||
           Object.keys(options.settings).some((name) => name.startsWith('retention.'));

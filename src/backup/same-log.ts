@@ -10,7 +10,7 @@ import { isCompacted } from './saved-settings.ts';
 import type { PartitionSource, SourceReader } from './source-reader.ts';
 
 const ADVICE = 'the topic has lost records since. Use another folder for the backup of what is left';
-/** Compaction may have removed all records of a backup, which a run should not read to find that out. */
+/** Maximum number of segments that a run compares; compaction may have removed all their records in the topic. */
 const SEGMENTS_COMPARED_MAX = 3;
 
 export interface SameLogContext {

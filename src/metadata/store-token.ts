@@ -6,7 +6,7 @@ export const STORE_TOKEN = { resourceType: PrivateResource.StoreToken, resourceN
 const NAME = 'token';
 /** More generations than lost nodes or a copy can have made. */
 export const GENERATIONS_SKIPPED = 1_000_000_000;
-/** Keeps generations exact, whatever the clock says. */
+/** Maximum generation that is taken from the clock; keeps generations within the safe integers. */
 const CLOCK_GENERATION_MAX = 2 ** 52;
 
 /**

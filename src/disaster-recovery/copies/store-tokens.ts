@@ -37,7 +37,7 @@ export class StoreTokens {
   #first: { readonly generation: number; readonly atMs: number } | undefined;
   #isProven: boolean;
   #isTakingOver = false;
-  /** Of the last foreign token that a look has found since this process last committed one; 0 if none. */
+  /** Generation of the last foreign token that this process has seen since it last committed its own; 0 if none. */
   #foreignGeneration = 0;
   /** The generation that this cluster had in the store before a skip. A second skip replaces `skippedFrom`. */
   #beforeSkip = 0;

@@ -26,7 +26,7 @@ export class CopyPace {
   async take(bytes: number, signal: AbortSignal): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     const rate = this.#bytesPerSecondMax();
-    // The debt of a rate that was set too low could last for hours.
+    // A new rate resets the pacer: waits that were computed from a very low rate could last for hours.
     if (rate !== this.#rate) [this.#pacer, this.#rate] = [new Pacer(CREDIT_MS), rate];
     const dueMs = nowMs + this.#pacer.delayMs(nowMs);
     this.#pacer.count(bytes, rate, nowMs);

@@ -37,7 +37,7 @@ const FIRST_SEARCH_MS = 10 * 60_000;
 /** Retry delay after an error that concerns this partition alone. Doubles each time. */
 const RETRY_MS_MIN = 10_000;
 const RETRY_MS_MAX = 3_600_000;
-/** The store may be repaired at any time, and a request to it costs little. */
+/** Maximum retry delay after an error of the store, which may be repaired at any time. */
 const STORE_RETRY_MS_MAX = 60_000;
 
 const NOTHING: RemoteContents = { startOffset: 0, endOffset: 0, segments: [] };
@@ -80,7 +80,7 @@ export class SegmentUploader {
   #wasConfirmed = true;
   /** The newest manifest is gone, or may lack records that are to stay, so another one must follow. */
   #isManifestRefused = false;
-  /** The next round only lets records expire: a full store accepts no upload before that, and damage none at all. */
+  /** Set if a full store or a damaged segment may have refused an upload. The next round then only applies retention. */
   #hasUploadFailed = false;
   #lastCounter = 0;
   /** Whether batches of transactions were uploaded in this term. */
@@ -482,7 +482,7 @@ export class SegmentUploader {
         { needed, isKnown },
         signal,
       );
-      // It came from memory. The next round writes it again, or rebuilds it.
+      // The manifest was read from the cache. The next round writes it again, or rebuilds it.
       if (missing === head.manifest) [this.#isManifestRefused, this.#nextMs] = [true, 0];
       else if (missing !== undefined) {
         const fields = { topic: partition.topic, partition: partition.partition, term: this.term };

@@ -61,7 +61,7 @@ export class RequestQueue {
 
   #next(): void {
     const { requestsMax, bytesPerSecondMax } = this.#settings();
-    // The debt of a rate that was set too low could last for hours.
+    // A new rate resets the pacer: waits that were computed from a very low rate could last for hours.
     if (bytesPerSecondMax !== this.#rate) [this.#pacer, this.#rate] = [new Pacer(), bytesPerSecondMax];
     while (this.#running < requestsMax && this.#waiting.size > 0) {
       const nowMs = this.#clock.monotonicMs();

@@ -23,7 +23,7 @@ export interface LinkedOffset {
   readonly goesBack: boolean;
   /** The copy has not reached the offset of the source yet, so a member must not begin here. */
   readonly isShort?: boolean;
-  /** The source has another offset, so it has no metadata for this one. */
+  /** Set if the offset differs from that of the source, whose metadata then do not apply. */
   readonly isAdjusted?: boolean;
 }
 
