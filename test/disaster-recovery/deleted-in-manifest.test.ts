@@ -52,7 +52,7 @@ test('the newest manifest tells the start, and an older one with only deleted re
   };
   const look = async () => {
     const [stored] = (await findStoredPartitions(store, () => true)).partitions;
-    return [startOf(stored!, 0).startOffset, stored!.manifest.endOffset];
+    return [startOf(stored!).startOffset, stored!.manifest.endOffset];
   };
   await write(1, [[5]], 0);
   await write(2, [[10], [10], [10]], 7);

@@ -128,7 +128,7 @@ test('an older manifest counts if objects of the newest are missing, or else wha
   await store.remove([older.manifest.segments[0]!.key]);
   const left = await look();
   assert.deepEqual([left?.manifestKey, left?.startOffset], [newer.key, 20]);
-  assert.match(startOf(left!, 0).problem, /offsets 0 to 19 are lost/);
+  assert.match(startOf(left!).problem, /offsets 0 to 19 are lost/);
   await store.put(newer.key, Buffer.from('damaged'));
   assert.equal((await look())?.manifestKey, older.key);
 });

@@ -1,18 +1,17 @@
 import type { Offset } from '../../log/index.ts';
 import { ApiError, type Metadata } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import type { EarlierFindings } from '../source/stored-partitions.ts';
 import { planLog } from './log-plan.ts';
 import { type RefillOptions, sendBatches } from './refill.ts';
 import type { PlannedPartition, PlannedTopic } from './restore-plan.ts';
 
 /** The source of a partition's restored log. Saved before the log is filled, since that cannot begin again. */
-export interface LogSource {
+export interface LogSource extends EarlierFindings {
   /** '': no manifest. */
   readonly manifestKey: string;
   /** Completes a log that was begun from the snapshot of the schemas, should that be lost. */
   readonly spareManifestKey?: string | undefined;
-  /** See StoredPartition. The next attempt does not read newer manifests. */
-  readonly deletedTo?: Offset | undefined;
   readonly startOffset: Offset;
   /** Markers that the source lacks may follow this offset. */
   readonly endOffset: Offset;
@@ -26,6 +25,7 @@ export function sourceOf(planned: PlannedPartition): LogSource {
     manifestKey: stored?.manifestKey ?? '',
     spareManifestKey,
     deletedTo: stored?.deletedTo ?? planned.deletedTo,
+    passedEnd: stored?.passedEnd,
     startOffset,
     endOffset,
     hasTransactions: log?.ledger.isUsed === true,

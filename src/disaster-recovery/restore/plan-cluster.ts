@@ -63,8 +63,8 @@ export async function planCluster(
   const begunWith = ({ topicId, partition }: LogId) => begun[topicId]?.[partition];
   // A newer manifest may lack the markers and tombstones for records that are appended already.
   const lastManifest = (id: LogId) => begunWith(id)?.spareManifestKey ?? begunWith(id)?.manifestKey;
-  const deletedTo = (id: LogId) => begunWith(id)?.deletedTo;
-  const found = await findStoredPartitions(source, isWanted, { lastManifest, deletedTo });
+  const selection = { lastManifest, earlier: begunWith, watermarks: lost.watermarks };
+  const found = await findStoredPartitions(source, isWanted, selection);
   // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
   const stored =
     metadata === undefined ? await withCurrentBackups(source, withoutAttached(found)) : { ...found, backups: [] };

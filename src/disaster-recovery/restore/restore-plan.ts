@@ -73,6 +73,7 @@ export interface RestorePlan {
 
 const DELETE_ON_DISABLE = 'remote.log.delete.on.disable';
 const LATE = 'The last records were not copied yet.';
+const LOST_END = 'Objects of its newest manifest are missing in the store.';
 /** The snapshots of schemas and watermarks are written independently, so the store does not show which it is. */
 const NO_SCHEMAS = 'Schemas are missing: they were not copied yet, or their copy is lost, damaged or cut short.';
 /** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
@@ -193,10 +194,10 @@ export function unfinishedTopics({ topics }: RestorePlan, { metadata }: ClusterS
     }));
 }
 
-/** The term of the leader that wrote the manifest, which may be far above the epochs of its records. */
+/** The term of the last leader that wrote a manifest, which may be far above the epochs of its records. */
 function termOf(stored: StoredPartition | undefined): LeaderEpoch {
-  const key = stored?.manifestKey ?? '';
-  return isBackupKey(key) ? 0 : (parseObjectKey(key)?.term ?? 0);
+  const keys = stored === undefined ? [] : [stored.manifestKey, stored.newestKey];
+  return Math.max(0, ...keys.map((key) => (isBackupKey(key) ? 0 : (parseObjectKey(key)?.term ?? 0))));
 }
 
 function largestBytes(partitions: readonly StoredPartition[]): number {
@@ -222,14 +223,16 @@ function planPartition(
     const continueAt = Math.max(startOffset, lastKnownEnd) + last.unknownOffsets;
     return { ...facts, startOffset, endOffset: startOffset, lastKnownEnd, continueAt, problem };
   }
-  const { manifest } = stored;
-  const { startOffset, lostAtStart, problem: loss } = startOf(stored, last.startOffset);
+  const { manifest, passedEnd = -1 } = stored;
+  const { startOffset, lostAtStart, problem: loss } = startOf(stored);
   const endOffset = Math.max(startOffset, manifest.endOffset);
   const ledger = ledgerOf(manifest);
   // The ledger may know of batches that are newer than the watermarks.
-  const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), last.endOffset);
+  const reachedTo = Math.max(last.endOffset, passedEnd);
+  const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), reachedTo);
   const continueAt = Math.max(endOffset, lastKnownEnd) + last.unknownOffsets;
-  const problem = [loss || (endOffset < lastKnownEnd ? LATE : ''), gapsOf(stored)].join(' ').trim();
+  const cause = endOffset < passedEnd ? LOST_END : LATE;
+  const problem = [loss || (endOffset < lastKnownEnd ? cause : ''), gapsOf(stored)].join(' ').trim();
   const log = planLog({ manifest, startOffset, endOffset, ledger, continueAt }, isCompacted);
   return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
 }

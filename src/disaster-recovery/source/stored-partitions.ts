@@ -11,6 +11,7 @@ import {
   TOPICS_PREFIX,
   topicPrefix,
 } from '../../tiering/index.ts';
+import type { Watermarks } from '../format/watermarks-copy.ts';
 import { backupNoteKey } from './backups.ts';
 
 /** Number of manifests read concurrently. */
@@ -23,8 +24,18 @@ export interface StoredPartition {
   readonly manifest: RemoteManifest;
   /** Start of the gapless range: the manifest's start offset, or later if objects are missing. */
   readonly startOffset: Offset;
-  /** The log start by the newest readable manifest, which may be newer than `manifest`. */
+  /** The log start by the newest readable manifest, which may be newer than `manifest`, or by the watermarks. */
   readonly deletedTo: Offset;
+  /** The end of a newer manifest that lacks objects. */
+  readonly passedEnd: Offset | undefined;
+  /** The key of the newest manifest, usable or not. */
+  readonly newestKey: string;
+}
+
+/** What an earlier attempt of a restore has found in the manifests that the next one does not read. */
+export interface EarlierFindings {
+  readonly deletedTo?: Offset | undefined;
+  readonly passedEnd?: Offset | undefined;
 }
 
 /** The objects of one partition as the store lists them. */
@@ -57,8 +68,9 @@ interface Selection {
   /** Partitions whose leader needs nothing in the store. Segments without a manifest are a first upload there. */
   readonly unstored?: ReadonlySet<number>;
   readonly lastManifest?: (id: LogId) => string | undefined;
-  /** The log start by the manifests after `lastManifest`, as an earlier attempt has found it. */
-  readonly deletedTo?: (id: LogId) => Offset | undefined;
+  readonly earlier?: (id: LogId) => EarlierFindings | undefined;
+  /** Their log starts may be newer than those of the manifests. */
+  readonly watermarks?: Watermarks;
 }
 
 /**
@@ -68,8 +80,9 @@ interface Selection {
 export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
-  { topic, unstored, lastManifest, deletedTo }: Selection = {},
+  selection: Selection = {},
 ): Promise<Found> {
+  const { topic, unstored, lastManifest } = selection;
   const superseded: LogId[] = [];
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
   const reads = new Limiter(READS_AT_ONCE);
@@ -86,7 +99,7 @@ export async function findStoredPartitions(
     const lastKey = lastManifest?.(id);
     if (lastKey && manifests.length > 0 && manifests.every((key) => manifestsByAge(key, lastKey) > 0))
       superseded.push(id);
-    found.push(newestUsable(store, listing, lastKey, deletedTo?.(id), problems).finally(() => reads.leave()));
+    found.push(newestUsable(store, listing, selection, problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
   for await (const listing of listPartitions(
@@ -126,13 +139,10 @@ async function* listPartitions(
 
 /**
  * Returns the start offset of a restored partition, the number of earlier offsets lost to missing objects, and a
- * sentence about that loss or ''. `deletedTo`: the log start offset, which may be newer than the manifest.
+ * sentence about that loss or ''.
  */
-export function startOf(
-  stored: StoredPartition,
-  deletedTo: Offset,
-): { startOffset: Offset; lostAtStart: number; problem: string } {
-  const wanted = Math.max(stored.manifest.startOffset, stored.deletedTo, deletedTo);
+export function startOf(stored: StoredPartition): { startOffset: Offset; lostAtStart: number; problem: string } {
+  const wanted = Math.max(stored.manifest.startOffset, stored.deletedTo);
   const startOffset = Math.max(stored.startOffset, wanted);
   const lostAtStart = startOffset - wanted;
   // Nothing tells which transactions these were, unless they are among the last ones of this partition.
@@ -144,20 +154,23 @@ export function startOf(
 async function newestUsable(
   store: ObjectStore,
   { id, manifests, segments }: Listing,
-  lastKey: string | undefined,
-  knownStart: Offset | undefined,
+  selection: Selection,
   problems: Damage[],
 ): Promise<StoredPartition | undefined> {
   const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
+  const [lastKey, earlier] = [selection.lastManifest?.(id), selection.earlier?.(id)];
+  const savedStart = selection.watermarks?.get(id.topicId, id.partition)?.startOffset ?? 0;
+  const newestKey = manifests.sort(manifestsByAge).at(-1)!;
   let partial: StoredPartition | undefined;
-  for (const manifestKey of manifests.sort(manifestsByAge).reverse()) {
+  for (const manifestKey of manifests.toReversed()) {
     if (lastKey !== undefined && manifestsByAge(manifestKey, lastKey) > 0) continue;
     try {
       const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
       const startOffset = completeFrom(manifest, segments);
       // Not the highest start of all manifests: that of a deposed leader may never have been committed.
-      const deletedTo = knownStart ?? partial?.deletedTo ?? manifest.startOffset;
-      const usable: StoredPartition = { id, manifestKey, manifest, startOffset, deletedTo };
+      const deletedTo = Math.max(earlier?.deletedTo ?? partial?.deletedTo ?? manifest.startOffset, savedStart);
+      const passedEnd = earlier?.passedEnd ?? partial?.manifest.endOffset;
+      const usable: StoredPartition = { id, manifestKey, manifest, startOffset, deletedTo, passedEnd, newestKey };
       if (partial !== undefined && manifest.endOffset <= deletedTo) continue;
       // Objects with records that were deleted later are not needed.
       if (startOffset > Math.max(manifest.startOffset, deletedTo)) {

@@ -149,7 +149,11 @@ async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): 
   const uploaded = await uploadedEnds(calls, [...metadata.brokers.keys()], id);
   const watermarks = await currentWatermarks(options);
   const unstored = new Set(uploaded.flatMap(([partition, endOffset]) => (endOffset === 0 ? [partition] : [])));
-  const found = await findStoredPartitions(store, () => true, { topic: { topic: name, topicId: id }, unstored });
+  const found = await findStoredPartitions(store, () => true, {
+    topic: { topic: name, topicId: id },
+    unstored,
+    watermarks,
+  });
   const stored = new Map(found.partitions.map((each) => [each.id.partition, each]));
   const problems = found.problems.map(({ text }) => text);
   for (const [partition, endOffset] of uploaded) {
@@ -180,7 +184,7 @@ async function planCopy(
     };
   }
   const { manifest } = stored;
-  const { startOffset, lostAtStart, problem: loss } = startOf(stored, watermark?.startOffset ?? 0);
+  const { startOffset, lostAtStart, problem: loss } = startOf(stored);
   const { endOffset, ledger, nextMs, leftOut, isOutOfOrder, unverified } = await findCut(
     store,
     manifest,

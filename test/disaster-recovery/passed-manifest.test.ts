@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
+import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { encodeManifest } from '../../src/tiering/index.ts';
+import { keysOf, partitionOf, refuse, savedEnd, TIERED, upload } from './disasters.ts';
+import { done, run, startCluster } from './lab.ts';
+import { storePartition } from './stored-topic.ts';
+
+/** Only the newest manifest knows of the offsets 2 to 4, and their object is lost. */
+async function loseNewestObject(t: TestContext) {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create orders --partitions 1 ${TIERED} --config cleanup.policy=compact`);
+  await done(lost, 'produce orders --key k', 'a\nb\n');
+  await upload(partitionOf(lost, 'orders'), 2);
+  const older = await keysOf(store, /segments/);
+  await savedEnd(store, 'orders', 0, 2);
+  const allow = refuse(store, 'put', /\/watermarks\//);
+  await done(lost, 'produce orders --key k', 'c\nd\ne\n');
+  await upload(partitionOf(lost, 'orders'), 5);
+  await lost.stop();
+  allow();
+  await store.remove(await keysOf(store, /\/alive\//));
+  await store.remove((await keysOf(store, /segments/)).filter((key) => !older.includes(key)));
+  return store;
+}
+
+for (const isContinued of [false, true]) {
+  test(`the offsets of a manifest that lacks objects count as lost${isContinued ? ' in a continued restore' : ''}`, async (t) => {
+    const store = await loseNewestObject(t);
+    const cluster = await startCluster(t, store);
+    if (isContinued) {
+      const allow = refuse(store, 'get', /segments/);
+      assert.match((await run(cluster, 'cluster restore')).stderr, /not complete/);
+      allow();
+    }
+    assert.match(
+      (await run(cluster, 'cluster restore')).stdout,
+      /^orders +0 +0 +2 +3 +Objects of its newest manifest/m,
+    );
+  });
+}
+
+for (const source of ['the manifest', 'the watermarks']) {
+  test(`the newest manifest is used if its missing object had only deleted records, by ${source}`, async () => {
+    const store = memoryStore();
+    const id = { topic: 'orders', topicId: 'EEEEEEEEEEEEEEEEEEEEEE', partition: 0 };
+    await storePartition(store, id, [[15]], { term: 1 });
+    const { key, manifest } = await storePartition(store, id, [[10], [10], [10]], { term: 2 });
+    await store.remove([manifest.segments[0]!.key]);
+    const watermarks = new Watermarks();
+    if (source === 'the manifest') await store.put(key, encodeManifest({ ...manifest, startOffset: 10 }));
+    else watermarks.note(id.topicId, 0, { leaderEpoch: 2, startOffset: 10, highWatermark: 30 });
+    const { partitions, problems } = await findStoredPartitions(store, () => true, { watermarks });
+    assert.deepEqual([partitions[0]!.manifestKey, problems], [key, []]);
+    assert.deepEqual(startOf(partitions[0]!), { startOffset: 10, lostAtStart: 0, problem: '' });
+  });
+}
