@@ -10,7 +10,8 @@ if (process.env['NODE_TEST_CONTEXT'] !== undefined) {
   followOnlyTests();
   waitForConsoles();
   if (process.env['TEST_BUNDLED_WORKERS'] === 'true') useBundledWorkers();
-  const { after } = await import('node:test');
+  const { after, mock } = await import('node:test');
+  refuseMocksOfMocks(Object.getPrototypeOf(mock));
   // A test that failed half-way leaves handles open, and its process would keep the whole run waiting.
   after(() => {
     setTimeout(() => {
@@ -40,6 +41,19 @@ function followOnlyTests(): void {
   };
   Object.assign(hooks, { createHook: createHookForTests });
   for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, (error) => console.error(error));
+}
+
+/**
+ * `node:test` restores mocks in the order of their creation, so a second mock of a method puts the first one back. It
+ * would stay in force for all later files of the process.
+ */
+function refuseMocksOfMocks(tracker: { method(target: object, name: string, ...rest: unknown[]): unknown }): void {
+  const { method } = tracker;
+  tracker.method = function (target, name, ...rest) {
+    const { value, get } = Object.getOwnPropertyDescriptor(target, name) ?? {};
+    if ((value ?? get)?.mock !== undefined) throw new Error(`${name} is mocked already: use mock.mockImplementation`);
+    return method.call(this, target, name, ...rest);
+  };
 }
 
 /**

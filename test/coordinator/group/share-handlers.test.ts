@@ -192,8 +192,9 @@ describe('The APIs of share groups', () => {
   it('tell a state that cannot be read from one that does not exist', async (t) => {
     const { cluster, heartbeat, states } = await start();
     await heartbeat();
+    const { mock } = t.mock.method(states, 'summarize');
     for (const errorCode of [ErrorCode.NOT_COORDINATOR, UNKNOWN_TOPIC_OR_PARTITION]) {
-      t.mock.method(states, 'summarize', async () => ({ errorCode, errorMessage: null }));
+      mock.mockImplementation(async () => ({ errorCode, errorMessage: null }) as never);
       const request = { groups: [{ groupId: GROUP, topics: [{ topicName: 't', partitions: [0, 2] }] }] };
       const { groups } = await cluster.ask(describeShareGroupOffsetsHandler, 1, request);
       assert.deepEqual(

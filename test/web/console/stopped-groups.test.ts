@@ -75,9 +75,10 @@ test('the list and the page agree about lag that has no record to read', async (
   }
 
   const { now } = Date;
+  const { mock } = context.mock.method(Date, 'now');
   // The second look is a minute after the first, and sees offsets that have not moved.
   for (const laterMs of [15_000, 80_000]) {
-    context.mock.method(Date, 'now', () => now() + laterMs);
+    mock.mockImplementation(() => now() + laterMs);
     const { groups } = (await web.request('/_api/groups?sort=group')).body;
     assert.deepEqual(
       groups.map(({ problem }: { problem: string | null }) => problem?.replace(/ for .*/, '')),
@@ -109,9 +110,10 @@ test('the list finds a consumer that commits the same offset in one of its parti
   await commitOffsets(kafka, 'paused', 'orders', offsets);
   await joinAsConsumer(wire, 'paused', 'orders', [0, 1]);
   const { now } = Date;
+  const { mock } = context.mock.method(Date, 'now');
   const problems = [];
   for (const laterMs of [0, 30_000, 70_000]) {
-    context.mock.method(Date, 'now', () => now() + laterMs);
+    mock.mockImplementation(() => now() + laterMs);
     problems.push((await web.request('/_api/groups')).body.groups[0].problem?.replace(/min .*/, 'min'));
   }
   assert.deepEqual(problems, [undefined, undefined, 'no progress in orders-1 for 1 min']);
