@@ -1,26 +1,15 @@
 import type { CopyError } from '../../api/index.ts';
 import { backoffMs } from '../../base/index.ts';
-import { firstHiddenOffset, type Ledger, ledgerOf } from '../../copies/index.ts';
+import { firstHiddenOffset, ledgerOf } from '../../copies/index.ts';
 import { LogError, type Offset, type RemoteHead, type TimestampMs } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
-import {
-  decodeManifest,
-  encodeManifest,
-  manifestKey,
-  type ObjectWriter,
-  partitionPrefix,
-  RemoteFormatError,
-  type RemoteManifest,
-} from '../format/index.ts';
-import { hasObject } from '../read/store-presence.ts';
+import { RemoteFormatError } from '../format/index.ts';
 import { copyAppended, type Round } from './appended-segments.ts';
 import { CompactedSegments } from './compacted-segments.ts';
-import { extendLedger } from './copy-ledger.ts';
+import { HeadWriter } from './head-writer.ts';
 import { IdleCheck } from './idle-check.ts';
 import { rebuildContents } from './missing-manifest.ts';
-import type { UnneededObject } from './object-removals.ts';
-import { findOrphans, headForOrphans } from './orphans.ts';
-import { epochsOf } from './remote-epochs.ts';
+import { OrphanSearch } from './orphan-search.ts';
 import {
   type AgreedContents,
   awaitsFirstUpload,
@@ -30,10 +19,7 @@ import {
   mayCopy,
   type RemoteContents,
 } from './types.ts';
-import { Uploads } from './uploads.ts';
 
-/** When a new leader looks for orphans: late writes of its predecessor have ended by then. */
-const FIRST_SEARCH_MS = 10 * 60_000;
 /** Retry delay after an error that concerns this partition alone. Doubles each time. */
 const RETRY_MS_MIN = 10_000;
 const RETRY_MS_MAX = 3_600_000;
@@ -58,13 +44,13 @@ export class SegmentUploader {
   readonly partition: CopiedPartition;
   readonly term: number;
   readonly #services: CopyServices;
+  readonly #heads: HeadWriter;
+  readonly #orphans: OrphanSearch;
   #compacted: CompactedSegments | undefined;
   #uncommitted: Uncommitted | undefined;
   /** The contents that are to replace the missing manifest of `head`. */
   #rebuilt: { readonly head: RemoteHead; readonly contents: AgreedContents } | undefined;
   readonly #idleCheck = new IdleCheck();
-  /** Objects that were stored in this term, or that an earlier manifest names: unneeded if the newest one does not. */
-  readonly #loose = new Map<string, UnneededObject>();
   /** The inputs of the last round: without a change, there is nothing to do before `#nextMs`. */
   #seen: readonly unknown[] = [];
   #nextMs: TimestampMs = 0;
@@ -73,26 +59,17 @@ export class SegmentUploader {
   #retryMs = 0;
   #failures = 0;
   #lastError: CopyError | undefined;
-  #searchMs: number;
-  /** The newest committed head is known: entries of earlier leaders have been committed or dropped. */
-  #isSettled = false;
   /** False: rounds let nothing expire, so that uploads go on, until the settings are confirmed again. */
   #wasConfirmed = true;
-  /** The newest manifest is gone, or may lack records that are to stay, so another one must follow. */
-  #isManifestRefused = false;
   /** Set if a full store or a damaged segment may have refused an upload. The next round then only applies retention. */
   #hasUploadFailed = false;
-  #lastCounter = 0;
-  /** Whether batches of transactions were uploaded in this term. */
-  #hasTransactions = false;
 
   constructor(partition: CopiedPartition, services: CopyServices) {
     this.partition = partition;
     this.term = partition.leaderEpoch;
     this.#services = services;
-    const { clock, random, settings } = services;
-    const delayMs = Math.min(FIRST_SEARCH_MS, settings().orphanSearchMs);
-    this.#searchMs = clock.monotonicMs() + delayMs * (1 + random.next());
+    this.#heads = new HeadWriter(partition, services, () => this.#forgetUploads());
+    this.#orphans = new OrphanSearch(partition, this.#heads, services);
   }
 
   /** Whether a round may find something to do. Costs a few comparisons. */
@@ -101,16 +78,9 @@ export class SegmentUploader {
     const nowMs = clock.monotonicMs();
     if (nowMs < this.#retryMs) return false;
     const wallMs = clock.wallMs();
-    if (this.isFailing || !this.#isSettled) return true;
-    if (wallMs >= this.#nextMs || wallMs < this.#plannedMs || this.#isSearchDue) return true;
+    if (this.isFailing || !this.#heads.isSettled) return true;
+    if (wallMs >= this.#nextMs || wallMs < this.#plannedMs || this.#orphans.isDue) return true;
     return this.#look().some((fact, at) => fact !== this.#seen[at]);
-  }
-
-  /** While uploads are disabled, orphans are kept, because somebody may be restoring them. */
-  get #isSearchDue(): boolean {
-    const { settings } = this.partition;
-    const mayDelete = mayCopy(settings) || (!settings.remoteEnabled && settings.remoteDeleteOnDisable);
-    return mayDelete && this.#services.clock.monotonicMs() >= this.#searchMs && !awaitsFirstUpload(this.partition);
   }
 
   /** Whether the last round failed because of this partition. */
@@ -138,11 +108,7 @@ export class SegmentUploader {
   async run(signal: AbortSignal): Promise<boolean> {
     const { partition } = this;
     this.#seen = this.#look();
-    if (!this.#isSettled) {
-      if (!(await partition.confirmLeadership())) return false;
-      signal.throwIfAborted();
-      this.#isSettled = true;
-    }
+    if (!this.#heads.isSettled && !(await this.#heads.settle(signal))) return false;
     const head = partition.remoteHead;
     const { remoteEnabled, remoteDeleteOnDisable } = partition.settings;
     const isUnwanted = !remoteEnabled && remoteDeleteOnDisable;
@@ -150,7 +116,8 @@ export class SegmentUploader {
     const hasMore = isUnwanted ? await this.#deleteAll(head, signal) : await this.#copy(head, signal);
     // Until the uploads after a restore are complete, the objects of the lost cluster are the only copy.
     // Orphans may be what fills the store. Without a head, the search would commit an empty one, like that of a restore.
-    if (this.#isSearchDue && (!hasMore || (hadFailed && head !== undefined))) await this.#searchOrphans(signal);
+    if (this.#orphans.isDue && (!hasMore || (hadFailed && head !== undefined)))
+      await this.#orphans.run(signal, () => this.#renewManifest());
     // The upload that has failed is not repeated yet.
     if (hasMore && hadFailed) return true;
     this.#failures = 0;
@@ -174,14 +141,14 @@ export class SegmentUploader {
     const nowMs = clock.wallMs();
     this.#plannedMs = nowMs;
     const idleUntilMs = this.#idleCheck.idleUntil(partition, nowMs);
-    if (idleUntilMs !== undefined && !this.#isManifestRefused) {
+    if (idleUntilMs !== undefined && !this.#heads.needsManifest) {
       this.#nextMs = Math.min(idleUntilMs, closeMs);
       return false;
     }
     if (head === undefined || head.manifest === '') await this.#services.check.confirm(signal);
     const previous = head === undefined ? this.#empty() : await this.#readOrReplace(head, signal);
     if (previous === undefined) return true;
-    const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
+    const uploads = this.#heads.beginUploads(signal);
     const { settings } = partition;
     const mayExpire = this.#wasConfirmed || (await this.#confirm(settings));
     uploads.areSkipped = this.#hasUploadFailed;
@@ -202,17 +169,17 @@ export class SegmentUploader {
         const begun = this.#uncommitted?.contents ?? previous;
         round = await copyAppended(partition, begun, uploads, nowMs, mayExpire, neededTo);
         const isPartial = round.hasMore && round.contents.endOffset < neededTo;
-        if (isPartial || uploads.done.length > 0) this.#uncommitted = { basis, contents: round.contents, neededTo };
+        if (isPartial || uploads.objects.length > 0) this.#uncommitted = { basis, contents: round.contents, neededTo };
         if (isPartial) return true;
       }
     } catch (error) {
       this.#hasUploadFailed =
         error instanceof ObjectStoreError || (error instanceof LogError && error.reason === 'damaged');
       // Only a compacted log uses the uploads of a failed round later. The others would fill the store.
-      if (this.#compacted === undefined && !signal.aborted) this.#services.removals.add(objectsOf(uploads), 0);
+      if (this.#compacted === undefined && !signal.aborted) uploads.discard();
       throw error;
     } finally {
-      this.#note(uploads);
+      this.#heads.note(uploads);
     }
     const hasExpired = round.contents.startOffset > Math.max(previous.startOffset, partition.log.logStartOffset);
     const mayAgree = async (): Promise<boolean> => !hasExpired || this.#confirm(settings);
@@ -222,9 +189,10 @@ export class SegmentUploader {
     if (head?.manifest === '' && partition.settings !== settings) return true;
     this.#nextMs = Math.min(round.nextMs, closeMs);
     // Only a new head frees uploads whose records have expired before a manifest named them.
-    const hasLeftovers = !round.hasMore && round.contents.segments.length === 0 && this.#loose.size > 0;
-    if (hasLeftovers || this.#isManifestRefused || !isSame(previous, round.contents)) {
-      if (!(await this.#agree(head, previous, round.contents, mayAgree, signal))) return this.#isManifestRefused;
+    const hasLeftovers = !round.hasMore && round.contents.segments.length === 0 && this.#heads.hasLooseObjects;
+    if (hasLeftovers || this.#heads.needsManifest || !isSame(previous, round.contents)) {
+      if (!(await this.#heads.agree(head, previous, round.contents, mayAgree, signal)))
+        return this.#heads.needsManifest;
       this.#compacted?.agreed(previous, round.contents, nowMs);
     }
     // The time of the next expiry follows from the round's settings.
@@ -232,26 +200,21 @@ export class SegmentUploader {
     return round.hasMore;
   }
 
-  #note(uploads: Uploads): void {
-    this.#hasTransactions ||= uploads.hasTransactions;
-    for (const each of objectsOf(uploads)) this.#loose.set(each.key, each);
-  }
-
   /** Undefined if the manifest is missing, and another head was proposed for that reason. */
   async #readOrReplace(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents | undefined> {
     const { partition } = this;
     const { logger, hasTakenOver } = this.#services;
     try {
-      return await this.#read(head, signal);
+      return await this.#heads.read(head, signal);
     } catch (error) {
       // For a former leader, or a copy of a running cluster, the later manifests are those of the present history.
       const mayReplace = isMissing(error) && mayCopy(partition.settings) && hasTakenOver();
-      if (!mayReplace || !(await this.#isLatestLeader())) throw error;
+      if (!mayReplace || !(await this.#heads.isLatestLeader())) throw error;
       const contents = await this.#rebuild(head, signal);
       if (contents === undefined) throw error;
       // The new head frees the uploads that no manifest names yet.
       this.#compacted = undefined;
-      if (await this.#agree(head, contents, contents, async () => true, signal, { isReplacement: true })) {
+      if (await this.#heads.agree(head, contents, contents, async () => true, signal, { isReplacement: true })) {
         logger.warn(
           { topic: partition.topic, partition: partition.partition, term: this.term },
           `replaced the missing manifest ${head.manifest} with the help of a later one: it began at offset ` +
@@ -266,15 +229,15 @@ export class SegmentUploader {
   async #rebuild(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents | undefined> {
     const { partition } = this;
     if (this.#rebuilt?.head === head) return this.#rebuilt.contents;
-    const uploads = new Uploads(partition, this.#services, () => this.#nextWriter(), signal);
+    const uploads = this.#heads.beginUploads(signal);
     this.#rebuilt = undefined;
     try {
       const contents = await rebuildContents(partition, head, this.#services, uploads, signal);
       this.#rebuilt = contents && { head, contents };
       return contents;
     } finally {
-      this.#note(uploads);
-      if (this.#rebuilt === undefined && !signal.aborted) this.#services.removals.add(objectsOf(uploads), 0);
+      this.#heads.note(uploads);
+      if (this.#rebuilt === undefined && !signal.aborted) uploads.discard();
     }
   }
 
@@ -293,7 +256,7 @@ export class SegmentUploader {
     if (head === undefined || head.manifest === '') return false;
     const { settings } = this.partition;
     // This is also the way out if somebody has deleted the manifest: the search finds the other objects.
-    const contents = await this.#read(head, signal).catch((error) => {
+    const contents = await this.#heads.read(head, signal).catch((error) => {
       if (error instanceof RemoteFormatError || isMissing(error)) return NOTHING;
       throw error;
     });
@@ -301,215 +264,28 @@ export class SegmentUploader {
       this.#nextMs = 0;
       return false;
     }
-    this.#release(head, contents);
-    this.#searchMs = 0;
-    // The node may still have records that have expired.
-    const startOffset = Math.max(this.partition.log.localStartOffset, this.partition.log.logStartOffset);
-    await this.#propose(
-      head,
-      { startOffset, endOffset: startOffset, sizeBytes: 0, manifest: '', epochs: [] },
-      new Set(),
-    );
+    this.#orphans.runSoon();
+    await this.#heads.clear(head, contents);
     return false;
+  }
+
+  /** An object is missing, so the next round relies on nothing that was uploaded. */
+  #forgetUploads(): void {
+    this.#compacted = undefined;
+    this.#uncommitted = undefined;
+    this.#rebuilt = undefined;
+  }
+
+  /** The next round writes the manifest again from the cache, or rebuilds it. */
+  #renewManifest(): void {
+    this.#heads.needsManifest = true;
+    this.#nextMs = 0;
   }
 
   #empty(): RemoteContents {
     const { logStartOffset } = this.partition.log;
     return { ...NOTHING, startOffset: logStartOffset, endOffset: logStartOffset };
   }
-
-  /** Reads what a head refers to. */
-  async #read(head: RemoteHead, signal: AbortSignal): Promise<AgreedContents> {
-    const { store, health, manifests } = this.#services;
-    const { manifest: key, startOffset, endOffset } = head;
-    if (key === '') return { startOffset, endOffset, segments: [] };
-    let manifest = manifests.get(key);
-    if (manifest === undefined) {
-      manifest = decodeManifest(await store.get(key, undefined, signal), key);
-      health.succeeded();
-      manifests.add(key, manifest);
-    }
-    return { startOffset, endOffset, segments: manifest.segments, ledger: manifest.ledger };
-  }
-
-  /** Stores a manifest and agrees on it in the partition's log. False if this node no longer leads, or `mayAgree` refuses. */
-  async #agree(
-    head: RemoteHead | undefined,
-    previous: AgreedContents,
-    contents: RemoteContents,
-    mayAgree: () => Promise<boolean>,
-    signal: AbortSignal,
-    { isReplacement = false } = {},
-  ): Promise<boolean> {
-    const { partition } = this;
-    const { store, health, manifests, configsOf } = this.#services;
-    const { id } = partition.log;
-    const { startOffset, endOffset, segments } = contents;
-    // An empty manifest would hide the objects from which the log was restored, and no upload replaces them.
-    const staysEmpty = head?.manifest === '' && segments.length === 0 && !mayCopy(partition.settings);
-    const epochs = epochsOf(partition, head, contents);
-    const manifest: RemoteManifest = {
-      version: 1,
-      ...id,
-      configs: configsOf(id),
-      startOffset,
-      endOffset,
-      epochs,
-      segments,
-      ledger: await this.#ledgerOf(previous, contents, signal),
-    };
-    const key = staysEmpty ? '' : manifestKey(id, this.#nextWriter());
-    // The replacement of a missing manifest has no previous objects to look for.
-    const confirmStore = async (): Promise<void> =>
-      isReplacement ? undefined : this.#confirmStore(head, previous, signal);
-    if (!staysEmpty) {
-      const earlier = new Set(isReplacement ? [] : previous.segments.map((segment) => segment.key));
-      // A manifest in another store could be taken for the replacement of a missing one.
-      await confirmStore();
-      for (const added of segments) if (!earlier.has(added.key)) await this.#require(added.key, head, signal);
-      const bytes = encodeManifest(manifest);
-      this.#loose.set(key, { key, sizeBytes: bytes.length });
-      // A write that fails may have been stored, without records that have not expired by the next round.
-      this.#isManifestRefused ||= startOffset > previous.startOffset;
-      await store.put(key, bytes, signal);
-      await confirmStore();
-      health.succeeded();
-    }
-    // The head deletes the expired records, and the store may have taken long.
-    this.#isManifestRefused = !(await mayAgree());
-    signal.throwIfAborted();
-    if (this.#isManifestRefused) return false;
-    this.#release(head, previous);
-    const sizeBytes = segments.reduce((sum, { recordsBytes }) => sum + recordsBytes, 0);
-    const needed = new Set([key, ...segments.map((segment) => segment.key)]);
-    const maxTimestamp = segments.reduce((max, segment) => Math.max(max, segment.maxTimestamp), -1);
-    const next = { startOffset, endOffset, sizeBytes, maxTimestamp, manifest: key, epochs };
-    const isAgreed = await this.#propose(head, next, needed);
-    if (isAgreed && !staysEmpty) {
-      manifests.add(key, manifest);
-      if (head !== undefined) manifests.remove(head.manifest);
-    }
-    return isAgreed;
-  }
-
-  /** The empty folder below an unmounted disk accepts writes too, so only older objects show that this is the store. */
-  async #confirmStore(head: RemoteHead | undefined, { segments }: RemoteContents, signal: AbortSignal): Promise<void> {
-    if (head === undefined || head.manifest === '') return this.#services.check.confirmAgain(signal);
-    if (await hasObject(this.#services.store, head.manifest, signal)) return;
-    // If only the manifest was deleted, the next one repairs that. Another owner may have deleted any segment too.
-    const keys = segments.length === 0 ? [head.manifest] : segments.map(({ key }) => key);
-    for (const key of keys) await this.#require(key, head, signal);
-  }
-
-  /** If the store lacks the object, rejects, and the next round relies on nothing that was read or uploaded. */
-  async #require(key: string, head: RemoteHead | undefined, signal: AbortSignal): Promise<void> {
-    const { manifests, store } = this.#services;
-    if (await hasObject(store, key, signal)) return;
-    if (head !== undefined) manifests.remove(head.manifest);
-    this.#compacted = undefined;
-    this.#uncommitted = undefined;
-    this.#rebuilt = undefined;
-    throw new ObjectStoreError('missing', `There is no ${key} in ${store.description}. Is its disk mounted?`);
-  }
-
-  /** Partitions without transactions are not read for it. */
-  async #ledgerOf(
-    previous: AgreedContents,
-    { startOffset, endOffset }: RemoteContents,
-    signal: AbortSignal,
-  ): Promise<Ledger> {
-    const ledger = ledgerOf(previous);
-    if (endOffset <= previous.endOffset || (!this.#hasTransactions && ledger.open.length === 0)) return ledger;
-    return extendLedger(
-      this.partition,
-      ledger,
-      { from: previous.endOffset, to: endOffset, startOffset },
-      this.#services,
-      signal,
-    );
-  }
-
-  /** Once another head is committed, it decides which of these objects are still needed. */
-  #release(head: RemoteHead | undefined, { segments }: RemoteContents): void {
-    if (head !== undefined && head.manifest !== '')
-      this.#loose.set(head.manifest, { key: head.manifest, sizeBytes: 0 });
-    for (const { key, recordsBytes } of segments) this.#loose.set(key, { key, sizeBytes: recordsBytes });
-  }
-
-  /** Every head is proposed here: only in this uploader's term, and only if the head it is based on is still in force. */
-  async #commit(basis: RemoteHead | undefined, head: RemoteHead): Promise<boolean> {
-    const { partition } = this;
-    const isCurrent = partition.leaderEpoch === this.term && partition.remoteHead === basis;
-    // If it is committed later, a round of the next leader sees that.
-    this.#isSettled = isCurrent && (await partition.proposeRemoteHead(head));
-    return this.#isSettled;
-  }
-
-  /** Once `head` is committed, objects that are not `needed` are never named again. */
-  async #propose(basis: RemoteHead | undefined, head: RemoteHead, needed: ReadonlySet<string>): Promise<boolean> {
-    const { partition } = this;
-    if (!(await this.#commit(basis, head))) return false;
-    const unneeded = [...this.#loose.values()].filter(({ key }) => !needed.has(key) && this.#isOwn(key));
-    this.#services.removals.add(unneeded, partition.settings.fileDeleteDelayMs);
-    this.#loose.clear();
-    return true;
-  }
-
-  /** A partition that began as a copy of another one may name objects of that one. */
-  #isOwn(key: string): boolean {
-    return key.startsWith(partitionPrefix(this.partition.log.id));
-  }
-
-  /**
-   * Deletes the objects that the newest manifest does not name: crashes and earlier leaders have left them. The same
-   * head is agreed on again first, so that no other one can be committed that names them.
-   */
-  async #searchOrphans(signal: AbortSignal): Promise<void> {
-    const { partition } = this;
-    const { store, clock, logger, removals, settings } = this.#services;
-    const basis = partition.remoteHead;
-    const head = basis ?? (await headForOrphans(store, partition, signal));
-    if (head !== undefined) {
-      if (!(await this.#commit(basis, head))) return;
-      const { segments } = await this.#read(head, signal);
-      const needed = new Set([head.manifest, ...segments.map(({ key }) => key)]);
-      // Objects that this leader has uploaded but not yet committed are not orphans.
-      const isKnown = (key: string): boolean => this.#loose.has(key) || removals.has(key);
-      const { orphans, later, missing } = await findOrphans(
-        store,
-        partition.log.id,
-        this.term,
-        { needed, isKnown },
-        signal,
-      );
-      // The manifest was read from the cache. The next round writes it again, or rebuilds it.
-      if (missing === head.manifest) [this.#isManifestRefused, this.#nextMs] = [true, 0];
-      else if (missing !== undefined) {
-        const fields = { topic: partition.topic, partition: partition.partition, term: this.term };
-        logger.warn(
-          fields,
-          `the object store lacks ${missing}, so unnamed objects of the partition are kept: they may have its records. See "A manifest is missing" in the runbook`,
-        );
-      }
-      removals.add(orphans, 0);
-      // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
-      if (later.length > 0 && this.#services.detectsCopies() && (await this.#isLatestLeader())) removals.add(later, 0);
-    }
-    this.#searchMs = clock.monotonicMs() + settings().orphanSearchMs;
-  }
-
-  async #isLatestLeader(): Promise<boolean> {
-    return (await this.partition.confirmLeadership()) && this.partition.leaderEpoch === this.term;
-  }
-
-  #nextWriter(): ObjectWriter {
-    this.#lastCounter = Math.max(this.#lastCounter + 1, this.#services.clock.wallMs());
-    return { term: this.term, counter: this.#lastCounter };
-  }
-}
-
-function objectsOf({ done }: Uploads): UnneededObject[] {
-  return done.map(({ key, recordsBytes }) => ({ key, sizeBytes: recordsBytes }));
 }
 
 function isMissing(error: unknown): boolean {

@@ -1,5 +1,6 @@
 import { type ObjectWriter, type RemoteSegment, SegmentIndexBuilder } from '../format/index.ts';
 import { BatchWalk } from './batch-walk.ts';
+import type { UnneededObject } from './object-removals.ts';
 import { uploadSegments } from './segment-upload.ts';
 import type { CopiedPartition, CopyServices, UploadedRecords } from './types.ts';
 
@@ -31,8 +32,13 @@ export class Uploads {
   }
 
   /** Everything that was stored, whether it is still wanted or not. */
-  get done(): readonly RemoteSegment[] {
-    return this.#done;
+  get objects(): UnneededObject[] {
+    return this.#done.map(({ key, recordsBytes }) => ({ key, sizeBytes: recordsBytes }));
+  }
+
+  /** Deletes the stored objects. No manifest may name them. */
+  discard(): void {
+    this.#services.removals.add(this.objects, 0);
   }
 
   get isEnough(): boolean {
