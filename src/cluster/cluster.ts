@@ -106,9 +106,13 @@ export class Cluster {
 
   /** Whether the other nodes may be going on without this one. */
   get isCutOff(): boolean {
-    const { node, transport } = this.#options;
+    const { node, transport, replicas } = this.#options;
     const meta = this.#components?.partition;
-    return transport !== undefined && meta !== undefined && isCutOff(node.record.nodeId, meta, transport);
+    return (
+      transport !== undefined &&
+      meta !== undefined &&
+      isCutOff(node.record.nodeId, meta, transport, replicas.isDiskHung)
+    );
   }
 
   /** The operations behind commands. Throws ApiError until `start` has resolved. */

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import { type Index, NO_NODE } from '../raft/index.ts';
+import { type Index, NO_NODE, type NodeId } from '../raft/index.ts';
 import type { Appends } from './append/appends.ts';
 import type { StateListener } from './group/group-types.ts';
 import type { RaftGroup } from './group/raft-group.ts';
@@ -18,11 +18,6 @@ export interface TransferBudget {
 const QUORUM_LOST_AFTER_MS = 3_000;
 /** A leader whose disk takes longer than this for an entry that the others have committed counts as stuck. */
 const DISK_STUCK_AFTER_MS = 5_000;
-/**
- * A disk that finishes no write for this long hangs. Its node applies no metadata, so it would lead with outdated
- * settings and never learn of a move.
- */
-export const DISK_HUNG_AFTER_MS = 20_000;
 
 export interface PeriodicTasksOptions {
   readonly group: RaftGroup;
@@ -45,6 +40,8 @@ export class PeriodicTasks implements StateListener {
   #leaderSeenMs: number;
   /** Set while the disk of this leader lacks a committed entry: its durable index, and since when. */
   #behind: { readonly index: Index; readonly sinceMs: number } | undefined;
+  /** The last hand-over may have failed because the disk of that successor hangs too. */
+  #lastSuccessor: NodeId | undefined;
   /** `idle`: the last run found nothing to do or to watch, and nothing has happened since. */
   #state: 'active' | 'idle' | 'closed' = 'active';
 
@@ -150,8 +147,9 @@ export class PeriodicTasks implements StateListener {
 
   #leaveStuckDisk(): void {
     const { group, replicas, transfers, logger } = this.#options;
-    const successor = transfers.isUnderWay ? undefined : replicas.successor(group.commitIndex);
+    const successor = transfers.isUnderWay ? undefined : replicas.successor(group.commitIndex, this.#lastSuccessor);
     if (successor === undefined) return;
+    this.#lastSuccessor = successor;
     const { topic, partition } = group.log.id;
     logger.warn(
       { topic, partition },

@@ -3,6 +3,7 @@ import type { LogId, LogManager } from '../log/index.ts';
 import type { Message, NodeId, ReplicaId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import { DamagedReplicas } from './damaged-replicas.ts';
+import { DiskWatch } from './disk-watch.ts';
 import { DiskPressure } from './group/disk-pressure.ts';
 import type { GroupContext } from './group/group-types.ts';
 import { HeldMessages } from './group/held-messages.ts';
@@ -12,7 +13,7 @@ import { StoppingPeers } from './group/stopping-peers.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import { MoveThrottle, type ReplicaCopy, type Throttle } from './move-throttle.ts';
-import { DISK_HUNG_AFTER_MS, type PeriodicTasks, type TransferBudget } from './periodic-tasks.ts';
+import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
@@ -71,8 +72,7 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #metadataTopic: string | undefined;
   #isIgnored: (peer: NodeId) => boolean = () => false;
   #throttlesOf: (copy: ReplicaCopy) => readonly Throttle[] = () => [];
-  /** The WAL commit that the last run of the periodic tasks saw waiting, and since when. */
-  #awaited: { readonly commit: number; readonly sinceMs: number } | undefined;
+  readonly #diskWatch = new DiskWatch();
   #closed = false;
 
   constructor(options: ReplicaManagerOptions) {
@@ -349,7 +349,8 @@ export class ReplicaManager implements PartitionDirectory {
     const steps = new Steps(clock, this.#defer);
     // Their ISRs shrink, which is logged and reported. Partitions without a leader need the time more.
     const { isFailingOver } = this.#scheduler;
-    const isDiskHung = this.#isDiskHung();
+    this.#diskWatch.look(this.#options.logs.awaitedCommit, clock.monotonicMs());
+    const { isDiskHung } = this;
     if (isDiskHung) for (const { group, tasks } of this.all()) if (group.isLeader) tasks.markActive();
     for (const tasks of [...this.#activeTasks]) {
       if (steps.isOver) await steps.next();
@@ -360,11 +361,8 @@ export class ReplicaManager implements PartitionDirectory {
     this.#snapshots?.expire();
   }
 
-  #isDiskHung(): boolean {
-    const commit = this.#options.logs.awaitedCommit;
-    const nowMs = this.#options.clock.monotonicMs();
-    if (commit !== this.#awaited?.commit) this.#awaited = commit === undefined ? undefined : { commit, sinceMs: nowMs };
-    return this.#awaited !== undefined && nowMs - this.#awaited.sinceMs >= DISK_HUNG_AFTER_MS;
+  get isDiskHung(): boolean {
+    return this.#diskWatch.isHung;
   }
 
   #replication(): ReplicationSettings {

@@ -25,3 +25,11 @@ test('a node is cut off while the others can go on without it, but not when thei
   await nodes.sleep(2_000);
   assert.equal(first.cluster.isCutOff, false);
 });
+
+test('a node whose disk hangs is cut off, since it applies no metadata', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const [hung, other] = await nodes.found([1, 2, 3]);
+  t.mock.getter(hung!.replicas, 'isDiskHung', () => true);
+  assert.deepEqual([hung!.cluster.isCutOff, other!.cluster.isCutOff], [true, false]);
+});

@@ -25,6 +25,7 @@ export function countingRandom(): Random {
 
 /** Opens partitions in memory and records the calls. */
 export class FakeOpener implements ReplicaOpener {
+  readonly isDiskHung = false;
   readonly opened = new Map<string, FakePartition>();
   readonly deleted: string[] = [];
   readonly retired: string[] = [];

@@ -289,3 +289,14 @@ for (const [replicas, successor] of [
     assert.equal(cluster.leader(), successor);
   });
 }
+
+test('a leader whose disk hangs tries another successor if the disk of the first one hangs too', async () => {
+  const [orders, idle] = [ORDERS, { ...ORDERS, partition: 1 }];
+  const cluster = new TestCluster(5, { nodes: [1, 2, 3, 4, 5], partitions: [orders, idle] });
+  await cluster.until(() => cluster.leader() === 1 && cluster.leader(idle) === 1);
+  await cluster.runFor(3_000);
+  for (const nodeId of [1, 2]) cluster.world.slowDisk(nodeId, Number.POSITIVE_INFINITY);
+  void cluster.append(['a']);
+  await cluster.runFor(40_000);
+  assert.equal(cluster.leader(idle), 3);
+});

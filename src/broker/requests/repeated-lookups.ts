@@ -26,7 +26,7 @@ export class RepeatedLookups {
     if (!this.#isCutOff()) this.#firstMs.delete(client);
     else if (firstMs === undefined) this.#firstMs.set(client, receivedMs);
     else if (receivedMs - firstMs >= PATIENCE_MS) {
-      throw new CloseConnection('this node has no contact with the controller, so the client should ask another node');
+      throw new CloseConnection('the metadata of this node may be outdated, so the client should ask another node');
     }
   }
 }

@@ -26,6 +26,8 @@ export interface ReplicaOpener {
   ignore(isIgnored: (peer: NodeId) => boolean): void;
   /** Sets where the throttles of copies for new replicas are looked up. */
   throttle(throttlesOf: (copy: ReplicaCopy) => readonly Throttle[]): void;
+  /** See DiskWatch. */
+  readonly isDiskHung: boolean;
   /** Whether a node has only the reserve of its disk left. The controller knows this of every node that is up. */
   isAtReserve(node: NodeId): boolean;
 }

@@ -173,13 +173,16 @@ export class ReplicaSet implements StateListener {
 
   /**
    * The replica that should lead when this node no longer does: the first in order that is in sync, can be reached and
-   * is not about to stop. `storedTo`: its disk must have the log up to this index.
+   * is not about to stop. `storedTo`: its disk must have the log up to this index. `tried`: the search begins behind it.
    */
-  successor(storedTo: Index = 0): NodeId | undefined {
+  successor(storedTo: Index = 0, tried?: NodeId): NodeId | undefined {
     const { nodeId } = this.#context;
     const isBehind = (id: NodeId): boolean =>
       this.#group.members.some((peer) => peer.id === id && peer.match < storedTo);
-    return this.#voters.find((id) => id !== nodeId && this.#isr.includes(id) && this.#mayLead(id) && !isBehind(id));
+    const able = this.#voters.filter(
+      (id) => id !== nodeId && this.#isr.includes(id) && this.#mayLead(id) && !isBehind(id),
+    );
+    return able[able.indexOf(tried ?? nodeId) + 1] ?? able[0];
   }
 
   /**
