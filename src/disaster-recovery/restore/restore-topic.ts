@@ -4,7 +4,7 @@ import type { RemoteHead } from '../../log/index.ts';
 import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
-import { encodeManifest, manifestKey, splitBatches } from '../../tiering/index.ts';
+import { counterAt, encodeManifest, manifestKey, splitBatches } from '../../tiering/index.ts';
 import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { type FillOptions, fillLog } from './fill-log.ts';
 import { emptyHead, firstHead, keptManifest } from './log-plan.ts';
@@ -70,7 +70,7 @@ async function prepareHead(
   if (isSameStore && log.appended.length === 0) return firstHead(log, stored.manifestKey, leaderEpoch);
   if (!isSameStore) await transferSegments(store, ownStore, stored.id, log.kept, signal);
   // Sorts before the manifests of all leaders, so that another attempt still finds the complete one.
-  const key = manifestKey(stored.id, { term: 0, counter: clock.wallMs() });
+  const key = manifestKey(stored.id, { term: 0, counter: counterAt(clock.wallMs()) });
   await ownStore.put(key, encodeManifest(await keptManifest(store, log, signal)), signal);
   return firstHead(log, key, leaderEpoch);
 }

@@ -102,6 +102,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
           storeTokenOf(metadata).generation >= GENERATIONS_SKIPPED &&
           !ownedStore.isStarting,
         mayDelete: () => !ownedStore.isStarting,
+        isReplaced: () => ownedStore.isReplaced,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
         deletedTopics: {
           list: () => (metadata.controllerId === nodeId && !ownedStore.isReplaced ? deletedTopics(metadata) : []),

@@ -2,6 +2,7 @@ import { type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { LeaderEpoch, RemoteHead } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import {
+  counterAt,
   decodeManifest,
   encodeManifest,
   manifestKey,
@@ -229,7 +230,7 @@ export class HeadWriter {
   }
 
   #nextWriter(): ObjectWriter {
-    this.#lastCounter = Math.max(this.#lastCounter + 1, this.#services.clock.wallMs());
+    this.#lastCounter = Math.max(this.#lastCounter + 1, counterAt(this.#services.clock.wallMs()));
     return { term: this.term, counter: this.#lastCounter };
   }
 }

@@ -51,6 +51,10 @@ export class ObjectRemovals {
     }
   }
 
+  clear(): void {
+    this.#waiting.clear();
+  }
+
   /** Deletes what is due. Errors are counted, and the next run tries again. */
   async run(): Promise<void> {
     if (this.#isRunning || this.#waiting.size === 0) return;

@@ -1,6 +1,6 @@
 import type { LogId, RemoteHead } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { parseObjectKey, partitionPrefix } from '../format/index.ts';
+import { manifestsPrefix, parseObjectKey, partitionPrefix } from '../format/index.ts';
 import { hasObject } from '../read/store-presence.ts';
 import type { HeadWriter } from './head-writer.ts';
 import type { UnneededObject } from './object-removals.ts';
@@ -14,13 +14,17 @@ export class OrphanSearch {
   readonly #partition: CopiedPartition;
   readonly #heads: HeadWriter;
   readonly #services: CopyServices;
-  #searchMs: number;
+  #searchMs = 0;
 
   constructor(partition: CopiedPartition, heads: HeadWriter, services: CopyServices) {
     this.#partition = partition;
     this.#heads = heads;
     this.#services = services;
-    const { clock, random, settings } = services;
+    this.#runAfterLateWrites();
+  }
+
+  #runAfterLateWrites(): void {
+    const { clock, random, settings } = this.#services;
     const delayMs = Math.min(FIRST_SEARCH_MS, settings().orphanSearchMs);
     this.#searchMs = clock.monotonicMs() + delayMs * (1 + random.next());
   }
@@ -50,8 +54,12 @@ export class OrphanSearch {
       const isKnown = (key: string): boolean => heads.isLoose(key) || removals.has(key);
       const { term } = heads;
       const { orphans, later, missing } = await findOrphans(store, partition.log.id, term, { needed, isKnown }, signal);
-      if (missing === head.manifest) onMissingManifest();
-      else if (missing !== undefined) {
+      if (missing === head.manifest) {
+        onMissingManifest();
+        // A restore would prefer the manifests of later terms that this search has left.
+        return this.#runAfterLateWrites();
+      }
+      if (missing !== undefined) {
         logger.warn(
           { topic: partition.topic, partition: partition.partition, term },
           `the object store lacks ${missing}, so unnamed objects of the partition are kept: they may have its records. See "A manifest is missing" in the runbook`,
@@ -93,10 +101,11 @@ async function findOrphans(
     if (name.term <= term) orphans.push({ key, sizeBytes });
     else if (name.baseOffset === undefined) later.push({ key, sizeBytes });
   }
-  if (orphans.length + later.length === 0) return { orphans, later };
-  // Listings may lag.
-  for (const key of unlisted)
-    if (!(await hasObject(store, key, signal))) return { orphans: [], later: [], missing: key };
+  // Listings may lag. A missing segment matters here only if something would be deleted.
+  for (const key of unlisted) {
+    const matters = orphans.length + later.length > 0 || key.startsWith(manifestsPrefix(id));
+    if (matters && !(await hasObject(store, key, signal))) return { orphans: [], later: [], missing: key };
+  }
   return { orphans, later };
 }
 

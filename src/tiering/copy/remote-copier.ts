@@ -35,6 +35,8 @@ export interface RemoteCopierOptions
   readonly deletedTopics: DeletedTopicsSource;
   /** False while the store would refuse deletions for a reason that passes. */
   readonly mayDelete: () => boolean;
+  /** Whether another cluster owns the store. */
+  readonly isReplaced: () => boolean;
   /** Runs a callback in a later turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -108,6 +110,8 @@ export class RemoteCopier {
     const { clock, defer } = this.#options;
     await runInSteps(clock, this.#lookAtEach(), () => this.#isClosed, defer);
     if (this.#isClosed) return;
+    // The owner may delete the objects that replace the waiting ones, before it hands the store over.
+    if (this.#options.isReplaced()) this.#services.removals.clear();
     if (this.#options.mayDelete())
       this.#deletions = Promise.all([this.#services.removals.run(), this.#deletedTopics.run()]);
     this.#startNext();

@@ -7,6 +7,7 @@ export {
   type RemoteSegment,
 } from './manifest.ts';
 export {
+  counterAt,
   manifestKey,
   manifestsPrefix,
   type ObjectWriter,

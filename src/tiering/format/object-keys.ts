@@ -25,6 +25,11 @@ export interface ObjectWriter {
   readonly counter: number;
 }
 
+/** The first counter at a time. Limited, so that a wrong clock leaves room within its 13 digits. */
+export function counterAt(wallMs: number): number {
+  return Math.min(wallMs, 9e12);
+}
+
 /** The fields encoded in an object's key. */
 export interface RemoteObjectName extends ObjectWriter {
   readonly id: LogId;
@@ -61,8 +66,8 @@ export function segmentKey(partitionPrefix: string, baseOffset: Offset, { term, 
 /** The writer of the segment `key`, which begins with `partitionPrefix`. Faster than `parseObjectKey`. */
 export function segmentWriter(partitionPrefix: string, key: string): ObjectWriter {
   const termAt = partitionPrefix.length + SEGMENTS.length + OFFSET_DIGITS + 1;
-  const counterAt = key.indexOf('-', termAt) + 1;
-  return { term: Number(key.slice(termAt, counterAt - 1)), counter: Number(key.slice(counterAt)) };
+  const dashAt = key.indexOf('-', termAt);
+  return { term: Number(key.slice(termAt, dashAt)), counter: Number(key.slice(dashAt + 1)) };
 }
 
 /** Undefined if `key` is not that of a manifest or segment. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseObjectKey } from '../../../src/tiering/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
-import { DAY_MS, FakePartition, newCopier } from './support.ts';
+import { DAY_MS, FakePartition, keysOf, newCopier } from './support.ts';
 
 test('uploads do not wait for a time that was planned while the clock was ahead', async (t) => {
   const clock = new ManualClock(1_750_000_000_000);
@@ -18,4 +19,17 @@ test('uploads do not wait for a time that was planned while the clock was ahead'
   clock.advance(60_000);
   await run();
   assert.equal(partition.remoteHead?.endOffset, 20);
+});
+
+test('objects get valid names while the clock is beyond the year 2286', async (t) => {
+  const clock = new ManualClock(1_750_000_000_000);
+  const partition = new FakePartition(clock, { remoteCopyIntervalMs: 60_000, retentionMs: -1 });
+  const { run, store } = newCopier(clock, [partition]);
+  t.mock.method(clock, 'wallMs', () => 1.1e13);
+  partition.append();
+  await run();
+  assert.deepEqual(
+    (await keysOf(store)).map((key) => parseObjectKey(key)?.id.partition),
+    [0, 0],
+  );
 });

@@ -220,6 +220,7 @@ export function newCopier(
     detectsCopies: () => false,
     hasTakenOver: () => false,
     mayDelete: () => true,
+    isReplaced: () => false,
     defer: (callback) => void setImmediate(callback),
     deletedTopics: { list: () => [], forget: async () => {} },
     ...options,
