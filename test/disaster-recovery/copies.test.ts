@@ -94,10 +94,11 @@ test('high watermarks only grow, whoever tells them', async () => {
   assert.equal(watermarks.get('x', 0), undefined);
   assert.equal(watermarks.get('x', 3), undefined);
   watermarks.note('gone', 0, { leaderEpoch: 1, startOffset: 0, highWatermark: 1 });
-  watermarks.keep((id) => id === 'x');
+  watermarks.note('x', 3, { leaderEpoch: 1, startOffset: 0, highWatermark: 1 });
+  watermarks.keep((id) => (id === 'x' ? 3 : 0));
   const copied = Watermarks.decode(await watermarks.encode(systemClock));
   assert.deepEqual(copied.get('x', 2), { leaderEpoch: 6, startOffset: 7, highWatermark: 100 });
-  assert.equal(copied.get('gone', 0), undefined);
+  assert.deepEqual([copied.countOf('x'), copied.countOf('gone')], [3, 0]);
 });
 
 test('the newest leader’s last version is the last key, and older ones are deleted', async () => {

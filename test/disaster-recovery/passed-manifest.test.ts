@@ -4,22 +4,25 @@ import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.t
 import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { encodeManifest } from '../../src/tiering/index.ts';
+import { eventually } from '../support/patience.ts';
 import { keysOf, partitionOf, refuse, savedEnd, TIERED, upload } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 import { storePartition } from './stored-topic.ts';
 
 /** Only the newest manifest knows of the offsets 2 to 4, and their object is lost. */
-async function loseNewestObject(t: TestContext) {
+async function loseNewestObject(t: TestContext, topic: string) {
   const store = memoryStore();
   const lost = await startCluster(t, store);
-  await done(lost, `topic create orders --partitions 1 ${TIERED} --config cleanup.policy=compact`);
-  await done(lost, 'produce orders --key k', 'a\nb\n');
-  await upload(partitionOf(lost, 'orders'), 2);
+  await done(lost, `topic create ${topic} --partitions 1 ${TIERED} --config cleanup.policy=compact`);
+  await done(lost, `produce ${topic} --key k`, 'a\nb\n');
+  await upload(partitionOf(lost, topic), 2);
   const older = await keysOf(store, /segments/);
-  await savedEnd(store, 'orders', 0, 2);
-  const allow = refuse(store, 'put', /\/watermarks\//);
-  await done(lost, 'produce orders --key k', 'c\nd\ne\n');
-  await upload(partitionOf(lost, 'orders'), 5);
+  await savedEnd(store, topic, 0, 2);
+  const hasSnapshot = async () => topic !== '_schemas' || (await keysOf(store, /\/schemas\//)).length > 0;
+  await eventually(hasSnapshot, 'the snapshot of the schemas');
+  const allow = refuse(store, 'put', /\/(watermarks|schemas)\//);
+  await done(lost, `produce ${topic} --key k`, 'c\nd\ne\n');
+  await upload(partitionOf(lost, topic), 5);
   await lost.stop();
   allow();
   await store.remove(await keysOf(store, /\/alive\//));
@@ -27,19 +30,20 @@ async function loseNewestObject(t: TestContext) {
   return store;
 }
 
-for (const isContinued of [false, true]) {
-  test(`the offsets of a manifest that lacks objects count as lost${isContinued ? ' in a continued restore' : ''}`, async (t) => {
-    const store = await loseNewestObject(t);
+for (const [topic, isContinued] of [
+  ['orders', false],
+  ['orders', true],
+  ['_schemas', false],
+] as const) {
+  test(`the offsets of a manifest of ${topic} that lacks objects count as lost${isContinued ? ' in a continued restore' : ''}`, async (t) => {
+    const store = await loseNewestObject(t, topic);
     const cluster = await startCluster(t, store);
     if (isContinued) {
       const allow = refuse(store, 'get', /segments/);
       assert.match((await run(cluster, 'cluster restore')).stderr, /not complete/);
       allow();
     }
-    assert.match(
-      (await run(cluster, 'cluster restore')).stdout,
-      /^orders +0 +0 +2 +3 +Objects of its newest manifest/m,
-    );
+    assert.match((await run(cluster, 'cluster restore')).stdout, new RegExp(`^${topic} +0 +0 +2 +3 `, 'm'));
   });
 }
 

@@ -234,3 +234,25 @@ test('a committed offset that no log can have reached does not count as its end'
   );
   assert.equal(plan.groups.length, 3);
 });
+
+test('partitions that only watermarks or committed offsets tell of are restored, and their records reported', () => {
+  const watermarks = new Watermarks();
+  watermarks.note(STATE, 1, { leaderEpoch: 2, startOffset: 0, highWatermark: 9 });
+  const offset = { leaderEpoch: 1, metadata: '', partition: 2, offset: 3 };
+  const offsets = [
+    { ...offset, topic: 'orders', topicId: ORDERS },
+    // May be of a deleted topic that had this name.
+    { ...offset, topic: 'local', topicId: ZERO_UUID },
+  ];
+  const { topics, groups } = planRestore({
+    source: source({ watermarks, groups: [{ group: 'billing', offsets }] }),
+    stored: { partitions: [], problems: [] },
+    schemaTopic: '_schemas',
+    defaults,
+  });
+  assert.deepEqual(
+    Object.fromEntries(topics.map(({ name, partitions }) => [name, partitions.map((each) => each.lastKnownEnd)])),
+    { _schemas: [-1], local: [-1], orders: [-1, -1, 3], state: [-1, 9] },
+  );
+  assert.deepEqual(groups, [{ group: 'billing', offsets: offsets.slice(0, 1) }]);
+});

@@ -16,7 +16,8 @@ for (const [partitions, expected] of [
     await upload(partitionOf(lost, 'slow'), 1);
     await savedEnd(store, 'slow', 0, 1);
     await lost.stop();
-    await store.remove(await keysOf(store, /\/alive\//));
+    // The watermarks would tell of the second partition.
+    await store.remove(await keysOf(store, /\/(alive|watermarks)\//));
     const good = new Map<string, Buffer>();
     for (const key of await keysOf(store, /\/metadata\//)) {
       good.set(key, await store.get(key));

@@ -93,7 +93,7 @@ export class ControllerCopies {
     for (const nodeId of metadata.brokers.keys()) await this.#ask(nodeId, latest);
     if (watermarks.update(latest)) this.#areWatermarksCopied = false;
     if (this.#areWatermarksCopied) return;
-    watermarks.keep((topicId) => metadata.topicById(topicId) !== undefined);
+    watermarks.keep((topicId) => metadata.topicById(topicId)?.partitions.length ?? 0);
     this.#areWatermarksCopied = await this.#watermarkCopies.write(await watermarks.encode(clock), signal);
   }
 

@@ -28,6 +28,11 @@ export class Watermarks {
     return highWatermark < 0 ? undefined : { leaderEpoch, startOffset, highWatermark };
   }
 
+  /** The number of partitions up to the last one with a watermark. */
+  countOf(topicId: Uuid): number {
+    return (this.#topics.get(topicId)?.length ?? 0) / NUMBERS;
+  }
+
   /** Merges a watermark and returns whether anything advanced. None of the numbers decreases. */
   note(topicId: Uuid, partition: number, watermark: Watermark): boolean {
     const startOffset = Math.max(watermark.startOffset, this.get(topicId, partition)?.startOffset ?? -1);
@@ -62,9 +67,12 @@ export class Watermarks {
     return true;
   }
 
-  /** Forgets the topics that do not exist any more. */
-  keep(exists: (topicId: Uuid) => boolean): void {
-    for (const topicId of this.#topics.keys()) if (!exists(topicId)) this.#topics.delete(topicId);
+  /** Forgets the topics that do not exist any more, and partitions that a recovery has given up. */
+  keep(countOf: (topicId: Uuid) => number): void {
+    for (const [topicId, numbers] of this.#topics) {
+      numbers.splice(NUMBERS * countOf(topicId));
+      if (numbers.length === 0) this.#topics.delete(topicId);
+    }
   }
 
   encode(clock: Clock): Promise<Buffer> {

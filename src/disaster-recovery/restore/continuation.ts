@@ -25,7 +25,7 @@ export function sourceOf(planned: PlannedPartition): LogSource {
     manifestKey: stored?.manifestKey ?? '',
     spareManifestKey,
     deletedTo: stored?.deletedTo ?? planned.deletedTo,
-    passedEnd: stored?.passedEnd,
+    passedEnd: stored?.passedEnd ?? planned.passedEnd,
     startOffset,
     endOffset,
     hasTransactions: log?.ledger.isUsed === true,
@@ -47,9 +47,13 @@ export async function continued(
     const now = sourceOf(planned);
     const then = sources[partition] ?? now;
     const isSameManifest = now.manifestKey === then.manifestKey;
-    if (isSameManifest && now.startOffset >= then.startOffset) continue;
-    const logEnd = await sendBatches(options, topic, partition, Buffer.alloc(0));
+    // The first head decides which segments stay in the store: this attempt may know another cleanup policy.
     const beginsInStore = options.metadata.state.firstHead(topic.id, partition)?.manifest !== '';
+    if (isSameManifest && now.startOffset >= then.startOffset) {
+      if (log !== undefined && !beginsInStore) partitions[partition] = { ...planned, log: planLog(log, true) };
+      continue;
+    }
+    const logEnd = await sendBatches(options, topic, partition, Buffer.alloc(0));
     // A ledger is right only for a log that ends where its manifest does.
     const isPastLedger =
       (then.hasTransactions || now.hasTransactions) && logEnd > Math.min(then.endOffset, now.endOffset);

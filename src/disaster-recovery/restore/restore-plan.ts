@@ -47,6 +47,8 @@ export interface PlannedPartition extends RestoredPartition {
   readonly spareManifestKey?: string | undefined;
   /** The log start by the manifests of these segments. */
   readonly deletedTo?: Offset | undefined;
+  /** See StoredPartition; also of these segments. */
+  readonly passedEnd?: Offset | undefined;
   /** A sentence, if these segments are newer than `schemas`, but incomplete. */
   readonly damage?: string;
 }
@@ -109,7 +111,8 @@ export interface PlanOptions {
 export function planRestore(options: PlanOptions): RestorePlan {
   const { source, stored, schemaTopic, defaults, ofBackups, otherRestores = 0 } = options;
   const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
-  const facts = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
+  const described = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
+  const facts = withAllPartitions(described, stored, source);
   const groups = offsetsOf(facts, source.groups);
   const committed = largestCommitted(groups, facts, source);
   // Programs that restore the clusters of earlier releases rely on their end offsets.
@@ -140,9 +143,7 @@ export function planRestore(options: PlanOptions): RestorePlan {
       policyNotes.length > 0 ||
       (configs.get('cleanup.policy') ?? defaults['cleanup.policy'])?.includes('compact') === true;
     const found = new Map((partitionsOf.get(id) ?? []).map((each) => [each.id.partition, each]));
-    // Partitions may have been added after the metadata snapshot.
-    const length = [...found.keys()].reduce((count, partition) => Math.max(count, partition + 1), topic.partitions);
-    const partitions = Array.from({ length }, (_, partition) => {
+    const partitions = Array.from({ length: topic.partitions }, (_, partition) => {
       const watermark = source.watermarks.get(id, partition);
       const term = termOf(found.get(partition));
       const knownEpoch = Math.max(topic.leaderEpochs[partition] ?? 0, watermark?.leaderEpoch ?? term);
@@ -162,13 +163,19 @@ export function planRestore(options: PlanOptions): RestorePlan {
       const spareManifestKey = ofSegments.stored?.manifestKey;
       // The snapshot may be of another topic with this name, whose offsets are unrelated.
       const deletedTo = source.schemaSeries === schemaSeriesOf(id) ? ofSegments.stored?.deletedTo : undefined;
-      const known = { ...last, startOffset: Math.max(last.startOffset, deletedTo ?? 0) };
-      const ofSnapshot = { ...planSchemas(name, source.schemas, known), spareManifestKey, deletedTo };
+      const passedEnd = ofSegments.stored?.passedEnd;
+      const known = {
+        ...last,
+        startOffset: Math.max(last.startOffset, deletedTo ?? 0),
+        endOffset: Math.max(last.endOffset, passedEnd ?? -1),
+      };
+      const spare = { spareManifestKey, deletedTo, passedEnd };
+      const ofSnapshot = { ...planSchemas(name, source.schemas, known), ...spare };
       if (ofSegments.log === undefined || ofSegments.endOffset <= ofSnapshot.endOffset) return ofSnapshot;
       if (ofSegments.lostAtStart === 0) return ofSegments;
       const endOffset = Math.max(ofSegments.endOffset, ofSegments.lastKnownEnd);
       const damage = `${name}-0: objects are missing, so the older snapshot of the schemas is used: offsets ${ofSnapshot.endOffset} to ${ofSegments.endOffset - 1} are lost.`;
-      return { ...planSchemas(name, source.schemas, { ...known, endOffset }), spareManifestKey, deletedTo, damage };
+      return { ...planSchemas(name, source.schemas, { ...known, endOffset }), ...spare, damage };
     });
     return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, policyNotes, partitions };
   });
@@ -269,13 +276,28 @@ function whyNotStored(configs: ReadonlyMap<string, string>): string {
   return isTiered ? 'The store has nothing usable of it.' : 'The topic was not copied (remote.storage.enable).';
 }
 
+/** Adds the partitions that were created after the metadata snapshot, if any other object tells of them. */
+function withAllPartitions(topics: readonly TopicInfo[], stored: StoredTopics, source: ClusterSource): TopicInfo[] {
+  const counts = new Map<Uuid, number>();
+  const note = ({ topicId, partition }: { readonly topicId: Uuid; readonly partition: number }): void =>
+    void counts.set(topicId, Math.max(counts.get(topicId) ?? 0, partition + 1));
+  for (const { id } of stored.partitions) note(id);
+  for (const { offsets } of source.groups) offsets.forEach(note);
+  return topics.map((topic) => ({
+    ...topic,
+    partitions: Math.max(topic.partitions, counts.get(topic.id) ?? 0, source.watermarks.countOf(topic.id)),
+  }));
+}
+
 /**
  * Drops offsets that belong to other topics of the same name, since offsets and metadata are saved at different times.
  */
 function offsetsOf(topics: readonly TopicInfo[], groups: readonly GroupOffsets[]): readonly GroupOffsets[] {
-  const ids = new Map(topics.map(({ name, id }) => [name, id]));
-  const isRestored = ({ topic, topicId }: CopiedOffset): boolean =>
-    topicId === ZERO_UUID ? ids.has(topic) : ids.get(topic) === topicId;
+  const named = new Map(topics.map((each) => [each.name, each]));
+  const isRestored = ({ topic, topicId, partition }: CopiedOffset): boolean => {
+    const restored = named.get(topic);
+    return restored !== undefined && partition < restored.partitions && [ZERO_UUID, restored.id].includes(topicId);
+  };
   return groups
     .map(({ group, offsets }) => ({ group, offsets: offsets.filter(isRestored) }))
     .filter(({ offsets }) => offsets.length > 0);
