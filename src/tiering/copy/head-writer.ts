@@ -2,7 +2,6 @@ import { type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { LeaderEpoch, RemoteHead } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import {
-  counterAt,
   decodeManifest,
   encodeManifest,
   manifestKey,
@@ -31,7 +30,6 @@ export class HeadWriter {
   /** Objects that were stored in this term, or that an earlier manifest names: unneeded if the newest one does not. */
   readonly #loose = new Map<string, UnneededObject>();
   #isSettled = false;
-  #lastCounter = 0;
   /** Whether batches of transactions were uploaded in this term. */
   #hasTransactions = false;
 
@@ -230,7 +228,6 @@ export class HeadWriter {
   }
 
   #nextWriter(): ObjectWriter {
-    this.#lastCounter = Math.max(this.#lastCounter + 1, counterAt(this.#services.clock.wallMs()));
-    return { term: this.term, counter: this.#lastCounter };
+    return { term: this.term, counter: this.#services.nextCounter() };
   }
 }

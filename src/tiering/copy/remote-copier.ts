@@ -2,7 +2,7 @@ import type { CopyError } from '../../api/index.ts';
 import { runInSteps, type Timer, withTimeout } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
-import { RemoteFormatError } from '../format/index.ts';
+import { counterAt, RemoteFormatError } from '../format/index.ts';
 import { CopyMetrics } from './copy-metrics.ts';
 import { CopyPace } from './copy-pace.ts';
 import { DeletedTopics, type DeletedTopicsSource } from './deleted-topics.ts';
@@ -65,8 +65,13 @@ export class RemoteCopier {
     const { store, clock, random, logger, settings, defer } = options;
     const health = new StoreHealth(clock, random, logger, store.description);
     const metrics = new CopyMetrics();
+    let counter = 0;
     this.#services = {
       ...options,
+      nextCounter: () => {
+        counter = Math.max(counter + 1, counterAt(clock.wallMs()));
+        return counter;
+      },
       check: new StoreCheck(store, options.partitions),
       health,
       metrics,

@@ -114,6 +114,8 @@ export interface CopyServices {
     confirm(signal: AbortSignal): Promise<void>;
     confirmAgain(signal: AbortSignal): Promise<void>;
   };
+  /** See ObjectWriter. Shared, because a partition can get a second uploader in one term. */
+  readonly nextCounter: () => number;
   readonly health: StoreHealth;
   readonly pace: CopyPace;
   readonly manifests: ManifestCache;

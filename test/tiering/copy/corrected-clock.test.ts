@@ -33,3 +33,21 @@ test('objects get valid names while the clock is beyond the year 2286', async (t
     [0, 0],
   );
 });
+
+test('manifests stay in order if the clock is set back before a second uploader begins in the same term', async (t) => {
+  const clock = new ManualClock(1_750_000_000_000);
+  const partition = new FakePartition(clock, { remoteCopyIntervalMs: 60_000, retentionMs: -1 });
+  const partitions = [partition];
+  const { run } = newCopier(clock, partitions);
+  const { mock } = t.mock.method(clock, 'wallMs', () => 1_760_000_000_000);
+  partition.append();
+  await run();
+  const first = partition.remoteHead!.manifest;
+  mock.restore();
+  partitions.pop();
+  await run();
+  partitions.push(partition);
+  partition.append();
+  await run();
+  assert.ok(partition.remoteHead!.manifest > first);
+});
