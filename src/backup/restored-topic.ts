@@ -25,6 +25,8 @@ import type { TopicNote } from './notes.ts';
 
 /** Retention is disabled during a restore, since deleting old records would prevent resuming it. */
 const WHILE_RESTORING = { 'retention.ms': '-1', 'retention.bytes': '-1' };
+/** Settings that are valid only in relation to others. Without them, no record is deleted sooner. */
+const BOUNDED_SETTINGS = ['local.retention.ms', 'local.retention.bytes', 'max.compaction.lag.ms'];
 const UNITS_MS = { days: 86_400_000, hours: 3_600_000, minutes: 60_000, seconds: 1_000 };
 
 type Settings = Readonly<Record<string, string>>;
@@ -246,8 +248,10 @@ async function acceptedSettings(
   const givenRefusal = await refusalOf(accepted);
   if (givenRefusal !== undefined)
     throw new BackupError(`${topic.name} is not restored, because --config is refused: ${givenRefusal}`);
-  for (const setting of Object.entries(saved).filter(([name]) => !(name in given))) {
-    const refusal = await refusalOf([setting]);
+  const others = Object.entries(saved).filter(([name]) => !(name in given));
+  const isBounded = ([name]: readonly [string, string]): boolean => BOUNDED_SETTINGS.includes(name);
+  for (const setting of [...others.filter((each) => !isBounded(each)), ...others.filter(isBounded)]) {
+    const refusal = await refusalOf(isBounded(setting) ? [...accepted, setting] : [setting]);
     if (refusal === undefined) accepted.push(setting);
     else onNote(`${topic.name} is restored without ${setting.join('=')}: ${refusal}`);
   }

@@ -32,15 +32,18 @@ export function invalidTopicConfig(name: string, value: string): string | undefi
   return setting === undefined ? unknown('topic', name, topicSchema) : invalidValue(setting, value);
 }
 
-/** Validates the settings of a topic, each one and their combination. Returns the reason when they are invalid. */
-export function invalidTopicConfigs(overrides: Overrides, config: LiveConfig): string | undefined {
+/**
+ * Validates the settings of a topic, each one and their combination. Returns the reason when they are invalid.
+ * `isRestored`: limits may contradict each other, as a changed default can make them do in a running topic.
+ */
+export function invalidTopicConfigs(overrides: Overrides, config: LiveConfig, isRestored = false): string | undefined {
   for (const [name, value] of overrides) {
     const problem = invalidTopicConfig(name, value);
     if (problem !== undefined) return problem;
   }
   const settings = config.topicSettings(overrides);
   const { minCompactionLagMs, maxCompactionLagMs } = settings;
-  if (minCompactionLagMs > maxCompactionLagMs) {
+  if (minCompactionLagMs > maxCompactionLagMs && !isRestored) {
     return `Conflict: min.compaction.lag.ms (${minCompactionLagMs}) must not exceed max.compaction.lag.ms (${maxCompactionLagMs}).`;
   }
   if (settings.iceberg !== undefined && settings.writeCaching !== undefined) {
@@ -49,13 +52,14 @@ export function invalidTopicConfigs(overrides: Overrides, config: LiveConfig): s
   if (settings.iceberg !== undefined && !config.boolean('remote.log.storage.system.enable')) {
     return 'iceberg.enable needs an object store: set remote.log.storage.system.enable and object.store.url (a folder is enough) on all servers.';
   }
-  return settings.remoteEnabled ? invalidRemoteConfigs(settings, config) : undefined;
-}
-
-function invalidRemoteConfigs(settings: TopicSettings, config: LiveConfig): string | undefined {
+  if (!settings.remoteEnabled) return undefined;
   if (!config.boolean('remote.log.storage.system.enable')) {
     return 'remote.storage.enable needs an object store: set remote.log.storage.system.enable and the address of the store on all servers.';
   }
+  return isRestored ? undefined : invalidLocalRetention(settings);
+}
+
+function invalidLocalRetention(settings: TopicSettings): string | undefined {
   const { localRetentionMs, retentionMs, localRetentionBytes, retentionBytes } = settings;
   for (const [unit, local, whole] of [
     ['ms', localRetentionMs, retentionMs],

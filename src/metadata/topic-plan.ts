@@ -40,7 +40,7 @@ export function planTopic(
 ): TopicPlan {
   const coordinatorTopic = coordinatorTopics.get(topic.name);
   checkNewName(topic.name, internal && coordinatorTopic !== undefined, state);
-  const configs = checkConfigs(topic.configs, config);
+  const configs = checkConfigs(topic, config);
   const partitionsDefault = config.number(coordinatorTopic?.partitions ?? 'num.partitions');
   const factorDefault = config.number(coordinatorTopic?.replicationFactor ?? 'default.replication.factor');
   const defaults = { partitions: partitionsDefault, replicationFactor: factorDefault };
@@ -48,7 +48,7 @@ export function planTopic(
     topic.assignments.size > 0
       ? checkAssignments(topic, state.members)
       : place(topic, coordinatorTopic !== undefined, defaults, state, start);
-  checkPartitionCount(replicas.length);
+  if (topic.isRestored !== true) checkPartitionCount(replicas.length);
   if (coordinatorTopic !== undefined && replicas.length !== partitionsDefault) {
     throw new ApiError(
       ErrorCode.INVALID_PARTITIONS,
@@ -111,14 +111,14 @@ function checkNewName(name: string, mayBeReserved: boolean, state: MetadataState
   }
 }
 
-function checkConfigs(given: ReadonlyMap<string, string | null>, config: LiveConfig): Readonly<Record<string, string>> {
+function checkConfigs({ configs: given, isRestored }: NewTopic, config: LiveConfig): Readonly<Record<string, string>> {
   const configs = new Map<string, string>();
   for (const [name, value] of given) {
     if (value === null)
       throw new ApiError(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${name}.`);
     configs.set(name, value);
   }
-  const problem = invalidTopicConfigs(configs, config);
+  const problem = invalidTopicConfigs(configs, config, isRestored);
   if (problem !== undefined) throw new ApiError(ErrorCode.INVALID_CONFIG, problem);
   return Object.fromEntries(configs);
 }
@@ -149,7 +149,7 @@ function place(
   const factor =
     internal || replicationFactor === -1 ? Math.max(1, Math.min(asked, countNodes(usableNodes(state)))) : asked;
   const count = numPartitions === -1 ? defaults.partitions : numPartitions;
-  checkPartitionCount(count);
+  if (topic.isRestored !== true) checkPartitionCount(count);
   return placeOnLive(state, count, factor, start);
 }
 

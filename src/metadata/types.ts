@@ -108,6 +108,8 @@ export interface NewTopic {
   readonly id?: Uuid | undefined;
   /** For each partition, the part in the object store that precedes its local log. */
   readonly firstHeads?: readonly (RemoteHead | null)[] | undefined;
+  /** The topic has existed with these settings and partitions, so limits that a topic can outgrow do not apply. */
+  readonly isRestored?: boolean | undefined;
 }
 
 export interface AlterConfigsOptions {

@@ -107,7 +107,7 @@ export async function planCluster(
       `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --tiered --generation ${id}" restores its records, without the offsets of groups.`,
     );
   }
-  notes.push(...settingsNotes(plan, lost));
+  notes.push(...settingsNotes(plan, lost), ...addedPartitionNotes(plan, lost));
   if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun), ...attachedNotes(found));
   else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
   if (metadata === undefined && lost.schemas?.length && !ids.has(schemaTopic)) notes.push(NO_SCHEMAS);
@@ -145,6 +145,17 @@ function settingsNotes(plan: RestorePlan, lost: ClusterSource): string[] {
   const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
   if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
   return notes;
+}
+
+/** The store does not show whether such a partition is newer than the snapshot, or older. */
+function addedPartitionNotes({ topics }: RestorePlan, { metadata }: ClusterSource): string[] {
+  return topics.flatMap(({ id, name, partitions: { length } }) => {
+    const known = metadata?.topicById(id)?.partitions.length ?? length;
+    if (known >= length) return [];
+    return [
+      `${name} gets ${length} partitions, although the copy of the metadata has ${known}. The others were added just before the disaster, or an earlier recovery had given them up.`,
+    ];
+  });
 }
 
 function missingMetadataNote(source: ObjectStore, { topics }: RestorePlan, begun: Sources): string {

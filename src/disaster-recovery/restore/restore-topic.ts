@@ -110,5 +110,6 @@ function newTopicOf(
     replicationFactor: replicationFactor === -1 ? -1 : Math.min(replicationFactor, nodes),
     assignments: new Map(),
     firstHeads,
+    isRestored: true,
   };
 }

@@ -52,6 +52,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     numPartitions: source.partitions.length,
     replicationFactor: metadata.state.assignment(source.id, 0)!.replicas.length,
     assignments: new Map(),
+    isRestored: true,
     configs: new Map([
       // A table would outlive the copy, which is often made only for a look.
       ...[...withoutLink(source.configs)].filter(([name]) => name !== 'iceberg.enable'),
