@@ -36,3 +36,32 @@ export function succeedsWithin(clock: Clock, timeoutMs: number, work: Promise<un
   );
   return withTimeout(clock, timeoutMs, succeeded, () => false);
 }
+
+/** Adds a listener and returns a function that removes it. */
+type EventSource = (listener: () => void) => () => void;
+
+/** Resolves with true at the first event of any source after which `condition` holds, or with false after `timeoutMs`. */
+export function holdsWithin(
+  clock: Clock,
+  timeoutMs: number,
+  condition: () => boolean,
+  ...sources: readonly EventSource[]
+): Promise<boolean> {
+  return new Promise((resolve) => {
+    const done = (holds: boolean): void => {
+      for (const stop of stops) stop();
+      timer.cancel();
+      resolve(holds);
+    };
+    const check = (): void => {
+      if (condition()) done(true);
+    };
+    const stops = sources.map((listen) => listen(check));
+    const timer = clock.setTimer(timeoutMs, () => done(false));
+  });
+}
+
+/** Resolves at the next event of any source, or after `timeoutMs`. */
+export async function nextEvent(clock: Clock, timeoutMs: number, ...sources: readonly EventSource[]): Promise<void> {
+  await holdsWithin(clock, timeoutMs, () => true, ...sources);
+}

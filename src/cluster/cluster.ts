@@ -1,4 +1,4 @@
-import { assert } from '../base/index.ts';
+import { assert, nextEvent } from '../base/index.ts';
 import {
   ApiError,
   ClusterError,
@@ -7,7 +7,6 @@ import {
   type Metadata,
   metadataTopicSettings,
   NODE_ZERO_LEVEL,
-  nextEvent,
   SAFETY_LEVEL,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';

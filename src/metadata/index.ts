@@ -44,7 +44,6 @@ export {
 export { LINK_SOURCE, withoutLink } from './link-names.ts';
 export type { Member } from './members.ts';
 export { Metadata, type MetadataOptions } from './metadata.ts';
-export { nextEvent } from './next-event.ts';
 export { isPlacedByHand } from './placed-by-hand.ts';
 export type { PlacementNode } from './placement.ts';
 export { PrivateResource } from './private-resources.ts';

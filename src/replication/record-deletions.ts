@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '../base/index.ts';
+import { type Clock, holdsWithin, sleep } from '../base/index.ts';
 import type { Offset } from '../log/index.ts';
 import type { NodeId, Term } from '../raft/index.ts';
 import type { GroupId, Transport } from '../transport/index.ts';
@@ -189,14 +189,8 @@ export class RecordDeletions {
     const mine = this.#options.directory.find(id);
     if (mine === undefined || mine.leaderId === -1) return;
     if (offset <= mine.log.committedOffset || offset > mine.log.logEndOffset) return;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = this.#options.clock.setTimer(COMMIT_WAIT_MS, resolve);
-    const stop = mine.onAdvance(() => {
-      if (offset <= mine.log.committedOffset) resolve();
-    });
-    await promise;
-    timer.cancel();
-    stop();
+    const isCommitted = (): boolean => offset <= mine.log.committedOffset;
+    await holdsWithin(this.#options.clock, COMMIT_WAIT_MS, isCommitted, (check) => mine.onAdvance(check));
   }
 }
 

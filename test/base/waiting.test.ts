@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Clock, succeedsWithin, withTimeout } from '../../src/base/index.ts';
+import { type Clock, holdsWithin, succeedsWithin, withTimeout } from '../../src/base/index.ts';
 
 /** A clock whose timers fire only on request. */
 function manualClock() {
@@ -38,4 +38,20 @@ test('a timeout returns or throws, and a later failure of the work is ignored', 
   work.reject(new Error('failed'));
   await assert.rejects(thrown, /too late/);
   assert.deepEqual([await returned, await succeeded], ['late', false]);
+});
+
+test('a wait for a condition ends when it holds or the time is over, and leaves no listener', async () => {
+  const { clock, timers } = manualClock();
+  const listeners = new Set<() => void>();
+  const source = (listener: () => void) => {
+    listeners.add(listener);
+    return () => void listeners.delete(listener);
+  };
+  let events = 0;
+  const waits = [2, 3].map((wanted) => holdsWithin(clock, 1, () => events === wanted, source));
+  for (events of [1, 2]) for (const listener of listeners) listener();
+  assert.deepEqual([listeners.size, timers.size], [1, 1]);
+  for (const fire of timers) fire();
+  assert.deepEqual(await Promise.all(waits), [true, false]);
+  assert.equal(listeners.size, 0);
 });

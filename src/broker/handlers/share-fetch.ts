@@ -1,4 +1,5 @@
 import type { ApiHandler, RequestContext } from '../../api/index.ts';
+import { sleep } from '../../base/index.ts';
 import { shareFetchApi } from '../../protocol/generated/share-fetch.ts';
 import {
   ErrorCode,
@@ -186,9 +187,7 @@ function respond(
 
 /** Lets a consumer wait that would try again at once. */
 function refuseLater({ clock }: BrokerServices, delayMs: number): Promise<ShareFetchResponseInput> {
-  return new Promise((resolve) => {
-    clock.setTimer(delayMs, () => resolve(refuse(ErrorCode.SHARE_SESSION_LIMIT_REACHED)));
-  });
+  return sleep(clock, delayMs).then(() => refuse(ErrorCode.SHARE_SESSION_LIMIT_REACHED));
 }
 
 function refuse(errorCode: number): ShareFetchResponseInput {

@@ -1,4 +1,4 @@
-import { Steps } from '../../base/index.ts';
+import { holdsWithin, Steps } from '../../base/index.ts';
 import type { PartitionImage, TopicImage } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -67,18 +67,13 @@ function whenOver(
   isElecting: () => boolean,
   timeoutMs: number,
 ): Promise<boolean> {
-  return new Promise((resolve) => {
-    const done = (isOver: boolean): void => {
-      for (const stop of stops) stop();
-      timer.cancel();
-      resolve(isOver);
-    };
-    const check = (): void => {
-      if (!isElecting()) done(true);
-    };
-    const stops = [metadata.onChange(check), transport.onPeer(check)];
-    const timer = clock.setTimer(timeoutMs, () => done(false));
-  });
+  return holdsWithin(
+    clock,
+    timeoutMs,
+    () => !isElecting(),
+    (check) => metadata.onChange(check),
+    (check) => transport.onPeer(check),
+  );
 }
 
 /** The partition has had no leader yet, as far as this node knows. */

@@ -1,3 +1,4 @@
+import { holdsWithin } from '../../base/index.ts';
 import { ApiError, type NewTopic, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { withinTimeout } from '../requests/api-errors.ts';
@@ -24,18 +25,11 @@ export async function findUnappliedTopic(services: BrokerServices, topic: NewTop
 }
 
 /** Resolves with the topic when this node has applied it, or with undefined after {@link APPLY_WAIT_MS}. */
-export function whenTopicApplied({ metadata, clock }: BrokerServices, name: string): Promise<TopicImage | undefined> {
-  const topic = metadata.topic(name);
-  if (topic !== undefined) return Promise.resolve(topic);
-  return new Promise((resolve) => {
-    const done = (): void => {
-      stop();
-      timer.cancel();
-      resolve(metadata.topic(name));
-    };
-    const stop = metadata.onChange(() => {
-      if (metadata.topic(name) !== undefined) done();
-    });
-    const timer = clock.setTimer(APPLY_WAIT_MS, done);
-  });
+export async function whenTopicApplied(
+  { metadata, clock }: BrokerServices,
+  name: string,
+): Promise<TopicImage | undefined> {
+  const isApplied = (): boolean => metadata.topic(name) !== undefined;
+  if (!isApplied()) await holdsWithin(clock, APPLY_WAIT_MS, isApplied, (check) => metadata.onChange(check));
+  return metadata.topic(name);
 }

@@ -1,4 +1,4 @@
-import { type Clock, counted, formatAddress, listed } from '../../base/index.ts';
+import { type Clock, counted, formatAddress, listed, nextEvent } from '../../base/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import {
   ApiError,
@@ -6,7 +6,6 @@ import {
   countNodes,
   isMajority,
   type Metadata,
-  nextEvent,
   type PartitionMove,
   type PartitionOutcome,
   PrivateResource,

@@ -1,6 +1,6 @@
-import { type Clock, withTimeout } from '../../base/index.ts';
+import { type Clock, nextEvent, withTimeout } from '../../base/index.ts';
 import type { Metadata } from '../../metadata/index.ts';
-import { ApiError, nextEvent } from '../../metadata/index.ts';
+import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { RpcError } from '../../transport/index.ts';

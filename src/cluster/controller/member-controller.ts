@@ -1,11 +1,10 @@
-import { type Clock, formatAddress, KeyedQueue, type Logger } from '../../base/index.ts';
+import { type Clock, formatAddress, KeyedQueue, type Logger, nextEvent } from '../../base/index.ts';
 import type { FeatureLevels, Member, Metadata, MetadataEvent } from '../../metadata/index.ts';
 import {
   ApiError,
   changeFolder,
   isFolderAwaited,
   METADATA_TOPIC_ID,
-  nextEvent,
   SAFETY_LEVEL,
   unsupportedLevel,
   without,

@@ -1,5 +1,5 @@
-import type { Timer } from '../../base/index.ts';
-import { type Metadata, type MetadataState, nextEvent } from '../../metadata/index.ts';
+import { nextEvent, type Timer } from '../../base/index.ts';
+import type { Metadata, MetadataState } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { isOtherCluster, type PeerStatus, type Transport } from '../../transport/index.ts';
 import type { ClusterOptions } from '../cluster-options.ts';

@@ -1,5 +1,5 @@
-import type { Clock, Logger } from '../../base/index.ts';
-import { ApiError, ClusterError, nextEvent } from '../../metadata/index.ts';
+import { type Clock, type Logger, nextEvent } from '../../base/index.ts';
+import { ApiError, ClusterError } from '../../metadata/index.ts';
 import type { NodeId, ReplicaId } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
 import { lostMetadataProblem } from '../data-folder/lost-metadata.ts';

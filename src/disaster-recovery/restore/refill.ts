@@ -1,7 +1,7 @@
-import { type Clock, Steps, type Uuid } from '../../base/index.ts';
+import { type Clock, nextEvent, Steps, type Uuid } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
 import { LogError, type Offset } from '../../log/index.ts';
-import { ApiError, type MetadataView, nextEvent, RESTORING } from '../../metadata/index.ts';
+import { ApiError, type MetadataView, RESTORING } from '../../metadata/index.ts';
 import { batchHeader, buildEmptyBatch, buildTransactionMarker, ErrorCode } from '../../protocol/index.ts';
 import type { AppendResult, Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';

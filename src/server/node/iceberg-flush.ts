@@ -1,4 +1,4 @@
-import { type Clock, counted, type Logger } from '../../base/index.ts';
+import { type Clock, counted, type Logger, sleep } from '../../base/index.ts';
 
 const POLL_MS = 100;
 /** Clients wait about 30 seconds for a deletion. */
@@ -35,7 +35,7 @@ export async function flushAndDelete(
   const endMs = clock.monotonicMs() + Math.min(waitMs, FLUSH_MS);
   let state = await ask(true);
   while (state?.isOver === false && clock.monotonicMs() < endMs) {
-    await new Promise<void>((resolve) => clock.setTimer(POLL_MS, resolve));
+    await sleep(clock, POLL_MS);
     state = await ask(false);
   }
   await remove();

@@ -20,7 +20,7 @@ import type { IndexStatus } from './status.ts';
 /** Interval for polling the server for new records. */
 const FOLLOW_MS = 400;
 /** Interval for polling whether any topic has an index. */
-const LOOK_MS = 5_000;
+const POLL_INTERVAL_MS = 5_000;
 const HEAP_MB_MAX = 512;
 /** Records per index file: retention deletes whole files, but each search opens all of them. */
 const FILE_RECORDS = 1_000_000;
@@ -137,7 +137,7 @@ export class SearchIndexes implements SearchIndex {
       this.#host.logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }
     if (this.#isClosed) return;
-    this.#timer = setTimeout(() => void this.#follow(), this.isBusy ? FOLLOW_MS : LOOK_MS);
+    this.#timer = setTimeout(() => void this.#follow(), this.isBusy ? FOLLOW_MS : POLL_INTERVAL_MS);
     this.#timer.unref();
   }
 

@@ -13,7 +13,7 @@ type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonl
 /** From the worst to the best. */
 const STATES = ['red', 'yellow', 'green'] as const;
 const WAIT_MS_MAX = 60_000;
-const LOOK_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 /** Red if a partition has no leader, yellow if a replica is not in sync. */
 export function healthOf(partitions: MetadataResponseTopic['partitions']): (typeof STATES)[number] {
@@ -51,7 +51,7 @@ async function health({ params, query, services: { kafka } }: Request, reply: Fa
   let partitions = await partitionsNow();
   const isWaiting = (): boolean => STATES.indexOf(healthOf(partitions)) < wanted;
   while (isWaiting() && performance.now() < endMs && !signal.aborted) {
-    await sleep(LOOK_MS);
+    await sleep(POLL_INTERVAL_MS);
     partitions = await partitionsNow();
   }
   const nodes = (await kafka.metadata([])).brokers.length;
