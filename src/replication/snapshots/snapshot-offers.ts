@@ -12,6 +12,8 @@ import type { SnapshotGroup } from './snapshot-types.ts';
  * Snapshots that are kept for followers at a time, for all groups together. Each prevents the deletion of its files.
  */
 const OFFERS_MAX = 32;
+/** Further places for voters only: moves can hold the others for hours, and acknowledgements may wait for a voter. */
+const VOTER_OFFERS_MAX = 32;
 /**
  * A follower that requests nothing for this long has given up, and a snapshot from which nothing is read is released.
  * Milliseconds.
@@ -109,8 +111,9 @@ export class SnapshotOffers {
       this.forget(group);
     }
     const isPaused = this.#options.clock.monotonicMs() < (this.#pauses.get(group)?.untilMs ?? Number.NEGATIVE_INFINITY);
+    const places = OFFERS_MAX + (isNeededByVoter(group) ? VOTER_OFFERS_MAX : 0);
     // A node that joins waits for the metadata, which must not wait for moves.
-    const hasPlace = this.#offers.size + this.#making.size < OFFERS_MAX || this.#isMetadata(group);
+    const hasPlace = this.#offers.size + this.#making.size < places || this.#isMetadata(group);
     if (hasPlace && !isPaused && !this.#making.has(group)) void this.#make(group);
     return undefined;
   }
@@ -253,6 +256,12 @@ export class SnapshotOffers {
     for (const offer of this.#offers.values()) if (offer.id === id) return offer;
     throw new Error(`snapshot ${id} is not offered any more`);
   }
+}
+
+function isNeededByVoter({ members, log }: SnapshotGroup): boolean {
+  // An empty voter can need a snapshot although the log has all entries.
+  const firstSent = Math.max(2, log.firstIndex);
+  return members.some(({ isLearner, recentlyActive, next }) => !isLearner && recentlyActive && next < firstSent);
 }
 
 /** Size of a snapshot's segments in bytes. */
