@@ -44,3 +44,20 @@ for (const max of [OPERATIONS_LEVEL, SAFETY_LEVEL]) {
     await nodes.until(() => !metadata.state.members.has(3), 'node 3 is removed');
   });
 }
+
+it('a node with a new disk votes again although a registered newcomer is fenced only after its return', async () => {
+  const options = { members: THREE, featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
+  await nodes.found(THREE, options);
+  await nodes.sleep(1_000);
+  const { partition } = nodes.nodes.get(1)!.running;
+  await (await nodes.open(4, { ...options, members: [...THREE, 4] })).start();
+  nodes.network.isolate(4);
+  await nodes.wipe(3);
+  const replaced = await nodes.open(3, options);
+  replaced.start().catch(() => {});
+
+  await nodes.until(() => replaced.featureLevel > 0, 'node 3 has started');
+  await nodes.until(() => partition.status.membership.voters.includes(3), 'node 3 votes');
+  nodes.network.heal();
+  await nodes.until(() => partition.status.membership.voters.includes(4), 'node 4 votes');
+});

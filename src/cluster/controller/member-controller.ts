@@ -253,10 +253,9 @@ export class MemberController {
   #withdrawPromotion(nodeId: NodeId): readonly MetadataEvent[] {
     const { metadata, partition } = this.#options;
     const { voters, learners, lost } = metadata.state.metadataMembers;
-    if (!voters.includes(nodeId) || lost.length > 0 || !partition.status.membership.learners.includes(nodeId))
-      return [];
+    if (!voters.includes(nodeId) || !partition.status.membership.learners.includes(nodeId)) return [];
     const remaining = without(voters, [nodeId]);
-    return remaining.length === 0
+    return without(remaining, lost).length === 0
       ? []
       : [{ kind: 'metadata-members', voters: remaining, learners: [...learners, nodeId] }];
   }
