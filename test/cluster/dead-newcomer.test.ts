@@ -61,3 +61,20 @@ it('a node with a new disk votes again although a registered newcomer is fenced 
   nodes.network.heal();
   await nodes.until(() => partition.status.membership.voters.includes(4), 'node 4 votes');
 });
+
+it('a node with a new disk votes again while the disk of a registered newcomer hangs', async () => {
+  const options = { members: THREE, featureLevel: { min: 1, max: SAFETY_LEVEL } };
+  await nodes.found(THREE, options);
+  await nodes.sleep(1_000);
+  const { partition } = nodes.nodes.get(1)!.running;
+  await (await nodes.open(4, { ...options, members: [...THREE, 4] })).start();
+  const release = nodes.hangDisk(4);
+  try {
+    await nodes.wipe(3);
+    await (await nodes.open(3, options)).start();
+    await nodes.until(() => partition.status.membership.voters.toSorted().join() === '1,2,3', 'node 3 votes');
+  } finally {
+    release();
+  }
+  await nodes.until(() => partition.status.membership.voters.includes(4), 'node 4 votes');
+});

@@ -302,6 +302,12 @@ export class TestNodes {
     this.#world.replaceDisk(nodeId);
   }
 
+  /** The node's disk finishes nothing until the returned function is called. */
+  hangDisk(nodeId: number): () => void {
+    this.#world.slowDisk(nodeId, Number.POSITIVE_INFINITY);
+    return () => this.#world.slowDisk(nodeId, 0);
+  }
+
   /** Makes node `to` use the data folder of node `from`. */
   lendFolder(from: number, to: number): void {
     this.#lent.set(to, from);

@@ -104,7 +104,13 @@ export function nextMembershipStep(
   const waiting = staysLeader || staying.length === 1 ? undefined : twinAmong(staying, self, target);
   const wanted = staysLeader ? staying : [...staying.filter((id) => id !== waiting), self];
   const promoted = wanted.filter((id) => !voters.includes(id));
-  if (!promoted.every(isCaughtUp) || (waiting !== undefined && !isCaughtUp(waiting))) return undefined;
+  if (!promoted.every(isCaughtUp)) {
+    // With one more voter, an even number of voters tolerates one more failure. That must not wait for a faulty learner.
+    const gains = voters.length % 2 === 0 && voters.every((id) => staying.includes(id));
+    const first = gains ? promoted.find(isCaughtUp) : undefined;
+    return first === undefined ? undefined : change([asMember(ConfChangeOp.AddVoter, first)]);
+  }
+  if (waiting !== undefined && !isCaughtUp(waiting)) return undefined;
   const leaving = [...voters, ...learners].filter((id) => !wanted.includes(id) && !staying.includes(id));
   // Without the voters that leave, those that stay must be able to commit.
   const working = wanted.filter((id) => id === self || isCaughtUp(id));
