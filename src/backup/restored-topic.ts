@@ -25,8 +25,10 @@ import type { TopicNote } from './notes.ts';
 
 /** Retention is disabled during a restore, since deleting old records would prevent resuming it. */
 const WHILE_RESTORING = { 'retention.ms': '-1', 'retention.bytes': '-1' };
+const MIN_LAG = 'min.compaction.lag.ms';
+const MAX_LAG = 'max.compaction.lag.ms';
 /** Settings that are valid only in relation to others. Without them, no record is deleted sooner. */
-const BOUNDED_SETTINGS = ['local.retention.ms', 'local.retention.bytes', 'max.compaction.lag.ms'];
+const BOUNDED_SETTINGS = ['local.retention.ms', 'local.retention.bytes', MAX_LAG];
 const UNITS_MS = { days: 86_400_000, hours: 3_600_000, minutes: 60_000, seconds: 1_000 };
 
 type Settings = Readonly<Record<string, string>>;
@@ -83,9 +85,11 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
   const added = isRestoring ? needed : {};
   if (isRestoring) for (const text of retentionNotes([[name, kept]])) onNote(text);
+  const raised = raisedMaxLag(added, present(MAX_LAG), target);
   const settings = { ...chosen, ...added };
   const wanted = {
     ...added,
+    ...raised,
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
     ...(existing === undefined ? {} : given),
   };
@@ -96,7 +100,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const remove = temporary.filter((setting) => !(setting in wanted));
   // Retention and compaction begin with the first record. Lower limits wait, as they would prevent resuming.
   const isEarly = ([setting, value]: [string, string]): boolean =>
-    RETENTION_SETTINGS.includes(setting) &&
+    [...RETENTION_SETTINGS, MAX_LAG].includes(setting) &&
     !temporary.includes(setting) &&
     !lowersLimit(setting, value, present(setting));
   const early = Object.entries(wanted).filter(isEarly);
@@ -114,6 +118,18 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     await change(early, []);
   };
   return { topicId, begin, complete: () => change(late, remove) };
+}
+
+/** The maximum compaction lag that the `added` minimum needs, if the `present` one is too low and the user gives none. */
+function raisedMaxLag(added: Settings, present: string | undefined, { name, given, onNote }: TopicTarget): Settings {
+  const minLag = added[MIN_LAG];
+  if (minLag === undefined || MAX_LAG in given || Number(minLag) <= Number(present ?? minLag)) return {};
+  onNote(maxLagNote(name, minLag));
+  return { [MAX_LAG]: minLag };
+}
+
+function maxLagNote(topic: string, value: string): string {
+  return `${topic} gets ${MAX_LAG}=${value}, since that must not be below its ${MIN_LAG}`;
 }
 
 /**
@@ -248,7 +264,8 @@ async function acceptedSettings(
   const givenRefusal = await refusalOf(accepted);
   if (givenRefusal !== undefined)
     throw new BackupError(`${topic.name} is not restored, because --config is refused: ${givenRefusal}`);
-  const others = Object.entries(saved).filter(([name]) => !(name in given));
+  accepted.push(...(await lagsAboveDefault(topic.name, saved, given, refusalOf, onNote)));
+  const others = Object.entries(saved).filter(([name]) => !accepted.some(([each]) => each === name));
   const isBounded = ([name]: readonly [string, string]): boolean => BOUNDED_SETTINGS.includes(name);
   for (const setting of [...others.filter((each) => !isBounded(each)), ...others.filter(isBounded)]) {
     const refusal = await refusalOf(isBounded(setting) ? [...accepted, setting] : [setting]);
@@ -256,4 +273,20 @@ async function acceptedSettings(
     else onNote(`${topic.name} is restored without ${setting.join('=')}: ${refusal}`);
   }
   return Object.fromEntries(accepted);
+}
+
+/** Both compaction lags, if the saved minimum is refused on its own. Without it, compaction would remove records sooner. */
+async function lagsAboveDefault(
+  topic: string,
+  saved: Settings,
+  given: Settings,
+  refusalOf: (some: readonly (readonly [string, string])[]) => Promise<string | undefined>,
+  onNote: (text: string) => void,
+): Promise<[string, string][]> {
+  const minLag = saved[MIN_LAG];
+  if (minLag === undefined || MIN_LAG in given || (await refusalOf([[MIN_LAG, minLag]])) === undefined) return [];
+  if (MAX_LAG in given) return [[MIN_LAG, minLag]];
+  const maxLag = Number(saved[MAX_LAG]) >= Number(minLag) ? saved[MAX_LAG] : undefined;
+  if (maxLag === undefined) onNote(maxLagNote(topic, minLag));
+  return Object.entries({ [MIN_LAG]: minLag, [MAX_LAG]: maxLag ?? minLag });
 }
