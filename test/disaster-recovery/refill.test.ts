@@ -4,6 +4,7 @@ import { systemClock } from '../../src/base/index.ts';
 import { NodeCalls } from '../../src/cluster/node-calls.ts';
 import { type RefilledPartitions, sendBatches, serveRefill } from '../../src/disaster-recovery/restore/refill.ts';
 import { batchHeader, buildBatch, buildEmptyBatch, iterateBatches } from '../../src/protocol/index.ts';
+import { defaultLimits } from '../../src/transport/limits.ts';
 import { TestNodes } from '../cluster/nodes.ts';
 
 test('a repeated request of a restore does not count batches that only the leader has', async (t) => {
@@ -51,4 +52,29 @@ test('a batch whose first offsets the log has already is refused, unless it has 
   assert.equal(await send(buildBatch([record])), 1);
   await assert.rejects(send(buildBatch([record, record])), /t-0 ends at offset 1, within/);
   assert.equal(await send(buildEmptyBatch(0, 5)), 1);
+});
+
+test('a batch that exceeds a call between nodes is restored, also if the leader forgets its first piece', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const { metadata, replicas } = (await nodes.found([1, 2, 3]))[0]!;
+  const topic = { name: 't', id: await nodes.createTopic('t', [1]) };
+  const { clock } = nodes.network;
+  const served = new NodeCalls(1, undefined);
+  let count = 0;
+  const call: NodeCalls['call'] = (nodeId, method, request, timeoutMs) => {
+    assert.ok(JSON.stringify(request).length <= defaultLimits.callBytesMax);
+    // The second call finds new handlers, as after a restart.
+    if (++count <= 2) serveRefill(served, replicas as RefilledPartitions, clock);
+    return served.call(nodeId, method, request, timeoutMs);
+  };
+  const batch = buildBatch([{ value: Buffer.alloc(13 << 20, 'abcdefg') }]);
+
+  assert.equal(await sendBatches({ calls: { call } as NodeCalls, metadata, clock }, topic, 0, batch), 1);
+
+  const read = await nodes.leader('t')!.read(0, 1 << 20, true, false);
+  const bytes = Buffer.concat(read.buffers);
+  read.release();
+  // The header has the new leader epoch.
+  assert.ok(bytes.subarray(16).equals(batch.subarray(16)));
 });
