@@ -10,6 +10,8 @@ const CALL_TIMEOUT_MS = 15_000;
 /** Maximum time to wait for a group's coordinator; a new cluster must first create the offsets topic. */
 const COORDINATOR_WAIT_MS = 60_000;
 const RETRY_MS = 200;
+/** A call between nodes holds 16 MiB, and each offset can have 4 KiB of metadata by default. */
+const OFFSETS_PER_CALL = 500;
 const REASONS: ReadonlyMap<number, string> = new Map([
   [ErrorCode.UNSTABLE_OFFSET_COMMIT, 'an open transaction has one of them'],
   [ErrorCode.UNKNOWN_TOPIC_ID, 'it reads a new topic that has the name of a restored one'],
@@ -33,7 +35,12 @@ export interface RestoreOffsetsOptions {
 }
 
 /** Commits the offsets at the coordinator of the group. Rejects with ApiError. */
-export async function restoreGroup(options: RestoreOffsetsOptions, offsets: GroupOffsets): Promise<void> {
+export async function restoreGroup(options: RestoreOffsetsOptions, { group, offsets }: GroupOffsets): Promise<void> {
+  for (let from = 0; from < offsets.length; from += OFFSETS_PER_CALL)
+    await sendOffsets(options, { group, offsets: offsets.slice(from, from + OFFSETS_PER_CALL) });
+}
+
+async function sendOffsets(options: RestoreOffsetsOptions, offsets: GroupOffsets): Promise<void> {
   const { calls, groups, clock } = options;
   const deadlineMs = clock.monotonicMs() + COORDINATOR_WAIT_MS;
   for (;;) {
