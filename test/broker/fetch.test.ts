@@ -313,6 +313,17 @@ describe('a waiting Fetch', () => {
     assert.deepEqual(data.abortedTransactions, partition!.aborted);
   });
 
+  test('a read_committed Fetch names an aborted transaction that its first read did not know', async () => {
+    const [partition] = partitions;
+    await partition!.append(batchOf('a'), APPEND);
+    const minBytes = 2 * batchOf('a').length;
+    const answer = fetchOne({ fetchOffset: 0 }, { ...long, minBytes, isolationLevel: 1 });
+    while (partition!.listeners === 0) await new Promise(setImmediate);
+    partition!.aborted = [{ producerId: 7, firstOffset: 0 }];
+    await partition!.append(batchOf('b'), APPEND);
+    assert.deepEqual((await answer).abortedTransactions, partition!.aborted);
+  });
+
   test('Fetch does not wait after an error, with minBytes 0 or without partitions', async () => {
     assert.equal(
       (await fetchAll([{ fetchOffset: 9 }, { partition: 1, fetchOffset: 0 }], long))[0]!.errorCode,

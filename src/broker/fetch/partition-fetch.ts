@@ -158,10 +158,10 @@ export class PartitionFetch implements PartitionOutcome {
     const found = this.#aborted ?? [];
     if (found.some((each) => each instanceof Promise)) {
       return Promise.all(found).then((each) => {
-        this.abortedTransactions = each.flat();
+        this.abortedTransactions = joinAborted(each);
       });
     }
-    this.abortedTransactions = (found as (readonly AbortedTransaction[])[]).flat();
+    this.abortedTransactions = joinAborted(found as (readonly AbortedTransaction[])[]);
     return undefined;
   }
 
@@ -228,7 +228,6 @@ export class PartitionFetch implements PartitionOutcome {
       read.release();
       return false;
     }
-    const isFirst = !this.#hasRecords;
     this.reads.push(read);
     this.sizeBytes += read.sizeBytes;
     this.#hasRecords ||= this.sizeBytes > EMPTY_BYTES_MAX || read.buffers.some(hasRecords);
@@ -241,19 +240,16 @@ export class PartitionFetch implements PartitionOutcome {
       else if (this.#hasRecords) {
         const stored = read.abortedTransactions?.();
         this.#isComplete = stored !== undefined && stored.length > 0;
-        this.#noteAborted(stored ?? partition.abortedTransactions(from, read.nextOffset), isFirst ? 0 : from);
+        this.#noteAborted(stored ?? partition.abortedTransactions(from, read.nextOffset));
       }
     }
     return !this.#hasRecords && !this.urgent && this.#nextOffset < this.#endOffset;
   }
 
-  /** An earlier read has reported those that began before `from`, and clients expect each once. */
-  #noteAborted(found: Aborted, from: number): void {
+  #noteAborted(found: Aborted): void {
     if (!(found instanceof Promise) && found.length === 0) return;
     this.#aborted ??= [];
-    const news = (each: readonly AbortedTransaction[]) => each.filter(({ firstOffset }) => firstOffset >= from);
-    if (from === 0) this.#aborted.push(found);
-    else this.#aborted.push(found instanceof Promise ? found.then(news) : news(found));
+    this.#aborted.push(found);
   }
 
   #fail(errorCode: number): undefined {
@@ -279,6 +275,12 @@ export class PartitionFetch implements PartitionOutcome {
       error.reason === 'offset-out-of-range' ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.KAFKA_STORAGE_ERROR,
     );
   }
+}
+
+/** Clients expect each transaction once. A read of a compacted segment can lack one that a later read has. */
+function joinAborted(lists: readonly (readonly AbortedTransaction[])[]): readonly AbortedTransaction[] {
+  if (lists.length <= 1) return lists[0] ?? [];
+  return [...new Map(lists.flat().map((each) => [`${each.producerId} ${each.firstOffset}`, each])).values()];
 }
 
 function hasRecords(batches: Buffer): boolean {
