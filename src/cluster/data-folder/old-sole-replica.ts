@@ -1,6 +1,6 @@
 import { offsetsToSkip } from '../../copies/index.ts';
 import type { PartitionLog } from '../../log/index.ts';
-import { coordinatorTopics, LINK_SOURCE, type MetadataState } from '../../metadata/index.ts';
+import { coordinatorTopics, LINK_SOURCE, type MetadataState, type TopicImage } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
 import { FORCED_TERM_STEP } from '../../raft/index.ts';
 import { writeInitialVoters } from '../../replication/index.ts';
@@ -21,6 +21,8 @@ export async function resumeSoleReplica(
   const { nodeId } = node.record;
   const { id } = log;
   const assignment = state.assignment(id.topicId, id.partition)!;
+  // The topic can be deleted during the writes below.
+  const topic = state.topicById(id.topicId)!;
   if (log.failure !== undefined) return true;
   if (log.lastIndex === 0) {
     if (!assignment.hasInitialVoters) {
@@ -31,13 +33,13 @@ export async function resumeSoleReplica(
       return true;
     }
     // As a leader, it would take the uploads, which are the only copy of its records, for orphans.
-    if (config.topicSettings(state.topic(id.topic)!.configs).remoteEnabled) return false;
+    if (config.topicSettings(topic.configs).remoteEnabled) return false;
     await writeInitialVoters(log, [nodeId], assignment, state.firstHead(id.topicId, id.partition));
   }
   // The voters are known only if the group has been opened before.
   const { voters } = log.membership;
   if (voters.length > 0 && !voters.includes(nodeId)) return false;
-  await continueBehindLost(options, log, state);
+  await continueBehindLost(options, log, topic);
   return true;
 }
 
@@ -45,9 +47,9 @@ export async function resumeSoleReplica(
  * Continues in a term and at an offset that the lost successor of the log cannot have reached. Clients ignore a leader
  * of an earlier epoch, and groups would skip new records at used offsets.
  */
-async function continueBehindLost(options: ClusterOptions, log: PartitionLog, state: MetadataState): Promise<void> {
+async function continueBehindLost(options: ClusterOptions, log: PartitionLog, image: TopicImage): Promise<void> {
   const { topic, partition } = log.id;
-  const { configs, partitions } = state.topic(topic)!;
+  const { configs, partitions } = image;
   const { leaderEpoch } = partitions[partition]!;
   // Copies get their records again with the same offsets.
   const isCopy = configs.has(LINK_SOURCE) || (configs.get('remote.source') ?? '') !== '';
