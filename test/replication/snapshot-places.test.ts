@@ -4,8 +4,8 @@ import type { LogId } from '../../src/log/index.ts';
 import { batchOf, NONE, ORDERS, TestCluster } from './support/cluster.ts';
 
 const NODES = [1, 2, 3];
-/** More than the snapshots that a node offers for moves. */
-const MOVED = Array.from({ length: 40 }, (_, at) => ({ ...ORDERS, partition: at + 1 }));
+/** More than the snapshots that a node offers in all. */
+const MOVED = Array.from({ length: 70 }, (_, at) => ({ ...ORDERS, partition: at + 1 }));
 
 /** Writes two segments on node 1 and deletes the first, so that an empty replica needs a snapshot. */
 async function fill(cluster: TestCluster, ids: readonly LogId[]): Promise<void> {
