@@ -189,6 +189,20 @@ describe('The APIs of share groups', () => {
     assert.equal((await remove()).responses[0]?.errorCode, UNKNOWN_TOPIC_OR_PARTITION);
   });
 
+  it('set all start offsets of a topic that a request names several times', async () => {
+    const { cluster, states } = await start();
+    const topics = [0, 1, 2].map((partitionIndex) => ({
+      topicName: 't',
+      partitions: [{ partitionIndex, startOffset: 7 + partitionIndex }],
+    }));
+    const { responses } = await cluster.ask(alterShareGroupOffsetsHandler, 0, { groupId: GROUP, topics });
+    assert.deepEqual(
+      responses.map(({ partitions }) => partitions[0]!.errorCode),
+      [NONE, NONE, UNKNOWN_TOPIC_OR_PARTITION],
+    );
+    assert.deepEqual(startOffsets(states), [7, 8]);
+  });
+
   it('tell a state that cannot be read from one that does not exist', async (t) => {
     const { cluster, heartbeat, states } = await start();
     await heartbeat();

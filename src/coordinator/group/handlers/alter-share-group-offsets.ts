@@ -31,22 +31,20 @@ export function alterShareGroupOffsetsHandler(
     async handle(context, { groupId, topics }) {
       if (groupId === '') return { errorCode: ErrorCode.INVALID_GROUP_ID, responses: [] };
       const checked = topics.map((topic) => check(context, groups.topics, topic));
+      const wanted = offsetsByTopic(checked);
       const partitions = new Map(
-        checked.flatMap(({ topicId, name, offsets }) =>
-          offsets.size === 0 ? [] : [[topicId, { name, partitions: [...offsets.keys()] }] as const],
-        ),
+        [...wanted].map(([topicId, { name, offsets }]) => [topicId, { name, partitions: [...offsets.keys()] }]),
       );
       const plan = await ask(groups.runtime, groupId, refusedPlan, (core, reply) =>
         planShareReset(core, groupId, partitions, reply),
       );
       const { errorCode, errorMessage, group } = plan;
       if (group === undefined) return { errorCode, errorMessage, responses: [] };
-      const offsets = new Map(checked.map((topic) => [topic.topicId, topic.offsets]));
       const started = await groups.shareStates.start(
         group,
         plan.stateEpoch,
         plan.partitions,
-        (topicId, partition) => offsets.get(topicId)!.get(partition)!,
+        (topicId, partition) => wanted.get(topicId)!.offsets.get(partition)!,
       );
       if (started.errorCode !== ErrorCode.NONE) return { errorCode: started.errorCode, responses: [] };
       const failures = new Map(started.outcomes.map((each) => [`${each.topicId}/${each.partition}`, each]));
@@ -70,6 +68,18 @@ interface CheckedTopic {
   /** The offsets to set, by partition. */
   readonly offsets: ReadonlyMap<number, number>;
   readonly response: AlterShareGroupOffsetsResponseTopicInput;
+}
+
+/** A request may name a topic several times. */
+function offsetsByTopic(checked: readonly CheckedTopic[]): ReadonlyMap<Uuid, Pick<CheckedTopic, 'name' | 'offsets'>> {
+  const topics = new Map<Uuid, { name: string; offsets: Map<number, number> }>();
+  for (const { topicId, name, offsets } of checked) {
+    if (offsets.size === 0) continue;
+    const topic = topics.get(topicId) ?? { name, offsets: new Map<number, number>() };
+    for (const [partition, offset] of offsets) topic.offsets.set(partition, offset);
+    topics.set(topicId, topic);
+  }
+  return topics;
 }
 
 function check(
