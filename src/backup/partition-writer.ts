@@ -118,24 +118,33 @@ export class PartitionWriter {
       const deleted = all.filter((at) => batchHeader.lastOffset(bytes, at) < startOffset);
       if (deleted.length > 0) this.#collector.add(bytes.subarray(0, all[deleted.length]), deleted, aborted);
     }
+    // The markers of these transactions may be compacted by now.
+    await this.#endSegment();
+  }
+
+  /** Ends the segment and its aborted transactions. The broker lists those again that go on. */
+  async #endSegment(): Promise<void> {
     if (this.#collector.recordsBytes > 0) await this.#store();
-    // The markers of these transactions may be compacted by now. The broker lists the others again.
     this.#collector = new SegmentCollector();
   }
 
   /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
   async add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): Promise<void> {
+    // Within one segment, an abort without its marker would hide the next transaction of its producer.
+    if (this.#collector.lacksMarker(aborted)) await this.#endSegment();
+    this.#tracker.expect(aborted);
     const to = batchHeader.lastOffset(bytes, 0) + 1;
     const isGap = positions.length === 1 && standsForLost(bytes, 0) && batchHeader.partitionLeaderEpoch(bytes, 0) < 0;
     // A broker's empty batch for a gap would take the offsets that a restore needs for markers.
     // Without a ledger of all saved records, any gap may be needed.
-    if (isGap && (this.#tracker.skipCompacted(this.#nextOffset, to) || this.#tracker.ledger.knownFrom > 0))
-      return this.skipCompacted(to);
+    if (isGap && (this.#tracker.skipCompacted(this.#nextOffset, to) || this.#tracker.ledger.knownFrom > 0)) {
+      this.#nextOffset = Math.max(this.#nextOffset, to);
+      return;
+    }
     this.#collector.add(bytes, positions, aborted);
-    this.#tracker.expect(aborted);
     for (const at of positions) {
       const baseOffset = batchHeader.baseOffset(bytes, at);
-      if (baseOffset > this.#nextOffset) this.skipCompacted(baseOffset);
+      if (baseOffset > this.#nextOffset) this.#tracker.skipCompacted(this.#nextOffset, baseOffset);
       this.#tracker.add(bytes, at);
       this.#nextOffset = batchHeader.lastOffset(bytes, at) + 1;
       const epoch = batchHeader.partitionLeaderEpoch(bytes, at);
@@ -152,6 +161,8 @@ export class PartitionWriter {
 
   /** Compaction has removed everything from here to `offset`. */
   skipCompacted(offset: number): void {
+    // The last fetch may be older than the gap, so it does not show which aborted transactions go on.
+    this.#tracker.expect([]);
     this.#tracker.skipCompacted(this.#nextOffset, offset);
     this.#nextOffset = Math.max(this.#nextOffset, offset);
   }

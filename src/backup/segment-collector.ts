@@ -43,6 +43,13 @@ export class SegmentCollector {
     return this.#recordsBytes;
   }
 
+  /** Whether the next fetch, which lists `aborted`, leaves out a transaction whose marker has not arrived. */
+  lacksMarker(aborted: readonly AbortedProducer[]): boolean {
+    const hasBegun = ({ firstOffset }: AbortedProducer): boolean => firstOffset < this.#nextOffset;
+    const listed = new Set(aborted.filter(hasBegun).map(({ producerId }) => producerId));
+    return this.#aborted.some((each) => each.lastOffset >= this.#nextOffset && !listed.has(each.producerId));
+  }
+
   /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
   add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): void {
     for (const { producerId, firstOffset } of aborted) {
@@ -60,6 +67,8 @@ export class SegmentCollector {
       else if (batchHeader.recordsCount(bytes, at) > 0 && maxTimestamp > (this.#newest?.maxTimestamp ?? -1))
         this.#newest = { bytes, at, maxTimestamp };
     }
+    // A broker may list transactions behind these batches. It lists them again if they still exist then.
+    this.#aborted = this.#aborted.filter(({ firstOffset }) => firstOffset < this.#nextOffset);
     this.#parts.push(bytes);
     this.#recordsBytes += bytes.length;
   }

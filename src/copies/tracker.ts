@@ -26,6 +26,8 @@ export class TransactionTracker {
   readonly #commits: Commit[];
   /** The open transactions of the ledger. One that goes on gets a new entry in `#open`. */
   readonly #inherited: ReadonlySet<Tracked>;
+  /** By producer id: entries of `#broken` whose marker may still come, since a broker forgets the abort first. */
+  readonly #unlisted = new Map<number, BrokenTransaction>();
   /** By producer id, the newest first. */
   #aborted = new Map<number, AbortedTransaction[]>();
 
@@ -82,12 +84,17 @@ export class TransactionTracker {
    * would share the outcome of its producer's next one. A partial one goes on, since an abort would hide its records.
    */
   skipCompacted(from: number, to: number): boolean {
-    // A marker whose offset is unknown may be in any gap, unless this run has read the transaction's records.
+    // A marker whose offset is unknown may be in any gap.
     const isInGap = (offset: number): boolean => (offset === -1 ? from < to : offset >= from && offset < to);
+    // An aborted transaction whose records this run has read keeps its marker as long as the source lists it.
+    const goesOn = (each: Tracked): boolean => !this.#inherited.has(each) && this.#isAborted(each.producerId, from - 1);
     const ended = [...this.#open.values()].filter(
-      (each) => each.outcome !== 'partial' && this.#inherited.has(each) && isInGap(each.nextOffset),
+      (each) => each.outcome !== 'partial' && !goesOn(each) && isInGap(each.nextOffset),
     );
-    for (const open of ended) this.#break(open, from);
+    for (const open of ended) {
+      this.#break(open, from);
+      if (!this.#inherited.has(open)) this.#unlisted.set(open.producerId, this.#broken.at(-1)!);
+    }
     return ended.length > 0;
   }
 
@@ -112,10 +119,7 @@ export class TransactionTracker {
         const open = batchHeader.isTransactional(bytes, at) && wanted.get(batchHeader.producerId(bytes, at));
         if (!open) continue;
         wanted.delete(open.producerId);
-        open.nextOffset = batchHeader.baseOffset(bytes, at);
-        if (batchHeader.isControl(bytes, at)) open.outcome = isAbort(bytes, at) ? 'aborted' : 'whole';
-        else if (open.outcome === 'whole') open.outcome = 'partial';
-        if (isInDoubt && open.outcome === 'whole') open.nextOffset = -1;
+        noteNextBatch(open, bytes, at, isInDoubt);
       }
     }
     // An attached topic can end before the marker, and compaction removes markers. The source shows these transactions
@@ -133,6 +137,9 @@ export class TransactionTracker {
     // A marker that a restore inserts can lie within an aborted transaction.
     const endOf = ({ firstOffset, lastOffset = firstOffset }: AbortedTransaction): number => lastOffset;
     while (aborted.length > 0 && endOf(aborted.at(-1)!) <= markerOffset) aborted.pop();
+    const unlisted = this.#unlisted.get(producerId);
+    this.#unlisted.delete(producerId);
+    if (unlisted !== undefined && isAbort(bytes, at)) this.#broken.splice(this.#broken.indexOf(unlisted), 1);
     const open = this.#open.get(producerId);
     this.#open.delete(producerId);
     if (open === undefined || isAbort(bytes, at)) return;
@@ -146,6 +153,7 @@ export class TransactionTracker {
     const producerId = batchHeader.producerId(bytes, at);
     const offset = batchHeader.baseOffset(bytes, at);
     const outcome = this.#isAborted(producerId, offset) ? 'aborted' : 'partial';
+    if (outcome !== 'aborted') this.#unlisted.delete(producerId);
     const producerEpoch = batchHeader.producerEpoch(bytes, at);
     const open = this.#open.get(producerId);
     const { firstOffset = offset, wholeOffset = offset } = open ?? {};
@@ -162,6 +170,19 @@ export class TransactionTracker {
     while ((aborted.at(-1)?.lastOffset ?? offset) < offset) aborted.pop();
     return aborted.length > 0 && aborted.at(-1)!.firstOffset <= offset;
   }
+}
+
+/** Updates an open transaction from the next batch of its producer. `isInDoubt`: that batch follows a gap. */
+function noteNextBatch(open: Tracked, bytes: Buffer, at: number, isInDoubt: boolean): void {
+  const isMarker = batchHeader.isControl(bytes, at);
+  open.nextOffset = batchHeader.baseOffset(bytes, at);
+  if (isMarker && isAbort(bytes, at)) {
+    open.outcome = 'aborted';
+    return;
+  }
+  // If the gap had an abort marker, this batch belongs to a later transaction.
+  if (open.outcome !== 'aborted') open.outcome = isMarker ? 'whole' : 'partial';
+  if (isInDoubt && open.outcome !== 'partial') open.nextOffset = -1;
 }
 
 /** Whether some of these batches belong to transactions. */

@@ -87,6 +87,33 @@ test('aborted transactions that a run has just read do not end in a gap that com
   assert.equal(await restored(), '0:7,1:8,3:7 abort,4:8 abort,5:-');
 });
 
+test('an aborted transaction that the broker has forgotten meanwhile still ends with its marker', async (t) => {
+  const { saveChanging, fetchOf, manifest, restored } = backup(t.signal);
+  await saveChanging('0:7', { endOffset: 4, aborted: [abortedAt(0, 7)] }, fetchOf('2:-,3:7 abort', {}));
+  assert.deepEqual((await manifest()).ledger?.broken, []);
+  assert.equal(await restored(), '0:7,2:-,3:7 abort');
+});
+
+for (const [place, endOffset, later] of [
+  ['between two fetches', 5, '3:7,4:7 commit'],
+  ['at the end of the range', 3, '3:7,4:7 commit'],
+  ['at the end of the log', 3, '1:-'],
+  ['behind the end of the range', 2, '3:7,4:7 commit'],
+] as const) {
+  test(`a transaction stays aborted if its marker ${place} is compacted during the run`, async (t) => {
+    const { save, saveChanging, fetchOf, restored } = backup(t.signal);
+    await saveChanging('0:7,1:-', { endOffset, aborted: [abortedAt(0, 7)] }, fetchOf(later, { endOffset }));
+    await save('3:7,4:7 commit', { startOffset: 3 });
+    assert.equal(await restored(), '0:7,1:-,2:7 abort,3:7,4:7 commit');
+  });
+}
+
+test('a later commit marker behind the end of a backup does not commit an aborted transaction', async (t) => {
+  const { saveChanging, fetchOf, restored } = backup(t.signal);
+  await saveChanging('0:7,1:-', { aborted: [abortedAt(0, 7)] }, fetchOf('4:7 commit', {}));
+  assert.equal(await restored(), '0:7,1:-,2:7 abort');
+});
+
 test('an aborted transaction needs no offset in a gap if the next marker of its producer aborts', async (t) => {
   const { save, saveChanging, restored } = backup(t.signal);
   const aborted = [abortedAt(0, 7), abortedAt(1, 8)];

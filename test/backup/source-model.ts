@@ -45,7 +45,7 @@ export class SourceModel {
   #present: Entry[] = [];
   /** By producer id. */
   readonly #open = new Map<number, Transaction>();
-  /** Markers that a compaction has found without records. */
+  /** Markers that a compaction has found without records. Fetches no longer list their transactions as aborted. */
   readonly #expiring = new Set<Entry>();
   readonly #random: SeededRandom;
   /** The probability that a producer's next write ends its open transaction. */
@@ -99,10 +99,9 @@ export class SourceModel {
   }
 
   /**
-   * Compacts up to a stable offset, and never the last batch. A marker without records stays until a later compaction
-   * with `expiresMarkers`, which stands for the time of `delete.retention.ms`.
+   * Compacts up to a stable offset, and never the last batch. A marker without records stays until a later compaction.
    */
-  compact({ expiresMarkers }: { readonly expiresMarkers: boolean }): void {
+  compact(): void {
     const { stableOffset } = this;
     const wanted = this.#random.between(0, stableOffset + 1) + this.#random.between(0, 10);
     const to = Math.min(wanted, stableOffset, this.written.length - 1);
@@ -110,7 +109,7 @@ export class SourceModel {
     const kept = this.#present.filter((each) => each.offset >= to || isMarker(each) || newest.get(each.key) === each);
     const withRecords = new Set(kept.filter((entry) => !isMarker(entry)).map(({ transaction }) => transaction));
     const unused = kept.filter((each) => isMarker(each) && each.offset < to && !withRecords.has(each.transaction));
-    const expired = unused.filter((marker) => expiresMarkers && this.#expiring.has(marker));
+    const expired = unused.filter((marker) => this.#expiring.has(marker));
     for (const marker of unused) this.#expiring.add(marker);
     this.#present = kept.filter((entry) => !expired.includes(entry));
   }
@@ -123,7 +122,7 @@ export class SourceModel {
     const entries = rest.filter(({ offset }) => offset < to).slice(0, this.#random.between(1, 5));
     const bytes = entries.length === 0 && from < to ? buildEmptyBatch(from, to) : Buffer.concat(entries.map(batchOf));
     const aborted = rest
-      .filter((entry) => isMarker(entry) && isAborted(entry))
+      .filter((entry) => isMarker(entry) && isAborted(entry) && !this.#expiring.has(entry))
       .map(({ transaction }) => ({ producerId: transaction!.producerId, firstOffset: transaction!.firstOffset }))
       .filter(({ firstOffset }) => firstOffset <= (entries.at(-1)?.offset ?? to))
       .sort((a, b) => a.firstOffset - b.firstOffset);

@@ -41,7 +41,7 @@ async function play(history: History): Promise<RemoteManifest> {
   for (let runsLeft = random.between(1, 7); runsLeft > 0; runsLeft--) {
     for (let writes = random.between(2, 14); writes > 0; writes--) source.write();
     if (happens('deletions', 0.5)) source.deleteRecords();
-    while (happens('compactions', 0.5)) source.compact({ expiresMarkers: true });
+    while (happens('compactions', 0.5)) source.compact();
     await backUp(history, runsLeft > 1 && happens('interruptions', 0.4) ? random.between(0, 6) : undefined);
   }
   return (await newestManifest(context.store, ID))!.manifest;
@@ -60,7 +60,7 @@ async function backUp({ faults, random, source, context, trace }: History, faili
         throw INTERRUPTION;
       }
       if (faults.includes('compactions') && faults.includes('interruptions') && random.next() < 0.15) {
-        source.compact({ expiresMarkers: false });
+        source.compact();
         trace.push(`  compacted to ${source}`);
       }
       const answer = source.fetch(offset, isStableOnly);

@@ -46,6 +46,12 @@ test('a read ends with a segment that lists an aborted transaction whose marker 
     read.release();
     assert.equal(read.nextOffset, 2);
 
+    // A backup of the attached topic keeps the segments apart.
+    await done(reader, `backup orders --to ${folder}/second`);
+    const second = await startCluster(t, memoryStore());
+    await done(second, `topic attach orders --from file://${folder}/second/backup`);
+    assert.deepEqual(await partitionOf(second, 'orders').abortedTransactions(5, 7), []);
+
     // A fetch that waits for more bytes reads again when the partition grows.
     const client = await WireClient.connect(portOf(reader));
     t.after(() => client.close());
