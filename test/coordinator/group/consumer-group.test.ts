@@ -238,6 +238,24 @@ describe('Consumer group: subscriptions', () => {
     assert.equal(harness.core.consumerGroup(GROUP)!.regexes.size, 0, 'no member uses the pattern');
   });
 
+  it('a regular expression follows the rights of its own subscriber within ten minutes', () => {
+    const harness = new CoreHarness();
+    const a = new ConsumerClient(harness, 'a', { subscribedTopicNames: null, subscribedTopicRegex: 'foo-.*' });
+    const b = new ConsumerClient(harness, 'b');
+    const denied = { mayDescribe: () => false };
+    a.heartbeat(denied);
+    const foo = harness.topic('foo-1', 1);
+    b.heartbeat();
+    a.heartbeat(denied);
+    assert.deepEqual([...a.owned], []);
+    for (let seconds = 0; seconds < 600; seconds += 5) {
+      harness.advance(5_000);
+      b.heartbeat(denied);
+      a.heartbeat();
+    }
+    assert.deepEqual([...a.owned], [[foo.id, [0]]]);
+  });
+
   it('an invalid regular expression is refused', () => {
     const harness = new CoreHarness();
     const a = new ConsumerClient(harness, 'a', { subscribedTopicNames: null, subscribedTopicRegex: '(' });

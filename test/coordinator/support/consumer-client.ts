@@ -42,6 +42,7 @@ export class ConsumerClient {
       subscribedTopicRegex: null,
       serverAssignor: null,
       reported: isJoining ? new Map() : null,
+      mayDescribe: () => true,
       ...(isJoining || this.defaults.instanceId ? this.defaults : {}),
       ...overrides,
     };

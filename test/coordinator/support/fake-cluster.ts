@@ -51,6 +51,9 @@ export class FakeCluster extends FakeNode {
         assert.equal(this, context);
         return authorize(...asked);
       },
+      permits(...asked) {
+        return this.authorize(...asked) === ErrorCode.NONE;
+      },
     };
     const refusal = typeof access === 'function' ? access(context, request) : undefined;
     const answer = refusal ?? (await handle(context, request));

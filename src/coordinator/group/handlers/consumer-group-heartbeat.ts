@@ -55,7 +55,7 @@ export function consumerGroupHeartbeatHandler(
         groups.runtime,
         request.groupId,
         (errorCode): ConsumerHeartbeatResult => refused(errorCode, null),
-        (core, reply) => heartbeatConsumerGroup(core, callerOf(context), commandOf(request, memberId), reply),
+        (core, reply) => heartbeatConsumerGroup(core, callerOf(context), commandOf(context, request, memberId), reply),
       );
       return respond(result);
     },
@@ -81,7 +81,11 @@ function refusalOf(
   return refused(ErrorCode.UNSUPPORTED_ASSIGNOR, message);
 }
 
-function commandOf(request: ConsumerGroupHeartbeatRequest, memberId: string): ConsumerHeartbeatCommand {
+function commandOf(
+  context: RequestContext,
+  request: ConsumerGroupHeartbeatRequest,
+  memberId: string,
+): ConsumerHeartbeatCommand {
   const { topicPartitions } = request;
   return {
     groupId: request.groupId,
@@ -94,6 +98,7 @@ function commandOf(request: ConsumerGroupHeartbeatRequest, memberId: string): Co
     subscribedTopicRegex: request.subscribedTopicRegex,
     serverAssignor: request.serverAssignor,
     reported: topicPartitions && new Map(topicPartitions.map(({ topicId, partitions }) => [topicId, partitions])),
+    mayDescribe: (topic) => context.permits(AclOperation.Describe, AclResource.Topic, topic),
   };
 }
 

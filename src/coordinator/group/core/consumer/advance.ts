@@ -8,7 +8,7 @@ import { type ConsumerMember, JOIN_EPOCH, LEAVE_EPOCH, newConsumerMember } from 
 import { reconcile } from './reconcile.ts';
 import { bumpGroupEpoch, isAssignmentDue, updateTargetAssignment } from './target.ts';
 import { cancelTimers, extendSession, watchRevocation } from './timers.ts';
-import { dropUnusedRegex, refreshTopics, resolveRegex, subscribedTopicIds } from './topics.ts';
+import { dropUnusedRegex, isRegexOutdated, refreshTopics, resolveRegex, subscribedTopicIds } from './topics.ts';
 
 export interface MemberIdentity {
   readonly groupId: string;
@@ -45,7 +45,7 @@ export function takePlace(core: GroupCore, changes: Changes, identity: MemberIde
 
 /**
  * Records what has changed in the properties of a member. The group epoch increases if this changes the subscription of
- * the group.
+ * the group. Only members with a pattern need `mayDescribe`.
  */
 export function updateFacts(
   core: GroupCore,
@@ -53,6 +53,7 @@ export function updateFacts(
   groupId: string,
   before: ConsumerMember,
   facts: ConsumerMemberRecord,
+  mayDescribe: (topic: string) => boolean = () => false,
 ): ConsumerGroup {
   const { memberId } = before;
   const isNew = core.consumerGroup(groupId)?.members.has(memberId) !== true;
@@ -61,12 +62,15 @@ export function updateFacts(
   }
   const group = core.consumerGroup(groupId)!;
   let hasChanged = isNew || !sameNames(facts.subscribedTopicNames, before.facts.subscribedTopicNames);
-  if (facts.subscribedTopicRegex !== before.facts.subscribedTopicRegex) {
-    if (facts.subscribedTopicRegex !== null) resolveRegex(core, changes, group, facts.subscribedTopicRegex);
+  const regex = facts.subscribedTopicRegex;
+  const hasOtherRegex = regex !== before.facts.subscribedTopicRegex;
+  if (regex !== null && (hasOtherRegex || isRegexOutdated(core, group, regex)))
+    hasChanged = resolveRegex(core, changes, group, regex, mayDescribe) || hasChanged;
+  if (hasOtherRegex) {
     dropUnusedRegex(changes, group, before.facts.subscribedTopicRegex);
     hasChanged = true;
   }
-  if (group.topicsVersion !== core.env.topics.version && refreshTopics(core, changes, group)) hasChanged = true;
+  if (group.topicsVersion !== core.env.topics.version && refreshTopics(core, group)) hasChanged = true;
   if (hasChanged || facts.serverAssignor !== before.facts.serverAssignor) bumpGroupEpoch(core, changes, group);
   return group;
 }

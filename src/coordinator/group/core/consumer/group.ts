@@ -19,6 +19,8 @@ export class ConsumerGroup {
   metadataHash = 0;
   /** The version of the topics (see TopicLookup) that the group was last compared with. */
   topicsVersion = -1;
+  /** When this coordinator last matched each pattern. */
+  readonly regexMatches = new Map<string, { readonly topicsVersion: number; readonly wallMs: number }>();
   /** The last result of hashTopics for this group, and its input. */
   topicsHash: { readonly names: ReadonlySet<string>; readonly version: number; readonly hash: number } | undefined;
   /** The group epoch that the target assignment was computed for. */
@@ -82,6 +84,7 @@ export class ConsumerGroup {
 
   setRegex(regex: string, resolved: ResolvedRegex | null): void {
     this.#subscriptions.setRegex(regex, resolved);
+    if (resolved === null) this.regexMatches.delete(regex);
   }
 
   get regexes(): ReadonlyMap<string, ResolvedRegex> {

@@ -24,6 +24,8 @@ export interface ConsumerHeartbeatCommand {
   readonly subscribedTopicRegex: string | null;
   readonly serverAssignor: string | null;
   readonly reported: PartitionsByTopic | null;
+  /** A pattern matches only topics that the member may describe. */
+  readonly mayDescribe: (topic: string) => boolean;
 }
 
 export interface ConsumerHeartbeatResult {
@@ -63,7 +65,14 @@ export function heartbeatConsumerGroup(
   const classic = core.classicGroup(groupId);
   if (classic !== undefined) upgrade(core, changes, classic);
   const before = takePlace(core, changes, command);
-  const group = updateFacts(core, changes, groupId, before, factsOf(caller, command, before.facts));
+  const group = updateFacts(
+    core,
+    changes,
+    groupId,
+    before,
+    factsOf(caller, command, before.facts),
+    command.mayDescribe,
+  );
   if (classic !== undefined) extendSessions(core, group);
   const current = advance(core, changes, group, memberId, command.reported);
   const sendsAssignment = needsAssignment(command, before.current, current);

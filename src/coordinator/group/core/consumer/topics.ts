@@ -5,6 +5,9 @@ import type { Changes } from './changes.ts';
 import type { ConsumerGroup } from './group.ts';
 import type { ConsumerMember } from './member.ts';
 
+/** Patterns are matched again after this time, so that they follow changes of ACLs. As in Kafka. */
+const REGEX_REFRESH_MS = 600_000;
+
 /** Ids of the existing topics that a member consumes. */
 export function subscribedTopicIds(topics: TopicLookup, group: ConsumerGroup, member: ConsumerMember): Set<Uuid> {
   const ids = new Set<Uuid>();
@@ -49,19 +52,33 @@ export function fnv1a(text: string, seed: number): number {
   return hash >>> 0;
 }
 
-/** Matches a subscription pattern against the current topics. The pattern has been validated. */
-export function resolveRegex(core: GroupCore, changes: Changes, group: ConsumerGroup, regex: string): void {
+/** Whether topics or ACLs may have changed since the pattern was last matched. */
+export function isRegexOutdated({ env }: GroupCore, group: ConsumerGroup, regex: string): boolean {
+  const last = group.regexMatches.get(regex);
+  return last?.topicsVersion !== env.topics.version || Math.abs(env.wallMs() - last.wallMs) >= REGEX_REFRESH_MS;
+}
+
+/** Matches a validated pattern against the topics that its subscriber may describe. Returns true if the result is new. */
+export function resolveRegex(
+  core: GroupCore,
+  changes: Changes,
+  group: ConsumerGroup,
+  regex: string,
+  mayDescribe: (topic: string) => boolean,
+): boolean {
   const matches = core.env.compileRegex(regex);
-  if (matches === undefined) return;
-  const topics = core.env.topics.topicNames().filter(matches);
+  if (matches === undefined) return false;
+  group.regexMatches.set(regex, { topicsVersion: core.env.topics.version, wallMs: core.env.wallMs() });
+  const topics = core.env.topics.topicNames().filter((name) => matches(name) && mayDescribe(name));
   const before = group.regexes.get(regex);
-  if (before?.topics.length === topics.length && before.topics.every((name, at) => name === topics[at])) return;
+  if (before?.topics.length === topics.length && before.topics.every((name, at) => name === topics[at])) return false;
   changes.add({
     kind: 'resolved-regex',
     groupId: group.groupId,
     regex,
     value: { topics, version: (before?.version ?? 0) + 1, timestampMs: core.env.wallMs() },
   });
+  return true;
 }
 
 /** Deletes a pattern that no member uses any more. */
@@ -73,8 +90,7 @@ export function dropUnusedRegex(changes: Changes, group: ConsumerGroup, regex: s
 /**
  * Compares the group with the current topics after a change of the metadata. Returns true if it needs a new assignment.
  */
-export function refreshTopics(core: GroupCore, changes: Changes, group: ConsumerGroup): boolean {
-  for (const regex of [...group.regexes.keys()]) resolveRegex(core, changes, group, regex);
+export function refreshTopics(core: GroupCore, group: ConsumerGroup): boolean {
   group.topicsVersion = core.env.topics.version;
   return hashTopicsOf(core, group) !== group.metadataHash;
 }

@@ -67,7 +67,7 @@ export function heartbeatAsClassicMember(core: GroupCore, group: ConsumerGroup, 
   // No member is the leader, so none rejoins by itself when a topic changes.
   if (group.topicsVersion !== core.env.topics.version) {
     const changes = new Changes(core);
-    if (refreshTopics(core, changes, group)) bumpGroupEpoch(core, changes, group);
+    if (refreshTopics(core, group)) bumpGroupEpoch(core, changes, group);
     changes.commit(() => {});
   }
   if (!mustRejoin(group, member)) return ErrorCode.NONE;
