@@ -187,6 +187,22 @@ describe('Streams group: epochs and members', () => {
     assert.equal(harness.core.streamsGroup(APP)!.groupEpoch, groupEpoch, 'nothing had to be reassigned');
   });
 
+  it('a static member that leaves during a revocation keeps its other tasks until its session ends', () => {
+    const harness = started();
+    const a = new StreamsClient(harness, 'a', { instanceId: 'one', rebalanceTimeoutMs: 1000 });
+    const b = new StreamsClient(harness, 'b');
+    settle([a]);
+    b.heartbeat();
+    a.heartbeat();
+    a.send({ memberEpoch: -2 });
+    harness.advance(30_000);
+    settle([b]);
+    assert.equal(b.list().length, 2);
+    harness.advance(30_000);
+    settle([b]);
+    assert.equal(b.list().length, 4);
+  });
+
   it('a request to shut down reaches all members, until the group is empty', () => {
     const harness = started();
     const [a, b] = [new StreamsClient(harness, 'a'), new StreamsClient(harness, 'b')];

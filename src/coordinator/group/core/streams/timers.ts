@@ -19,5 +19,9 @@ export function watchTaskRevocation(core: GroupCore, group: StreamsGroup, member
     core.env.timers.cancel(key);
     return;
   }
-  core.env.timers.schedule(key, member.facts.rebalanceTimeoutMs, () => fence(core, groupId, memberId));
+  core.env.timers.schedule(key, member.facts.rebalanceTimeoutMs, () => {
+    // A static member that has left meanwhile has given up these tasks.
+    const present = core.streamsGroup(groupId)?.members.get(memberId);
+    if (present?.current.state === MemberState.UnrevokedPartitions) fence(core, groupId, memberId);
+  });
 }
