@@ -167,9 +167,14 @@ test('a letter waits for an original that cannot be read at the moment, but is n
   const queue = new Queue();
   queue.settings = { ...queue.settings, copiesDeadLetters: true };
   queue.source.replicate(batchOf('a'));
-  for (const times of [4, 5]) {
-    t.mock.method(queue.source, 'read', () => Promise.reject(new LogError('busy', 'the store fails')), { times });
+  for (const [reason, times] of [
+    ['busy', 4],
+    ['busy', 5],
+    ['io-error', 1],
+    ['damaged', 1],
+  ] as const) {
+    t.mock.method(queue.source, 'read', () => Promise.reject(new LogError(reason, 'the read fails')), { times });
     await queue.send(0, 0);
   }
-  assert.deepEqual(queue.values, ['a', 'null']);
+  assert.deepEqual(queue.values, ['a', 'null', 'a', 'a']);
 });

@@ -93,7 +93,7 @@ function sizeOf({ key, value, headers = [] }: RecordInput): number {
   return bytes;
 }
 
-/** Reads the original records, or the first ones of many. Undefined if an object store is slow or fails. */
+/** Reads the original records, or the first ones of many. Undefined if the log cannot be read at the moment. */
 async function readOriginals({ source, letters }: BatchOptions): Promise<Originals | undefined> {
   const records = new Map<Offset, KafkaRecord>();
   try {
@@ -110,7 +110,7 @@ async function readOriginals({ source, letters }: BatchOptions): Promise<Origina
     }
   } catch (error) {
     if (!(error instanceof LogError || error instanceof RecordsError)) throw error;
-    if (error instanceof LogError && error.reason === 'busy') return undefined;
+    if (error instanceof LogError && error.reason !== 'offset-out-of-range') return undefined;
     // The records from the log start on are still there.
     const { logStartOffset } = source.status;
     return { records, last: logStartOffset > letters.first ? logStartOffset - 1 : letters.last };
