@@ -177,7 +177,8 @@ function noteNextBatch(open: Tracked, bytes: Buffer, at: number, isInDoubt: bool
   const isMarker = batchHeader.isControl(bytes, at);
   open.nextOffset = batchHeader.baseOffset(bytes, at);
   if (isMarker && isAbort(bytes, at)) {
-    open.outcome = 'aborted';
+    // If the gap had a commit marker, this one ends a later transaction. A restore reports only a partial one as hidden.
+    if (open.outcome !== 'aborted') open.outcome = isInDoubt ? 'partial' : 'aborted';
     return;
   }
   // If the gap had an abort marker, this batch belongs to a later transaction.

@@ -114,6 +114,13 @@ test('a later commit marker behind the end of a backup does not commit an aborte
   assert.equal(await restored(), '0:7,1:-,2:7 abort');
 });
 
+test('a committed transaction is reported if a later abort marker behind the end of a backup hides it', async (t) => {
+  const { saveChanging, fetchOf, manifest, restored } = backup(t.signal);
+  await saveChanging('0:7,1:-', {}, fetchOf('3:-,5:7 abort', {}));
+  assert.equal(await restored(), '0:7,1:-,2:7 abort');
+  assert.equal((await manifest()).ledger?.open[0]?.outcome, 'partial');
+});
+
 test('an aborted transaction needs no offset in a gap if the next marker of its producer aborts', async (t) => {
   const { save, saveChanging, restored } = backup(t.signal);
   const aborted = [abortedAt(0, 7), abortedAt(1, 8)];
