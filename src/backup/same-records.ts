@@ -80,6 +80,8 @@ export function isSameBatch(saved: Buffer, present: Buffer): boolean {
   // Markers that a restore adds get their time from the batches that it has read.
   const hasTimes = !batchHeader.isControl(saved, 0);
   if (!hasTimes && !isSameProducer(batchHeader.producerId(saved, 0), batchHeader.producerId(present, 0))) return false;
+  // A restore gives a record to a marker that Kafka's compaction has emptied.
+  if (!hasTimes && batchHeader.recordsCount(saved, 0) === 0) return batchHeader.isControl(present, 0);
   const records = new Map(readRecords(saved, 0, DECOMPRESSION).map((record) => [record.offset, record]));
   return readRecords(present, 0, DECOMPRESSION).every(({ offset, key, value, timestamp }) => {
     const record = records.get(offset);

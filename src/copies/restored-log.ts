@@ -63,7 +63,7 @@ export class RestoredLog {
     this.#tracker.expect(aborted);
   }
 
-  /** Returns these batches, with markers in their gaps. */
+  /** Returns these batches, with markers in their gaps and in place of emptied ones. */
   add(batches: Buffer): Buffer {
     const parts: Buffer[] = [];
     let from = 0;
@@ -72,6 +72,10 @@ export class RestoredLog {
       if (markers.length > 0) {
         parts.push(batches.subarray(from, at), Buffer.concat(markers));
         from = at;
+      }
+      if (batchHeader.isControl(batches, at) && batchHeader.recordsCount(batches, at) === 0) {
+        parts.push(batches.subarray(from, at), asAbortMarker(batches, at));
+        from = at + batchHeader.sizeBytes(batches, at);
       }
       this.#tracker.add(batches, at);
       if (batchHeader.isTransactional(batches, at)) this.#dropDue(batches, at);
@@ -134,6 +138,19 @@ export class RestoredLog {
     this.#due.delete(producerId);
     return marker;
   }
+}
+
+/** Replaces a marker that Kafka's compaction has emptied. A backup may still have the records of its transaction. */
+function asAbortMarker(batches: Buffer, at: number): Buffer {
+  const marker = buildTransactionMarker({
+    producerId: batchHeader.producerId(batches, at),
+    producerEpoch: batchHeader.producerEpoch(batches, at),
+    coordinatorEpoch: 0,
+    committed: false,
+    timestampMs: batchHeader.maxTimestamp(batches, at),
+  });
+  batchHeader.setBaseOffset(marker, 0, batchHeader.baseOffset(batches, at));
+  return marker;
 }
 
 /** Only decided transactions are stored, so one that the segment indexes do not list as aborted was committed. */
