@@ -1,6 +1,12 @@
-import { batchHeader, buildEmptyBatch, buildTransactionMarker, iterateBatches } from '../protocol/index.ts';
+import {
+  batchHeader,
+  buildEmptyBatch,
+  buildTransactionMarker,
+  isAbortMarker,
+  iterateBatches,
+} from '../protocol/index.ts';
 import { EMPTY_LEDGER, type Ledger, type Outcome, type Transaction } from './ledger.ts';
-import { type AbortedTransaction, isAbort, TransactionTracker } from './tracker.ts';
+import { type AbortedTransaction, TransactionTracker } from './tracker.ts';
 
 /**
  * A log that lacks its end skips this many offsets beyond the last known one. The lost nodes may have given them to
@@ -124,7 +130,7 @@ export class RestoredLog {
     const due = this.#due.get(batchHeader.producerId(batches, at));
     if (due === undefined || (!isMarker && batchHeader.recordsCount(batches, at) === 0)) return;
     this.#due.delete(due.producerId);
-    const aborts = isMarker ? isAbort(batches, at) : this.#tracker.isAborting(due.producerId);
+    const aborts = isMarker ? isAbortMarker(batches, at) : this.#tracker.isAborting(due.producerId);
     if (due.outcome === 'aborted' && !aborts) this.unaborted ??= due;
   }
 

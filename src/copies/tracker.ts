@@ -1,4 +1,4 @@
-import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../protocol/index.ts';
+import { batchHeader, isAbortMarker, iterateBatches } from '../protocol/index.ts';
 import { type BrokenTransaction, COMMITS_MAX, type Commit, type Ledger, type OpenTransaction } from './ledger.ts';
 
 /** An aborted transaction, as a fetch response or the index of a segment lists it. */
@@ -139,10 +139,10 @@ export class TransactionTracker {
     while (aborted.length > 0 && endOf(aborted.at(-1)!) <= markerOffset) aborted.pop();
     const unlisted = this.#unlisted.get(producerId);
     this.#unlisted.delete(producerId);
-    if (unlisted !== undefined && isAbort(bytes, at)) this.#broken.splice(this.#broken.indexOf(unlisted), 1);
+    if (unlisted !== undefined && isAbortMarker(bytes, at)) this.#broken.splice(this.#broken.indexOf(unlisted), 1);
     const open = this.#open.get(producerId);
     this.#open.delete(producerId);
-    if (open === undefined || isAbort(bytes, at)) return;
+    if (open === undefined || isAbortMarker(bytes, at)) return;
     const { producerEpoch, firstOffset } = open;
     const markerMs = batchHeader.maxTimestamp(bytes, at);
     this.#commits.push({ producerId, producerEpoch, firstOffset, markerOffset, markerMs });
@@ -176,7 +176,7 @@ export class TransactionTracker {
 function noteNextBatch(open: Tracked, bytes: Buffer, at: number, isInDoubt: boolean): void {
   const isMarker = batchHeader.isControl(bytes, at);
   open.nextOffset = batchHeader.baseOffset(bytes, at);
-  if (isMarker && isAbort(bytes, at)) {
+  if (isMarker && isAbortMarker(bytes, at)) {
     // If the gap had a commit marker, this one ends a later transaction. A restore reports only a partial one as hidden.
     if (open.outcome !== 'aborted') open.outcome = isInDoubt ? 'partial' : 'aborted';
     return;
@@ -190,9 +190,4 @@ function noteNextBatch(open: Tracked, bytes: Buffer, at: number, isInDoubt: bool
 export function hasTransactions(batches: Buffer): boolean {
   for (const at of iterateBatches(batches)) if (batchHeader.isTransactional(batches, at)) return true;
   return false;
-}
-
-/** Kafka's compaction leaves markers without a record. Their transactions have no records left either. */
-export function isAbort(bytes: Buffer, at: number): boolean {
-  return batchHeader.recordsCount(bytes, at) === 0 || readControlRecord(bytes, at).type !== ControlType.Commit;
 }

@@ -4,6 +4,7 @@ import { crc32c } from '@node-rs/crc32';
 import { writeTopicNote } from '../../src/backup/notes.ts';
 import { PartitionWriter } from '../../src/backup/partition-writer.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
+import { TransactionBatches } from '../../src/client/index.ts';
 import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
 import { batchHeader } from '../../src/protocol/index.ts';
 import { batch, marker } from '../log/batches.ts';
@@ -49,3 +50,8 @@ for (const command of ['cluster restore', 'restore state']) {
       await done(cluster, `backup state --to ${folder}`);
     }));
 }
+
+test('the client reads past a marker that Kafka has emptied', () => {
+  const batches = [emptiedMarker(1), record(2, 'committed'), marker({ ...producer, baseOffset: 3 }, true)];
+  assert.deepEqual(new TransactionBatches(Buffer.concat(batches)).visible([]), [batches[1]]);
+});

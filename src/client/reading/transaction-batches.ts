@@ -1,4 +1,4 @@
-import { batchHeader, ControlType, iterateBatches, readControlRecord } from '../../protocol/index.ts';
+import { batchHeader, isAbortMarker, iterateBatches } from '../../protocol/index.ts';
 
 /** An aborted transaction; `firstOffset` is the offset of its first record in the partition. */
 export interface AbortedTransaction {
@@ -74,7 +74,7 @@ export class TransactionBatches {
     const producerId = batchHeader.producerId(batches, at);
     if (!batchHeader.isControl(batches, at)) return !isTransactional || aborting?.has(producerId) !== true;
     if (!isTransactional || aborting === undefined) return false;
-    if (readControlRecord(batches, at).type === ControlType.Abort) aborting.add(producerId);
+    if (isAbortMarker(batches, at)) aborting.add(producerId);
     else aborting.delete(producerId);
     return false;
   }

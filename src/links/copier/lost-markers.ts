@@ -1,4 +1,4 @@
-import { batchHeader, buildEmptyBatch, ControlType, readControlRecord } from '../../protocol/index.ts';
+import { batchHeader, buildEmptyBatch, isAbortMarker } from '../../protocol/index.ts';
 import { ABORTED_SEQUENCE } from './source-batches.ts';
 
 /** A transaction that is open at the end of the mirror. */
@@ -64,6 +64,6 @@ function isEmpty(batch: Buffer): boolean {
 
 function isOfAborted(batch: Buffer): boolean {
   return batchHeader.isControl(batch, 0)
-    ? readControlRecord(batch, 0).type !== ControlType.Commit
+    ? isAbortMarker(batch, 0)
     : batchHeader.baseSequence(batch, 0) === ABORTED_SEQUENCE;
 }

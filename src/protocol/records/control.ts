@@ -89,3 +89,8 @@ function controlKey(type: number): Buffer {
   key.writeInt16BE(type, 2);
   return key;
 }
+
+/** Whether a marker does not commit. Kafka's compaction empties a marker once its transaction has no records left. */
+export function isAbortMarker(buffer: Buffer, at: number): boolean {
+  return header.recordsCount(buffer, at) === 0 || readControlRecord(buffer, at).type !== ControlType.Commit;
+}

@@ -6,6 +6,7 @@ export {
   buildTransactionMarker,
   type ControlRecord,
   ControlType,
+  isAbortMarker,
   readControlRecord,
   type TransactionMarker,
 } from './control.ts';
