@@ -63,12 +63,22 @@ export class LogFolders {
    * program has given it up, if it has. Runs in the maintenance queue. Errors: DiskError.
    */
   async setAside(log: UnifiedLog, reason: string | undefined): Promise<void> {
-    const { disk, removals, kept, files, writer, slots } = this.#options;
-    const { folder, hasFolder, settings } = log.segments;
-    // Its newest segments must survive a power loss too.
-    if (reason !== undefined) await writer.unsynced.syncFolder(folder);
-    writer.forgetFolder(folder);
-    if (!hasFolder) return;
+    const { files, writer } = this.#options;
+    const { folder, hasFolder } = log.segments;
+    try {
+      // Its newest segments must survive a power loss too.
+      if (reason !== undefined) await writer.unsynced.syncFolder(folder);
+      if (hasFolder) await this.#freeName(log, reason);
+    } finally {
+      // Open files may be gone even after a failure. The next log of this name would write to them.
+      writer.forgetFolder(folder);
+      if (hasFolder) await files.forgetFolder(folder);
+    }
+  }
+
+  async #freeName(log: UnifiedLog, reason: string | undefined): Promise<void> {
+    const { disk, removals, kept, slots } = this.#options;
+    const { folder, settings } = log.segments;
     const aside = logKey(log.id) + REMOVED_SUFFIX;
     // List only this folder: with thousands of logs, listing the whole disk takes longer than all the rest.
     if ((await disk.list(folder)).length === 0) {
@@ -88,7 +98,6 @@ export class LogFolders {
         await disk.removeFolder(folder);
       }
     } else await kept.keep(folder, reason);
-    await files.forgetFolder(folder);
     await disk.syncFolder('');
   }
 
