@@ -60,6 +60,7 @@ export class FolderStore implements ObjectStore {
     const start = prefix.slice(0, prefix.lastIndexOf('/') + 1);
     if (start !== '') checkKey(start.slice(0, -1));
     try {
+      await this.#noteFolder();
       yield* this.#walk(join(this.#root, start), start, { prefix, after });
       await this.#confirmFolder();
     } catch (error) {
@@ -158,6 +159,12 @@ export class FolderStore implements ObjectStore {
       await this.#confirmFolder();
       throw new ObjectStoreError('missing', `There is no ${key} in the folder ${this.#root}.`, { cause: error });
     }
+  }
+
+  /** Lets a store that is only read, such as the source of a restore, notice when its folder vanishes. */
+  async #noteFolder(): Promise<void> {
+    if (this.#hasFolder) return;
+    if ((await stat(join(this.#root, UNFINISHED)).catch(ignoreMissing)) !== undefined) this.#hasFolder = true;
   }
 
   /** An unmounted disk leaves an empty folder: its objects are neither lost nor deleted. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -60,4 +60,21 @@ it('a listing finds the successor of an object that is replaced during it', () =
       await store.remove(['series/2']);
     }
     assert.deepEqual(keys, ['series/1', 'series/3']);
+  }));
+
+it('a store that is only read fails while its disk is unmounted, also within a listing', () =>
+  withFolder(async (folder) => {
+    const [mounted, away] = [join(folder, 'store'), join(folder, 'away')];
+    const writer = await openObjectStore(mounted);
+    for (const key of ['a/1', 'b/1']) await writer.put(key, Buffer.from('x'));
+    const reader = await openObjectStore(mounted);
+    const listing = reader.list('')[Symbol.asyncIterator]();
+    await listing.next();
+    await rename(mounted, away);
+    await mkdir(mounted);
+    await rejects(listing.next(), 'unreachable');
+    await rejects(Array.fromAsync(reader.list('')), 'unreachable');
+    await rejects(reader.get('b/1'), 'unreachable');
+    await rename(away, mounted);
+    assert.equal((await Array.fromAsync(reader.list(''))).length, 2);
   }));
