@@ -1,4 +1,4 @@
-import { constants, type Dirent } from 'node:fs';
+import { constants, type Stats } from 'node:fs';
 import { copyFile, type FileHandle, mkdir, open, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { type Clock, freeOwnMemory, type Random } from '../base/index.ts';
@@ -187,14 +187,13 @@ export class FolderStore implements ObjectStore {
     for (let known = -1; vanished.size > known; ) {
       this.#throwIfEnded();
       known = vanished.size;
-      for (const { entry, key } of await entriesOf(folder, start)) {
+      for (const key of await keysIn(folder, start, wanted.prefix)) {
         if (key <= passed) continue;
-        const path = join(folder, entry.name);
-        if (entry.isDirectory()) {
+        const path = this.#path(key);
+        if (key.endsWith('/')) {
           passed = key;
-          const mayHave = key.startsWith(wanted.prefix) || wanted.prefix.startsWith(key);
-          if (mayHave && (key > wanted.after || wanted.after.startsWith(key))) yield* this.#walk(path, key, wanted);
-        } else if (key.startsWith(wanted.prefix) && key > wanted.after) {
+          if (key > wanted.after || wanted.after.startsWith(key)) yield* this.#walk(path, key, wanted);
+        } else if (key > wanted.after) {
           const found = await stat(path).catch(ignoreMissing);
           if (found === undefined) {
             vanished.add(key);
@@ -218,14 +217,23 @@ export class FolderStore implements ObjectStore {
   }
 }
 
-async function entriesOf(folder: string, start: string): Promise<{ readonly entry: Dirent; readonly key: string }[]> {
-  const entries = (await readdir(folder, { withFileTypes: true }).catch(ignoreMissing)) ?? [];
-  return entries
-    .flatMap((entry) => {
-      if (entry.name === UNFINISHED || !(entry.isDirectory() || entry.isFile())) return [];
-      return [{ entry, key: `${start}${entry.name}${entry.isDirectory() ? '/' : ''}` }];
-    })
-    .sort((a, b) => (a.key < b.key ? -1 : 1));
+/** The sorted keys in a folder that begin with `prefix`. Those of folders end with a slash. */
+async function keysIn(folder: string, start: string, prefix: string): Promise<string[]> {
+  const keys: string[] = [];
+  for (const entry of (await readdir(folder, { withFileTypes: true }).catch(ignoreMissing)) ?? []) {
+    const key = start + entry.name;
+    if (entry.name === UNFINISHED || !key.startsWith(prefix)) continue;
+    const target = entry.isSymbolicLink() ? await linkTarget(join(folder, entry.name)) : entry;
+    if (target.isDirectory()) keys.push(`${key}/`);
+    else if (target.isFile()) keys.push(key);
+  }
+  return keys.sort();
+}
+
+async function linkTarget(path: string): Promise<Stats> {
+  const target = await stat(path).catch(ignoreMissing);
+  if (target !== undefined) return target;
+  throw new ObjectStoreError('unreachable', `The symbolic link ${path} leads nowhere: mount its disk, or delete it.`);
 }
 
 function ignoreMissing(error: unknown): undefined {

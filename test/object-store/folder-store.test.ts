@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -77,4 +77,19 @@ it('a store that is only read fails while its disk is unmounted, also within a l
     await rejects(reader.get('b/1'), 'unreachable');
     await rename(away, mounted);
     assert.equal((await Array.fromAsync(reader.list(''))).length, 2);
+  }));
+
+it('a listing follows symbolic links, as reads do, and fails at one that leads nowhere', () =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(join(folder, 'store'));
+    for (const key of ['a/1', 'b']) await store.put(key, Buffer.from('x'));
+    for (const name of ['a', 'b']) {
+      await rename(join(folder, 'store', name), join(folder, name));
+      await symlink(join(folder, name), join(folder, 'store', name));
+    }
+    const keys = (prefix: string) => Array.fromAsync(store.list(prefix), ({ key }) => key);
+    assert.deepEqual(await keys(''), ['a/1', 'b']);
+    await rm(join(folder, 'a'), { recursive: true });
+    await assert.rejects(keys(''), /symbolic link .*a leads nowhere/);
+    assert.deepEqual(await keys('b'), ['b']);
   }));
