@@ -124,7 +124,7 @@ async function checkEmpty(
   if (own.length > 0) {
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
-      `This cluster has topics of its own: ${named(own)}. Delete them, or start the nodes with empty data folders. Single topics can be added with "chronik topic restore" and "chronik topic attach".`,
+      `This cluster has topics of its own: ${named(own)}. Delete them, or start the nodes with empty data folders. Single topics can be added with "chronik restore --tiered" or "chronik topic attach".`,
     );
   }
   const reported = new Set(ends.map(([id, partition]) => `${id}/${partition}`));

@@ -25,7 +25,8 @@ export function finalize(options: GlobalOptions & { readonly dryRun?: boolean })
     const from = Math.max(...brokers.map(({ finalized }) => finalized));
     const level = Math.max(...brokers.map(({ supported }) => supported));
     const older = brokers.filter(({ supported }) => supported < level).map(({ nodeId }) => nodeId);
-    if (older.length > 0) throw new CommandError(`node ${older.join(', ')} runs an older release: upgrade it first`);
+    if (older.length > 0)
+      throw new CommandError(`upgrade all nodes first: an older release runs on broker ${older.join(', ')}`);
     if (level === from) {
       const text = `nothing to do: feature level ${level} is the highest that the nodes support`;
       report(options.output, { from, featureLevel: level, finalized: true }, text);
