@@ -101,6 +101,21 @@ test('a copy of the data folder works with a copy of the log, and cannot take th
   assert.deepEqual(await machine.read('/a'), ['both']);
 });
 
+for (const wal of ['/b', undefined]) {
+  test(`a copy that has run with its log in ${wal ?? 'the data folder'} cannot move it over that of the original`, async () => {
+    const machine = new Machine();
+    await machine.write('/a', 'both');
+    await machine.copy('/data', '/copy');
+    await machine.copy('/a', '/b');
+    await machine.write('/a', 'original');
+    await machine.write('/b', 'copy', '/copy');
+    await machine.read(wal, '/copy');
+    await assert.rejects(machine.open('/a', '/copy'), /\/a is the write-ahead log of \/data/);
+    assert.deepEqual(await machine.read('/a'), ['both', 'original']);
+    assert.deepEqual(await machine.read(wal, '/copy'), ['both', 'copy']);
+  });
+}
+
 test('a log stays where it is if the new disk has no room for it', async () => {
   const machine = new Machine();
   await machine.write(undefined, 'kept');

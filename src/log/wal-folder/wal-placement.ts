@@ -57,8 +57,8 @@ export async function placeWal(placement: Placement): Promise<number> {
   if (wal !== undefined) {
     const found = await readPair(wal, IN_WAL_FOLDER);
     await refuseForeignWal(data, own, wal, found);
+    if (found !== undefined) await refuseSharedWal(data, wal, found, find);
     if (isCurrent(own, found)) {
-      await refuseSharedWal(data, wal, found, find);
       if (found.other !== data.description) await writePair(wal, IN_WAL_FOLDER, { ...found, other: data.description });
       if (own.other !== wal.description) await writePair(data, IN_DATA_FOLDER, { ...own, other: wal.description });
       return own.count;
@@ -68,9 +68,11 @@ export async function placeWal(placement: Placement): Promise<number> {
   return own.count;
 }
 
-async function moveOut({ data, note, random, logger }: Placement, wal: Disk): Promise<number> {
+async function moveOut({ data, note, find, random, logger }: Placement, wal: Disk): Promise<number> {
   const before = await readPair(data, IN_DATA_FOLDER);
-  await refuseForeignWal(data, before, wal, await readPair(wal, IN_WAL_FOLDER));
+  const found = await readPair(wal, IN_WAL_FOLDER);
+  await refuseForeignWal(data, before, wal, found);
+  if (found !== undefined) await refuseSharedWal(data, wal, found, find);
   const hasFiles = (await walFiles(data)).length > 0;
   if (!hasFiles && (await walFiles(wal)).length > 0) {
     throw refusal(
