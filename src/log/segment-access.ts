@@ -15,6 +15,7 @@ import { completeIndex } from './segment/segment-files.ts';
 import { type IntactPart, SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
 import { walkBatches } from './segment/segment-walk.ts';
+import { isHeld } from './segment/stable-reads.ts';
 import { movesToStore } from './segment/tiered-settings.ts';
 import type { StoredRecords } from './stored-records.ts';
 import { LogError, type Offset, type TimestampMs } from './types.ts';
@@ -201,7 +202,11 @@ export class SegmentAccess {
     const surveyed = new Set<Segment>();
     for (;;) {
       try {
-        return await this.#segments.reads.run(read);
+        const result = await this.#segments.reads.run(read);
+        // The paths of a deleted log may lead to the files of its successor.
+        if (this.#entryLog.removed && isHeld(result)) result.release();
+        this.#entryLog.throwIfRemoved();
+        return result;
       } catch (error) {
         this.#entryLog.throwIfRemoved();
         const refusal = await this.#onError(error, purpose, surveyed);

@@ -54,3 +54,34 @@ test('a log keeps its records after the files of its predecessor have gone missi
   const { log } = await Writer.open(await openOn(simulated.mount(), options));
   assert.deepEqual(firstValues(await readAll(log)), ['new']);
 });
+
+test('a slow read of a deleted log does not return the records of its successor', async (t) => {
+  const simulated = new SimulatedDisk({ random: new SeededRandom(1) });
+  t.after(() => simulated.kill());
+  const mounted = simulated.mount();
+  const options = { ...SMALL, clock: new ManualClock() };
+  const first = await openOn(mounted, options);
+  await (await Writer.open(first)).append({ values: ['old'] });
+  await first.close();
+
+  const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let opens = 0;
+  const disk = overridden(mounted, {
+    async open(path, how) {
+      if (path.endsWith('.log') && opens++ === 0) {
+        reached.resolve();
+        await resumed.promise;
+      }
+      return await mounted.open(path, how);
+    },
+  });
+  const manager = await openOn(disk, options);
+  const reading = readAll((await Writer.open(manager)).log);
+  await reached.promise;
+  await manager.delete(ID);
+  const next = await Writer.open(manager, { ...ID, topicId: 'AAAAAAAAAAAAAAAAAAAAAg' });
+  await next.append({ values: ['new'] });
+  await next.log.closeSegment();
+  resumed.resolve();
+  await assert.rejects(reading, { reason: 'closed' });
+});

@@ -48,6 +48,6 @@ export class StableReads {
   }
 }
 
-function isHeld(result: unknown): result is Held {
+export function isHeld(result: unknown): result is Held {
   return typeof result === 'object' && result !== null && 'release' in result;
 }
