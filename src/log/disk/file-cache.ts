@@ -51,13 +51,8 @@ export class FileCache {
       return await action(await cached.opening);
     } catch (error) {
       // Do not cache a file that could not be opened.
-      if (
-        await cached.opening.then(
-          () => false,
-          () => true,
-        )
-      )
-        this.#files.delete(key);
+      const file = await cached.opening.catch(() => undefined);
+      if (file === undefined && this.#files.get(key) === cached) this.#files.delete(key);
       throw error;
     } finally {
       cached.users--;
