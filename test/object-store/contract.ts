@@ -159,7 +159,7 @@ async function* give(pieces: readonly Buffer[]): AsyncIterable<Buffer> {
   yield* pieces;
 }
 
-async function keys(store: ObjectStore, prefix: string, after?: string): Promise<string[]> {
+export async function keys(store: ObjectStore, prefix: string, after?: string): Promise<string[]> {
   const found: string[] = [];
   for await (const { key } of store.list(prefix, after)) found.push(key);
   return found;

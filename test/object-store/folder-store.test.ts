@@ -6,7 +6,7 @@ import { describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { openObjectStore } from '../../src/object-store/index.ts';
 import { withFolder } from '../support/process.ts';
-import { rejects, storeContract } from './contract.ts';
+import { keys, rejects, storeContract } from './contract.ts';
 
 describe('an object store in a folder', () => {
   storeContract(async () => {
@@ -73,10 +73,10 @@ it('a store that is only read fails while its disk is unmounted, also within a l
     await rename(mounted, away);
     await mkdir(mounted);
     await rejects(listing.next(), 'unreachable');
-    await rejects(Array.fromAsync(reader.list('')), 'unreachable');
+    await rejects(keys(reader, ''), 'unreachable');
     await rejects(reader.get('b/1'), 'unreachable');
     await rename(away, mounted);
-    assert.equal((await Array.fromAsync(reader.list(''))).length, 2);
+    assert.equal((await keys(reader, '')).length, 2);
   }));
 
 it('a listing follows symbolic links, as reads do, and fails at one that leads nowhere', () =>
@@ -87,9 +87,8 @@ it('a listing follows symbolic links, as reads do, and fails at one that leads n
       await rename(join(folder, 'store', name), join(folder, name));
       await symlink(join(folder, name), join(folder, 'store', name));
     }
-    const keys = (prefix: string) => Array.fromAsync(store.list(prefix), ({ key }) => key);
-    assert.deepEqual(await keys(''), ['a/1', 'b']);
+    assert.deepEqual(await keys(store, ''), ['a/1', 'b']);
     await rm(join(folder, 'a'), { recursive: true });
-    await assert.rejects(keys(''), /symbolic link .*a leads nowhere/);
-    assert.deepEqual(await keys('b'), ['b']);
+    await assert.rejects(keys(store, ''), /symbolic link .*a leads nowhere/);
+    assert.deepEqual(await keys(store, 'b'), ['b']);
   }));
