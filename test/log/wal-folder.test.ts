@@ -164,3 +164,15 @@ test('a data folder whose log was given up opens with what its segments have', a
   await machine.write('/a', 'new');
   assert.deepEqual(await machine.read('/a'), ['flushed', 'new']);
 });
+
+test('a copy that has run refuses the WAL of its original, also if their counts are equal', async () => {
+  const machine = new Machine();
+  await machine.write('/a', 'both');
+  await machine.copy('/data', '/copy');
+  await machine.copy('/a', '/b');
+  await machine.write('/a', 'original');
+  await machine.write('/b', 'copy', '/copy');
+  machine.disks.delete('/data');
+  await assert.rejects(machine.read('/a', '/copy'), /that of \/copy is in \/b/);
+  assert.deepEqual(await machine.read('/b', '/copy'), ['both', 'copy']);
+});

@@ -63,7 +63,31 @@ export async function refuseSharedWal(data: Disk, wal: Disk, found: PairRecord, 
   if (await isLocked(former)) return;
   throw refusal(
     `${wal.description} is the write-ahead log of ${found.other}, and ${data.description} has the same data. ` +
-      `Give a copy its own copy of wal.dir. If it replaces ${found.other}, rename that first`,
+      `Give a copy its own copy of wal.dir. If it replaces ${found.other}, rename that first, ` +
+      `and empty ${wal.description} if the copy has already run with a wal.dir of its own`,
+  );
+}
+
+/**
+ * Throws if the data folder still has a write-ahead log of its own, and `wal` was last used by another data folder. Two
+ * copies that have both run can have equal counts by chance.
+ */
+export async function refuseCrossedWal(
+  data: Disk,
+  own: PairRecord,
+  wal: Disk,
+  found: PairRecord,
+  find: FindFolder,
+): Promise<void> {
+  if (own.other === wal.description || found.other === data.description) return;
+  // The former disk may have failed, which must not prevent the start of a rescued pair.
+  const recorded = await find(own.other)
+    .then((disk) => disk && readPair(disk, IN_WAL_FOLDER))
+    .catch(() => undefined);
+  if (recorded?.other !== data.description || !isCurrent(own, recorded)) return;
+  throw refusal(
+    `${wal.description} is the write-ahead log of ${found.other}, and that of ${data.description} is in ${own.other}. ` +
+      `Set wal.dir=${own.other}, or name an empty folder to move it there`,
   );
 }
 

@@ -6,6 +6,7 @@ import {
   isCurrent,
   readOwnPair,
   refusal,
+  refuseCrossedWal,
   refuseForeignWal,
   refuseSharedWal,
 } from './pair-checks.ts';
@@ -59,6 +60,7 @@ export async function placeWal(placement: Placement): Promise<number> {
     await refuseForeignWal(data, own, wal, found);
     if (found !== undefined) await refuseSharedWal(data, wal, found, find);
     if (isCurrent(own, found)) {
+      await refuseCrossedWal(data, own, wal, found, find);
       if (found.other !== data.description) await writePair(wal, IN_WAL_FOLDER, { ...found, other: data.description });
       if (own.other !== wal.description) await writePair(data, IN_DATA_FOLDER, { ...own, other: wal.description });
       return own.count;
