@@ -1,5 +1,5 @@
 import { constants, type Stats } from 'node:fs';
-import { copyFile, type FileHandle, mkdir, open, readdir, rm, rmdir, stat } from 'node:fs/promises';
+import { copyFile, type FileHandle, lstat, mkdir, open, readdir, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { type Clock, freeOwnMemory, type Random } from '../base/index.ts';
 import { writeAtomically } from './atomic-file.ts';
@@ -62,6 +62,7 @@ export class FolderStore implements ObjectStore {
     try {
       await this.#noteFolder();
       yield* this.#walk(join(this.#root, start), start, { prefix, after });
+      await this.#confirmLinks(start.slice(0, -1));
       await this.#confirmFolder();
     } catch (error) {
       if (isMissing(error)) throw this.#vanished(`list ${prefix}`, error);
@@ -156,6 +157,7 @@ export class FolderStore implements ObjectStore {
       return await open(this.#path(key), 'r');
     } catch (error) {
       if (!isMissing(error)) throw error;
+      await this.#confirmLinks(key);
       await this.#confirmFolder();
       throw new ObjectStoreError('missing', `There is no ${key} in the folder ${this.#root}.`, { cause: error });
     }
@@ -170,6 +172,15 @@ export class FolderStore implements ObjectStore {
   /** An unmounted disk leaves an empty folder: its objects are neither lost nor deleted. */
   async #confirmFolder(): Promise<void> {
     if (this.#hasFolder) await stat(join(this.#root, UNFINISHED));
+  }
+
+  /** Objects behind a symbolic link that leads nowhere are not missing: their disk may be unmounted. */
+  async #confirmLinks(key: string): Promise<void> {
+    for (let path = this.#path(key); ; path = dirname(path)) {
+      const found = await lstat(path).catch(ignoreMissing);
+      if (found?.isSymbolicLink()) await linkTarget(path);
+      if (found !== undefined || path === this.#root) return;
+    }
   }
 
   #vanished(doing: string, error: unknown): ObjectStoreError {

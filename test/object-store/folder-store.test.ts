@@ -90,5 +90,7 @@ it('a listing follows symbolic links, as reads do, and fails at one that leads n
     assert.deepEqual(await keys(store, ''), ['a/1', 'b']);
     await rm(join(folder, 'a'), { recursive: true });
     await assert.rejects(keys(store, ''), /symbolic link .*a leads nowhere/);
+    for (const prefix of ['a/', 'a/below/']) await assert.rejects(keys(prefix), /symbolic link .*a leads nowhere/);
+    await rejects(store.get('a/1'), 'unreachable');
     assert.deepEqual(await keys(store, 'b'), ['b']);
   }));
