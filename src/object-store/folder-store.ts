@@ -22,6 +22,7 @@ export class FolderStore implements ObjectStore {
   readonly #closing = new AbortController();
   #prepared: Promise<void> | undefined;
   #hasFolder = false;
+  #hasListedObjects = false;
 
   constructor(folder: string, { clock, random }: { readonly clock: Clock; readonly random: Random }) {
     this.#root = resolve(folder);
@@ -171,7 +172,9 @@ export class FolderStore implements ObjectStore {
 
   /** An unmounted disk leaves an empty folder: its objects are neither lost nor deleted. */
   async #confirmFolder(): Promise<void> {
-    if (this.#hasFolder) await stat(join(this.#root, UNFINISHED));
+    // The copy of a bucket has no folder for unfinished objects, so any entry counts there.
+    const needsFolder = this.#hasFolder || (this.#hasListedObjects && (await readdir(this.#root)).length === 0);
+    if (needsFolder) await stat(join(this.#root, UNFINISHED));
   }
 
   /** Objects behind a symbolic link that leads nowhere are not missing: their disk may be unmounted. */
@@ -211,6 +214,7 @@ export class FolderStore implements ObjectStore {
             continue;
           }
           passed = key;
+          this.#hasListedObjects = true;
           yield { key, sizeBytes: found.size, modifiedMs: Math.floor(found.mtimeMs) };
         }
       }

@@ -94,3 +94,18 @@ it('a listing follows symbolic links, as reads do, and fails at one that leads n
     await rejects(store.get('a/1'), 'unreachable');
     assert.deepEqual(await keys(store, 'b'), ['b']);
   }));
+
+it('a copy without empty folders fails while its disk is unmounted', () =>
+  withFolder(async (folder) => {
+    const [mounted, away] = [join(folder, 'store'), join(folder, 'away')];
+    await mkdir(mounted);
+    await writeFile(join(mounted, 'a'), 'x');
+    const reader = await openObjectStore(mounted);
+    assert.equal((await keys(reader, '')).length, 1);
+    await rename(mounted, away);
+    await mkdir(mounted);
+    await rejects(keys(reader, ''), 'unreachable');
+    await rejects(reader.get('a'), 'unreachable');
+    await rename(away, mounted);
+    assert.equal((await keys(reader, '')).length, 1);
+  }));
