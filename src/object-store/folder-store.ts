@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type Clock, freeOwnMemory, type Random } from '../base/index.ts';
 import { writeAtomically } from './atomic-file.ts';
 import { folderError, isMissing } from './folder-errors.ts';
-import { checkKey } from './keys.ts';
+import { checkKey, isKey } from './keys.ts';
 import { errorOfCaller, exactly, marked } from './parts.ts';
 import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from './types.ts';
 
@@ -237,7 +237,7 @@ async function keysIn(folder: string, start: string, prefix: string): Promise<st
   const keys: string[] = [];
   for (const entry of (await readdir(folder, { withFileTypes: true }).catch(ignoreMissing)) ?? []) {
     const key = start + entry.name;
-    if (entry.name === UNFINISHED || !key.startsWith(prefix)) continue;
+    if (!key.startsWith(prefix) || !isKey(key)) continue;
     const target = entry.isSymbolicLink() ? await linkTarget(join(folder, entry.name)) : entry;
     if (target.isDirectory()) keys.push(`${key}/`);
     else if (target.isFile()) keys.push(key);

@@ -9,9 +9,13 @@ const KEY_LENGTH_MAX = 900;
  */
 const KEY = /^(?!.*(?:^|\/)\.\.?(?:\/|$))[\w.=-]{1,255}(?:\/[\w.=-]{1,255})*$/;
 
+export function isKey(key: string): boolean {
+  return key.length <= KEY_LENGTH_MAX && KEY.test(key);
+}
+
 /** Throws `invalid` for a key that would not be safe in every store. */
 export function checkKey(key: string): void {
-  if (key.length > KEY_LENGTH_MAX || !KEY.test(key))
+  if (!isKey(key))
     throw new ObjectStoreError('invalid', `The object store does not accept the key ${JSON.stringify(key)}.`);
 }
 

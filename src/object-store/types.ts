@@ -22,7 +22,10 @@ export interface ObjectStore {
    * `invalid` if it has nothing at `from`.
    */
   get(key: string, range?: ByteRange, signal?: AbortSignal): Promise<Buffer>;
-  /** Objects whose keys start with `prefix` and come after `after`, ascending by the bytes of their keys. */
+  /**
+   * Objects whose keys start with `prefix` and come after `after`, ascending by the bytes of their keys. Leaves out
+   * names that the other methods refuse, such as those that other programs create for folders.
+   */
   list(prefix: string, after?: string): AsyncIterable<StoredObject>;
   /** Deletes objects; missing ones are no error. */
   remove(keys: readonly string[]): Promise<void>;

@@ -109,3 +109,11 @@ it('a copy without empty folders fails while its disk is unmounted', () =>
     await rename(away, mounted);
     assert.equal((await keys(reader, '')).length, 1);
   }));
+
+it('a listing leaves out the files of other programs whose names are no keys', () =>
+  withFolder(async (folder) => {
+    await mkdir(join(folder, 'a/@eaDir'), { recursive: true });
+    for (const name of ['a/1', 'a/1 (copy)', 'a/@eaDir/1']) await writeFile(join(folder, name), 'x');
+    const store = await openObjectStore(folder);
+    assert.deepEqual(await keys(store, ''), ['a/1']);
+  }));

@@ -74,6 +74,14 @@ describe('the client of S3', () => {
     server.fault = (request) => (matches(request) && left-- > 0 ? fault : undefined);
   }
 
+  it('does not list the objects that other programs create for folders', async () => {
+    for (const key of ['p/', 'p/a/', 'p/a/b/', 'p/a/b/1']) server.objects.set(key, Buffer.alloc(0));
+    const store = open({ url: 's3://bucket/p' });
+    const listed = await Array.fromAsync(store.list(''), ({ key }) => key);
+    await store.remove(listed);
+    assert.deepEqual(listed, ['a/b/1']);
+  });
+
   it('repeats what may succeed later', async () => {
     const store = open();
     const faults: Fault[] = [

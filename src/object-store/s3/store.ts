@@ -1,5 +1,5 @@
 import { Limiter } from '../../base/index.ts';
-import { checkKey } from '../keys.ts';
+import { checkKey, isKey } from '../keys.ts';
 import { copyOf, errorOfCaller, exactly, marked, PartMemory, PieceReader } from '../parts.ts';
 import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from '../types.ts';
 import type { S3Caller, S3CallName, S3Input, S3Output, UploadedPart } from './messages.ts';
@@ -74,7 +74,10 @@ export class S3Store implements ObjectStore {
     const asked = { prefix: this.#prefix + prefix, after: after === '' ? undefined : this.#prefix + after };
     for (let from: string | undefined; ; ) {
       const page = await this.#ask('ListObjectsV2', { ...asked, from });
-      for (const object of page.objects) yield { ...object, key: object.key.slice(this.#prefix.length) };
+      for (const object of page.objects) {
+        const key = object.key.slice(this.#prefix.length);
+        if (isKey(key)) yield { ...object, key };
+      }
       if (page.next === undefined) return;
       from = page.next;
     }
