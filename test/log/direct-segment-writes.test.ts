@@ -8,7 +8,9 @@ import {
   type LogManagerOptions,
   type LogSettings,
 } from '../../src/log/index.ts';
-import { batch, dataEntry } from './batches.ts';
+import { encodeRemoteHead } from '../../src/log/remote-head.ts';
+import { EntryKind } from '../../src/raft/index.ts';
+import { batch, dataEntry, noOp } from './batches.ts';
 import { ID, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
 
@@ -291,4 +293,20 @@ test('a new log does not write to the files that replay has read for one that wa
   await manager.close();
   assert.deepEqual(await readAll((await open(disk, WIDE)).writer.log), batches);
   assert.ok(disk.contents(disk.paths().find((path) => /\.kept\/0+\.log$/.test(path))!).length > 20 * BATCH_BYTES);
+});
+
+test('a restored log whose first batch follows a gap is flushed after a crash', async () => {
+  const disk = newDisk();
+  const { manager, writer } = await open(disk, WIDE);
+  const head = { startOffset: 100, endOffset: 100, sizeBytes: 0, manifest: '', epochs: [], beginAt: 100 };
+  writer.log.append([noOp(1), { index: 2, term: 1, kind: EntryKind.Remote, data: encodeRemoteHead(head) }]);
+  await writer.appendBatch(batch({ baseOffset: 105 }));
+  await fill(manager, writer, 30);
+  assert.ok(manager.metrics.directSegmentBytes > 0);
+  const expected = await readAll(writer.log);
+  disk.crash();
+  await (await open(disk, WIDE)).manager.close();
+  const again = await open(disk, WIDE);
+  assert.deepEqual(await readAll(again.writer.log), expected);
+  await again.manager.close();
 });

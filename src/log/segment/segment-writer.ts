@@ -226,8 +226,9 @@ export class SegmentWriter {
     const first = firstBatch(log);
     const referredBase = first?.segmentBase ?? -1;
     const { flushedOffset } = log.entryLog;
+    // An entry before the first batch can still move the end of the log to that batch's segment.
     assert(
-      referredBase === -1 || referredBase === flushedOffset || referredBase === first?.baseOffset,
+      entry !== first || referredBase === -1 || referredBase === flushedOffset || referredBase === first.baseOffset,
       'entries stay in the segment that they were written to',
     );
     const mayJump = entry.kind === EntryKind.Data && referredBase !== flushedOffset;
