@@ -238,8 +238,8 @@ export class SegmentWriter {
     segments.hasFolder = true;
     await disk.makeFolder(folder);
     await this.#options.files.use(segment.path, { create: true }, async (file) => {
-      // Otherwise an existing file is left over from before a crash, and not needed.
-      if (referredBase !== baseOffset) await this.#cut(log, segment, file);
+      // Otherwise an existing file is not needed, unless a crash would bring back references to truncated entries.
+      if (referredBase !== baseOffset && !log.entryLog.isReplacing) await this.#cut(log, segment, file);
     });
     this.unsynced.addFolder('');
     this.unsynced.addFolder(folder);
