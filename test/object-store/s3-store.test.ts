@@ -15,7 +15,7 @@ import { S3Store } from '../../src/object-store/s3/store.ts';
 import { createAuthority, issueCertificate } from '../../src/security/setup/certificates.ts';
 import { partitionPrefix, segmentKey } from '../../src/tiering/index.ts';
 import { ID } from '../log/opened.ts';
-import { rejects, storeContract } from './contract.ts';
+import { keys as keysOf, rejects, storeContract } from './contract.ts';
 import { type Fault, type TinyRequest, TinyS3 } from './tiny-s3.ts';
 
 const keys = { accessKeyId: 'test', secretAccessKey: 'a secret of the test' };
@@ -77,7 +77,7 @@ describe('the client of S3', () => {
   it('does not list the objects that other programs create for folders', async () => {
     for (const key of ['p/', 'p/a/', 'p/a/b/', 'p/a/b/1']) server.objects.set(key, Buffer.alloc(0));
     const store = open({ url: 's3://bucket/p' });
-    const listed = await Array.fromAsync(store.list(''), ({ key }) => key);
+    const listed = await keysOf(store, '');
     await store.remove(listed);
     assert.deepEqual(listed, ['a/b/1']);
   });
