@@ -144,7 +144,8 @@ export class FolderStore implements ObjectStore {
   /** Creates the folders and deletes what an ended process has left. */
   async #prepare(): Promise<void> {
     const folder = join(this.#root, UNFINISHED);
-    await mkdir(folder, { recursive: true });
+    // A folder that was there before must not be created again below an unmounted disk.
+    if (!this.#hasFolder) await mkdir(folder, { recursive: true });
     this.#hasFolder = true;
     for (const name of await readdir(folder)) {
       const path = join(folder, name);
@@ -154,6 +155,7 @@ export class FolderStore implements ObjectStore {
   }
 
   async #openObject(key: string): Promise<FileHandle> {
+    await this.#noteFolder();
     try {
       return await open(this.#path(key), 'r');
     } catch (error) {
@@ -164,7 +166,7 @@ export class FolderStore implements ObjectStore {
     }
   }
 
-  /** Lets a store that is only read, such as the source of a restore, notice when its folder vanishes. */
+  /** Lets a store that has not written, such as the source of a restore, notice when its folder vanishes. */
   async #noteFolder(): Promise<void> {
     if (this.#hasFolder) return;
     if ((await stat(join(this.#root, UNFINISHED)).catch(ignoreMissing)) !== undefined) this.#hasFolder = true;

@@ -117,3 +117,19 @@ it('a listing leaves out the files of other programs whose names are no keys', (
     const store = await openObjectStore(folder);
     assert.deepEqual(await keys(store, ''), ['a/1']);
   }));
+
+it('the first write of a store that has read its folder does not go below an unmounted disk', () =>
+  withFolder(async (folder) => {
+    const [mounted, away] = [join(folder, 'store'), join(folder, 'away')];
+    await (await openObjectStore(mounted)).put('a', Buffer.from('x'));
+    const [lister, reader] = [await openObjectStore(mounted), await openObjectStore(mounted)];
+    await keys(lister, '');
+    await reader.get('a');
+    await rename(mounted, away);
+    await mkdir(mounted);
+    for (const store of [lister, reader]) await rejects(store.put('b', Buffer.from('x')), 'unreachable');
+    assert.deepEqual(await readdir(mounted), []);
+    await rename(away, mounted);
+    await reader.put('b', Buffer.from('x'));
+    assert.deepEqual(await keys(lister, ''), ['a', 'b']);
+  }));
