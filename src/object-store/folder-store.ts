@@ -63,7 +63,6 @@ export class FolderStore implements ObjectStore {
     try {
       await this.#noteFolder();
       yield* this.#walk(join(this.#root, start), start, { prefix, after });
-      await this.#confirmLinks(start.slice(0, -1));
       await this.#confirmFolder();
     } catch (error) {
       if (isMissing(error)) throw this.#vanished(`list ${prefix}`, error);
@@ -221,6 +220,7 @@ export class FolderStore implements ObjectStore {
         }
       }
     }
+    await this.#confirmLinks(start.slice(0, -1));
   }
 
   async #removeEmptyFolders(folder: string): Promise<void> {

@@ -133,3 +133,15 @@ it('the first write of a store that has read its folder does not go below an unm
     await reader.put('b', Buffer.from('x'));
     assert.deepEqual(await keys(lister, ''), ['a', 'b']);
   }));
+
+it('a listing fails if the target of a symbolic link vanishes during it', () =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(join(folder, 'store'));
+    for (const key of ['a/1', 'b/1']) await store.put(key, Buffer.from('x'));
+    await rename(join(folder, 'store', 'b'), join(folder, 'b'));
+    await symlink(join(folder, 'b'), join(folder, 'store', 'b'));
+    const listing = store.list('')[Symbol.asyncIterator]();
+    await listing.next();
+    await rm(join(folder, 'b'), { recursive: true });
+    await assert.rejects(listing.next(), /symbolic link .*b leads nowhere/);
+  }));
