@@ -311,37 +311,39 @@ test('a restored log whose first batch follows a gap is flushed after a crash', 
   await again.manager.close();
 });
 
-test('a new segment keeps the truncated batches in its file until their replacements are durable', async () => {
-  const disk = newDisk();
-  const writeCaching = { flushMs: 60_000, flushBytes: 1 << 20, flushRecords: 1_000 };
-  const settings = { ...DEFAULT_LOG_SETTINGS, writeCaching };
-  const append = async (manager: LogManager, index: number, term: number): Promise<void> => {
-    const log = await manager.open(ID, settings);
-    const data = batch({ term, baseOffset: index - 2, values: [`${term}`.repeat(BATCH_BYTES)] });
-    log.append([dataEntry(index, data, term)]);
-    log.commitTo(1);
-    for (let turns = 0; turns < 500; turns++) await turn();
-  };
-  const first = await openOn(disk.mount(), WIDE);
-  (await first.open(ID, settings)).append([noOp(1)]);
-  for (const index of [2, 3]) await append(first, index, 1);
-  assert.ok(first.metrics.directSegmentBytes > 0);
-  disk.crash();
+for (const withSweep of [false, true])
+  test(`${withSweep ? 'the search for strays' : 'a new segment'} keeps truncated batches until their replacements are durable`, async () => {
+    const disk = newDisk();
+    const writeCaching = { flushMs: 60_000, flushBytes: 1 << 20, flushRecords: 1_000 };
+    const settings = { ...DEFAULT_LOG_SETTINGS, writeCaching };
+    const append = async (manager: LogManager, index: number, term: number, sweeps = false): Promise<void> => {
+      const log = await manager.open(ID, settings);
+      const data = batch({ term, baseOffset: index - 2, values: [`${term}`.repeat(BATCH_BYTES)] });
+      log.append([dataEntry(index, data, term)]);
+      if (sweeps) manager.cleanUp().catch(() => {});
+      else log.commitTo(1);
+      for (let turns = 0; turns < 500; turns++) await turn();
+    };
+    const first = await openOn(disk.mount(), WIDE);
+    (await first.open(ID, settings)).append([noOp(1)]);
+    for (const index of [2, 3]) await append(first, index, 1);
+    assert.ok(first.metrics.directSegmentBytes > 0);
+    disk.crash();
 
-  const mounted = disk.mount();
-  let isWalStuck = false;
-  const openFile: typeof mounted.open = async (path, options) => {
-    const file = await mounted.open(path, options);
-    const write: typeof file.write = (...args) => (isWalStuck ? new Promise(() => {}) : file.write(...args));
-    return path.startsWith('wal/') ? overridden(file, { write }) : file;
-  };
-  const second = await openOn(overridden(mounted, { open: openFile }), WIDE);
-  isWalStuck = true;
-  await append(second, 2, 2);
-  disk.kill();
+    const mounted = disk.mount();
+    let isWalStuck = false;
+    const openFile: typeof mounted.open = async (path, options) => {
+      const file = await mounted.open(path, options);
+      const write: typeof file.write = (...args) => (isWalStuck ? new Promise(() => {}) : file.write(...args));
+      return path.startsWith('wal/') ? overridden(file, { write }) : file;
+    };
+    const second = await openOn(overridden(mounted, { open: openFile }), WIDE);
+    isWalStuck = true;
+    await append(second, 2, 2, withSweep);
+    disk.kill();
 
-  const { manager, writer } = await open(disk, WIDE);
-  assert.equal(writer.log.failure, undefined);
-  assert.equal((await readAll(writer.log)).length, 2);
-  await manager.close();
-});
+    const { manager, writer } = await open(disk, WIDE);
+    assert.equal(writer.log.failure, undefined);
+    assert.equal((await readAll(writer.log)).length, 2);
+    await manager.close();
+  });

@@ -346,6 +346,14 @@ async function removeStrays({ disk, files, writer, syncWal }: RetentionOptions, 
   for (const { segmentBase } of entryLog.unflushed()) {
     if (segmentBase !== -1) known.add(segmentPath(segments.folder, segmentBase).split('/').at(-1)!);
   }
+  // A crash would bring back references to truncated entries in such files. A full disk needs their space more.
+  if (entryLog.isReplacing && log.failure === undefined) {
+    const later = names.filter(
+      (name) => /^\d{20}\.log$/.test(name) && Number.parseInt(name, 10) >= entryLog.flushedOffset,
+    );
+    for (const name of later) known.add(name);
+    segments.mayHaveStrays ||= later.length > 0;
+  }
   const { unfinished } = segments;
   const isStray = (name: string): boolean =>
     /^\d{20}\./.test(name) && !known.has(name) && !isUnfinished(name, unfinished) && !name.endsWith(UNFLUSHED_SUFFIX);
