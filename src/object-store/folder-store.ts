@@ -21,10 +21,11 @@ export class FolderStore implements ObjectStore {
   readonly #random: Random;
   readonly #closing = new AbortController();
   #prepared: Promise<void> | undefined;
-  #hasFolder = false;
+  #hasFolder: boolean;
   #hasListedObjects = false;
 
-  constructor(folder: string, { clock, random }: { readonly clock: Clock; readonly random: Random }) {
+  constructor(folder: string, { clock, random }: { readonly clock: Clock; readonly random: Random }, exists = false) {
+    this.#hasFolder = exists;
     this.#root = resolve(folder);
     this.description = `file://${this.#root}`;
     this.#clock = clock;

@@ -10,6 +10,8 @@ export interface ObjectStoreServices {
   readonly random?: Random;
   /** Counts the requests to S3. */
   readonly metrics?: ObjectStoreMetrics;
+  /** Another process has written to the store, so a missing folder is an unmounted disk, and is not created. */
+  readonly exists?: boolean;
 }
 
 /**
@@ -18,11 +20,11 @@ export interface ObjectStoreServices {
  */
 export async function openObjectStore(
   from: string | ObjectStoreSettings,
-  { clock = systemClock, random = systemRandom, metrics }: ObjectStoreServices = {},
+  { clock = systemClock, random = systemRandom, metrics, exists }: ObjectStoreServices = {},
 ): Promise<ObjectStore> {
   const settings = typeof from === 'string' ? { url: from } : from;
-  if (!/^[a-z][a-z\d+.-]+:\/\//i.test(settings.url)) return new FolderStore(settings.url, { clock, random });
-  if (settings.url.startsWith('file:')) return new FolderStore(folderOf(settings.url), { clock, random });
+  if (!/^[a-z][a-z\d+.-]+:\/\//i.test(settings.url)) return new FolderStore(settings.url, { clock, random }, exists);
+  if (settings.url.startsWith('file:')) return new FolderStore(folderOf(settings.url), { clock, random }, exists);
   const { openS3 } = await import('./s3/open.ts');
   return openS3(settings, metrics);
 }

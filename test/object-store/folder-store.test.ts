@@ -90,7 +90,8 @@ it('a listing follows symbolic links, as reads do, and fails at one that leads n
     assert.deepEqual(await keys(store, ''), ['a/1', 'b']);
     await rm(join(folder, 'a'), { recursive: true });
     await assert.rejects(keys(store, ''), /symbolic link .*a leads nowhere/);
-    for (const prefix of ['a/', 'a/below/']) await assert.rejects(keys(prefix), /symbolic link .*a leads nowhere/);
+    for (const prefix of ['a/', 'a/below/'])
+      await assert.rejects(keys(store, prefix), /symbolic link .*a leads nowhere/);
     await rejects(store.get('a/1'), 'unreachable');
     assert.deepEqual(await keys(store, 'b'), ['b']);
   }));
@@ -127,7 +128,8 @@ it('the first write of a store that has read its folder does not go below an unm
     await reader.get('a');
     await rename(mounted, away);
     await mkdir(mounted);
-    for (const store of [lister, reader]) await rejects(store.put('b', Buffer.from('x')), 'unreachable');
+    for (const store of [lister, reader, await openObjectStore(mounted, { exists: true })])
+      await rejects(store.put('b', Buffer.from('x')), 'unreachable');
     assert.deepEqual(await readdir(mounted), []);
     await rename(away, mounted);
     await reader.put('b', Buffer.from('x'));

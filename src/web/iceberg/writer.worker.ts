@@ -27,7 +27,9 @@ process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
 async function run({ facts, folder }: WriterStart): Promise<never> {
-  const store = await openObjectStore(configuredObjectStore(new ServerConfig(new Map(facts.settings)))!);
+  const store = await openObjectStore(configuredObjectStore(new ServerConfig(new Map(facts.settings)))!, {
+    exists: true,
+  });
   const engine = await ParquetEngine.open(folder, ENGINE_BYTES);
   const network =
     facts.login === undefined
