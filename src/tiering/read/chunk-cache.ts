@@ -238,6 +238,8 @@ export class ChunkCache {
   #mayLeave(loaded: LoadedChunk, mayTakeAhead: boolean): boolean {
     const unusedMs = this.#options.clock.monotonicMs() - loaded.usedMs;
     if (loaded.pins > 0) return unusedMs > STALLED_MS;
+    // A search for a timestamp pins an empty range at the start, and does not come back for the rest.
+    if (loaded.readTo === loaded.chunk.firstOffset) return true;
     return loaded.readTo >= loaded.chunk.nextOffset || unusedMs > KEPT_MS || (mayTakeAhead && loaded.isAhead);
   }
 
