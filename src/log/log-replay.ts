@@ -170,8 +170,12 @@ export class LogReplay implements ReplayTarget {
     const replay = this.#replayOf(log);
     // A flushed entry need not be read from its segment.
     if (frame.index > log.entryLog.flushedIndex) {
-      const reading = this.#directEntries.read(log.segments.folder, frame);
-      return reading.then((found) => replay.replay(frame, generation, found));
+      const { segments } = log;
+      return this.#directEntries.read(segments.folder, frame).then((found) => {
+        if (found.batch !== undefined && !segments.replayedBases.includes(found.segmentBase))
+          segments.replayedBases = [...segments.replayedBases, found.segmentBase];
+        replay.replay(frame, generation, found);
+      });
     }
     replay.replay(frame, generation);
     return undefined;

@@ -347,3 +347,23 @@ for (const withSweep of [false, true])
     assert.equal((await readAll(writer.log)).length, 2);
     await manager.close();
   });
+
+test('a full disk gets the space of files that nothing refers to after an append has failed', async () => {
+  const disk = newDisk();
+  const limits = { ...WIDE, tailBytesMax: 16 << 20, walSlotBytes: 1 << 16 };
+  const first = await open(disk, limits);
+  for (const count of [1, 20]) {
+    await fill(first.manager, first.writer, count);
+    await first.writer.log.closeSegment();
+  }
+  disk.kill();
+
+  const { manager, writer } = await open(disk, limits);
+  disk.capacityBytes = disk.usedBytes;
+  await assert.rejects(writer.append({ values: ['x'.repeat(70_000)] }), { reason: 'disk-full' });
+  await manager.cleanUp();
+  await writer.log.closeSegment();
+  assert.equal(writer.log.flushedOffset, first.writer.log.logEndOffset);
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
+  await manager.close();
+});

@@ -346,13 +346,11 @@ async function removeStrays({ disk, files, writer, syncWal }: RetentionOptions, 
   for (const { segmentBase } of entryLog.unflushed()) {
     if (segmentBase !== -1) known.add(segmentPath(segments.folder, segmentBase).split('/').at(-1)!);
   }
-  // A crash would bring back references to truncated entries in such files. A full disk needs their space more.
-  if (entryLog.isReplacing && log.failure === undefined) {
-    const later = names.filter(
-      (name) => /^\d{20}\.log$/.test(name) && Number.parseInt(name, 10) >= entryLog.flushedOffset,
-    );
-    for (const name of later) known.add(name);
-    segments.mayHaveStrays ||= later.length > 0;
+  // A crash would bring back references to truncated entries in such files.
+  for (const base of entryLog.isReplacing ? segments.replayedBases : []) {
+    if (base < entryLog.flushedOffset) continue;
+    known.add(segmentPath(segments.folder, base).split('/').at(-1)!);
+    segments.mayHaveStrays = true;
   }
   const { unfinished } = segments;
   const isStray = (name: string): boolean =>

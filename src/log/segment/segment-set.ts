@@ -51,6 +51,8 @@ export class SegmentSet {
   hasFolder: boolean;
   /** Whether the folder may have files that a crash or a failed change has left. */
   mayHaveStrays = true;
+  /** Base offsets of the files from which replay has read batches. */
+  replayedBases: readonly Offset[] = NO_ITEMS;
   /** See RecordLog. */
   deletedOffset: Offset;
   /** The log is compacted below this offset, and dirty from here on. */
