@@ -367,3 +367,23 @@ test('a full disk gets the space of files that nothing refers to after an append
   disk.capacityBytes = Number.POSITIVE_INFINITY;
   await manager.close();
 });
+
+test('a log with an election after a jump of its offsets is flushed after a crash', async () => {
+  const disk = newDisk();
+  const { manager, writer } = await open(disk, WIDE);
+  const head = { startOffset: 100, endOffset: 100, sizeBytes: 0, manifest: '', epochs: [], beginAt: 100 };
+  await writer.append();
+  writer.log.append([{ index: 2, term: 1, kind: EntryKind.Remote, data: encodeRemoteHead(head) }]);
+  while (writer.log.commitIndex < 2) await turn();
+  await writer.log.closeDueSegments();
+  assert.equal(writer.log.flushedOffset, 100);
+  writer.log.append([noOp(3)]);
+  await fill(manager, writer, 30);
+  assert.ok(manager.metrics.directSegmentBytes > 0);
+  const expected = await readAll(writer.log);
+  disk.crash();
+  await (await open(disk, WIDE)).manager.close();
+  const again = await open(disk, WIDE);
+  assert.deepEqual(await readAll(again.writer.log), expected);
+  await again.manager.close();
+});

@@ -40,9 +40,9 @@ export class RollPolicy {
    * last batch has moved the end of the log to a later offset.
    */
   mustRoll(settings: LogSettings, segment: Segment, entry: TailEntry, sizeBytes: number, hasMoved: boolean): boolean {
-    if (hasMoved && entry.kind === EntryKind.Data) return true;
     if (entry.segmentBase !== -1) return entry.segmentBase !== segment.baseOffset;
     if (entry.kind !== EntryKind.Data) return false;
+    if (hasMoved) return true;
     // No limit applies before the first batch: the next segment would have the same base offset, and so the same file.
     if (sizeBytes === 0) return baseOffsetFor(segment.baseOffset, entry) !== segment.baseOffset;
     if (this.isFullOfOwnEntries(segment)) return true;
