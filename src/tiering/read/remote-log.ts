@@ -230,7 +230,7 @@ export class RemoteLog implements RemoteSegments {
   }
 
   async #use<Result>(chunk: Chunk, visit: (batches: Buffer) => Result): Promise<Result> {
-    const { chunks } = this.#shared;
+    const { chunks, clock } = this.#shared;
     for (;;) {
       await chunks.load(chunk);
       const loaded = chunks.get(chunk);
@@ -239,7 +239,8 @@ export class RemoteLog implements RemoteSegments {
       try {
         return visit(loaded.batches);
       } finally {
-        release();
+        // The release can evict the chunk, so others that have waited for it go first.
+        clock.setTimer(0, release);
       }
     }
   }

@@ -48,3 +48,21 @@ test('a search through a whole segment does not wait for the memory of its own c
   const tookMs = time.clock.monotonicMs() - beganMs;
   assert.ok(tookMs < 3_000, `${tookMs} ms`);
 });
+
+test('searches that wait for the same chunk share one request while memory is short', async () => {
+  const { time, virtual, segments } = await stored();
+  const offsets = Array.from({ length: 3 * COUNT }, (_, at) => at % COUNT);
+  await time.run(Promise.all(offsets.map((at) => segments.offsetForTimestamp(1_000 + at, 0, COUNT))));
+  // The manifest, the index, and each chunk.
+  assert.equal(virtual.requests, 2 + COUNT);
+});
+
+test('a read gets the chunk for which it has waited together with a search', async () => {
+  const { time, segments } = await stored();
+  const searches = Array.from({ length: COUNT }, (_, at) => segments.offsetForTimestamp(1_000 + at, 0, COUNT));
+  const request = { offset: 0, endOffset: COUNT, bytesMax: 1, atLeastOneBatch: true };
+  const read = await time.run(Promise.resolve(segments.read(request, COUNT)));
+  assert.equal(read.nextOffset, 1);
+  read.release();
+  await time.run(Promise.all(searches));
+});
