@@ -387,3 +387,38 @@ test('a log with an election after a jump of its offsets is flushed after a cras
   assert.deepEqual(await readAll(again.writer.log), expected);
   await again.manager.close();
 });
+
+test('a remnant of truncated entries does not need its batch, whose segment was deleted', async () => {
+  const disk = newDisk();
+  const limits = { ...WIDE, walSlotBytes: 1 << 16 };
+  const { manager, writer } = await open(disk, limits);
+  await fill(manager, writer, 20);
+  const { log } = writer;
+  const { lastIndex, logEndOffset } = log;
+  const write = (at: number, term: number, bytes: number): Promise<unknown> =>
+    new Promise((onDurable, onFailed) => {
+      const data = batch({ term, baseOffset: logEndOffset + at, values: ['x'.repeat(bytes)] });
+      log.setProgressListener({ onWritten: () => {}, onDurable, onFailed });
+      log.append([dataEntry(lastIndex + 1 + at, data, term)]);
+    });
+  await log.closeDueSegments();
+  await write(0, 1, BATCH_BYTES);
+  // Replay will begin with the WAL file of this uncommitted entry, between the two batches.
+  const other = await manager.open({ ...ID, partition: 1 }, DEFAULT_LOG_SETTINGS);
+  other.append([dataEntry(1, batch({ baseOffset: 0, values: ['x'.repeat(70_000)] }))]);
+  await write(1, 1, BATCH_BYTES);
+  await log.deleteRecordsBefore(logEndOffset);
+  disk.capacityBytes = disk.usedBytes + 100_000;
+  await assert.rejects(write(0, 2, 400_000), { reason: 'disk-full' });
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
+  await manager.checkpoint();
+  disk.kill();
+  await (await open(disk, limits)).manager.cleanUp();
+  assert.ok(!disk.paths().includes(SEGMENT));
+  disk.kill();
+
+  const again = await open(disk, limits);
+  assert.equal(again.writer.log.failure, undefined);
+  assert.equal(again.writer.log.lastIndex, lastIndex);
+  await again.manager.close();
+});

@@ -63,11 +63,13 @@ export class EntryReplay {
     const data = found === undefined ? frame.payload : found.batch;
     // Its offsets can follow other entries than the flushed ones even if its term is higher than theirs.
     const overlaps = kind === EntryKind.Data && frame.extra < log.logEndOffset;
-    if (index > log.lastIndex + 1 || overlaps || data === undefined) {
+    const isNext = index === log.lastIndex + 1 && !overlaps;
+    if (!isNext || data === undefined) {
       // The missing entries come later in the write-ahead log: either they were carried forward, together with this
       // one, or others replaced them.
       this.#gapEnd = index;
-      if (data === undefined) this.#lostAt = found?.where;
+      // A batch behind a gap is skipped anyway, so nothing keeps it in its file.
+      if (isNext) this.#lostAt = found?.where;
       return;
     }
     if (index >= this.#gapEnd || !isCarried) this.forget();
