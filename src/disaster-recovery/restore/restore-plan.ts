@@ -1,6 +1,6 @@
 import { listed, type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { RestoredPartition } from '../../cluster/index.ts';
-import { isTrue } from '../../config/index.ts';
+import { isTrue, REPLACING } from '../../config/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
 import {
   chooseGeneration,
@@ -78,6 +78,17 @@ const LATE = 'The last records were not copied yet.';
 const LOST_END = 'Objects of its newest manifest are missing in the store.';
 /** The snapshots of schemas and watermarks are written independently, so the store does not show which it is. */
 const NO_SCHEMAS = 'Schemas are missing: they were not copied yet, or their copy is lost, damaged or cut short.';
+/** The values of `remote.source` that a restore sets, and what the report says of a topic that still had one. */
+const UNFINISHED: ReadonlyMap<string | undefined, string> = new Map([
+  [
+    RESTORING,
+    'was still being restored when the metadata were copied, so it may lack records. Delete it and restore it from its source.',
+  ],
+  [
+    REPLACING,
+    'was about to be replaced by a restored topic when the metadata were copied, and lacks the records of that topic. Restore them from their source.',
+  ],
+]);
 /** How far a log can have grown since its saved high watermark, with the offsets that recoveries skip. */
 const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
 /** Maximum log end without a watermark; leaves room for the skipped offsets and new records below 2^53. */
@@ -191,14 +202,12 @@ export function withoutTopics({ topics, groups }: RestorePlan, names: ReadonlySe
   };
 }
 
-/** The topics of the plan that a restore was still filling in the lost cluster. Their objects look complete. */
+/** The topics of the plan that a restore was filling or replacing in the lost cluster. Their objects look complete. */
 export function unfinishedTopics({ topics }: RestorePlan, { metadata }: ClusterSource): Damage[] {
-  return topics
-    .filter(({ id }) => metadata?.topicById(id)?.configs.get('remote.source') === RESTORING)
-    .map(({ id, name }) => ({
-      topicId: id,
-      text: `${name} was still being restored when the metadata were copied, so it may lack records. Delete it and restore it from its source.`,
-    }));
+  return topics.flatMap(({ id, name }) => {
+    const problem = UNFINISHED.get(metadata?.topicById(id)?.configs.get('remote.source'));
+    return problem === undefined ? [] : [{ topicId: id, text: `${name} ${problem}` }];
+  });
 }
 
 /** The term of the last leader that wrote a manifest, which may be far above the epochs of its records. */
@@ -327,7 +336,7 @@ function largestCommitted(
 /** Removes the marker of an unfinished restore and the link settings, so that a mirror becomes an ordinary topic. */
 function settled(configs: ReadonlyMap<string, string>): Map<string, string> {
   const own = withoutLink(configs);
-  if (own.get('remote.source') === RESTORING) own.delete('remote.source');
+  if (UNFINISHED.has(own.get('remote.source'))) own.delete('remote.source');
   return own;
 }
 
