@@ -70,7 +70,7 @@ export class LogReplay implements ReplayTarget {
     for (const log of this.#logs.all()) {
       const damage = this.#replays.get(log)?.damage;
       log.segments.raiseStart(this.#starts.get(log) ?? 0, false);
-      log.segments.finishReplay();
+      log.segments.finishReplay(this.#replays.get(log)?.remnantBase);
       if (damage === undefined) log.entryLog.finishReplay(log.segments.startOffset);
       else log.entryLog.failForGood(damage);
     }

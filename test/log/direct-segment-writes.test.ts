@@ -9,6 +9,7 @@ import {
   type LogSettings,
 } from '../../src/log/index.ts';
 import { encodeRemoteHead } from '../../src/log/remote-head.ts';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { EntryKind } from '../../src/raft/index.ts';
 import { batch, dataEntry, noOp } from './batches.ts';
 import { ID, openOn, readAll, Writer } from './opened.ts';
@@ -422,3 +423,47 @@ test('a remnant of truncated entries does not need its batch, whose segment was 
   assert.equal(again.writer.log.lastIndex, lastIndex);
   await again.manager.close();
 });
+
+for (const state of ['full', 'below the log start']) {
+  test(`a carried entry before a remnant of truncated entries stays in its segment, which is ${state}`, async () => {
+    const disk = newDisk();
+    const limits = { ...WIDE, walSlotBytes: 1 << 16 };
+    const { manager, writer } = await open(disk, limits);
+    await fill(manager, writer, 20);
+    const log = writer.log as UnifiedLog;
+    const { lastIndex, logEndOffset } = log;
+    const write = (at: number, term: number, bytes: number): Promise<unknown> =>
+      new Promise((onDurable, onFailed) => {
+        const data = batch({ term, baseOffset: logEndOffset + at, values: ['x'.repeat(bytes)] });
+        log.setProgressListener({ onWritten: () => {}, onDurable, onFailed });
+        log.append([dataEntry(lastIndex + 1 + at, data, term)]);
+      });
+    await log.closeDueSegments();
+    await write(0, 1, BATCH_BYTES);
+    // Replay will begin with the WAL file of this uncommitted entry, between the two batches.
+    const other = await manager.open({ ...ID, partition: 1 }, DEFAULT_LOG_SETTINGS);
+    other.append([dataEntry(1, batch({ baseOffset: 0, values: ['x'.repeat(70_000)] }))]);
+    await write(1, 1, BATCH_BYTES);
+    if (state !== 'full') await log.deleteRecordsBefore(logEndOffset);
+    disk.capacityBytes = disk.usedBytes + 100_000;
+    await assert.rejects(write(1, 2, 400_000), { reason: 'disk-full' });
+    disk.capacityBytes = Number.POSITIVE_INFINITY;
+    log.entryLog.carryForward();
+    await log.resume();
+    await manager.checkpoint();
+    disk.kill();
+
+    const second = await open(disk, limits, state === 'full' ? { segmentBytesMax: 100_000 } : {});
+    await second.manager.cleanUp();
+    await second.writer.log.closeSegment();
+    await second.manager.checkpoint();
+    const expected = await readAll(second.writer.log);
+    disk.kill();
+
+    const third = await open(disk, limits);
+    assert.equal(third.writer.log.failure, undefined);
+    await third.writer.log.closeSegment();
+    assert.deepEqual((await readAll(third.writer.log)).slice(0, expected.length), expected);
+    await third.manager.close();
+  });
+}

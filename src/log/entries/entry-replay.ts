@@ -41,6 +41,8 @@ export class EntryReplay {
   #gapEnd: Index = 0;
   /** The location at which an entry was expected but not found. */
   #lostAt: string | undefined;
+  /** Intact batches in segments that were skipped, and that no later frame has replaced; oldest first. */
+  readonly #skipped: { readonly index: Index; readonly segmentBase: Offset }[] = [];
 
   constructor(log: ReplayedLog) {
     this.#log = log;
@@ -54,6 +56,7 @@ export class EntryReplay {
     const isCarried = (frame.flags & FLAG_CARRIED) !== 0;
     // The term of a flushed entry may be forgotten, so `holds` does not cover it.
     if (isCarried && (index <= log.flushedIndex || log.holds(index, term))) return;
+    while (!isCarried && (this.#skipped.at(-1)?.index ?? -1) >= index) this.#skipped.pop();
     const keptIndex = Math.max(index - 1, log.flushedIndex);
     if (keptIndex < log.lastIndex) log.truncateFrom(keptIndex + 1);
     // This frame also replaces the later entries that were skipped so far.
@@ -70,6 +73,7 @@ export class EntryReplay {
       this.#gapEnd = index;
       // A batch behind a gap is skipped anyway, so nothing keeps it in its file.
       if (isNext) this.#lostAt = found?.where;
+      else if (found?.batch !== undefined) this.#skipped.push({ index, segmentBase: found.segmentBase });
       return;
     }
     if (index >= this.#gapEnd || !isCarried) this.forget();
@@ -83,6 +87,17 @@ export class EntryReplay {
   forget(): void {
     this.#gapEnd = 0;
     this.#lostAt = undefined;
+    this.#skipped.length = 0;
+  }
+
+  /**
+   * After the last frame: base offset of the segment with a remnant of truncated entries, which a later replay may
+   * restore once the entries before it are flushed.
+   */
+  get remnantBase(): Offset | undefined {
+    const { lastIndex, flushedIndex } = this.#log;
+    if (lastIndex === flushedIndex || this.damage !== undefined) return undefined;
+    return this.#skipped.find(({ index }) => index > lastIndex)?.segmentBase;
   }
 
   /** After the last frame: describes what is missing; undefined if nothing is. */

@@ -213,11 +213,11 @@ export class SegmentSet {
 
   /**
    * After replay: drops segments below the log start. Their files may be gone already, even if one was open at the
-   * checkpoint.
+   * checkpoint. `remnantBase`: see EntryReplay.
    */
-  finishReplay(): void {
+  finishReplay(remnantBase: Offset = -1): void {
     this.#dissolveTwins();
-    const referred = this.#markReferenced();
+    const referred = this.#markReferenced(remnantBase);
     const alive = this.#all.findIndex((segment) => !this.#isBelowStart(segment) || segment.baseOffset === referred);
     const count = alive === -1 ? this.#all.length : alive;
     if (count > 0) this.#replaceAll(this.#all.slice(count));
@@ -247,9 +247,9 @@ export class SegmentSet {
    * flushed to them too, so this sets their `segmentBase`. Returns the base offset of the oldest of these segments;
    * -1 if there is none.
    */
-  #markReferenced(): Offset {
+  #markReferenced(remnantBase: Offset): Offset {
     const tail = this.#tail;
-    let segmentBase = -1;
+    let segmentBase = remnantBase === this.open?.baseOffset ? remnantBase : -1;
     for (let index = tail.lastIndex; index > tail.flushed.index; index--) {
       const entry = tail.at(index)!;
       if (entry.segmentBase !== -1) segmentBase = entry.segmentBase;
