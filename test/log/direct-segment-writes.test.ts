@@ -467,3 +467,38 @@ for (const state of ['full', 'below the log start']) {
     await third.manager.close();
   });
 }
+
+test('a carried entry stays in the segment that it was written to, which is below the log start', async () => {
+  const disk = newDisk();
+  const limits = { ...WIDE, walSlotBytes: 1 << 16 };
+  const { manager, writer } = await open(disk, limits);
+  await fill(manager, writer, 20);
+  const log = writer.log as UnifiedLog;
+  const { lastIndex, logEndOffset } = log;
+  const batches = [0, 1].map((at) => batch({ baseOffset: logEndOffset + at, values: ['x'.repeat(BATCH_BYTES)] }));
+  await log.closeDueSegments();
+  log.setProgressListener({ onWritten: () => {}, onDurable: () => {}, onFailed: assert.ifError });
+  log.append([dataEntry(lastIndex + 1, batches[0]!)]);
+  await log.resume();
+  // Replay will begin with the WAL file of this uncommitted entry, between the two batches.
+  const other = await manager.open({ ...ID, partition: 1 }, DEFAULT_LOG_SETTINGS);
+  other.append([dataEntry(1, batch({ baseOffset: 0, values: ['x'.repeat(70_000)] }))]);
+  log.append([dataEntry(lastIndex + 2, batches[1]!)]);
+  await log.deleteRecordsBefore(logEndOffset);
+  log.entryLog.carryForward();
+  await log.resume();
+  await manager.checkpoint();
+  disk.kill();
+
+  const second = await openOn(disk.mount(), limits);
+  const restored = await second.open(ID, DEFAULT_LOG_SETTINGS);
+  restored.commitTo(lastIndex + 1);
+  await restored.closeDueSegments();
+  await second.checkpoint();
+  disk.kill();
+
+  const third = await open(disk, limits);
+  await third.writer.log.closeSegment();
+  assert.ok(Buffer.concat(await readAll(third.writer.log)).equals(Buffer.concat(batches)));
+  await third.manager.close();
+});

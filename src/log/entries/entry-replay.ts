@@ -76,9 +76,11 @@ export class EntryReplay {
       else if (found?.batch !== undefined) this.#skipped.push({ index, segmentBase: found.segmentBase });
       return;
     }
+    // A carried entry stays in its segment: a later replay may restore it from the frame that this one has skipped.
+    const written = found ?? this.#skipped.find((skipped) => skipped.index === index);
     if (index >= this.#gapEnd || !isCarried) this.forget();
     const { isReplacing } = log;
-    log.restore({ index, term, kind, data }, generation, found?.segmentBase ?? -1);
+    log.restore({ index, term, kind, data }, generation, written?.segmentBase ?? -1);
     // A carried entry is not the replacement that is awaited, so the skipped entries may still be remnants.
     if (isReplacing && this.#gapEnd !== 0) log.truncateFrom(index + 1);
   }
