@@ -48,3 +48,32 @@ test('a cluster restore reports a topic that a topic restore had not finished', 
   assert.match(stderr, /^copy was still being restored/m);
   assert.equal(code, 1);
 });
+
+test('a topic restore whose copy was deleted does not open the next copy of that name', async (t) => {
+  const cluster = await startCluster(t, memoryStore(), { nodes: 3 });
+  const { servers } = cluster;
+  await done(cluster, 'topic create orders --partitions 1 --config remote.storage.enable=true');
+  await done(cluster, 'produce orders', 'one\n');
+  await eventually(
+    () => servers.some(({ partitions }) => partitions.get('orders', 0)?.status.remoteHead?.endOffset === 1),
+    'the upload',
+  );
+  const { metadata } = servers[0]!.parts.node;
+  const begin = async (node: number) => {
+    const earlierId = metadata.topic('copy')?.id;
+    const request = { topic: 'orders', as: 'copy', to: 'end' } as const;
+    const steps = servers[node]!.recovery!.restoreTopic(request, t.signal)[Symbol.asyncIterator]();
+    await steps.next();
+    assert.match((await steps.next()).value.message, /^completing/);
+    await eventually(() => ![undefined, earlierId].includes(metadata.topic('copy')?.id), 'the copy');
+    return steps;
+  };
+  const first = await begin(0);
+  await done(cluster, 'topic delete copy');
+  const second = await begin(1);
+
+  await assert.rejects(first.next(), /copy was deleted/);
+  assert.equal(metadata.topic('copy')!.configs.get('remote.source'), 'restore');
+  assert.equal((await second.next()).value.message, 'copy is ready');
+  assert.equal(await done(cluster, 'consume copy'), 'one\n');
+});

@@ -17,6 +17,7 @@ import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { type Watermark, Watermarks } from '../format/watermarks-copy.ts';
 import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
+import type { TopicToFill } from '../restore/refill.ts';
 import { openTopic } from '../restore/restore-topic.ts';
 import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
 import { type CopiedKeys, copySegments, withEndedSequences } from './copied-partition.ts';
@@ -114,7 +115,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     const kept = new Set(plans.flatMap(({ log }) => log?.kept.map(({ key }) => key) ?? []));
     // Objects that cannot be removed now only take space, at most until the topic is deleted.
     await store.remove([...keys.done].filter((key) => !kept.has(key))).catch(() => {});
-    await openTopic(controller, topic.name);
+    await openCopy(options, topic);
     state = 'complete';
     const report = {
       clusterId: metadata.clusterId,
@@ -135,6 +136,13 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     const deleting = state === 'created' ? controller.deleteTopic(topic.id) : Promise.resolve();
     if (state !== 'complete') await deleting.then(() => store.remove([...keys.begun])).catch(() => {});
   }
+}
+
+/** Settings are changed by name, and the name of a deleted copy may be that of another unfinished one. */
+async function openCopy({ metadata, controller }: TopicCopyOptions, { name, id }: TopicToFill): Promise<void> {
+  if (metadata.topicById(id) === undefined)
+    throw new ApiError(ErrorCode.INVALID_REQUEST, `${name} was deleted while it was being restored.`);
+  await openTopic(controller, name);
 }
 
 interface FoundSource {
