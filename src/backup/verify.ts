@@ -181,6 +181,7 @@ async function verifyPartition(
       }
       await checkIndex(store, segment, places, signal);
     }
+    if (!isCompacted(configs)) missingOffsets += Math.max(0, endOffset - next);
   } catch (failure) {
     if (signal.aborted || !(failure instanceof Error)) throw failure;
     error = failure.message;

@@ -7,7 +7,9 @@ import { verifyBackup } from '../../src/backup/verify.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { batchHeader, buildBatch } from '../../src/protocol/index.ts';
 import { encodeManifest, manifestKey } from '../../src/tiering/index.ts';
+import { done, startCluster } from '../disaster-recovery/lab.ts';
 import { ManualClock } from '../log/manual-clock.ts';
+import { backupsOf } from './support.ts';
 
 const ORDERS = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
 
@@ -63,4 +65,18 @@ test('an attached topic is left out, since its records are in another store', as
     encodeManifest(source),
   );
   assert.deepEqual(await verify(), [{ topic: 'orders', records: 2, error: null }]);
+});
+
+test('offsets that were deleted between two backups count as missing, also at the end', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const store = memoryStore();
+  const { save } = backupsOf(t, cluster, store, 'orders');
+  await done(cluster, 'topic create orders --partitions 1');
+  await done(cluster, 'produce orders', 'a\n');
+  await save();
+  await done(cluster, 'produce orders', 'b\nc\n');
+  await cluster.servers[0]!.partitions.get('orders', 0)!.deleteRecordsBefore(3);
+  await save();
+  const [result] = await verifyBackup(store, { topics: null, parallel: 1, signal: t.signal, transfer: new Transfer() });
+  assert.deepEqual([result!.endOffset, result!.records, result!.missingOffsets], [3, 1, 2]);
 });
