@@ -86,6 +86,12 @@ test('committed offsets keep epoch, metadata and topic id', async () => {
   assert.deepEqual(decodeOffsetsCopy(await encodeOffsetsCopy(groups, systemClock)), groups);
 });
 
+test('offsets of a deleted topic and of a new one with its name keep their own topic ids', async () => {
+  const old = { topic: 'orders', topicId: 'old', partition: 0, offset: 70, leaderEpoch: 4, metadata: '' };
+  const groups = [{ group: 'billing', offsets: [old, { ...old, topicId: 'new', partition: 1 }] }];
+  assert.deepEqual(decodeOffsetsCopy(await encodeOffsetsCopy(groups, systemClock)), groups);
+});
+
 test('high watermarks only grow, whoever tells them', async () => {
   const watermarks = new Watermarks();
   assert.equal(watermarks.note('x', 2, { leaderEpoch: 5, startOffset: 7, highWatermark: 100 }), true);

@@ -22,8 +22,10 @@ function* linesOf(groups: Iterable<GroupOffsets>): Iterable<string> {
   for (const { group, offsets } of groups) {
     const topics = new Map<string, Line[1][number]>();
     for (const { topic, topicId, partition, offset, leaderEpoch, metadata } of offsets) {
-      const entry = topics.get(topic) ?? [topic, topicId, []];
-      topics.set(topic, entry);
+      // Some partitions may still have the offsets of a deleted topic with this name.
+      const key = `${topic}/${topicId}`;
+      const entry = topics.get(key) ?? [topic, topicId, []];
+      topics.set(key, entry);
       entry[2].push(metadata === '' ? [partition, offset, leaderEpoch] : [partition, offset, leaderEpoch, metadata]);
     }
     yield JSON.stringify([group, [...topics.values()]] satisfies Line);
