@@ -120,7 +120,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   return { topicId, begin, complete: () => change(late, remove) };
 }
 
-/** The maximum compaction lag that the `added` minimum needs, if the `present` one is too low and the user gives none. */
+/** The maximum compaction lag that the `added` minimum needs, if the `present` one is too low and none is given. */
 function raisedMaxLag(added: Settings, present: string | undefined, { name, given, onNote }: TopicTarget): Settings {
   const minLag = added[MIN_LAG];
   if (minLag === undefined || MAX_LAG in given || Number(minLag) <= Number(present ?? minLag)) return {};
@@ -275,7 +275,7 @@ async function acceptedSettings(
   return Object.fromEntries(accepted);
 }
 
-/** Both compaction lags, if the saved minimum is refused on its own. Without it, compaction would remove records sooner. */
+/** Both compaction lags, if the saved minimum is refused on its own. Dropping it would compact records sooner. */
 async function lagsAboveDefault(
   topic: string,
   saved: Settings,

@@ -40,7 +40,7 @@ export function succeedsWithin(clock: Clock, timeoutMs: number, work: Promise<un
 /** Adds a listener and returns a function that removes it. */
 type EventSource = (listener: () => void) => () => void;
 
-/** Resolves with true at the first event of any source after which `condition` holds, or with false after `timeoutMs`. */
+/** Resolves with true at the first event after which `condition` holds, or with false after `timeoutMs`. */
 export function holdsWithin(
   clock: Clock,
   timeoutMs: number,

@@ -44,9 +44,9 @@ interface DrivenGroup extends ScheduledGroup, SnapshotGroup {
 }
 
 /**
- * Owns the Raft node of a group, carries out its output, and reports the log's progress and failures to it. Entries go to
- * the log and to the peers at the same time, so followers write while their leader does. Messages that depend on durable
- * data are sent when it is durable.
+ * Owns the Raft node of a group, carries out its output, and reports the log's progress and failures to it. Entries go
+ * to the log and to the peers at the same time, so followers write while their leader does. Messages that depend on
+ * durable data are sent when it is durable.
  */
 export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
   readonly checks: LeadershipChecks = new LeadershipChecks();

@@ -58,7 +58,7 @@ export function isRegexOutdated({ env }: GroupCore, group: ConsumerGroup, regex:
   return last?.topicsVersion !== env.topics.version || Math.abs(env.wallMs() - last.wallMs) >= REGEX_REFRESH_MS;
 }
 
-/** Matches a validated pattern against the topics that its subscriber may describe. Returns true if the result is new. */
+/** Matches a validated pattern against the topics that its subscriber may describe. Returns true if they changed. */
 export function resolveRegex(
   core: GroupCore,
   changes: Changes,
