@@ -2,7 +2,7 @@
 // the given files and patterns, and with --slow those in slow-tests.ts.
 import { execFileSync, spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, tmpdir } from 'node:os';
+import { availableParallelism, constants, setPriority, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { SLOW_TESTS } from './slow-tests.ts';
 
@@ -65,6 +65,8 @@ if (isDefault) {
   execFileSync(process.execPath, ['tools/bundle.mjs'], { stdio: 'inherit' });
   env['TEST_BUNDLED_WORKERS'] = 'true';
 }
+// Shared processes run at the lowest priority. Long tests at a higher one would starve them for minutes.
+if (withSlow) setPriority(constants.priority.PRIORITY_LOW);
 const runner = spawn(process.execPath, parameters, { stdio: 'inherit', env });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.kill(signal));
 runner.once('exit', (code) => {
