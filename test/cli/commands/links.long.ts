@@ -205,7 +205,9 @@ test('verify shows the offsets of groups on both sides, and fails if one is miss
   await source.topic('orders', 10);
   for (const group of ['billing', 'moved']) await source.commit(group, 'orders', 2);
   await pair.create();
-  assert.match((await here.done('link verify move')).stdout, /billing +orders +0 +equal +2 +2\nmoved /);
+  // The first offsets can be copied before the records, and are then behind.
+  const inSync = /billing +orders +0 +equal +2 +2\nmoved +orders +0 +equal /;
+  await eventually(async () => inSync.test((await here.done('link verify move')).stdout), 'equal offsets');
   await here.commit('moved', 'orders', 8);
   const [{ groups }] = JSON.parse((await here.done('link verify move --json')).stdout);
   assert.deepEqual(groups[1], { group: 'moved', source: 2, here: 8, result: 'ahead' });
