@@ -16,13 +16,12 @@ interface Release {
   readonly version: string;
   /** The highest feature level that it supports. */
   readonly level: number;
-  readonly hasTransactions: boolean;
 }
 
-const RELEASE_1: Release = { version: '0.1.0', level: 3, hasTransactions: false };
-const RELEASE_2: Release = { version: '0.2.0', level: 5, hasTransactions: true };
-const RELEASE_3: Release = { version: '0.3.0', level: 6, hasTransactions: true };
-const RELEASE_4: Release = { version: '0.4.0', level: 7, hasTransactions: true };
+const RELEASE_1: Release = { version: '0.1.0', level: 3 };
+const RELEASE_2: Release = { version: '0.2.0', level: 5 };
+const RELEASE_3: Release = { version: '0.3.0', level: 6 };
+const RELEASE_4: Release = { version: '0.4.0', level: 7 };
 
 /** An older release refuses the format or the feature level, whichever it finds raised first. */
 const TOO_OLD = /format says .* use the program that wrote it|supports feature levels .* its cluster uses level/;
@@ -44,8 +43,7 @@ async function levels(cluster: Cluster): Promise<{ readonly known: number; reado
 }
 
 /** Waits until a transactional load has committed and copied further records. */
-async function expectProgress(transactions: Load | undefined, when: string): Promise<void> {
-  if (transactions === undefined) return;
+async function expectProgress(transactions: Load, when: string): Promise<void> {
   const { acked, read } = transactions.stat;
   await until(
     60_000,
@@ -56,10 +54,8 @@ async function expectProgress(transactions: Load | undefined, when: string): Pro
 
 /** Upgrades three nodes from a release to a later one; without `to`, to the program under test. */
 function rollingUpgrade(from: Release, to?: Release): Scenario {
-  // Only release 0.1 cannot read the checkpoints of this release.
-  const goesBack = from !== RELEASE_1;
   return {
-    shows: `three nodes go from ${from.version} to ${to?.version ?? 'this release'} under load${goesBack ? ', one of them also back' : ''}: no error, nothing lost`,
+    shows: `three nodes go from ${from.version} to ${to?.version ?? 'this release'} under load, one of them also back: no error, nothing lost`,
     chronikOnly: true,
     run: async (stage) => {
       const unpack = ({ version }: Release): string => unpackRelease(version, join(stage.directory, version));
@@ -67,9 +63,9 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
       const cluster = await stage.plan();
       for (const node of cluster.nodes) node.program = older;
       await cluster.launch();
-      const transactions = from.hasTransactions
-        ? stage.keep(await Load.transactions({ bootstrap: cluster.bootstrap, topic: 'invoices', partitions: 4 }))
-        : undefined;
+      const transactions = stage.keep(
+        await Load.transactions({ bootstrap: cluster.bootstrap, topic: 'invoices', partitions: 4 }),
+      );
       await expectProgress(transactions, 'before the upgrade');
 
       const { gapMs, errors } = await underLoad(stage, cluster, async (topic) => {
@@ -78,7 +74,7 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
           [2, older],
           [2, newer],
         ] as const;
-        const steps = [[3, newer], [2, newer], ...(goesBack ? backAndForth : []), [1, newer]] as const;
+        const steps = [[3, newer], [2, newer], ...backAndForth, [1, newer]] as const;
         for (const [id, program] of steps) {
           await replace(cluster.node(id), cluster, program);
           await expectProgress(transactions, `after the restart of node ${id}`);
@@ -101,11 +97,9 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
       // The older release can open the data only if the level has stayed the same.
       if (level === from.level) await replace(cluster.node(2), cluster, older);
       await expectProgress(transactions, 'after the upgrade');
-      if (transactions !== undefined) {
-        const { failed, error, acked } = await transactions.finish();
-        equal(failed, 0, `violations in transactions: ${error}`);
-        stage.tell(`${acked} committed in transactions`);
-      }
+      const { failed, error, acked } = await transactions.finish();
+      equal(failed, 0, `violations in transactions: ${error}`);
+      stage.tell(`${acked} committed in transactions`);
       if (level === from.level) return;
       await cluster.node(2).stop();
       cluster.node(2).program = older;
@@ -207,6 +201,40 @@ function heldUpgrade(nodes: number, from: Release): Scenario {
   };
 }
 
+/** Upgrades three nodes from a release that is too old for a rolling upgrade. */
+function skippingUpgrade(from: Release): Scenario {
+  return {
+    shows: `a node refuses to run beside ${from.version}, and says why; once all are upgraded, all records are there`,
+    chronikOnly: true,
+    run: async (stage) => {
+      const older = unpackRelease(from.version, join(stage.directory, from.version));
+      const cluster = await stage.plan();
+      for (const node of cluster.nodes) node.program = older;
+      await cluster.launch();
+      const run = succeeding(cluster);
+      await run('topic create kept --partitions 1');
+      await run('produce kept', 'before-the-upgrade\n');
+
+      const first = cluster.node(3);
+      await first.stop();
+      first.program = undefined;
+      first.launch();
+      await until(20_000, 'the refusal is logged', () => first.log().includes('upgrade one release at a time'));
+      await run('produce kept', 'beside-the-refused-node\n');
+
+      for (const node of cluster.nodes) {
+        if (node.running) await node.stop();
+        node.program = undefined;
+      }
+      await cluster.launch();
+      await allInSync(cluster);
+      contains(await run('consume kept'), ['before-the-upgrade', 'beside-the-refused-node']);
+      const { known, finalized } = await levels(cluster);
+      equal(finalized, known, 'level after the upgrade');
+    },
+  };
+}
+
 const upgradeDuringMove: Scenario = {
   shows: 'a move that 0.4.0 has begun ends after the upgrade, and the replica moves back with an id',
   chronikOnly: true,
@@ -270,5 +298,6 @@ export const upgrades: Readonly<Record<string, Scenario>> = {
   'held-upgrade-from-0.3': { ...heldUpgrade(3, RELEASE_3), isExtra: true },
   'upgrade-0.3-to-0.4': { ...rollingUpgrade(RELEASE_3, RELEASE_4), isExtra: true },
   'upgrade-0.2-to-0.3': { ...rollingUpgrade(RELEASE_2, RELEASE_3), isExtra: true },
-  'upgrade-from-0.1': { ...rollingUpgrade(RELEASE_1), isExtra: true },
+  'upgrade-from-0.2': { ...skippingUpgrade(RELEASE_2), isExtra: true },
+  'upgrade-from-0.1': { ...skippingUpgrade(RELEASE_1), isExtra: true },
 };

@@ -100,9 +100,6 @@ function drawSome<T>(
 }
 
 function withHeldUpgrade(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
-  const { nodes, load, tiering, chaosMs } = plan;
-  // The older level has the older format of checkpoints, but none of these features.
-  const needsNewer = load.transactions || load.shareConsumers || tiering || nodes.firstId === 0 || nodes.loops !== 1;
-  const finalize: ClusterFault = { atMs: random.between(500, chaosMs), kind: 'finalize' };
-  return { ...plan, heldLevel: random.pick([needsNewer ? 6 : 3, 7]), faults: [...plan.faults, finalize] };
+  const finalize: ClusterFault = { atMs: random.between(500, plan.chaosMs), kind: 'finalize' };
+  return { ...plan, heldLevel: random.pick([6, 7]), faults: [...plan.faults, finalize] };
 }

@@ -7,6 +7,7 @@ import {
   type Metadata,
   metadataTopicSettings,
   NODE_ZERO_LEVEL,
+  OLDEST_PEER_LEVEL,
   SAFETY_LEVEL,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
@@ -297,11 +298,14 @@ export class Cluster {
     // A new cluster begins at a low level, and has no previous release to return to.
     const isNew = featureLevel <= NODE_ZERO_LEVEL && (state.members.get(nodeId)?.release ?? '') === '';
     if (isNew || featureLevel >= featureLevelsKnown.max || config.boolean('auto.finalize.enable')) return undefined;
+    const held = Math.max(featureLevel, OLDEST_PEER_LEVEL);
+    if (held > featureLevel)
+      logger.warn({ featureLevel }, 'auto.finalize.enable=false keeps no way back to releases before 0.3');
     logger.info(
-      { featureLevel },
-      `the cluster stays at feature level ${featureLevel} until you run: chronik cluster finalize`,
+      { featureLevel: held },
+      `the cluster stays at feature level ${held} until you run: chronik cluster finalize`,
     );
-    return featureLevel;
+    return held;
   }
 
   #raftAddress(): { readonly host: string; readonly port: number } {

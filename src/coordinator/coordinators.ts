@@ -39,7 +39,7 @@ export class Coordinators {
     const locators = new Map<number, CoordinatorLocator>([
       [KeyType.Group, this.groups.runtime],
       [KeyType.Transaction, this.transactions],
-      [KeyType.Share, locatorOf(shareStates, () => this.groups.offersShareGroups)],
+      [KeyType.Share, shareStates],
     ]);
     this.handlers = [
       findCoordinatorHandler(locators),
@@ -86,14 +86,4 @@ export class Coordinators {
     this.transactions.stop();
     this.#shareStates.stop();
   }
-}
-
-/** Finds the nodes of a runtime once all nodes of the cluster support its kind of coordinator. */
-function locatorOf(runtime: CoordinatorLocator, isOffered: () => boolean): CoordinatorLocator {
-  return {
-    get isOffered() {
-      return isOffered();
-    },
-    find: (key) => runtime.find(key),
-  };
 }

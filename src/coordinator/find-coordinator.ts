@@ -14,8 +14,6 @@ export const KeyType = { Group: 0, Transaction: 1, Share: 2 } as const;
 
 /** Finds the nodes of one kind of coordinator; a CoordinatorRuntime does. */
 export interface CoordinatorLocator {
-  /** False while some nodes of the cluster do not support this kind of coordinator. Default: true. */
-  readonly isOffered?: boolean;
   /** Undefined if no node coordinates the key now: the client has to retry. */
   find(key: string): Promise<BrokerImage | undefined>;
 }
@@ -26,10 +24,6 @@ const SHARE_VERSION = 6;
 const SHARE_KEY = /^.+:[\w-]{22}:\d+$/s;
 /** From this version on, a request contains several keys. */
 const BATCHED_VERSION = 4;
-/** librdkafka, kafkajs and aiokafka use only versions before this one. */
-const PLAIN_REFUSAL_VERSION = 3;
-const NO_TRANSACTIONS =
-  'This cluster has no transactions until all its nodes have been upgraded: send without a transactional.id.';
 
 /**
  * FindCoordinator, versions 0 to 6: the coordinator of a key is the leader of its partition of the coordinator's topic,
@@ -49,9 +43,8 @@ export function findCoordinatorHandler(
       const locate = async (wanted: string): Promise<FindCoordinatorResponseCoordinatorInput> => {
         const refused = authorizeKey(context, keyType, wanted);
         if (refused !== ErrorCode.NONE) return notFound(wanted, refused, null);
-        const isOffered = coordinator?.isOffered ?? true;
         const isKnown = keyType !== KeyType.Share || (apiVersion >= SHARE_VERSION && SHARE_KEY.test(wanted));
-        if (coordinator === undefined || !isOffered || !isKnown) return refuse(wanted, keyType, apiVersion);
+        if (coordinator === undefined || !isKnown) return notFound(wanted, ErrorCode.INVALID_REQUEST, null);
         const broker = await coordinator.find(wanted);
         return found(wanted, broker === undefined ? undefined : brokerFor(broker, context.listener));
       };
@@ -83,20 +76,6 @@ function found(key: string, broker: BrokerImage | undefined): FindCoordinatorRes
   }
   const { nodeId, host, port } = broker;
   return { key, nodeId, host, port, errorCode: ErrorCode.NONE, errorMessage: null };
-}
-
-/**
- * Refuses a kind of coordinator that this server does not have. A transactional producer must give up immediately and
- * show the message. librdkafka does so only if authorization failed, and retries after any other code until its
- * timeout; Java's client omits the message for that very code.
- */
-function refuse(key: string, keyType: number, apiVersion: number): FindCoordinatorResponseCoordinatorInput {
-  if (keyType !== KeyType.Transaction) return notFound(key, ErrorCode.INVALID_REQUEST, null);
-  const errorCode =
-    apiVersion < PLAIN_REFUSAL_VERSION
-      ? ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-      : ErrorCode.UNSUPPORTED_VERSION;
-  return notFound(key, errorCode, NO_TRANSACTIONS);
 }
 
 function notFound(

@@ -1,4 +1,4 @@
-import { ApiError, LINKS_LEVEL } from '../metadata/index.ts';
+import { ApiError } from '../metadata/index.ts';
 import type { AlterLinkRequest } from '../protocol/generated/alter-link.ts';
 import type { CreateLinkRequest } from '../protocol/generated/create-link.ts';
 import type { DeleteLinkRequest } from '../protocol/generated/delete-link.ts';
@@ -33,11 +33,9 @@ export class LinkAdmin {
   }
 
   async create({ validateOnly, options, ...settings }: CreateLinkRequest): Promise<{ sourceClusterId: string }> {
-    const { metadata, controller, clock, logger } = this.#services;
+    const { controller, clock, logger } = this.#services;
     const { name } = settings;
     await controller.catchUp();
-    if (metadata.featureLevel < LINKS_LEVEL)
-      throw new ApiError(ErrorCode.UNSUPPORTED_VERSION, 'Some nodes run a release without links: upgrade them first.');
     const taken = new ApiError(ErrorCode.DUPLICATE_RESOURCE, `The link ${name} exists already.`);
     if (this.#store.link(name) !== undefined) throw taken;
     if (this.#store.links().length >= LINKS_MAX)

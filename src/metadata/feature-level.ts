@@ -9,25 +9,10 @@ export const OVERTAKEN_MOVES_LEVEL = 3;
 export const NODE_ZERO_LEVEL = 4;
 
 /**
- * From this level on, all members support transactions, share groups and streams groups: the APIs between brokers, the
- * records of their coordinators, and markers in the logs.
+ * The level of release 0.3. Older releases are refused as peers, so features up to this level need no check. Their data
+ * still opens.
  */
-export const TRANSACTIONS_LEVEL = 5;
-
-/**
- * From this level on, all members support tiered storage: its entries in partition logs, and its topics in the
- * metadata.
- */
-export const OBJECT_STORE_LEVEL = 5;
-
-/**
- * From this level on, all members support links: they keep mirror topics read-only, and understand the notes in their
- * logs.
- */
-export const LINKS_LEVEL = 6;
-
-/** From this level on, the brokers of all members accept the tickets of console sessions. */
-export const SESSIONS_LEVEL = 6;
+export const OLDEST_PEER_LEVEL = 6;
 
 /** Data format 4. From this level on, all members understand the events and calls that release 0.3 lacks. */
 export const OPERATIONS_LEVEL = 7;
@@ -40,7 +25,6 @@ export const SAFETY_LEVEL = 8;
  * settings of the resource while it is stored.
  */
 const NEWER_SETTINGS: readonly (readonly [level: number, names: RegExp])[] = [
-  [6, /^(confluent\.(key|value)\.|(key|value)\.payload\.validation$|share\.retry\.backoff\.)/],
   [OPERATIONS_LEVEL, /^(disk\.reserve\.bytes|log\.scrub\.interval\.ms|write\.caching|flush\.bytes)$/],
   [OPERATIONS_LEVEL, /^(balancer|iceberg|replica\.move)\./],
 ];

@@ -23,13 +23,10 @@ export { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 export { countNodes, loopId, loopOf, ownerOf, twinsOf } from './event-loops.ts';
 export { decodeEvent, encodeEvent, type LeaderTuple, type MetadataEvent, type NewMember } from './events.ts';
 export {
-  LINKS_LEVEL,
   NODE_ZERO_LEVEL,
-  OBJECT_STORE_LEVEL,
+  OLDEST_PEER_LEVEL,
   OPERATIONS_LEVEL,
   SAFETY_LEVEL,
-  SESSIONS_LEVEL,
-  TRANSACTIONS_LEVEL,
   unsupportedLevel,
 } from './feature-level.ts';
 export { factorToRegain, rememberFactors } from './former-factors.ts';

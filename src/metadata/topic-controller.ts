@@ -3,7 +3,7 @@ import { type LiveConfig, ResourceType } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
 import type { MetadataEvent } from './events.ts';
-import { checkSettingsSupported, OBJECT_STORE_LEVEL } from './feature-level.ts';
+import { checkSettingsSupported } from './feature-level.ts';
 import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
 import { isPlacedByHand, placedByHand } from './placed-by-hand.ts';
@@ -135,8 +135,7 @@ export class TopicController implements TopicChanges {
       if (topic.internal) {
         throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic.name} is an internal topic and cannot be deleted.`);
       }
-      const hasStore =
-        this.#config.boolean('remote.log.storage.system.enable') && this.#metadata.featureLevel >= OBJECT_STORE_LEVEL;
+      const hasStore = this.#config.boolean('remote.log.storage.system.enable');
       // The objects of a topic that is being restored may be the only copy of a lost cluster's records.
       const hasObjects = hasStore && topic.configs.get('remote.source') !== RESTORING;
       const mayBeRestored = hasStore && this.#metadata.state.firstHead(id, 0) !== undefined;

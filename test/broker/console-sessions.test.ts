@@ -2,12 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
 import { ConsoleSessions } from '../../src/broker/security/console-sessions.ts';
-import { SESSIONS_LEVEL } from '../../src/metadata/index.ts';
 
 const ownerOf = (name: string) => ({ name, groups: [], displayName: name, method: 'oidc' as const });
 
 /** Two nodes, of which the second learns of changes only when it asks the controller. */
-function cluster(featureLevel = SESSIONS_LEVEL) {
+function cluster() {
   const stored = new Map<string, ReadonlyMap<string, string>>();
   const state = { nowMs: 0, catchUps: 0 };
   let lagging = new Map(stored);
@@ -15,7 +14,6 @@ function cluster(featureLevel = SESSIONS_LEVEL) {
     new ConsoleSessions({
       clock: { ...systemClock, wallMs: () => state.nowMs },
       metadata: {
-        featureLevel,
         dynamicConfigs: (_, id) => view().get(id) ?? new Map(),
         configuredResources: () => [...view().keys()],
       },
@@ -60,10 +58,4 @@ test('the number of sessions is limited, and a login removes expired ones', asyn
   state.nowMs = 1_000;
   await first.open(ownerOf('bob'), '', 1_000);
   assert.equal(stored.size, 4_901);
-});
-
-test('nothing is stored while a broker would not know the ticket', async () => {
-  const { first, stored } = cluster(SESSIONS_LEVEL - 1);
-  await assert.rejects(first.open(ownerOf('ada'), '', 1_000), /older release/);
-  assert.equal(stored.size, 0);
 });

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { afterEach, describe, test } from 'node:test';
 import { AclResource } from '../../src/api/index.ts';
 import type { BrokerServices } from '../../src/broker/index.ts';
-import { TRANSACTIONS_LEVEL } from '../../src/metadata/index.ts';
 import { ApiKey, buildBatch, ErrorCode, type ProduceResponse } from '../../src/protocol/index.ts';
 import type { WireClient } from '../support/wire-client.ts';
 import { batchOf } from './support/batches.ts';
@@ -23,7 +22,6 @@ async function start(options: TestBrokerOptions = {}): Promise<WireClient> {
       onAsked?.();
     });
   broker = await TestBroker.start({ transactionParticipant: { addPartitions }, ...options });
-  broker.featureLevel = TRANSACTIONS_LEVEL;
   broker.topic('t', 2);
   return broker.client();
 }
@@ -143,12 +141,5 @@ describe('a produce request in a transaction', () => {
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
     ]);
     assert.deepEqual(await produce(client, [batchOf('a')]), [0]);
-  });
-
-  test('is refused while the cluster has members that do not know transactions', async () => {
-    const client = await start();
-    broker.featureLevel = TRANSACTIONS_LEVEL - 1;
-    assert.deepEqual(await produce(client), [ErrorCode.INVALID_TXN_STATE]);
-    assert.equal(asked.length, 0);
   });
 });

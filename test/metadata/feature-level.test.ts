@@ -6,9 +6,9 @@ import { ClusterError, METADATA_TOPIC } from '../../src/metadata/index.ts';
 import { type TestNode, TestNodes } from '../cluster/nodes.ts';
 
 const THREE = [1, 2, 3];
-const FORMER = { members: THREE, featureLevel: { min: 1, max: 1 } };
-const NEXT = { members: THREE, featureLevel: { min: 1, max: 2 } };
-const LAST = { members: THREE, featureLevel: { min: 2, max: 3 } };
+const FORMER = { members: THREE, featureLevel: { min: 1, max: 6 } };
+const NEXT = { members: THREE, featureLevel: { min: 1, max: 7 } };
+const LAST = { members: THREE, featureLevel: { min: 7, max: 8 } };
 const HOLD = { 'auto.finalize.enable': 'false' };
 
 describe('the feature level of a cluster', () => {
@@ -24,26 +24,26 @@ describe('the feature level of a cluster', () => {
     await nodes.restart(2, NEXT);
     await nodes.restart(2, FORMER);
     await nodes.restart(1, NEXT);
-    assert.deepEqual(levels(), [1, 1, 1]);
+    assert.deepEqual(levels(), [6, 6, 6]);
     await nodes.restart(2, NEXT);
-    await allAt(2);
+    await allAt(7);
   });
 
   it('a held feature level rises only when it is finalized, with all members running the new release', async () => {
-    const finalize = (validateOnly = false) => nodes.nodes.get(1)!.controller.finalize(2, { validateOnly });
+    const finalize = (validateOnly = false) => nodes.nodes.get(1)!.controller.finalize(7, { validateOnly });
     await nodes.found(THREE, FORMER);
     for (const id of THREE) await nodes.restart(id, { ...NEXT, settings: HOLD });
     await nodes.restart(2, FORMER);
-    await assert.rejects(finalize(), /Node 2 supports feature levels up to 1, not 2/);
+    await assert.rejects(finalize(), /Node 2 supports feature levels up to 6, not 7/);
     await nodes.restart(2, NEXT);
     await finalize(true);
-    assert.deepEqual(levels(), [1, 1, 1]);
+    assert.deepEqual(levels(), [6, 6, 6]);
     await nodes.nodes.get(3)!.kill();
     await nodes.sleep(1_000);
     await assert.rejects(finalize(), /Node 3 is down/);
     await nodes.restart(3, { ...NEXT, settings: HOLD });
     await finalize();
-    await allAt(2);
+    await allAt(7);
     // The other members register again with the next controller, still with the level that they held.
     await nodes.restart(THREE.find((id) => nodes.nodes.get(id)!.running.election.isActive && id !== 3) ?? 1, NEXT);
     await nodes.sleep(1_000);
@@ -51,24 +51,30 @@ describe('the feature level of a cluster', () => {
   });
 
   it('a standalone node holds its feature level too', async () => {
-    await nodes.restart(1, { alone: true, featureLevel: { min: 1, max: 1 } });
+    await nodes.restart(1, { alone: true, featureLevel: { min: 1, max: 6 } });
     const node = await nodes.restart(1, { alone: true, featureLevel: NEXT.featureLevel, settings: HOLD });
-    assert.equal(node.metadata.featureLevel, 1);
-    await node.controller.finalize(2, { validateOnly: false });
-    assert.equal(node.metadata.featureLevel, 2);
+    assert.equal(node.metadata.featureLevel, 6);
+    await node.controller.finalize(7, { validateOnly: false });
+    assert.equal(node.metadata.featureLevel, 7);
+  });
+
+  it('data of release 0.2 is held at the level of 0.3, whose features are used without a check', async () => {
+    await nodes.restart(1, { alone: true, featureLevel: { min: 1, max: 5 } });
+    const node = await nodes.restart(1, { alone: true, settings: HOLD });
+    assert.equal(node.metadata.featureLevel, 6);
   });
 
   it('a new cluster is not held at its first level', async () => {
     await nodes.found(THREE, { ...NEXT, settings: HOLD });
-    await allAt(2);
+    await allAt(7);
   });
 
-  it('a new cluster starts at the lowest feature level of its first controller', async () => {
+  it('a new cluster uses the highest feature level that all founders support', async () => {
     const founders = [await nodes.open(1, NEXT), await nodes.open(2, NEXT), await nodes.open(3, FORMER)];
     await Promise.all(founders.map((node) => node.start()));
-    assert.deepEqual(levels(), [1, 1, 1]);
+    await allAt(6);
     await nodes.restart(3, NEXT);
-    await allAt(2);
+    await allAt(7);
   });
 
   it('a release that does not support the feature level stops at its start and says why', async () => {
@@ -78,16 +84,16 @@ describe('the feature level of a cluster', () => {
     await nodes.nodes.get(3)!.kill();
     await nodes.restart(1, NEXT);
     await nodes.restart(2, NEXT);
-    await nodes.until(() => nodes.nodes.get(1)!.metadata.featureLevel === 2, 'the level is raised');
-    await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 1, its cluster uses level 2: start it/);
+    await nodes.until(() => nodes.nodes.get(1)!.metadata.featureLevel === 7, 'the level is raised');
+    await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 6, its cluster uses level 7: start it/);
     await nodes.restart(3, NEXT);
     await nodes.nodes.get(3)!.kill();
     // Now its own metadata contains the level.
     nodes.network.isolate(3);
-    await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 1, its cluster uses level 2: start it/);
+    await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 6, its cluster uses level 7: start it/);
     nodes.network.heal();
     await nodes.restart(3, NEXT);
-    await allAt(2);
+    await allAt(7);
   });
 
   describe('beside a node that returns to the previous release too late', () => {
@@ -141,21 +147,21 @@ describe('the feature level of a cluster', () => {
   });
 
   it('a snapshot of the metadata keeps the feature level', async () => {
-    await nodes.found([1], { members: [1], foundAlone: true, featureLevel: { min: 1, max: 2 } });
+    await nodes.found([1], { members: [1], foundAlone: true, featureLevel: { min: 1, max: 7 } });
     const { state } = nodes.nodes.get(1)!.metadata;
-    assert.ok([...state.snapshot()].some((event) => event.kind === 'feature-level' && event.level === 2));
+    assert.ok([...state.snapshot()].some((event) => event.kind === 'feature-level' && event.level === 7));
   });
 
   it('a node that does not support the feature level cannot join', async () => {
     await nodes.found([1, 2], { ...NEXT, members: [1, 2] });
-    await nodes.until(() => nodes.nodes.get(1)!.metadata.featureLevel === 2, 'the level is raised');
-    await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 1, its cluster uses level 2/);
+    await nodes.until(() => nodes.nodes.get(1)!.metadata.featureLevel === 7, 'the level is raised');
+    await refused(nodes.open(3, FORMER), /Node 3 supports feature levels 1 to 6, its cluster uses level 7/);
     assert.ok(!nodes.nodes.get(1)!.metadata.state.members.has(3));
     await nodes.wipe(3);
-    await refused(nodes.open(3, { ...LAST, featureLevel: { min: 3, max: 3 } }), /no feature level in common/);
+    await refused(nodes.open(3, { ...LAST, featureLevel: { min: 8, max: 8 } }), /no feature level in common/);
     await nodes.wipe(3);
     await (await nodes.open(3, LAST)).start();
-    assert.equal(nodes.nodes.get(3)!.metadata.featureLevel, 2);
+    assert.equal(nodes.nodes.get(3)!.metadata.featureLevel, 7);
   });
 
   it('the feature level rises when the member with the oldest release is removed', async () => {
@@ -165,7 +171,7 @@ describe('the feature level of a cluster', () => {
     await nodes.nodes.get(1)!.kill();
     const { admin } = nodes.nodes.get(2)!.running;
     for await (const step of admin.removeNode(1, new AbortController().signal)) assert.ok(step.done <= step.total);
-    await nodes.until(() => nodes.nodes.get(2)!.metadata.featureLevel === 2, 'the level is raised');
+    await nodes.until(() => nodes.nodes.get(2)!.metadata.featureLevel === 7, 'the level is raised');
   });
 
   it('an event of an unknown kind stops the node, and its next start', async () => {

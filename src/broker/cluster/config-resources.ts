@@ -8,7 +8,7 @@ import {
   isSettingOfCluster,
   ResourceType,
 } from '../../config/index.ts';
-import { ApiError, invalidTopicName, LINK_SOURCE, METADATA_TOPIC, TRANSACTIONS_LEVEL } from '../../metadata/index.ts';
+import { ApiError, invalidTopicName, LINK_SOURCE, METADATA_TOPIC } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { asRefusal, type Refusal, refusalOf } from '../requests/api-errors.ts';
 import { duplicatesOf } from '../requests/duplicates.ts';
@@ -189,18 +189,10 @@ function requireAlterable(services: BrokerServices, { resourceType, resourceName
       if (resourceName === '') throw invalid('Default group resources are not allowed.');
       return;
     case ResourceType.ClientMetrics:
-      requireClientMetrics(services);
       if (resourceName === '') throw invalid("Subscription name can't be empty.");
       return;
     default:
       throw invalid(`Resources of type ${resourceType} have no settings.`);
-  }
-}
-
-/** Throws ApiError while some nodes run a release without subscriptions to client metrics. */
-export function requireClientMetrics({ metadata }: BrokerServices): void {
-  if (metadata.featureLevel < TRANSACTIONS_LEVEL) {
-    throw invalid('Some nodes run a release without client metrics: upgrade them first.');
   }
 }
 

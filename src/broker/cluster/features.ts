@@ -1,5 +1,5 @@
 import type { AnyApiHandler } from '../../api/index.ts';
-import { type MetadataView, TRANSACTIONS_LEVEL } from '../../metadata/index.ts';
+import type { MetadataView } from '../../metadata/index.ts';
 import { ApiKey } from '../../protocol/index.ts';
 
 /** A feature of the cluster (KIP-584): the levels that this node supports, and the one that clients may rely on. */
@@ -14,8 +14,6 @@ interface Definition {
   readonly name: string;
   readonly min: number;
   readonly max: number;
-  /** Feature level of the cluster from which on all nodes support it. */
-  readonly since: number;
   /** The APIs that make up the feature, each with the version that its highest level needs. */
   readonly apis: readonly (readonly [apiKey: number, version: number])[];
 }
@@ -28,24 +26,22 @@ const METADATA_VERSION = 33;
 
 /** No minimum is 0: clients that support only versions up to 3 of ApiVersions could not read it (KAFKA-17011). */
 const DEFINITIONS: readonly Definition[] = [
-  { name: 'metadata.version', min: METADATA_VERSION, max: METADATA_VERSION, since: TRANSACTIONS_LEVEL, apis: [] },
+  { name: 'metadata.version', min: METADATA_VERSION, max: METADATA_VERSION, apis: [] },
   {
     // Only replicas with all committed records are elected, which a Raft group ensures without a list of them.
     name: 'eligible.leader.replicas.version',
     min: 1,
     max: 1,
-    since: TRANSACTIONS_LEVEL,
     apis: [[ApiKey.DescribeTopicPartitions, 0]],
   },
   // The quorum is dynamic: the voters of the metadata log change while the cluster runs, as nodes join and leave.
-  { name: 'kraft.version', min: 1, max: 1, since: TRANSACTIONS_LEVEL, apis: [[ApiKey.DescribeQuorum, 0]] },
-  { name: 'group.version', min: 1, max: 1, since: 1, apis: [[ApiKey.ConsumerGroupHeartbeat, 0]] },
+  { name: 'kraft.version', min: 1, max: 1, apis: [[ApiKey.DescribeQuorum, 0]] },
+  { name: 'group.version', min: 1, max: 1, apis: [[ApiKey.ConsumerGroupHeartbeat, 0]] },
   {
     // Clients use the second protocol of transactions (KIP-890) from level 2 on. The first one always works.
     name: 'transaction.version',
     min: 1,
     max: 2,
-    since: TRANSACTIONS_LEVEL,
     apis: [
       [ApiKey.Produce, 12],
       [ApiKey.AddPartitionsToTxn, 5],
@@ -59,7 +55,6 @@ const DEFINITIONS: readonly Definition[] = [
     name: 'share.version',
     min: 2,
     max: 2,
-    since: TRANSACTIONS_LEVEL,
     apis: [
       [ApiKey.ShareGroupHeartbeat, 1],
       [ApiKey.ShareFetch, 2],
@@ -70,49 +65,12 @@ const DEFINITIONS: readonly Definition[] = [
     name: 'streams.version',
     min: 1,
     max: 1,
-    since: TRANSACTIONS_LEVEL,
     apis: [
       [ApiKey.StreamsGroupHeartbeat, 0],
       [ApiKey.StreamsGroupDescribe, 0],
     ],
   },
 ];
-
-/**
- * APIs that exist for clients from TRANSACTIONS_LEVEL on: before, some nodes may not have them. Nodes ask each other
- * without looking at this list.
- */
-const LATER_APIS: ReadonlySet<number> = new Set([
-  ApiKey.AddPartitionsToTxn,
-  ApiKey.AddOffsetsToTxn,
-  ApiKey.EndTxn,
-  ApiKey.WriteTxnMarkers,
-  ApiKey.TxnOffsetCommit,
-  ApiKey.DescribeTransactions,
-  ApiKey.ListTransactions,
-  ApiKey.GetTelemetrySubscriptions,
-  ApiKey.PushTelemetry,
-  ApiKey.ShareGroupHeartbeat,
-  ApiKey.ShareGroupDescribe,
-  ApiKey.ShareFetch,
-  ApiKey.ShareAcknowledge,
-  ApiKey.InitializeShareGroupState,
-  ApiKey.ReadShareGroupState,
-  ApiKey.WriteShareGroupState,
-  ApiKey.DeleteShareGroupState,
-  ApiKey.ReadShareGroupStateSummary,
-  ApiKey.StreamsGroupHeartbeat,
-  ApiKey.StreamsGroupDescribe,
-  ApiKey.DescribeShareGroupOffsets,
-  ApiKey.AlterShareGroupOffsets,
-  ApiKey.DeleteShareGroupOffsets,
-  ApiKey.StreamsGroupTopologyDescriptionUpdate,
-]);
-
-/** Whether clients may use an API at a feature level of the cluster. */
-export function isOffered(apiKey: number, featureLevel: number): boolean {
-  return featureLevel >= TRANSACTIONS_LEVEL || !LATER_APIS.has(apiKey);
-}
 
 /**
  * Levels that were chosen with UpdateFeatures, kept in the metadata like the settings of a resource. Kafka has no
@@ -122,7 +80,7 @@ export const CHOSEN_LEVELS = { resourceType: 0, resourceName: 'features' } as co
 /** Among the chosen levels: how often they were changed. */
 export const CHANGES = 'changes';
 
-/** The features that work: the cluster's feature level is high enough, and this node has the APIs. */
+/** The features whose APIs this node has. */
 export class Features {
   readonly #metadata: MetadataView;
   readonly #definitions: readonly Definition[];
@@ -139,8 +97,13 @@ export class Features {
     const { featureLevel, featureLevelsKnown } = this.#metadata;
     const chosen = this.#chosen();
     const own = { name: CLUSTER_FEATURE, ...featureLevelsKnown, level: featureLevel };
-    const others = this.#definitions.filter(({ since }) => featureLevel >= since);
-    return [own, ...others.map(({ name, min, max }) => ({ name, min, max, level: Number(chosen.get(name) ?? max) }))];
+    const others = this.#definitions.map(({ name, min, max }) => ({
+      name,
+      min,
+      max,
+      level: Number(chosen.get(name) ?? max),
+    }));
+    return [own, ...others];
   }
 
   /** Grows with every change: clients keep the features with the highest epoch. */

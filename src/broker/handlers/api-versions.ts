@@ -1,7 +1,7 @@
 import type { AnyApiHandler, ApiHandler, SupportedApi } from '../../api/index.ts';
 import { apiVersionsApi } from '../../protocol/generated/api-versions.ts';
 import { ApiKey, type ApiVersionsRequest, type ApiVersionsResponseInput, ErrorCode } from '../../protocol/index.ts';
-import { type Features, isOffered } from '../cluster/features.ts';
+import type { Features } from '../cluster/features.ts';
 import type { BrokerServices } from '../types.ts';
 
 const FIRST_VERSION_WITH_SOFTWARE = 3;
@@ -32,7 +32,7 @@ export function apiVersionsHandler(
       const known = features.all();
       return {
         errorCode,
-        apiKeys: apis.filter(({ apiKey }) => isOffered(apiKey, metadata.featureLevel)),
+        apiKeys: apis,
         supportedFeatures: known.map(({ name, min, max }) => ({ name, minVersion: min, maxVersion: max })),
         finalizedFeatures: known.map(({ name, level }) => ({ name, minVersionLevel: level, maxVersionLevel: level })),
         finalizedFeaturesEpoch: features.epoch,

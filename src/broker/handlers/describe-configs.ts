@@ -19,7 +19,7 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { describeLoggers } from '../cluster/broker-loggers.ts';
-import { requireClientMetrics, requireConfigAccess, requireOwnBroker } from '../cluster/config-resources.ts';
+import { requireConfigAccess, requireOwnBroker } from '../cluster/config-resources.ts';
 import { asRefusal } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
@@ -84,7 +84,6 @@ function rowsOf(services: BrokerServices, resource: Resource): readonly Describe
       if (resourceName === '') throw new ApiError(ErrorCode.INVALID_REQUEST, 'The group id must not be empty.');
       return describeGroup(config, metadata.dynamicConfigs(ResourceType.Group, resourceName), names);
     case ResourceType.ClientMetrics:
-      requireClientMetrics(services);
       if (resourceName === '') throw new ApiError(ErrorCode.INVALID_REQUEST, "Subscription name can't be empty.");
       return describeClientMetrics(metadata.dynamicConfigs(ResourceType.ClientMetrics, resourceName), names);
     default:

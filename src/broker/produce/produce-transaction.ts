@@ -1,7 +1,6 @@
 import { AclOperation, AclResource, type RequestContext } from '../../api/index.ts';
 import type { TransferableBuffer } from '../../base/index.ts';
 import { isCoordinatorBusy } from '../../coordinator/index.ts';
-import { TRANSACTIONS_LEVEL } from '../../metadata/index.ts';
 import { batchHeader, ErrorCode, type ProduceRequest } from '../../protocol/index.ts';
 import type { AppendOptions, AppendResult, Partition, TransactionGuard } from '../../replication/index.ts';
 import type { BrokerServices } from '../types.ts';
@@ -29,8 +28,6 @@ export class ProduceTransaction {
   errorOf({ topicData }: ProduceRequest): number {
     const isAffected = topicData.some((topic) => topic.partitionData.some(({ records }) => isInTransaction(records)));
     if (!isAffected) return ErrorCode.NONE;
-    // Members of an older release would not understand the markers.
-    if (this.#services.metadata.featureLevel < TRANSACTIONS_LEVEL) return ErrorCode.INVALID_TXN_STATE;
     return this.#context.authorize(AclOperation.Write, AclResource.TransactionalId, this.#transactionalId);
   }
 

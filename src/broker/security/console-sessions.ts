@@ -1,14 +1,7 @@
 import { createHmac, pbkdf2, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { type Clock, sleep, succeedsWithin } from '../../base/index.ts';
-import {
-  ApiError,
-  type Controller,
-  type MetadataView,
-  PrivateResource,
-  PrivateStore,
-  SESSIONS_LEVEL,
-} from '../../metadata/index.ts';
+import { ApiError, type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { SaslError, type SaslMechanism } from '../../security/index.ts';
 
@@ -28,7 +21,7 @@ const FINGERPRINT_ITERATIONS = 4_096;
 const KEY = 'session';
 
 interface Services {
-  readonly metadata: Pick<MetadataView, 'featureLevel' | 'dynamicConfigs' | 'configuredResources'>;
+  readonly metadata: Pick<MetadataView, 'dynamicConfigs' | 'configuredResources'>;
   readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
   readonly clock: Clock;
 }
@@ -89,9 +82,7 @@ export class ConsoleSessions {
 
   /** Resolves with the secret of a new session. Rejects with ApiError. */
   async open(owner: SessionOwner, basis: string, lifetimeMs: number): Promise<string> {
-    const { metadata, clock } = this.#services;
-    if (metadata.featureLevel < SESSIONS_LEVEL)
-      throw new ApiError(ErrorCode.UNSUPPORTED_VERSION, 'a node of the cluster still runs an older release');
+    const { clock } = this.#services;
     const [secret, salt] = [randomText(), randomText()];
     const fingerprint = await fingerprintOf(basis, salt);
     const outdated = this.#makeRoom(owner.name);

@@ -1,7 +1,6 @@
 import type { NodeRequests } from '../../api/index.ts';
 import { newUuid, type Random } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { type MetadataView, TRANSACTIONS_LEVEL } from '../../metadata/index.ts';
 import {
   ask,
   askPartition,
@@ -52,7 +51,6 @@ export class GroupCoordinator {
   readonly settings: LiveGroupSettings;
   readonly topics: MetadataTopics;
   readonly shareStates: ShareStates;
-  readonly #metadata: MetadataView;
   readonly internalTopics: InternalTopicCreator;
   /** Compiles patterns of names, for the other coordinators as well. */
   readonly patterns = new RegexEngine();
@@ -74,7 +72,6 @@ export class GroupCoordinator {
       groupDefinition(config, options, this.settings, this.patterns, effects),
       options,
     );
-    this.#metadata = metadata;
     this.shareStates = new ShareStates({ runtime: this.runtime, client, nodeRequests, metadata, logger });
   }
 
@@ -113,11 +110,6 @@ export class GroupCoordinator {
   endTransaction(partition: number, end: TransactionEnd): Promise<number> {
     const fail = (errorCode: number): number => errorCode;
     return askPartition(this.runtime, partition, fail, (core, reply) => core.endTransaction(end, reply));
-  }
-
-  /** Whether all nodes support share groups. */
-  get offersShareGroups(): boolean {
-    return this.#metadata.featureLevel >= TRANSACTIONS_LEVEL;
   }
 
   newId(): string {

@@ -1,5 +1,5 @@
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
-import { type MetadataView, TRANSACTIONS_LEVEL } from '../../metadata/index.ts';
+import type { MetadataView } from '../../metadata/index.ts';
 import type { StreamsSettings } from './core/index.ts';
 
 /** The current settings of streams groups: those of the broker, most of which a group can override. */
@@ -12,10 +12,9 @@ export class LiveStreamsSettings implements StreamsSettings {
     this.#metadata = metadata;
   }
 
-  /** Whether clients may use the protocol of KIP-1071, which every node has to know that could coordinate a group. */
+  /** Whether clients may use the protocol of KIP-1071. */
   get isOffered(): boolean {
-    const isAllowed = this.#config.list('group.coordinator.rebalance.protocols').includes('streams');
-    return isAllowed && this.#metadata.featureLevel >= TRANSACTIONS_LEVEL;
+    return this.#config.list('group.coordinator.rebalance.protocols').includes('streams');
   }
   get sizeMax(): number {
     return this.#config.number('group.streams.max.size');

@@ -1,7 +1,7 @@
 import type { NodeRequests } from '../../api/index.ts';
 import type { MetricFamily } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { type BrokerImage, TRANSACTIONS_LEVEL, transactionStateTopic } from '../../metadata/index.ts';
+import { type BrokerImage, transactionStateTopic } from '../../metadata/index.ts';
 import { type CoordinatorDefinition, CoordinatorRuntime, type RuntimeOptions } from '../runtime/index.ts';
 import {
   abortTimedOut,
@@ -27,11 +27,9 @@ export class TransactionCoordinator {
   readonly runtime: CoordinatorRuntime<TransactionCore, TransactionRecord>;
   readonly producerIds: ProducerIds;
   readonly markers: MarkerSender;
-  readonly #options: TransactionCoordinatorOptions;
 
   constructor(options: TransactionCoordinatorOptions) {
     const { clock, config, controller, logger } = options;
-    this.#options = options;
     this.producerIds = new ProducerIds(controller);
     this.markers = new MarkerSender(options);
     const environment: TransactionEnvironment = {
@@ -42,11 +40,6 @@ export class TransactionCoordinator {
       sendMarkers: (transaction, done) => this.markers.send(transaction, done),
     };
     this.runtime = new CoordinatorRuntime(transactionDefinition(config, environment), options);
-  }
-
-  /** Whether all nodes of the cluster support transactions. Until then, clients are refused. */
-  get isOffered(): boolean {
-    return this.#options.metadata.featureLevel >= TRANSACTIONS_LEVEL;
   }
 
   /** See CoordinatorRuntime.find. */

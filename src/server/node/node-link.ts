@@ -4,7 +4,7 @@ import { type BufferPool, type Clock, type Logger, type Network, type Random, ve
 import { diskNodeStateStore, NodeState } from '../../cluster/index.ts';
 import type { ServerConfig, ServerOptions } from '../../config/index.ts';
 import type { Disk } from '../../log/index.ts';
-import { SAFETY_LEVEL } from '../../metadata/index.ts';
+import { OLDEST_PEER_LEVEL, SAFETY_LEVEL } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from '../../replication/index.ts';
 import { nodeEncryption } from '../../security/index.ts';
@@ -73,7 +73,10 @@ export class NodeLink {
       listen: { host, port },
       address: this.peers.get(options.nodeId),
       identity: () => node.identity,
-      admit: (peer) => node.admit(peer, transport.peer(peer.nodeId)),
+      admit: (peer) =>
+        peer.featureLevel.max < OLDEST_PEER_LEVEL
+          ? `release ${peer.release} cannot run beside release ${version}: upgrade one release at a time, or all nodes at once`
+          : node.admit(peer, transport.peer(peer.nodeId)),
       onHttp2: (socket) => this.#accept(socket),
     });
     this.transport = transport;

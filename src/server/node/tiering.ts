@@ -3,13 +3,7 @@ import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
-import {
-  GENERATIONS_SKIPPED,
-  type Metadata,
-  OBJECT_STORE_LEVEL,
-  SAFETY_LEVEL,
-  storeTokenOf,
-} from '../../metadata/index.ts';
+import { GENERATIONS_SKIPPED, type Metadata, SAFETY_LEVEL, storeTokenOf } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
@@ -80,14 +74,12 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
     copy({ nodeId, partitions, metadata, ownedStore, confirmSettings }) {
-      const mayCopy = (): boolean =>
-        metadata.featureLevel >= OBJECT_STORE_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
+      const mayCopy = (): boolean => !ownedStore.isReplaced && !ownedStore.isTakingOver;
       const copier = new RemoteCopier({
         store: ownedStore,
         clock,
         random,
         logger,
-        // Older members would not understand the entries in the logs.
         partitions: () => (mayCopy() ? partitions.all() : []),
         settings: () => ({
           intervalMs: config.number('remote.log.manager.task.interval.ms'),

@@ -10,7 +10,7 @@ import { offsetFetchHandler } from '../../../src/coordinator/group/handlers/offs
 import { streamsGroupDescribeHandler } from '../../../src/coordinator/group/handlers/streams-group-describe.ts';
 import { streamsGroupHeartbeatHandler } from '../../../src/coordinator/group/handlers/streams-group-heartbeat.ts';
 import { streamsGroupTopologyDescriptionUpdateHandler } from '../../../src/coordinator/group/handlers/streams-group-topology-description-update.ts';
-import { ApiError, TRANSACTIONS_LEVEL } from '../../../src/metadata/index.ts';
+import { ApiError } from '../../../src/metadata/index.ts';
 import { ErrorCode, type StreamsGroupHeartbeatRequest } from '../../../src/protocol/index.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { turn } from '../support/fake-node.ts';
@@ -127,8 +127,6 @@ describe('StreamsGroupHeartbeat', () => {
     assert.equal(unsupported.errorCode, ErrorCode.INVALID_REQUEST);
     const classic = await started({ 'group.coordinator.rebalance.protocols': 'classic' });
     assert.equal((await beat(classic)).errorCode, ErrorCode.UNSUPPORTED_VERSION);
-    cluster.featureLevel = TRANSACTIONS_LEVEL - 1;
-    assert.equal((await beat(cluster)).errorCode, ErrorCode.UNSUPPORTED_VERSION, 'an older node could take over');
   });
 });
 

@@ -6,7 +6,6 @@ import { offsetFetchHandler } from '../../../src/coordinator/group/handlers/offs
 import { txnOffsetCommitHandler } from '../../../src/coordinator/group/handlers/txn-offset-commit.ts';
 import type { AddPartitionsCommand } from '../../../src/coordinator/transaction/participant/index.ts';
 import { writeTxnMarkersHandler } from '../../../src/coordinator/transaction/participant/index.ts';
-import { type MetadataView, TRANSACTIONS_LEVEL } from '../../../src/metadata/index.ts';
 import { batchHeader, ErrorCode } from '../../../src/protocol/index.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
 import { turn } from '../support/fake-node.ts';
@@ -66,7 +65,6 @@ class Transactions {
       (groups) =>
         writeTxnMarkersHandler({
           clock,
-          metadata: { featureLevel: TRANSACTIONS_LEVEL } as MetadataView,
           partitions: { get: () => undefined, all: () => [], waitForRoom: () => undefined },
           config: { number: () => 1_000 } as never,
           endOffsets: (partition, end) => groups.endTransaction(partition, end),

@@ -5,8 +5,8 @@ import {
   type MetadataChange,
   type MetadataView,
   type NewTopic,
+  OLDEST_PEER_LEVEL,
   type TopicImage,
-  TRANSACTIONS_LEVEL,
 } from '../../../src/metadata/index.ts';
 import type { Partition } from '../../../src/replication/index.ts';
 import { FakePartition } from './fake-partition.ts';
@@ -20,7 +20,7 @@ export class FakeNode {
   readonly #partitionCount: number;
   readonly #topics = new Map<string, TopicImage>();
   readonly #listeners = new Set<(change: MetadataChange) => void>();
-  featureLevel: number = TRANSACTIONS_LEVEL;
+  featureLevel: number = OLDEST_PEER_LEVEL;
   /** Can refuse a new topic by throwing. */
   onCreateTopic: (topic: NewTopic) => void = () => {};
   /** Runs when the node catches up with the controller. */
@@ -104,7 +104,7 @@ export class FakeNode {
       get featureLevel() {
         return node.featureLevel;
       },
-      featureLevelsKnown: { min: 1, max: TRANSACTIONS_LEVEL },
+      featureLevelsKnown: { min: 1, max: OLDEST_PEER_LEVEL },
       controllerId: 1,
       brokers: new Map([[1, { nodeId: 1, host: 'broker', port: 9092, rack: null }]]),
       fencedBrokers: new Map(),

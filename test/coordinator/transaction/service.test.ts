@@ -100,13 +100,6 @@ describe('InitProducerId', () => {
     assert.equal((await waiting).errorCode, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     cluster.allocate = allocate;
   });
-
-  it('refuses transactions, with an error that clients do not retry, while some nodes do not support them', async () => {
-    const cluster = new TransactionCluster();
-    cluster.featureLevel = 4;
-    assert.equal((await init(cluster)).errorCode, ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-    assert.equal((await init(cluster, null)).errorCode, ErrorCode.NONE);
-  });
 });
 
 describe('the APIs of transactions', () => {

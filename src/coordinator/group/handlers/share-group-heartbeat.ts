@@ -18,8 +18,6 @@ import { heldJoin } from '../join-gate.ts';
 import { onGroup } from './access.ts';
 import { callerOf } from './caller.ts';
 
-const NOT_OFFERED = 'Some nodes of this cluster run a release without share groups: upgrade them first.';
-
 /** ShareGroupHeartbeat, version 1: a member joins, stays in or leaves a share group (KIP-932). */
 export function shareGroupHeartbeatHandler(
   groups: GroupCoordinator,
@@ -30,7 +28,7 @@ export function shareGroupHeartbeatHandler(
     maxVersion: 1,
     access: onGroup(AclOperation.Read, (errorCode) => respond(refusedShare(errorCode, null))),
     async handle(context, request) {
-      const refusal = refusalOf(context, groups, request);
+      const refusal = refusalOf(context, request);
       if (refusal !== undefined) return respond(refusal);
       const holding =
         request.memberEpoch === JOIN_EPOCH
@@ -66,12 +64,7 @@ export function shareGroupHeartbeatHandler(
   };
 }
 
-function refusalOf(
-  context: RequestContext,
-  groups: GroupCoordinator,
-  request: ShareGroupHeartbeatRequest,
-): ShareHeartbeatResult | undefined {
-  if (!groups.offersShareGroups) return refusedShare(ErrorCode.UNSUPPORTED_VERSION, NOT_OFFERED);
+function refusalOf(context: RequestContext, request: ShareGroupHeartbeatRequest): ShareHeartbeatResult | undefined {
   for (const topic of request.subscribedTopicNames ?? []) {
     const errorCode = context.authorize(AclOperation.Describe, AclResource.Topic, topic);
     if (errorCode !== ErrorCode.NONE) return refusedShare(errorCode, null);

@@ -30,7 +30,7 @@ import { onGroup } from './access.ts';
 import { callerOf } from './caller.ts';
 
 const NOT_OFFERED =
-  'This broker does not offer the streams protocol: use group.protocol=classic, or upgrade all nodes and add streams to group.coordinator.rebalance.protocols.';
+  'This broker does not offer the streams protocol: use group.protocol=classic, or add streams to group.coordinator.rebalance.protocols.';
 
 /** From this version on, the coordinator can ask for a description of the topology (KIP-1331). */
 const DESCRIPTION_VERSION = 1;

@@ -115,11 +115,10 @@ async function handleTransaction(
 
 /** Resolves with the error code for all partitions. */
 export async function add(
-  { runtime, isOffered }: TransactionCoordinator,
+  { runtime }: TransactionCoordinator,
   command: Parameters<typeof addPartitions>[1],
 ): Promise<number> {
   if (command.transactionalId === '') return ErrorCode.INVALID_REQUEST;
-  if (!isOffered) return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
   const fail = (errorCode: number): number => errorCode;
   return ask(runtime, command.transactionalId, fail, (core, reply) => addPartitions(core, command, reply));
 }

@@ -22,7 +22,6 @@ export function endTxnHandler(transactions: TransactionCoordinator): ApiHandler<
     },
     async handle({ apiVersion }, { transactionalId, producerId, producerEpoch, committed: commits }) {
       if (transactionalId === '') return failedProducer(ErrorCode.INVALID_REQUEST);
-      if (!transactions.isOffered) return failedProducer(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
       const raisesEpoch = apiVersion >= RAISED_EPOCH_VERSION;
       const command = { transactionalId, producerId, producerEpoch, commits, raisesEpoch };
       const result = await ask(transactions.runtime, transactionalId, failedProducer, (core, reply) =>

@@ -39,11 +39,6 @@ export function initProducerIdHandler(
     },
     async handle({ apiVersion }, { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch }) {
       if (transactionalId === '') return failedProducer(ErrorCode.INVALID_REQUEST);
-      // Clients look for the transaction coordinator first, and get an error message there. This response has only an
-      // error code, so it must be one that clients do not retry.
-      if (transactionalId !== null && !transactions.isOffered) {
-        return failedProducer(ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
-      }
       if ((producerId === NONE) !== (producerEpoch === NONE)) return failedProducer(ErrorCode.INVALID_REQUEST);
       const isReserved = await reserveId(transactions);
       if (transactionalId === null) return isReserved ? newProducer(transactions) : failedProducer(NO_IDS);

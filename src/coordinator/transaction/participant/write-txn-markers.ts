@@ -1,7 +1,7 @@
 import { AclOperation, AclResource, type ApiHandler, CLUSTER_RESOURCE } from '../../../api/index.ts';
 import { type Clock, Limiter, Steps } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
-import { CONSUMER_OFFSETS, type MetadataView, TRANSACTIONS_LEVEL } from '../../../metadata/index.ts';
+import { CONSUMER_OFFSETS } from '../../../metadata/index.ts';
 import { writeTxnMarkersApi } from '../../../protocol/generated/write-txn-markers.ts';
 import {
   buildTransactionMarker,
@@ -17,7 +17,6 @@ import type { TransactionEnd } from '../../runtime/index.ts';
 const WRITES_AT_ONCE = 1_000;
 
 export interface MarkerServices {
-  readonly metadata: MetadataView;
   readonly partitions: PartitionDirectory;
   readonly config: LiveConfig;
   readonly clock: Clock;
@@ -42,8 +41,6 @@ export function writeTxnMarkersHandler(
       return refused === ErrorCode.NONE ? undefined : respond(request, () => refused);
     },
     async handle(_context, request) {
-      const isSupported = services.metadata.featureLevel >= TRANSACTIONS_LEVEL;
-      if (!isSupported) return respond(request, () => ErrorCode.UNSUPPORTED_VERSION);
       const errorCodes = (await writeAll(services, request)).values();
       return respond(request, () => errorCodes.next().value!);
     },

@@ -5,7 +5,6 @@ import {
   type MarkerServices,
   writeTxnMarkersHandler,
 } from '../../../../src/coordinator/transaction/participant/write-txn-markers.ts';
-import { type MetadataView, TRANSACTIONS_LEVEL } from '../../../../src/metadata/index.ts';
 import {
   ControlType,
   ErrorCode,
@@ -30,7 +29,6 @@ function setup(partitionCount: number) {
   const ended: unknown[] = [];
   const services: MarkerServices = {
     clock: new VirtualClock(),
-    metadata: { featureLevel: TRANSACTIONS_LEVEL } as MetadataView,
     config: { number: () => 1_000 } as never,
     partitions: {
       get: (topic, partition) =>
