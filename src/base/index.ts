@@ -58,5 +58,5 @@ export { TokenBucket } from './token-bucket.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';
 export { newUuid, type Uuid, ZERO_UUID } from './uuid.ts';
 export { version } from './version.ts';
-export { holdsWithin, nextEvent, sleep, succeedsWithin, withTimeout } from './waiting.ts';
+export { abortOf, holdsWithin, nextEvent, sleep, succeedsWithin, withTimeout } from './waiting.ts';
 export { bytesText, counted, listed, period, roughly } from './words.ts';

@@ -40,6 +40,13 @@ export function succeedsWithin(clock: Clock, timeoutMs: number, work: Promise<un
 /** Adds a listener and returns a function that removes it. */
 type EventSource = (listener: () => void) => () => void;
 
+export function abortOf(signal: AbortSignal): EventSource {
+  return (listener) => {
+    signal.addEventListener('abort', listener);
+    return () => signal.removeEventListener('abort', listener);
+  };
+}
+
 /** Resolves with true at the first event after which `condition` holds, or with false after `timeoutMs`. */
 export function holdsWithin(
   clock: Clock,

@@ -1,4 +1,4 @@
-import { type Clock, counted, formatAddress, listed, nextEvent } from '../../base/index.ts';
+import { abortOf, type Clock, counted, formatAddress, listed, nextEvent } from '../../base/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import {
   ApiError,
@@ -332,10 +332,7 @@ export class Administration implements ClusterAdmin {
       1_000,
       (done) => metadata.onChange(done),
       (done) => partition.onAdvance(done),
-      (done) => {
-        signal.addEventListener('abort', done);
-        return () => signal.removeEventListener('abort', done);
-      },
+      abortOf(signal),
     );
   }
 }

@@ -4,12 +4,12 @@ import { acceptedSecuritySettings } from './accepted-security.ts';
 import { clientMetricsSettings } from './client-metrics.ts';
 import { connectSettings } from './connect.ts';
 import { coordinatorSettings } from './coordinator.ts';
+import { disasterRecoverySettings } from './disaster-recovery.ts';
 import { groupSettings } from './group.ts';
 import { linkSettings } from './links.ts';
 import { logSettings } from './log.ts';
 import { networkSettings } from './network.ts';
 import { objectStoreSettings } from './object-store.ts';
-import { recoverySettings } from './recovery.ts';
 import { remoteCopySettings } from './remote-copies.ts';
 import { remoteReadSettings } from './remote-reads.ts';
 import { securitySettings } from './security.ts';
@@ -35,7 +35,7 @@ export const brokerSections: readonly { readonly title: string; readonly setting
   { title: 'Share groups', settings: shareGroupSettings },
   { title: 'Console, search, SQL and schema registry', settings: webSettings },
   { title: 'Kafka Connect', settings: connectSettings },
-  { title: 'Disaster recovery', settings: recoverySettings },
+  { title: 'Disaster recovery', settings: disasterRecoverySettings },
   { title: 'Links', settings: linkSettings },
   { title: 'Security', settings: securitySettings },
   {

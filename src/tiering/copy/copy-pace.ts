@@ -1,4 +1,4 @@
-import { type Clock, Pacer } from '../../base/index.ts';
+import { abortOf, type Clock, nextEvent, Pacer } from '../../base/index.ts';
 
 /** Unused time that may be made up for, so that short pauses do not lower the rate. */
 const CREDIT_MS = 1_000;
@@ -30,22 +30,12 @@ export class CopyPace {
     if (rate !== this.#rate) [this.#pacer, this.#rate] = [new Pacer(CREDIT_MS), rate];
     const dueMs = nowMs + this.#pacer.delayMs(nowMs);
     this.#pacer.count(bytes, rate, nowMs);
-    while (this.#clock.monotonicMs() < dueMs && !signal.aborted && this.#bytesPerSecondMax() === rate)
-      await this.#wait(Math.min(WAIT_MS_MAX, Math.ceil(dueMs - this.#clock.monotonicMs())), signal);
+    while (this.#clock.monotonicMs() < dueMs && !signal.aborted && this.#bytesPerSecondMax() === rate) {
+      const waitMs = Math.min(WAIT_MS_MAX, Math.ceil(dueMs - this.#clock.monotonicMs()));
+      await nextEvent(this.#clock, waitMs, abortOf(signal));
+    }
     this.#turn = this.#turn.then(() => new Promise((resolve) => this.#defer(resolve)));
     await this.#turn;
     signal.throwIfAborted();
-  }
-
-  #wait(delayMs: number, signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const done = (): void => {
-        timer.cancel();
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      const timer = this.#clock.setTimer(delayMs, done);
-      signal.addEventListener('abort', done);
-    });
   }
 }

@@ -40,7 +40,7 @@ export class OrphanSearch {
     this.#searchMs = 0;
   }
 
-  /** The same head is agreed on again first, so that no other one can be committed that names the orphans. */
+  /** Commits the current head again first, so that a pending head that names an orphan can no longer be committed. */
   async run(signal: AbortSignal, onMissingManifest: () => void): Promise<void> {
     const [partition, heads] = [this.#partition, this.#heads];
     const { store, clock, logger, removals, settings, detectsCopies } = this.#services;

@@ -1,7 +1,7 @@
 import { long, type Setting } from './setting.ts';
 
 /** Settings for the copies from which a lost cluster is restored. */
-export const recoverySettings: readonly Setting[] = [
+export const disasterRecoverySettings: readonly Setting[] = [
   long(
     'recovery.copy.interval.ms',
     60_000,
