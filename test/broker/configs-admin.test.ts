@@ -102,7 +102,7 @@ describe('DescribeConfigs', () => {
       [BROKER, 'x', ErrorCode.INVALID_REQUEST],
       [LOGGER, '', ErrorCode.INVALID_REQUEST],
       [GROUP, '', ErrorCode.INVALID_REQUEST],
-      [METRICS, 'm', ErrorCode.INVALID_REQUEST],
+      [METRICS, '', ErrorCode.INVALID_REQUEST],
       [99, 'x', ErrorCode.INVALID_REQUEST],
     ];
     for (const [type, name, errorCode] of cases) {
@@ -182,7 +182,7 @@ describe('IncrementalAlterConfigs', () => {
       [LOGGER, '1', [[APPEND, 'root', 'DEBUG']], ErrorCode.INVALID_REQUEST],
       [GROUP, 'g', [[SET, 'consumer.session.timeout.ms', '1']], ErrorCode.INVALID_CONFIG],
       [GROUP, '', [[SET, 'consumer.session.timeout.ms', '50000']], ErrorCode.INVALID_REQUEST],
-      [METRICS, 'm', [[SET, 'metrics', '*']], ErrorCode.INVALID_REQUEST],
+      [METRICS, '', [[SET, 'metrics', '*']], ErrorCode.INVALID_REQUEST],
     ];
     const end = admin.cluster.log.logEndOffset;
     for (const [type, name, changes, errorCode] of cases) {

@@ -40,6 +40,7 @@ test('the settings of tables are refused until an upgrade is finalized', () => {
   for (const { name } of icebergSettings) {
     assert.throws(() => checkSettingsSupported([[name, '1']], OPERATIONS_LEVEL - 1), /finalize the upgrade/);
     checkSettingsSupported([[name, '1']], OPERATIONS_LEVEL);
+    checkSettingsSupported([[name, null]], OPERATIONS_LEVEL - 1);
   }
 });
 

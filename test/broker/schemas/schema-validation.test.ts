@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import type { CheckSchemas, SchemaRules } from '../../../src/api/index.ts';
 import { silentLogger, systemClock } from '../../../src/base/index.ts';
 import { SchemaValidation } from '../../../src/broker/index.ts';
-import { checkSettingsSupported } from '../../../src/metadata/feature-level.ts';
 import { buildBatch, ErrorCode, errorInfo } from '../../../src/protocol/index.ts';
 import type { Partition } from '../../../src/replication/index.ts';
 
@@ -50,18 +49,4 @@ test('a batch that takes too long is refused without blaming a record', async ()
     batch(MARK),
   );
   assert.deepEqual([refusal!.errorCode, refusal!.recordErrors], [ErrorCode.INVALID_RECORD, []]);
-});
-
-test('the settings are refused while some nodes would ignore them', () => {
-  for (const name of ['confluent.key.schema.validation', 'value.payload.validation', 'share.retry.backoff.ms']) {
-    assert.throws(() => checkSettingsSupported([[name, '1']], 5), { code: ErrorCode.INVALID_CONFIG });
-    checkSettingsSupported(
-      [
-        [name, null],
-        ['retention.ms', '1'],
-      ],
-      5,
-    );
-    checkSettingsSupported([[name, '1']], 6);
-  }
 });

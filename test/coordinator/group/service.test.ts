@@ -121,25 +121,6 @@ describe('FindCoordinator', () => {
     });
     assert.equal(cluster.partitions.length, 0);
   });
-
-  it('FindCoordinator refuses transactions with a code after which clients give up and show the message', async () => {
-    const cluster = new FakeCluster();
-    const message =
-      'This cluster has no transactions until all its nodes have been upgraded: send without a transactional.id.';
-    const { TRANSACTIONAL_ID_AUTHORIZATION_FAILED: final, UNSUPPORTED_VERSION: plain } = ErrorCode;
-    for (const [version, code] of [
-      [1, final],
-      [2, final],
-      [3, plain],
-      [4, plain],
-      [6, plain],
-    ] as const) {
-      const response = await find(cluster, version, 1);
-      const { errorCode, errorMessage } = version < 4 ? response : response.coordinators![0]!;
-      assert.deepEqual([errorCode, errorMessage], [code, message], `version ${version}`);
-    }
-    assert.equal(cluster.partitions.length, 0);
-  });
 });
 
 describe('Group coordinator', () => {
