@@ -94,7 +94,7 @@ its name ends in \`.properties\`, or if it has no other extension and looks like
 function chronikStreamVariables(): string {
   return `## Variables of Chronik Stream
 
-Chronik Stream is another broker, written in Rust. Its variables work as aliases, also those for its [object store](object-store.md).
+A separate broker, written in Rust, is also called Chronik Stream. Its variables work as aliases, also those for its [object store](object-store.md).
 A setting's own variable takes precedence. Variables for features that this server does not have are refused by name.
 
 | variable | effect |
@@ -133,7 +133,7 @@ function nameOf(setting: Setting): string {
 function brokerTable(settings: readonly Setting[]): string {
   const rows = settings.map((setting) => {
     const live = setting.update === 'read-only' ? '' : 'live';
-    return `| ${nameOf(setting)} | ${cell(setting.documentation)} | ${cell(allowedOf(setting))} | ${cell(defaultOf(setting))} | ${live} |`;
+    return `| ${nameOf(setting)} | ${cell(setting.documentation)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${live} |`;
   });
   return ['| name | meaning | allowed | default | |', '| --- | --- | --- | --- | --- |', ...rows].join('\n');
 }
@@ -177,7 +177,7 @@ function withoutMeaning(): string {
   );
   return `## Accepted without a meaning
 
-These settings have no effect. They are accepted so that files and tools for Kafka work unchanged, and the server logs
+These settings have no effect, except as described under [server.properties](#kafkas-serverproperties). They are accepted so that files and tools for Kafka work unchanged, and the server logs
 those that you have set.
 
 ${sections.join('\n\n')}`;

@@ -79,7 +79,8 @@ Examples:
   chronik bench --acks all --seconds 5
 
 Commands connect to the first of these that is set: --bootstrap, --context, CHRONIK_BOOTSTRAP_SERVERS or
-CHRONIK_CLI_NODES, CHRONIK_CONTEXT, CHRONIK_CLUSTER_PEERS, the current context (chronik context use). The default is localhost.
+CHRONIK_CLI_NODES, bootstrap.servers in --command-config, CHRONIK_CONTEXT, CHRONIK_CLUSTER_PEERS or CHRONIK_RAFT_PEERS,
+the current context (chronik context use). The default is localhost.
 
 Exit codes: 0 success, 1 the command failed, 2 invalid arguments, 130 interrupted.`;
 

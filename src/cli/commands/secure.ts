@@ -29,7 +29,7 @@ export function addSecureCommand(program: Command): void {
   program
     .command('secure <host...>')
     .description('create certificates and an administrator for the nodes of a cluster')
-    .option('--dir <folder>', 'folder for the authority and those of the nodes', 'secure')
+    .option('--dir <folder>', 'folder for the CA, with a subfolder for each node', 'secure')
     .option(
       '--port <number>',
       'Kafka port of the nodes, for bootstrap.servers in admin.properties',

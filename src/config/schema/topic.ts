@@ -54,7 +54,7 @@ export const topicSettings: readonly Setting[] = [
   long(
     'flush.ms',
     LONG_MAX,
-    'With write.caching: time after which records are synced; 100 ms by default, and 1 s at most.',
+    'With write.caching: time after which records are synced. The default value means 100 ms; other values are limited to 1 s.',
     { min: 0 },
   ),
   throttledReplicas('follower'),

@@ -8,7 +8,7 @@ export interface Stop {
 }
 
 const COPY_AGAIN = 'delete the topic here to copy it again, or fail over to keep this copy';
-const ACCEPT = 'let the link accept gaps, or delete the topic here to copy it again';
+const ACCEPT = 'resume the link with --accept-gaps, or delete the topic here to copy it again';
 
 export function truncated(offset: number): Stop {
   const message = `the source has lost the copied records from offset ${offset} on, as after an unclean election; ${COPY_AGAIN}`;
@@ -26,7 +26,7 @@ export function deleted(offset: number, startOffset: number): Stop {
 }
 
 export function withheld(offset: number, endOffset: number): Stop {
-  const message = `the source returns no records for offsets ${offset} to ${endOffset - 1}, although the topic is not compacted; if it once was, let the link accept gaps`;
+  const message = `the source returns no records for offsets ${offset} to ${endOffset - 1}, although the topic is not compacted; if it once was, resume the link with --accept-gaps`;
   return { reason: 'deleted', offset, message };
 }
 

@@ -47,7 +47,7 @@ Examples:
   chronik restore orders --from /mnt/backup --generation 1 --as orders-before-deletion
 
 Records go to a new topic, or one that has never had any. A restore that was interrupted or has failed continues with the same command.
-Groups keep the offsets that they have in topics with records. Also reads the bucket of a cluster with tiered topics.
+A group keeps its current offset in a partition that already had records. Also reads the bucket of a cluster with tiered topics.
 Needs Chronik: other brokers give records new offsets. With ACLs, it needs Create, Describe, DescribeConfigs, AlterConfigs, Read, Write
 and Alter on the topic, and Read on the groups.`,
     )

@@ -11,8 +11,8 @@ import { finalize } from './cluster-finalize.ts';
 import { showStatus } from './cluster-status.ts';
 
 const HELP = `
-Any member answers for all. --node takes Raft addresses, tried in turn, as in --node node1:9093,node2:9093. Without it the cluster is the
-one of all commands (see chronik --help), whose brokers name their Raft ports.
+Any member answers for all. --node takes Raft addresses, tried in turn, as in --node node1:9093,node2:9093. Without it, the
+bootstrap brokers (see chronik --help) supply the Raft addresses.
 
 Examples:
   chronik cluster status --check

@@ -61,7 +61,8 @@ Examples:
 
 Stop the producers at the source, run this command, and start them with the address of this cluster. ${PRODUCERS_PAUSE}
 Consumers can move before or after it, by a rolling restart. Exits with 0 only when the topics that it promotes take writes, and none of their
-records is known to be missing. Topics that were opened earlier are labelled, and count only if no other is left to open.
+records is known to be missing, apart from accepted gaps. Topics that are already writable affect the exit code only if nothing
+is left to promote.
 The promotion goes on if the command is interrupted; --cancel ends it, as do a timeout, a stopped partition and a group that
 would skip records.`;
 

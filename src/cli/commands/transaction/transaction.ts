@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { moment, partitionList, wholeNumber } from '../../arguments.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { UsageError } from '../../failure.ts';
@@ -49,11 +49,10 @@ Example:
     .command('find-hanging')
     .description('open transactions in partitions that no coordinator will end')
     .option('-t, --topic <topic>', 'only in this topic')
-    .option(
-      '--older-than <age>',
-      'only those without a write for this long, such as 2h; 15m if not given',
-      age,
-      age(HANGING_AFTER_DEFAULT),
+    .addOption(
+      new Option('--older-than <age>', 'only those without a write for this long, such as 2h')
+        .argParser(age)
+        .default(age(HANGING_AFTER_DEFAULT), HANGING_AFTER_DEFAULT),
     )
     .action((_: unknown, command: Command) => findHanging(command.optsWithGlobals()));
 
