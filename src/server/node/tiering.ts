@@ -3,7 +3,13 @@ import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
-import { GENERATIONS_SKIPPED, type Metadata, SAFETY_LEVEL, storeTokenOf } from '../../metadata/index.ts';
+import {
+  GENERATIONS_SKIPPED,
+  type Metadata,
+  NODE_ZERO_LEVEL,
+  SAFETY_LEVEL,
+  storeTokenOf,
+} from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
@@ -74,7 +80,9 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
     copy({ nodeId, partitions, metadata, ownedStore, confirmSettings }) {
-      const mayCopy = (): boolean => !ownedStore.isReplaced && !ownedStore.isTakingOver;
+      // A new cluster keeps its first level until all founders have registered, and cannot claim its store before.
+      const mayCopy = (): boolean =>
+        metadata.featureLevel > NODE_ZERO_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
       const copier = new RemoteCopier({
         store: ownedStore,
         clock,
