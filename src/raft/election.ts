@@ -81,6 +81,8 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
     core.electionElapsed = 0;
     core.vote = from;
   }
+  // If both pre-candidates went on, they would split the votes, so the one with the higher id withdraws.
+  if (granted && core.role === 'pre-candidate' && from < core.id) becomeFollower(core, core.term, NO_NODE);
   if (granted) grantVote(core, message, responseType, term);
   else refuseVote(core, message, responseType);
 }
