@@ -35,6 +35,8 @@ export class Core {
   electionElapsed = 0;
   heartbeatElapsed = 0;
   randomizedElectionTicks = 0;
+  /** The last term in which this node gave up its pre-vote for a rival. */
+  withdrawnTerm: Term | undefined;
   /** Recent terms, less those that a lasting leader compensated for; see backoff.ts. */
   quickTerms = 0;
   stableTicks = 0;

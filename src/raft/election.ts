@@ -81,10 +81,19 @@ export function onVoteRequest(core: Core, message: VoteMessage): void {
     core.electionElapsed = 0;
     core.vote = from;
   }
-  // If both pre-candidates went on, they would split the votes, so the one with the higher id withdraws.
-  if (granted && core.role === 'pre-candidate' && from < core.id) becomeFollower(core, core.term, NO_NODE);
+  if (granted && core.role === 'pre-candidate') breakTie(core, from);
   if (granted) grantVote(core, message, responseType, term);
   else refuseVote(core, message, responseType);
+}
+
+/**
+ * Two pre-candidates that grant each other's requests would split the votes, so the one with the higher id withdraws.
+ * It does so once per term, because the rival may be unable to win.
+ */
+function breakTie(core: Core, rival: NodeId): void {
+  if (rival > core.id || core.withdrawnTerm === core.term) return;
+  core.withdrawnTerm = core.term;
+  becomeFollower(core, core.term, NO_NODE);
 }
 
 /**

@@ -18,3 +18,15 @@ test('busy followers whose pre-votes cross replace a dead leader in one term', a
   await cluster.until(() => partitions.every((id) => cluster.leader(id) !== undefined));
   assert.deepEqual(terms(), expected);
 });
+
+test('the only replica that reaches a majority does not keep withdrawing for the others', async () => {
+  for (let seed = 1; seed <= 8; seed++) {
+    const cluster = new TestCluster(seed, { nodes: [1, 2, 3, 4, 5], replicas: [5, 1, 2, 3, 4] });
+    await cluster.until(() => cluster.leader() === 5);
+    await cluster.runFor(300);
+    for (const from of [1, 2, 3]) for (const to of [1, 2, 3]) if (from !== to) cluster.world.network.shut(from, to);
+    for (const node of [1, 2, 3, 4]) cluster.world.machine(node).slownessUs = 300_000;
+    cluster.kill(5);
+    await cluster.until(() => cluster.leader() === 4, 4_000, `a leader with seed ${seed}`);
+  }
+});
