@@ -116,7 +116,8 @@ class EntryStorage implements ReplicaStorage {
     this.startSnapshot = disk.durable.snapshot;
     const seen = plan.showsUnsynced ? this.handedOut : disk.durable;
     const membership = this.startSnapshot.membership;
-    const hardState = seen.hardState;
+    // Like the real log: the stored commit index may lag behind the membership, whose change is committed.
+    const hardState = { ...seen.hardState, commit: Math.max(seen.hardState.commit, this.startSnapshot.index) };
     this.forCore = {
       initialState: () => ({ hardState, membership }),
       get firstIndex() {
