@@ -111,9 +111,9 @@ class Load:
                 continue
             self.sent += 1
             number += 1
-            # A poll ends with the first answer that it serves.
+            # A poll ends with the first answer that it serves. Below a millisecond, it would not wait at all.
             while (left := began + number / RATE - time.monotonic()) > 0 and not self.stopping.is_set():
-                steadily(producer.poll, left)
+                steadily(producer.poll, max(left, 0.001))
         self.write("n", partition, number)
         left = steadily(producer.flush, FLUSH_SECONDS)
         if left:
@@ -236,6 +236,8 @@ class Load:
 
 
 def main():
+    # librdkafka's producer threads spin while they wait for slow acknowledgements, which slows the nodes down further.
+    os.nice(10)
     load = Load()
     producers = [threading.Thread(target=load.produce, args=(p,), daemon=True) for p in range(PARTITIONS)]
     reader = threading.Thread(target=load.consume, daemon=True)
