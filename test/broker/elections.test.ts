@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { systemClock } from '../../src/base/index.ts';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { waitForElections } from '../../src/broker/partitions/elections.ts';
 import { LeaderContact } from '../../src/broker/partitions/leader-contact.ts';
 import type { HandlerServices } from '../../src/broker/types.ts';
 import type { TopicImage } from '../../src/metadata/index.ts';
 import type { PeerState } from '../../src/transport/index.ts';
+import { ManualClock } from '../log/manual-clock.ts';
 
 /** Node 1 of three. Its metadata names node 2 as leader of a partition, of which node 1 may have a replica. */
 function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, findsOut = 'up' as PeerState } = {}) {
@@ -24,12 +24,11 @@ function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, finds
     listeners.add(listener);
     return () => listeners.delete(listener);
   };
-  // It stands still, so that a busy machine does not divide the work into steps.
-  const nowMs = systemClock.monotonicMs();
-  const heardMs = nowMs - heardAgoMs;
+  const clock = new ManualClock();
+  const heardMs = clock.nowMs - heardAgoMs;
   const services = {
     nodeId: 1,
-    clock: { ...systemClock, monotonicMs: () => nowMs },
+    clock,
     leaderContact: new LeaderContact(),
     partitions: { get: () => (replica ? own : undefined) },
     metadata: { brokers: state.brokers, onChange: listen, topicById: () => topic() },
@@ -58,6 +57,7 @@ function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, finds
     own,
     state,
     asked,
+    clock,
     over: () => waitForElections(services, [topic()]),
     change: () => {
       for (const listener of [...listeners]) listener();
@@ -70,7 +70,7 @@ function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, finds
 
 /** Whether the promise is still pending after everything that can run now has run. */
 async function isPending(promise: Promise<void>): Promise<boolean> {
-  return await Promise.race([promise.then(() => false), sleep(20, true)]);
+  return await Promise.race([promise.then(() => false), nextTurn(true)]);
 }
 
 describe('A Metadata response', () => {
@@ -105,7 +105,8 @@ describe('A Metadata response', () => {
   });
 
   it('Metadata waits for the next leader when the connection to the last one has just broken', async () => {
-    const { over, state, change, ...rest } = node({ peer: 'connecting' });
+    const there = node({ peer: 'connecting' });
+    const { over, state, change } = there;
     const waiting = over();
     assert.ok(await isPending(waiting));
     state.peer = 'dead';
@@ -119,7 +120,7 @@ describe('A Metadata response', () => {
     state.peer = 'up';
     change();
     await waiting;
-    assert.equal(rest.listening, 0);
+    assert.equal(there.listening, 0);
   });
 
   it('Metadata waits for an election of the local replica, but not if that is damaged', async () => {
@@ -141,7 +142,10 @@ describe('A Metadata response', () => {
     const stuck = node({ peer: 'dead' });
     const waiting = stuck.over();
     assert.ok(await isPending(waiting));
-    await waiting;
+    stuck.clock.advance(299);
+    assert.ok(await isPending(waiting));
+    stuck.clock.advance(1);
+    assert.ok(!(await isPending(waiting)));
     assert.equal(stuck.state.leaderId, 2);
   });
 
