@@ -24,13 +24,13 @@ const TIERED = {
   'file.delete.delay.ms': 0,
 };
 
-function start(folder: string, objectStore: ObjectStore): Promise<Server> {
+function start(folder: string, objectStore: ObjectStore, settings = {}): Promise<Server> {
   const onFatal = (error: Error): void => {
     queueMicrotask(() => {
       throw error;
     });
   };
-  const options = serverOptions({ storage: { folder }, settings: SETTINGS });
+  const options = serverOptions({ storage: { folder }, settings: { ...SETTINGS, ...settings } });
   return startServer(options, { logger: silentLogger, objectStore, onFatal });
 }
 
@@ -85,7 +85,8 @@ test('segments move from the nodes to the store, also after a restart, and a del
     assert.ok(remoteHead!.endOffset >= localStartOffset);
     await first.stop();
 
-    const second = await start(folder, store);
+    // A stop during an upload, or before a deletion, leaves orphans.
+    const second = await start(folder, store, { 'remote.log.manager.orphan.search.interval.ms': 1_000 });
     const reopened = second.partitions.get('orders', 0)!;
     assert.equal(reopened.status.logStartOffset, 0);
     await write(reopened, 4);
