@@ -24,19 +24,8 @@ STATISTICS_SECONDS = 5
 # librdkafka's own main thread has said nothing for this long: it waits for a lock for ever (librdkafka issue 5476, met when
 # a broker is gone while an OffsetForLeaderEpoch is on its way). A broker cannot cause that, nor end it.
 LOCKED_SECONDS = 60
-SYSTEM_ERRORS_MAX = 10
 SEEKS_MAX = 100
 TRUNCATION = re.compile(r"truncation detected at offset (\d+) \(leader epoch (\d+)\).*\(offset leader epoch (\d+)\)")
-
-
-def steadily(call, *arguments):
-    """Calls again after a SystemError: confluent-kafka now and then mixes up Python's error state (issue 1708 there)."""
-    for _ in range(SYSTEM_ERRORS_MAX):
-        try:
-            return call(*arguments)
-        except SystemError:
-            traceback.print_exc()
-    return call(*arguments)
 
 
 class Load:
@@ -72,8 +61,11 @@ class Load:
             self.longest = max(self.longest, moment - self.last)
             self.last = moment
             self.acked += 1
-            self.highest[partition] = max(self.highest.get(partition, -1), message.offset())
-            self.write("a", partition, number, message.offset(), now)
+            # An idempotent producer can be told of a success without an offset. It is the only writer of its partition
+            # and repeats nothing, so the record must be at the offset of its number.
+            offset = number if message.offset() is None else message.offset()
+            self.highest[partition] = max(self.highest.get(partition, -1), offset)
+            self.write("a", partition, number, offset, now)
 
         return done
 
@@ -102,20 +94,20 @@ class Load:
             try:
                 producer.produce(TOPIC, value, partition=partition, on_delivery=self.delivered(partition, number))
             except BufferError:
-                steadily(producer.poll, 0.05)
+                producer.poll(0.05)
                 continue
             except KafkaException as error:  # after a fatal error nothing is taken any more
                 self.failed += 1
                 self.error = str(error)
-                steadily(producer.poll, 0.05)
+                producer.poll(0.05)
                 continue
             self.sent += 1
             number += 1
             # A poll ends with the first answer that it serves. Below a millisecond, it would not wait at all.
             while (left := began + number / RATE - time.monotonic()) > 0 and not self.stopping.is_set():
-                steadily(producer.poll, max(left, 0.001))
+                producer.poll(max(left, 0.001))
         self.write("n", partition, number)
-        left = steadily(producer.flush, FLUSH_SECONDS)
+        left = producer.flush(FLUSH_SECONDS)
         if left:
             self.failed += left
             self.error = f"partition {partition}: {left} records not acknowledged {FLUSH_SECONDS} s after the end"
