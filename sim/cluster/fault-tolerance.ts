@@ -79,7 +79,8 @@ export class FaultTolerance {
       else ends ??= new Map([...this.watch.replicas()].map(([each]) => [this.watch.groupOf(each), 0]));
       for (const [replica] of ends ? this.watch.replicas() : []) {
         const group = this.watch.groupOf(replica);
-        if (replica.isLeader && ends!.get(group) === 0) ends!.set(group, replica.log.lastIndex);
+        if (replica.isLeader && ends!.get(group) === 0 && this.knowsLeader(node, group))
+          ends!.set(group, replica.log.lastIndex);
       }
       return ends !== undefined && [...ends].every(([group, end]) => end > 0 && group.commitIndex >= end);
     };
@@ -198,6 +199,13 @@ export class FaultTolerance {
         return !lost.includes(id) && replica?.hasCaughtUp === true && replica.membership.voters.includes(id);
       });
     });
+  }
+
+  /** True also if the node is no voter. A leader that is paused or cut off restores nothing. */
+  private knowsLeader(node: BrokerNode, { topic, partition, membership }: GroupFacts): boolean {
+    return [node, ...node.further].every(
+      ({ id, replicas }) => !membership.voters.includes(id) || replicas?.get(topic, partition)?.status.leaderId !== -1,
+    );
   }
 
   /** Whether the node serves, and no fault waits on its disk. */
