@@ -252,6 +252,8 @@ class ClusterRun {
       if ((plan.load.shareConsumers ?? 0) > 0) await verifyShares(client, history);
       await this.cachedWriter?.verify(client);
     });
+    // The restarts of the quiet days add terms, and a restore skips some.
+    if (this.failure === undefined) this.checkTerms();
     if (plan.quietDays !== undefined) {
       this.note('quiet days');
       await passQuietDays(plan, stage, this.nodes, this.machines);
@@ -261,8 +263,6 @@ class ClusterRun {
     }
     if (this.failure === undefined) await this.companion?.finish();
     if (this.storeCheck !== undefined) await this.settleStore(this.storeCheck);
-    // A restore skips terms.
-    if (this.failure === undefined) this.checkTerms();
     if (plan.tiering?.losesCluster === true && this.failure === undefined) await this.loseCluster(this.storeCheck!);
   }
 
