@@ -95,10 +95,13 @@ export interface Client {
 const clients = join(repositoryRoot, 'compat', 'clients');
 const node = process.execPath;
 export const python = join(cacheRoot, 'venv', 'bin', 'python');
-const classPath = `${join(cacheRoot, 'java', 'classes')}:${kafkaJars}/*`;
+/** The jars come first, because the JVM uses an archive of classes only if the class path begins with its jars. */
+const classPath = `${kafkaJars}/*:${join(cacheRoot, 'java', 'classes')}`;
+/** The archive that setup.sh writes halves the start of a JVM. With other jars, it is ignored. */
+const classArchive = [`-XX:SharedArchiveFile=${join(cacheRoot, 'java', 'classes.jsa')}`, '-Xlog:cds*=off'];
 /** Options for one JVM per check on two cores: small heap, only the fast compiler, no parallel collector. */
 const javaOptions = ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-export const java = ['java', ...javaOptions, '-cp', classPath];
+export const java = ['java', ...javaOptions, ...classArchive, '-cp', classPath];
 /** Clients of an older release come first in the class path; the rest serves for logging and compression. */
 const olderClients = join(cacheRoot, 'java', 'older', '*');
 const olderJava = ['java', ...javaOptions, '-cp', `${olderClients}:${classPath}`, 'Transactions'];

@@ -182,8 +182,20 @@ java_clients() {
     cp "$here/clients/java/log4j2.properties" "$cache/java/classes/"
     done_with classes "$stamp"
   fi
+  class_archive "$stamp"
   flink_clients "$stamp"
   kafka_3
+}
+
+# Archives the classes that every tool loads, most of them for logging. An archive fits only the JVM that wrote it.
+class_archive() { # stamp of the jars
+  local stamp
+  stamp=$1-$(java -version 2>&1 | digest)
+  fresh class-archive "$stamp" && return 0
+  rm -f "$cache/java/classes.jsa"
+  java -Xmx512m -XX:+UseSerialGC -XX:ArchiveClassesAtExit="$cache/java/classes.jsa" -cp "$cache/java/libs/*" \
+    -Dlog4j2.configurationFile="$here/clients/java/log4j2.properties" org.apache.kafka.tools.TopicCommand --version
+  done_with class-archive "$stamp"
 }
 
 # A broker of Kafka 3, as the source of a link.

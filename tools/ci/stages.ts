@@ -87,7 +87,7 @@ export const STAGES: readonly Stage[] = [
     when: 'always',
     seconds: 400,
     needs: CLIENTS,
-    commands: ['node compat/run.ts --jobs 2', 'node compat/answers.ts'],
+    commands: ['node compat/run.ts --jobs 3', 'node compat/answers.ts'],
   },
   { name: 'upgrade', when: 'always', seconds: 45, needs: CLIENTS, commands: [scenarios('rolling-upgrade')] },
 
