@@ -33,9 +33,10 @@ function textOf(included: (path: string) => boolean): string {
 }
 
 const code = textOf((path) => !/^(config\/schema|protocol\/generated|sim)\//.test(path));
+const quotedNames = new Set(code.match(/(?<=')[\w.-]+(?=')/g));
 
 function isMentioned(name: string): boolean {
-  return code.includes(`'${name}'`);
+  return quotedNames.has(name);
 }
 
 /** `groupNumber(…, name)` reads a group setting together with the broker's default and bounds for it. */
