@@ -4,10 +4,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
 const CHECKS = ['format:check', 'typecheck', 'layers', 'unused'];
+/** The type checker is a Go program, and needs less CPU time if it collects garbage less often. */
+const ENVIRONMENT = { GOGC: '400', ...process.env };
 
 async function passes(name: string): Promise<boolean> {
   const startMs = performance.now();
-  const child = spawn(`npm run --silent ${name}`, { shell: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(`npm run --silent ${name}`, { env: ENVIRONMENT, shell: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const output: Buffer[] = [];
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (bytes: Buffer) => output.push(bytes));
   const [code] = (await once(child, 'close')) as [number | null];
