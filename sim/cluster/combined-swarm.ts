@@ -31,7 +31,18 @@ export function combine(drawn: ClusterPlan): ClusterPlan {
     if (random.permille(250)) plan = withClusterCaching(plan);
     else if (random.permille(150)) plan = withHeldUpgrade(random, plan);
   }
+  if (!isLight && plan.caching !== undefined) plan = withRoomInCommits(plan);
   return { ...plan, faults: plan.faults.toSorted((a, b) => a.atMs - b.atMs) };
+}
+
+/**
+ * With caching, producers do not wait for the disks. Tiny commits would keep these saturated for the whole run, and a new
+ * replica gets no vote while its disk is behind.
+ */
+function withRoomInCommits(plan: ClusterPlan): ClusterPlan {
+  const name = 'log/wal/wal.ts COMMIT_FRAMES_MAX';
+  if (plan.thresholds?.[name] === undefined) return plan;
+  return { ...plan, thresholds: { ...plan.thresholds, [name]: Math.max(...THRESHOLDS[name]!) } };
 }
 
 /** These runs judge the balancer, count elections, or need witnesses, so their faults must stay as they are. */
