@@ -54,6 +54,12 @@ export function makeRestartPlan(random: SeededRandom): RestartPlan {
   };
 }
 
+/** A partition that the lost node led gets its marker only after an election. */
+async function waitForMarkers(client: SimClient): Promise<void> {
+  for (const partition of PARTITIONS) await boundsOf(client, { topic: PAYMENTS.name, partition });
+  await client.sleep(MARKERS_MS);
+}
+
 /** Loses all replicas of some partitions, runs `chronik cluster restart-partition`, and checks what the manual says. */
 export class PartitionRestart {
   private readonly plan: RestartPlan;
@@ -171,12 +177,12 @@ export class PartitionRestart {
       const { startOffset } = await boundsOf(client, { topic: PAYMENTS.name, partition: 0 });
       check(startOffset === BEYOND, 'lost offsets are not used again', () => `the log starts at ${startOffset}`);
     }
-    await client.sleep(MARKERS_MS);
+    await waitForMarkers(client);
     // The operator does only what the command says.
     if (topics.some((topic) => adviceAfterRestart(topic)?.includes('find-hanging'))) await this.abortHanging(client);
     await this.checkOutcomes(client);
     for (const producer of this.producers) await this.startAndCommit(producer);
-    await client.sleep(MARKERS_MS);
+    await waitForMarkers(client);
   }
 
   /** `chronik transaction find-hanging`, and `abort` for each line. */
