@@ -13,7 +13,7 @@ import { ControllerChannel } from './controller/controller-channel.ts';
 import { ControllerClient } from './controller/controller-client.ts';
 import { ControllerElection } from './controller/controller-election.ts';
 import type { OpenMetadata } from './data-folder/metadata-opener.ts';
-import { hasOtherFolder, refuseReplacedMetadata } from './data-folder/old-copy.ts';
+import { hasOtherFolder, refuseFolder, refuseReplacedMetadata } from './data-folder/old-copy.ts';
 import { OutdatedMetadata } from './data-folder/outdated-metadata.ts';
 import { MemberAddresses } from './members/member-addresses.ts';
 import type { JoinRequest } from './members/member-requests.ts';
@@ -125,6 +125,7 @@ export function createComponents(
     transport,
     clock,
     checkReplica: (known) => refuseReplacedMetadata(options, known),
+    refuseFolder: (isAwaited) => refuseFolder(options, isAwaited),
     onFatal,
   });
   if (transport !== undefined) {

@@ -165,6 +165,13 @@ export async function refuseFormerFolder(options: ClusterOptions, metadata: Meta
   if (known !== '' && known !== directoryId) throw new ClusterError(otherFolderText(nodeId));
 }
 
+/** Throws ClusterError for a former folder. If partitions wait for it, the next start takes it back. */
+export async function refuseFolder(options: ClusterOptions, isAwaited: boolean): Promise<never> {
+  const { nodeId } = options.node.record;
+  if (isAwaited) return rejoinAtNextStart(options, ranWithOtherFolder(nodeId));
+  throw new ClusterError(otherFolderText(nodeId));
+}
+
 /**
  * Whether a peer runs with another data folder than the metadata names. A former folder that starts while nobody can warn
  * it would vote without what the newer one has acknowledged. For a new folder, this holds until its registration is applied.

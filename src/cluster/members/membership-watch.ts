@@ -1,7 +1,7 @@
 import type { Clock, Timer, Uuid } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { Metadata } from '../../metadata/index.ts';
-import { ApiError, ClusterError } from '../../metadata/index.ts';
+import { ApiError, ClusterError, isFolderAwaited } from '../../metadata/index.ts';
 import type { NodeId, ReplicaId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
@@ -29,16 +29,20 @@ export interface MembershipWatchOptions {
   readonly clock: Clock;
   /** Rejects with ClusterError if this node's log of `__meta` is not the one that the cluster knows. */
   readonly checkReplica: (known: Membership | undefined) => Promise<void>;
+  /** Rejects with ClusterError, since the member with this id has another data folder. */
+  readonly refuseFolder: (isAwaited: boolean) => Promise<never>;
   readonly onFatal: (error: Error) => void;
 }
 
 /** What another node knows of this one and its data folder. */
 export interface Membership {
   readonly isMember: boolean;
-  /** The id that its log of `__meta` should have. This field and the next are missing before release 0.5. */
+  /** The id that its log of `__meta` should have. This field and the next two are missing before release 0.5. */
   readonly replicaId?: ReplicaId;
   /** The node is a member, but with another data folder. */
   readonly hasOtherFolder?: boolean;
+  /** Partitions wait for the folder of the node that asks. */
+  readonly isAwaited?: boolean;
   /** End offset of the metadata that the responding node has applied. */
   readonly end: number;
 }
@@ -61,7 +65,9 @@ export class MembershipWatch {
       const member = state.members.get(nodeId);
       const isMember = member?.directoryId === directoryId;
       const replicaId = state.metadataReplicaIds[nodeId] ?? 0;
-      return { isMember, replicaId, hasOtherFolder: member !== undefined && !isMember, end };
+      const hasOtherFolder = member !== undefined && !isMember;
+      const isAwaited = hasOtherFolder && isFolderAwaited(state, nodeId, directoryId);
+      return { isMember, replicaId, hasOtherFolder, isAwaited, end };
     });
   }
 
@@ -79,17 +85,25 @@ export class MembershipWatch {
 
   /** Asks the other nodes whether this one was removed, since its own metadata may never contain that. Rejects as `checkReplica`. */
   async isRemoved(): Promise<boolean> {
+    const exclusion = await this.#askExclusion();
+    return exclusion !== undefined && exclusion.hasOtherFolder !== true;
+  }
+
+  /** Returns the answer of the other nodes if it proves that this node, with this data folder, is no member. */
+  async #askExclusion(): Promise<Membership | undefined> {
     const { metadata, partition, peers, checkReplica } = this.#options;
     const known = await askMembership(this.#options, [...metadata.state.members.keys(), ...peers]);
     await checkReplica(known);
-    return isKnownAsOther(known, partition);
+    return isKnownAsOther(known, partition) ? known : undefined;
   }
 
   async #check(): Promise<void> {
-    const { nodeId, onFatal } = this.#options;
-    const isRemoved = this.#isCutOff() && (await this.isRemoved());
+    const { nodeId, refuseFolder, onFatal } = this.#options;
+    const exclusion = this.#isCutOff() ? await this.#askExclusion() : undefined;
     if (this.#closed) return;
-    if (isRemoved && this.#isCutOff()) {
+    if (exclusion !== undefined && this.#isCutOff()) {
+      // If the other folder has not finished joining, this node is not in the group, and gets no metadata that says so.
+      if (exclusion.hasOtherFolder === true) return refuseFolder(exclusion.isAwaited === true);
       onFatal(
         new ClusterError(
           `Node ${nodeId} is no longer a member of its cluster: it was removed. Start it with an empty data folder to let it join again.`,
