@@ -23,7 +23,7 @@ import { Acceptance } from './members/acceptance.ts';
 import { Bootstrap } from './members/bootstrap.ts';
 import { isCutOff } from './members/cut-off.ts';
 import type { Registration, RegistrationRequest } from './members/member-requests.ts';
-import { askMembership, isKnownAsOther, type Membership } from './members/membership-watch.ts';
+import { askMembership, isKnownAsOther, KEEP_FOLDER, type Membership } from './members/membership-watch.ts';
 import { NodeCalls } from './node-calls.ts';
 import { serveEmptiness } from './replicas/empty-replicas.ts';
 import { replicationThrottles } from './replicas/replication-throttles.ts';
@@ -31,8 +31,7 @@ import { replicationThrottles } from './replicas/replication-throttles.ts';
 const STARTING = 'the node is starting';
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */
 const POSITION_TIMEOUT_MS = 5_000;
-const REMOVED =
-  'The other nodes do not know this one as a member. If it was removed, start it with an empty data folder.';
+const REMOVED = `The other nodes do not know this one as a member. If it was removed, start it with an empty data folder. ${KEEP_FOLDER}`;
 const STOPPING_TIMEOUT_MS = 2_000;
 /** How often a stopping node checks whether its peers are stopping too. */
 const CHECK_PEERS_MS = 50;

@@ -46,6 +46,20 @@ describe('a former folder that returns after the join of an empty one was interr
       assert.equal(nodes.leader('t')!.status.highWatermark, 6);
     });
 
+  it('starts and keeps its records if a controller of release 0.4 takes it for a new folder', async (t) => {
+    const { nodes, id, start } = await breakJoin(t, 7, true);
+    const { metadata } = nodes.controller();
+    const propose = metadata.propose.bind(metadata);
+    metadata.propose = (events) => propose(events[1]?.kind === 'broker-replaced' ? events.slice(0, 2) : events);
+    assert.match(`${await start(id)}`, /The next start/);
+    assert.equal(await start(id), undefined);
+    assert.equal(nodes.leader('t'), undefined);
+
+    metadata.propose = propose;
+    for (const machine of [5, id, id]) await start(machine);
+    assert.equal(nodes.leader('t')?.status.highWatermark, 5);
+  });
+
   it('is refused as another folder if no partition waits for it, at level 7', async (t) => {
     const { id, start } = await breakJoin(t, 7, false);
     assert.match(`${await start(id)}`, /has another data folder than the member/);

@@ -10,6 +10,8 @@ import { isIn } from '../controller/metadata-voters.ts';
 import type { NodeCalls } from '../node-calls.ts';
 
 const ASK_TIMEOUT_MS = 2_000;
+/** Nodes of release 0.4 answer for a former folder as they do for a removed node. */
+export const KEEP_FOLDER = 'If nobody removed it, keep this folder: it may have the only replica of a partition.';
 
 export interface MembershipWatchOptions {
   readonly nodeId: NodeId;
@@ -106,7 +108,7 @@ export class MembershipWatch {
       if (exclusion.hasOtherFolder === true) return refuseFolder(exclusion.isAwaited === true);
       onFatal(
         new ClusterError(
-          `Node ${nodeId} is no longer a member of its cluster: it was removed. Start it with an empty data folder to let it join again.`,
+          `Node ${nodeId} is no longer a member of its cluster: it was removed. Start it with an empty data folder to let it join again. ${KEEP_FOLDER}`,
         ),
       );
       return;
@@ -145,6 +147,8 @@ export async function askMembership(
   };
   const up = [...new Set(nodes)].filter((id) => id !== nodeId && transport?.peer(id).state === 'up');
   const answers = await Promise.all(up.map(ask));
+  // Of equally new answers, the first counts. Those of release 0.4 cannot tell a removal from another folder.
+  answers.sort((a, b) => Number(a?.hasOtherFolder === undefined) - Number(b?.hasOtherFolder === undefined));
   return answers.reduce((best, answer) => ((answer?.end ?? 0) > (best?.end ?? 0) ? answer : best), undefined);
 }
 
