@@ -147,7 +147,7 @@ export async function askMembership(
   };
   const up = [...new Set(nodes)].filter((id) => id !== nodeId && transport?.peer(id).state === 'up');
   const answers = await Promise.all(up.map(ask));
-  // Of equally new answers, the first counts. Those of release 0.4 cannot tell a removal from another folder.
+  // At equal metadata offsets, prefer peers that send `hasOtherFolder`: release 0.4 reports a former folder as a removal.
   answers.sort((a, b) => Number(a?.hasOtherFolder === undefined) - Number(b?.hasOtherFolder === undefined));
   return answers.reduce((best, answer) => ((answer?.end ?? 0) > (best?.end ?? 0) ? answer : best), undefined);
 }
