@@ -15,6 +15,7 @@ import {
 import { GroupCoordinator } from '../../src/coordinator/group/group-coordinator.ts';
 import { CopyLog } from '../../src/links/copier/copy-log.ts';
 import type { OffsetsCall } from '../../src/links/status.ts';
+import { GroupSync } from '../../src/links/sync/group-sync.ts';
 import { Sides } from '../../src/links/sync/sides.ts';
 import { consumerGroupHeartbeatApi } from '../../src/protocol/generated/consumer-group-heartbeat.ts';
 import { writeConsumerProtocolSubscription } from '../../src/protocol/generated/consumer-protocol-subscription.ts';
@@ -370,6 +371,23 @@ test('a group that reads on at the source below the offset of a trial is held, a
     assert.equal(await here.offset('billing'), 3);
     here.client.close();
   }));
+
+test('a trial beyond the end of a lagging mirror does not count as the move of the group', async (t) => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 2);
+  const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
+  await pair.create();
+  await eventually(async () => (await here.offset('billing')) === 0, 'the offset at the end of the mirror');
+  await here.commit('billing', 'orders', 8);
+  await source.commit('billing', 'orders', 3);
+  const rounds = t.mock.method(GroupSync.prototype, 'run');
+  await eventually(async () => rounds.mock.callCount() > 1, 'a whole round of the sync');
+  slow.mock.restore();
+  await isHeld(PROTOCOLS.consumer, here, /it would skip offsets 3 to 7 of orders-0/);
+  assert.equal((await here.run('link promote move --quiet-seconds 0')).code, 1);
+});
 
 test('a group that is deleted right after the gate has let it pass gets the offsets of the source again', async () => {
   await using pair = await linkedPair({}, NO_SYNC);

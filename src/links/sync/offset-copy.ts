@@ -249,7 +249,8 @@ function asFound<Change extends OffsetChange>(
 }
 
 function written<Change extends OffsetChange>(each: Change, own: number, isRefused: boolean): Change & WrittenOffset {
-  const { offset, committed } = each;
-  // A group whose source offset is past the mirror's end has read all records that both sides have.
-  return { ...each, own, isAhead: own > offset && offset >= committed, isKept: own >= 0 && own < offset, isRefused };
+  const { offset, committed, isShort } = each;
+  // A group whose source offset is past the mirror's final end has read all records that both sides have.
+  const isAhead = isShort ? own > committed : own > offset && offset >= committed;
+  return { ...each, own, isAhead, isKept: own >= 0 && own < offset, isRefused };
 }
