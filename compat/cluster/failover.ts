@@ -13,17 +13,18 @@ export const restartGapMs = 1000;
 
 /**
  * Runs loads of both clients, calls `disturb`, and verifies every replica against what was acknowledged. Returns the
- * longest gap between acknowledgements.
+ * longest gap between acknowledgements. `rate` is in records per second and partition.
  */
 export async function underLoad(
   stage: Stage,
   cluster: Cluster,
   disturb: (topic: string) => Promise<void>,
+  rate = 100,
 ): Promise<{ readonly gapMs: number; readonly errors: readonly string[] }> {
   const racks = ['rack-1', 'rack-3'];
-  const franz = await stage.franz(cluster, { topic: 'orders', partitions: 6, rate: 100, racks });
+  const franz = await stage.franz(cluster, { topic: 'orders', partitions: 6, rate, racks });
   await (await stage.franz(cluster, { topic: 'payments', partitions: 4, records: 0 })).ended(30_000);
-  const rdkafka = await stage.librdkafka(cluster, { topic: 'payments', partitions: 4, rate: 100, racks: ['rack-2'] });
+  const rdkafka = await stage.librdkafka(cluster, { topic: 'payments', partitions: 4, rate, racks: ['rack-2'] });
   await pause(2000);
   for (const load of [franz, rdkafka]) load.resetGaps();
   await pause(300);

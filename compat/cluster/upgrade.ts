@@ -3,7 +3,7 @@ import { brokerSchema, topicSchema } from '../../src/config/schema/index.ts';
 import type { Cluster, ClusterNode } from '../../test/support/system/cluster.ts';
 import { contains, equal, expect, pause, until } from '../../test/support/system/expect.ts';
 import { Load } from '../../test/support/system/load.ts';
-import { expectWithinPromise } from '../../test/support/system/machine.ts';
+import { expectWithinPromise, slowness } from '../../test/support/system/machine.ts';
 import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { unpackRelease } from '../../test/support/system/releases.ts';
 import { kafkaTool, type Run, runProgram } from '../../test/support/system/tools.ts';
@@ -60,16 +60,26 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
     run: async (stage) => {
       const unpack = ({ version }: Release): string => unpackRelease(version, join(stage.directory, version));
       const [older, newer] = [unpack(from), to && unpack(to)];
+      // The full rates saturate a slow machine, and the gaps would then measure its run queue.
+      const factor = slowness();
+      const [recordRate, transactionRate] = [Math.round(100 / factor), Math.round(20 / factor)];
+      stage.tell(`${recordRate} records a second in each partition`);
       const cluster = await stage.plan();
       for (const node of cluster.nodes) node.program = older;
       await cluster.launch();
       const transactions = stage.keep(
-        await Load.transactions({ bootstrap: cluster.bootstrap, topic: 'invoices', partitions: 4 }),
+        await Load.transactions({
+          bootstrap: cluster.bootstrap,
+          topic: 'invoices',
+          partitions: 4,
+          rate: transactionRate,
+        }),
       );
       await expectProgress(transactions, 'before the upgrade');
 
-      const { gapMs, errors } = await underLoad(stage, cluster, async (topic) => {
+      const upgrade = async (topic: string): Promise<void> => {
         const group = await stage.group(cluster, { topic, partitions: 6, group: 'readers', members: 2 });
+        await until(60_000, 'the group has begun to read', () => group.stat.acked > 0);
         const backAndForth = [
           [2, older],
           [2, newer],
@@ -83,7 +93,8 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
         const { failed, behind, acked } = await group.finish();
         equal([failed, behind], [0, 0], 'records that the group skipped or read again, and partitions with lag');
         expect(acked > 0, 'the group has committed nothing');
-      });
+      };
+      const { gapMs, errors } = await underLoad(stage, cluster, upgrade, recordRate);
       equal(errors, [], 'errors at clients');
       expectWithinPromise(gapMs, restartGapMs, `longest gap ${ms(gapMs)}`);
 
