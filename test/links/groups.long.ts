@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import {
   changeSettings,
   commitOffsets,
@@ -372,6 +372,11 @@ test('a group that reads on at the source below the offset of a trial is held, a
     here.client.close();
   }));
 
+async function wholeRound(t: TestContext): Promise<void> {
+  const rounds = t.mock.method(GroupSync.prototype, 'run');
+  await eventually(async () => rounds.mock.callCount() > 1, 'a whole round of the sync');
+}
+
 test('a trial beyond the end of a lagging mirror does not count as the move of the group', async (t) => {
   await using pair = await linkedPair();
   const { source, here } = pair;
@@ -379,15 +384,60 @@ test('a trial beyond the end of a lagging mirror does not count as the move of t
   await source.commit('billing', 'orders', 2);
   const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
   await pair.create();
-  await eventually(async () => (await here.offset('billing')) === 0, 'the offset at the end of the mirror');
+  await here.reaches('billing', 0);
   await here.commit('billing', 'orders', 8);
   await source.commit('billing', 'orders', 3);
-  const rounds = t.mock.method(GroupSync.prototype, 'run');
-  await eventually(async () => rounds.mock.callCount() > 1, 'a whole round of the sync');
+  await wholeRound(t);
   slow.mock.restore();
   await isHeld(PROTOCOLS.consumer, here, /it would skip offsets 3 to 7 of orders-0/);
   assert.equal((await here.run('link promote move --quiet-seconds 0')).code, 1);
 });
+
+test('a trial fails the promotion if the mirror falls behind in the last round of the sync', async (t) => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 2);
+  await pair.create();
+  await here.reaches('billing', 2);
+  const { run } = GroupSync.prototype;
+  const rounds = t.mock.method(GroupSync.prototype, 'run', async function (this: GroupSync, finalTopics?: string[]) {
+    if (finalTopics === undefined) return run.call(this);
+    rounds.mock.restore();
+    const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
+    await source.send('orders', 10);
+    await here.commit('billing', 'orders', 18);
+    await source.commit('billing', 'orders', 12);
+    const round = await run.call(this, finalTopics);
+    slow.mock.restore();
+    await source.send('orders', 1);
+    await here.caughtUp('move', 21);
+    return round;
+  });
+  const { code, stderr } = await here.run('link promote move --quiet-seconds 0');
+  assert.equal(code, 1);
+  assert.match(stderr, /it would skip offsets 12 to 17/);
+});
+
+for (const commits of [true, false])
+  test(`a trial in a transaction ${commits ? 'holds the group after a commit' : 'is forgotten after an abort'}`, async (t) => {
+    await using pair = await linkedPair();
+    const { source, here } = pair;
+    await source.topic('orders', 10);
+    await source.commit('billing', 'orders', 2);
+    await pair.create();
+    await here.reaches('billing', 2);
+    const trial = await TransactionalClient.start(pair.hereServer.port, 'trial', 2);
+    assert.equal(await trial.commitOffset('billing', 'orders', 8), NONE);
+    await source.commit('billing', 'orders', 3);
+    await wholeRound(t);
+    await trial.end(commits);
+    trial.close();
+    await here.reaches('billing', commits ? 8 : 3);
+    assert.equal((await here.run('link promote move --quiet-seconds 0')).code, commits ? 1 : 0);
+    if (commits) await isHeld(PROTOCOLS.consumer, here, /it would skip offsets 3 to 7/);
+    else await joined(PROTOCOLS.consumer, here, 'billing');
+  });
 
 test('a group that is deleted right after the gate has let it pass gets the offsets of the source again', async () => {
   await using pair = await linkedPair({}, NO_SYNC);

@@ -249,8 +249,8 @@ function asFound<Change extends OffsetChange>(
 }
 
 function written<Change extends OffsetChange>(each: Change, own: number, isRefused: boolean): Change & WrittenOffset {
-  const { offset, committed, isShort } = each;
-  // A group whose source offset is past the mirror's final end has read all records that both sides have.
-  const isAhead = isShort ? own > committed : own > offset && offset >= committed;
+  const { offset, committed, isPromoted } = each;
+  // A group whose source offset is past the end of a promoted mirror has read all records that both sides have.
+  const isAhead = own > Math.max(offset, committed) && (offset >= committed || !isPromoted);
   return { ...each, own, isAhead, isKept: own >= 0 && own < offset, isRefused };
 }

@@ -35,7 +35,10 @@ export interface LinkedResult {
   readonly errorCode: number;
   /** Indexes of offsets skipped because the group has committed a lower one here. */
   readonly kept: readonly number[];
-  /** For each offset, the one that was committed here; -1 if there is none. Release 0.3.0 does not tell. */
+  /**
+   * For each offset, the one that was committed here, or a higher one that an open transaction may commit; -1 if there
+   * is none. Release 0.3.0 does not tell.
+   */
   readonly own?: readonly number[];
   readonly hasMembers?: boolean;
   /** Set by `dropLinkedOffsets`. Release 0.4.0 does not tell. */
@@ -73,10 +76,11 @@ export function commitLinkedOffsets(
       return;
     }
     const isOwn = present !== undefined && present.leaderEpoch !== LINKED_EPOCH;
-    own.push(isOwn ? present.offset : -1);
+    const pending = core.pendingOffsets.get(groupId, topic, partition).map(({ value }) => value.offset);
+    own.push(Math.max(isOwn ? present.offset : -1, ...pending.filter((each) => each > offset)));
     if (isOwn && present.offset < offset) kept.push(index);
     // An offset in an open transaction may become the group's own, and a later record would replace it.
-    if (isOwn || core.pendingOffsets.has(groupId, topic, partition) || (hasMembers && isShort === true)) continue;
+    if (isOwn || pending.length > 0 || (hasMembers && isShort === true)) continue;
     const { metadata } = isAdjusted === true && offset === present?.offset ? present : linked;
     if (present !== undefined) {
       const isSame = offset === present.offset && metadata === present.metadata;
