@@ -5,18 +5,13 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { availableParallelism, constants, setPriority, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { SLOW_TESTS } from './slow-tests.ts';
+import { V8_FLAGS } from './v8-flags.ts';
 
 /** Time limit of one test. It only ends tests that hang, and is long enough for a busy machine. */
 const TEST_MS_MAX = 300_000;
 
 /** More test files at a time than there are cores, since they wait for processes or timers a third of the time. */
 const CONCURRENCY = availableParallelism() + 3;
-
-/**
- * By default V8 starts a full garbage collection for every 64 MB of buffers, which servers and simulated disks allocate
- * quickly. That took a quarter of the CPU time of all tests.
- */
-const V8_FLAGS = ['--external-memory-accounted-in-global-limit', '--initial-old-space-size=256', '--no-flush-bytecode'];
 
 /**
  * Test files share this many processes, because loading and optimizing the sources takes longer than most tests. The

@@ -10,10 +10,10 @@ clean_up() {
 }
 trap clean_up EXIT
 
-npm run --silent test:unit -- 'test/package/*.long.ts'
-
 npm pack --silent --pack-destination "$work" > /dev/null
 tarball=$(ls "$work"/*.tgz)
+TEST_TARBALL=$tarball npm run --silent test:unit -- 'test/package/*.long.ts'
+
 tar -tzf "$tarball" | sed 's|^package/||' | sort > "$work/content"
 for file in package.json README.md CHANGELOG.md LICENSE bin/chronik bin/chronik-server bin/chronik.cjs bin/chronik-server.cjs \
   bin/portable.cjs bin/launch.mjs bundle/main.js bundle/cli.js bundle/web.js bundle/ui/index.html docs/README.md dist/main.js \

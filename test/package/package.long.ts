@@ -25,12 +25,7 @@ let folder: string;
 /** Paths of the files in the package. */
 let content: readonly string[];
 
-/**
- * Packs the package and installs it in a folder as `npm install` does, without a registry. Then compiles a project that
- * uses it.
- */
-before(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'chronik-package-'));
+async function pack(): Promise<string> {
   // What the script `prepare` does before packing, except for the compile cache, which is not in the package.
   await Promise.all(
     ['bundle', 'bundle-ui', 'compile'].map((tool) => run(process.execPath, [join(ROOT, `tools/${tool}.mjs`)])),
@@ -38,7 +33,17 @@ before(async () => {
   await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: ROOT });
   const tarball = (await readdir(folder)).find((name) => name.endsWith('.tgz'));
   assert.ok(tarball !== undefined, 'npm pack gives a file');
-  const { stdout } = await run('tar', ['-tzf', join(folder, tarball)], { maxBuffer: 1 << 20 });
+  return join(folder, tarball);
+}
+
+/**
+ * Installs the package in a folder as `npm install` does, without a registry. Then compiles a project that
+ * uses it.
+ */
+before(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'chronik-package-'));
+  const tarball = process.env['TEST_TARBALL'] ?? (await pack());
+  const { stdout } = await run('tar', ['-tzf', tarball], { maxBuffer: 1 << 20 });
   content = stdout
     .trim()
     .split('\n')
@@ -47,7 +52,7 @@ before(async () => {
   const modules = join(folder, 'node_modules');
   const installed = join(modules, manifest.name);
   await mkdir(installed, { recursive: true });
-  await run('tar', ['-xzf', join(folder, tarball), '-C', installed, '--strip-components=1']);
+  await run('tar', ['-xzf', tarball, '-C', installed, '--strip-components=1']);
   // Only the dependencies that the package declares, and the types of Node, which every TypeScript project has.
   for (const name of [...Object.keys(manifest.dependencies), '@types/node']) {
     await mkdir(dirname(join(modules, name)), { recursive: true });

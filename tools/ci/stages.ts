@@ -1,4 +1,5 @@
 import type { LayerName } from '../sim-layers.ts';
+import { V8_FLAGS } from '../v8-flags.ts';
 import { SEED_BUDGETS } from './seed-budgets.ts';
 
 /** One check of `.ci/run`. */
@@ -38,7 +39,7 @@ const tests = (files: string): string => `npm run --silent test:unit -- ${files}
 
 /** Runs the seeds of a simulator layer from the `from`-th to before the `to`-th. */
 function seeds(layer: LayerName, from: number, to: number): string {
-  return `node tools/sim.ts --layer ${layer} --seeds $((SEED + ${from}))..$((SEED + ${to - 1}))`;
+  return `node ${V8_FLAGS.join(' ')} tools/sim.ts --layer ${layer} --seeds $((SEED + ${from}))..$((SEED + ${to - 1}))`;
 }
 
 const LAYERS = Object.keys(SEED_BUDGETS) as LayerName[];
