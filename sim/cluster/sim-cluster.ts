@@ -49,7 +49,12 @@ export class SimCluster {
     const count = plan.nodes.nodes + plan.nodes.spares;
     for (const [at, node] of nodes.slice(0, count).entries()) {
       node.further = nodes.filter((_, other) => other !== at && other % count === at);
-      for (const loop of node.further) loop.owner = node.id;
+      for (const loop of node.further) {
+        loop.owner = node.id;
+        // A machine's clock depends on its id, which would put a further event loop decades ahead of its node.
+        const machine = world.machine(loop.id);
+        machine.jumpWallClock(world.machine(node.id).clock.wallMs() - machine.clock.wallMs());
+      }
     }
     for (const node of nodes) node.onState = (state) => this.enter(state, node.owner ?? node.id);
     this.nodes = nodes;
