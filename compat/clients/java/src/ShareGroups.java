@@ -154,10 +154,10 @@ final class ShareGroups {
         try (KafkaShareConsumer<byte[], byte[]> silent = consumer(group, topic, "share.acknowledgement.mode", "explicit");
                 KafkaShareConsumer<byte[], byte[]> other = consumer(group, topic)) {
             Set<Long> taken = new HashSet<>();
-            Checks.until(30, "the first member has records", () -> {
-                silent.poll(Duration.ofMillis(200)).forEach(record -> taken.add(record.offset()));
-                return !taken.isEmpty();
-            });
+            // Only one poll: a second one that begins while the records arrive makes the client fetch on in the
+            // background, so that this member could acquire them again.
+            silent.poll(Duration.ofSeconds(30)).forEach(record -> taken.add(record.offset()));
+            Checks.expect(!taken.isEmpty(), "the first member has records");
             Set<Long> got = new HashSet<>();
             long deadline = System.nanoTime() + 40_000_000_000L;
             while (got.size() < 20) {
