@@ -60,8 +60,12 @@ javascript() {
 
 go_clients() {
   need go 'install Go 1.24 or newer'
-  # The compiler's own cache makes this quick when nothing has changed.
+  # Go itself would link every program again for each commit and each clone.
+  local stamp
+  stamp=$({ go version; find "$here/clients/go" -type f -print0 | sort -z | xargs -0 cat; } | digest)
+  fresh go "$stamp" && return 0
   (cd "$here/clients/go" && go build -o "$cache/bin/" ./cmd/...)
+  done_with go "$stamp"
 }
 
 # A real S3 server. Its first build takes six minutes of processor time.
