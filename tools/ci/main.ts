@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { commitSeed } from '../commit-seed.ts';
 import { changesSince } from './changes.ts';
-import { BUDGET_SECONDS, durationOf, expectedSeconds, lanesOf, type Plan, planFor } from './plan.ts';
+import { BUDGET_SECONDS, durationOf, lanesOf, type Plan, planFor } from './plan.ts';
 import { describeResult, describeSummary, namesOf } from './report.ts';
 import { type Result, StageRunner } from './stage-runner.ts';
 import { STAGES, type Stage } from './stages.ts';
@@ -56,8 +56,7 @@ function choose(named: readonly Stage[], options: Options, seed: number): Plan {
 async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunner) {
   const results: Result[] = [];
   const deferred = [...plan.deferred];
-  const waiting = new Set([...plan.required, ...plan.optional]);
-  const lanes = lanesOf([...waiting]);
+  const lanes = lanesOf([...plan.required, ...plan.optional]);
 
   /** Factor by which the foreground is slower than usual. `test` does not count, because the setup slows it down. */
   const slowness = (): number => {
@@ -66,8 +65,8 @@ async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunn
     return Math.max(1, measured.reduce((sum, { seconds }) => sum + seconds, 0) / Math.max(1, usual));
   };
   const fits = (stage: Stage): boolean => {
-    const after = stage.lane === 'alone' ? durationOf(plan.required.filter((each) => waiting.has(each))) : 0;
-    return elapsedSeconds() + (expectedSeconds(stage) + after) * slowness() <= BUDGET_SECONDS;
+    const unfinished = plan.required.filter((each) => !results.some((result) => result.stage === each));
+    return elapsedSeconds() + durationOf([...unfinished, stage]) * slowness() <= BUDGET_SECONDS;
   };
   const run = async (stage: Stage): Promise<boolean> => {
     const result = await runner.run(stage);
@@ -77,7 +76,6 @@ async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunn
   };
   const runEach = async (stages: readonly Stage[]): Promise<void> => {
     for (const stage of stages) {
-      waiting.delete(stage);
       if (plan.required.includes(stage) || fits(stage)) await run(stage);
       else deferred.push(stage);
     }

@@ -15,7 +15,7 @@ export interface Plan {
   readonly deferred: readonly Stage[];
 }
 
-export function expectedSeconds(stage: Stage): number {
+function expectedSeconds(stage: Stage): number {
   return stage.lane === 'background' ? stage.seconds * BACKGROUND_SLOWDOWN : stage.seconds;
 }
 
