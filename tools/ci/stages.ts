@@ -47,7 +47,8 @@ const firstSeeds = (layer: LayerName): string => seeds(layer, 0, SEED_BUDGETS[la
 const furtherSeeds = (layer: LayerName): string =>
   seeds(layer, SEED_BUDGETS[layer].always, SEED_BUDGETS[layer].changed);
 const allSeeds = (layer: LayerName): string =>
-  `NODE_V8_COVERAGE=$COVERAGE ${seeds(layer, SEED_BUDGETS[layer].changed, SEED_BUDGETS[layer].changed + SEED_BUDGETS[layer].all)} --require-states`;
+  `${seeds(layer, SEED_BUDGETS[layer].changed, SEED_BUDGETS[layer].changed + SEED_BUDGETS[layer].all)} --require-states`;
+const withCoverage = (command: string): string => `NODE_V8_COVERAGE=$COVERAGE ${command}`;
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
 const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
@@ -377,12 +378,13 @@ export const STAGES: readonly Stage[] = [
     seconds: 1_500,
     lane: 'background',
     commands: [
-      [
-        'COVERAGE=$(mktemp -d)',
-        ...LAYERS.map(allSeeds),
-        'node tools/sim-coverage.ts $COVERAGE',
-        'rm -r $COVERAGE',
-      ].join(' && '),
+      'COVERAGE=$(mktemp -d)',
+      // Coverage makes the core layer about nine times as slow, so it is measured on a sample.
+      allSeeds('core'),
+      withCoverage(seeds('core', 0, 200)),
+      ...LAYERS.filter((layer) => layer !== 'core').map((layer) => withCoverage(allSeeds(layer))),
+      'node tools/sim-coverage.ts $COVERAGE',
+      'rm -r $COVERAGE',
     ],
   },
   {
