@@ -9,6 +9,8 @@ import { V8_FLAGS } from './v8-flags.ts';
 
 /** Time limit of one test. It only ends tests that hang, and is long enough for a busy machine. */
 const TEST_MS_MAX = 300_000;
+/** One test of the simulator may search 200 seeds, at low priority beside other stages. */
+const SIMULATOR_TEST_MS_MAX = 1_800_000;
 
 /** More test files at a time than there are cores, since they wait for processes or timers a third of the time. */
 const CONCURRENCY = availableParallelism() + 3;
@@ -40,6 +42,7 @@ function programsFor(tests: readonly string[], directory: string): string[] {
 const withSlow = process.argv.includes('--slow');
 const given = process.argv.slice(2).filter((argument) => argument !== '--slow');
 const isDefault = given.length === 0 && !withSlow;
+const isSimulator = given.length > 0 && given.every((file) => file.startsWith('test/sim/'));
 // Not below node_modules, where the runner finds no tests.
 const directory = mkdtempSync(join(tmpdir(), 'chronik-tests-'));
 const parameters = [
@@ -47,7 +50,7 @@ const parameters = [
   '--import=./test/setup.ts',
   '--test',
   '--test-reporter=spec',
-  `--test-timeout=${TEST_MS_MAX}`,
+  `--test-timeout=${isSimulator ? SIMULATOR_TEST_MS_MAX : TEST_MS_MAX}`,
   `--test-concurrency=${CONCURRENCY}`,
   ...(isDefault ? programsFor(globSync('test/**/*.test.ts', { exclude: SLOW_TESTS }), directory) : []),
   ...(withSlow ? programsFor(SLOW_TESTS, directory) : []),
