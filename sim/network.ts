@@ -30,6 +30,12 @@ export const GOOD_LINKS: LinkQuality = {
 const LATE_COPY_US_MAX = 20_000_000;
 /** Maximum queue of a slow link; further messages are dropped. */
 const SLOW_LINK_QUEUE_BYTES_MAX = 64 * 1024;
+/**
+ * Maximum number of messages in transit on a link that reorders them; further ones are dropped. Reordering makes a leader
+ * send its window again and again, so that a run could take hours. Ordered links, which the transport has, are not
+ * limited: there, such a flood is a defect.
+ */
+export const REORDERED_MESSAGES_MAX = 1024;
 
 interface Link {
   /** Number of faults that keep the link shut; 0: open. */
@@ -40,6 +46,7 @@ interface Link {
   busyUntilUs: TimeUs;
   /** The latest arrival so far, to keep the order. */
   lastArrivalUs: TimeUs;
+  inTransit: number;
 }
 
 /** Reverts one fault; has no effect after {@link SimNetwork.heal}. */
@@ -77,7 +84,8 @@ export class SimNetwork<Message> {
   send(from: number, to: number, message: Message, sizeBytes: number): boolean {
     const link = this.link(from, to);
     this.sentCount++;
-    if (link.shutBy > 0 || this.isLost()) {
+    const isFull = !this.linkQuality.ordered && link.inTransit >= REORDERED_MESSAGES_MAX;
+    if (link.shutBy > 0 || isFull || this.isLost()) {
       this.droppedCount++;
       return false;
     }
@@ -158,7 +166,7 @@ export class SimNetwork<Message> {
     const known = this.links.get(to)?.get(from);
     if (known !== undefined) return known;
     assert(Math.max(from, to) <= this.nodeMax, `nodes ${from} and ${to} are on this network`);
-    const link: Link = { shutBy: 0, bytesPerMs: 0, busyUntilUs: 0, lastArrivalUs: 0 };
+    const link: Link = { shutBy: 0, bytesPerMs: 0, busyUntilUs: 0, lastArrivalUs: 0, inTransit: 0 };
     const row = this.links.get(to) ?? new Map<number, Link>();
     this.links.set(to, row.set(from, link));
     return link;
@@ -180,7 +188,9 @@ export class SimNetwork<Message> {
       arrivalUs = Math.max(arrivalUs, link.lastArrivalUs);
       link.lastArrivalUs = arrivalUs;
     }
+    link.inTransit++;
     this.scheduler.after(arrivalUs - this.scheduler.nowUs, () => {
+      link.inTransit--;
       if (link.shutBy > 0) this.droppedCount++;
       else this.deliver(from, to, message);
     });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GOOD_LINKS, SimNetwork } from '../../sim/network.ts';
+import { GOOD_LINKS, REORDERED_MESSAGES_MAX, SimNetwork } from '../../sim/network.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { Scheduler } from '../../sim/scheduler.ts';
 
@@ -21,6 +21,17 @@ test('on good links, every message arrives once and in order', () => {
     arrived,
     Array.from({ length: 100 }, (_, message) => message),
   );
+});
+
+test('only a link that reorders messages limits how many are in transit', () => {
+  for (const ordered of [true, false]) {
+    const { scheduler, network, arrived } = world();
+    network.linkQuality = { ...GOOD_LINKS, ordered };
+    for (let message = 0; message < 2_000; message++) network.send(1, 2, message, 10);
+    scheduler.runUntil(1_000_000);
+    assert.equal(arrived.length, ordered ? 2_000 : REORDERED_MESSAGES_MAX);
+    assert.equal(network.send(1, 2, 0, 10), true);
+  }
 });
 
 test('a shut link loses messages in transit and new ones, in one direction only', () => {
