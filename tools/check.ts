@@ -1,5 +1,5 @@
-// npm run check: formatter and linter, types, module layers and unused code, at the same time. Prints the output of those
-// that fail, and exits with 1 if any does.
+// npm run check [-- SCRIPT...]: formatter and linter, types, module layers and unused code, at the same time. Prints the
+// output of those that fail, and exits with 1 if any does.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 
@@ -19,5 +19,6 @@ async function passes(name: string): Promise<boolean> {
   return code === 0;
 }
 
-const results = await Promise.all(CHECKS.map(passes));
+const named = process.argv.slice(2);
+const results = await Promise.all((named.length > 0 ? named : CHECKS).map(passes));
 process.exitCode = results.every((passed) => passed) ? 0 : 1;

@@ -13,7 +13,7 @@ const wide = STAGES.filter(({ when }) => typeof when !== 'string');
 
 test('a change of a page runs only the required stages', () => {
   const { required, optional, deferred } = planFor(STAGES, new Map([['docs/sql.md', 100]]), 1);
-  assert.equal(namesOf(required), 'test long-tests package seeds model manual promise clients upgrade');
+  assert.equal(namesOf(required), 'test long-tests package structure seeds model manual promise clients upgrade');
   assert.deepEqual([...optional, ...deferred], []);
 });
 

@@ -55,7 +55,7 @@ const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
 const WAY_BACK = 'held-upgrade,held-upgrade-standalone,mixed-releases,upgrade-during-move';
 
 export const STAGES: readonly Stage[] = [
-  { name: 'test', when: 'quick', seconds: 240, commands: ['npm test'] },
+  { name: 'test', when: 'quick', seconds: 220, commands: ['npm test'] },
   {
     name: 'long-tests',
     when: 'always',
@@ -67,6 +67,13 @@ export const STAGES: readonly Stage[] = [
     ],
   },
   { name: 'package', when: 'quick', seconds: 60, commands: ['bash .ci/stages/package.sh'] },
+  {
+    name: 'structure',
+    when: 'quick',
+    seconds: 20,
+    lane: 'background',
+    commands: ['npm run --silent check -- layers unused'],
+  },
   {
     name: 'seeds',
     when: 'quick',
