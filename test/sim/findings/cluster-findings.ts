@@ -69,7 +69,7 @@ export const clusterFindings: readonly Finding[] = [
     name: 'a move drops a healthy replica for a lost one (405)',
     bug: 'the whole copy runs with a replica less',
     layer: 'cluster',
-    firstSeed: 9,
+    firstSeed: 61,
     edits: [edit('metadata/assignment.ts', 'target?.some((node) => lost.includes(node)) === true', 'false')],
   },
   {
