@@ -406,6 +406,7 @@ export const STAGES: readonly Stage[] = [
     name: 'older-upgrades',
     when: 'all',
     seconds: 200,
+    lane: 'alone',
     needs: CLIENTS,
     commands: ['node compat/cluster.ts --seed $SEED --extra'],
   },
