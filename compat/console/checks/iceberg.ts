@@ -43,7 +43,8 @@ export const iceberg: Check = {
         .filter({ hasText: /^orders: Cannot write .*is a file/ })
         .waitFor();
       const age = row.locator('time');
-      await age.filter({ hasNotText: (await age.textContent())! }).waitFor();
+      // After its first minute, the age changes only once a minute.
+      await age.filter({ hasNotText: (await age.textContent())! }).waitFor({ timeout: 80_000 });
     });
 
     const phone = { width: 390, height: 844, theme: 'dark' } as const;

@@ -25,6 +25,7 @@ export const units: Check = {
       await dialog.getByText('becomes 259200000').waitFor();
       if (stage.pictures !== undefined) await savePicture(view, stage.pictures, '/units', 1_280);
       await dialog.getByRole('button', { name: 'Change', exact: true }).click();
+      await dialog.waitFor({ state: 'hidden' });
       await page.getByText('259200000', { exact: true }).waitFor();
     });
   },
