@@ -20,13 +20,13 @@ export const units: Check = {
       await page.getByRole('button', { name: 'Change retention.ms', exact: true }).click();
       await dialog.getByLabel('Value', { exact: true }).fill('3 MB');
       await dialog.getByText('Enter a duration').waitFor();
-      await dialog.getByLabel('Value', { exact: true }).fill('3d');
-      await dialog.getByText('= 259,200,000 ms (3 d)').waitFor();
-      await dialog.getByText('becomes 259200000').waitFor();
+      await dialog.getByLabel('Value', { exact: true }).fill('5d');
+      await dialog.getByText('= 432,000,000 ms (5 d)').waitFor();
+      await dialog.getByText('becomes 432000000').waitFor();
       if (stage.pictures !== undefined) await savePicture(view, stage.pictures, '/units', 1_280);
       await dialog.getByRole('button', { name: 'Change', exact: true }).click();
       await dialog.waitFor({ state: 'hidden' });
-      await page.getByText('259200000', { exact: true }).waitFor();
+      await page.getByText('432000000', { exact: true }).waitFor();
     });
   },
 };
