@@ -19,7 +19,7 @@ import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 
 /** Consumer groups of both protocols. */
 final class Groups {
@@ -74,7 +74,7 @@ final class Groups {
     /** One member of a group under test, in a thread of its own. */
     private static final class Member extends Thread {
         final AtomicBoolean leave = new AtomicBoolean();
-        final KafkaConsumer<byte[], byte[]> consumer;
+        private final KafkaConsumer<byte[], byte[]> consumer;
         private final String topic;
         private final Tally tally;
 
@@ -110,16 +110,24 @@ final class Groups {
                         tally.revoked(getName(), partitions);
                     }
                 });
-                while (!leave.get()) {
+                while (!(leave.get() && commit())) {
                     for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(50))) tally.saw(record);
                 }
-            } catch (WakeupException told) {
-                // Time to leave.
             } catch (RuntimeException problem) {
                 tally.problem.compareAndSet(null, problem);
             } finally {
                 consumer.close();
                 tally.left(getName());
+            }
+        }
+
+        /** Returns false during a rebalance, when close() would give up the partitions as lost, without a commit. */
+        private boolean commit() {
+            try {
+                consumer.commitSync();
+                return true;
+            } catch (RebalanceInProgressException rebalancing) {
+                return false;
             }
         }
     }
@@ -225,7 +233,6 @@ final class Groups {
 
     private static void leave(Member member) throws InterruptedException {
         member.leave.set(true);
-        member.consumer.wakeup();
         member.join(60_000);
         Checks.expect(!member.isAlive(), member.getName() + " left");
     }
