@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { BUDGET_SECONDS, durationOf, planFor } from '../../tools/ci/plan.ts';
+import { BUDGET_SECONDS, durationOf, planFor, shouldStart } from '../../tools/ci/plan.ts';
 import { describeSummary, namesOf } from '../../tools/ci/report.ts';
 import { StageRunner } from '../../tools/ci/stage-runner.ts';
 import { STAGES, type Stage } from '../../tools/ci/stages.ts';
@@ -31,6 +31,17 @@ test('if everything has changed, each run fits its budget, names the rest, and e
     for (const stage of optional) turns.add(stage);
   }
   assert.deepEqual(turns, new Set(wide));
+});
+
+test('a late or slow run defers an optional stage, but never a required one', () => {
+  const stage = (name: string): Stage => ({ name, when: 'always', seconds: 100, commands: [] });
+  const [finished, required, optional] = [stage('finished'), stage('required'), stage('optional')];
+  const plan = { required: [finished, required], optional: [optional], deferred: [] };
+  const starts = (next: Stage, seconds: number, left: number) =>
+    shouldStart(next, plan, [{ stage: finished, seconds }], BUDGET_SECONDS - left);
+  assert.deepEqual([starts(optional, 50, 200), starts(optional, 50, 199)], [true, false]);
+  assert.deepEqual([starts(optional, 200, 400), starts(optional, 200, 399)], [true, false]);
+  assert.equal(starts(required, 200, -1), true);
 });
 
 test('the quick stages install nothing', () => {

@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { commitSeed } from '../commit-seed.ts';
 import { changesSince } from './changes.ts';
-import { BUDGET_SECONDS, durationOf, lanesOf, type Plan, planFor } from './plan.ts';
+import { durationOf, lanesOf, type Plan, planFor, shouldStart } from './plan.ts';
 import { describeResult, describeSummary, namesOf } from './report.ts';
 import { type Result, StageRunner } from './stage-runner.ts';
 import { STAGES, type Stage } from './stages.ts';
@@ -52,22 +52,11 @@ function choose(named: readonly Stage[], options: Options, seed: number): Plan {
   return planFor(stages, changes?.lines, seed);
 }
 
-/** Runs the plan. An optional stage is deferred if the run is so far behind that the stage would exceed the budget. */
 async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunner) {
   const results: Result[] = [];
   const deferred = [...plan.deferred];
   const lanes = lanesOf([...plan.required, ...plan.optional]);
 
-  /** Factor by which the foreground is slower than usual. `test` does not count, because the setup slows it down. */
-  const slowness = (): number => {
-    const measured = results.filter(({ stage }) => lanes.foreground.includes(stage));
-    const usual = measured.reduce((sum, { stage }) => sum + stage.seconds, 0);
-    return Math.max(1, measured.reduce((sum, { seconds }) => sum + seconds, 0) / Math.max(1, usual));
-  };
-  const fits = (stage: Stage): boolean => {
-    const unfinished = plan.required.filter((each) => !results.some((result) => result.stage === each));
-    return elapsedSeconds() + durationOf([...unfinished, stage]) * slowness() <= BUDGET_SECONDS;
-  };
   const run = async (stage: Stage): Promise<boolean> => {
     const result = await runner.run(stage);
     results.push(result);
@@ -76,7 +65,7 @@ async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunn
   };
   const runEach = async (stages: readonly Stage[]): Promise<void> => {
     for (const stage of stages) {
-      if (plan.required.includes(stage) || fits(stage)) await run(stage);
+      if (shouldStart(stage, plan, results, elapsedSeconds())) await run(stage);
       else deferred.push(stage);
     }
   };

@@ -57,6 +57,24 @@ export function planFor(
   return { required, optional, deferred };
 }
 
+/** An optional stage starts only if it and the unfinished required stages fit into the budget at the speed so far. */
+export function shouldStart(
+  stage: Stage,
+  plan: Plan,
+  finished: readonly { readonly stage: Stage; readonly seconds: number }[],
+  elapsedSeconds: number,
+): boolean {
+  if (plan.required.includes(stage)) return true;
+  const done = finished.map((result) => result.stage);
+  // Only the foreground shows the machine's speed: the setup slows `test` down, and the background yields to the rest.
+  const { foreground } = lanesOf(done);
+  const measured = finished.filter((result) => foreground.includes(result.stage));
+  const actual = measured.reduce((sum, { seconds }) => sum + seconds, 0);
+  const slowness = Math.max(1, actual / Math.max(1, durationOf(foreground)));
+  const unfinished = plan.required.filter((each) => !done.includes(each));
+  return elapsedSeconds + durationOf([...unfinished, stage]) * slowness <= BUDGET_SECONDS;
+}
+
 function linesFor({ when }: Stage, changedLines: ReadonlyMap<string, number> | undefined): number {
   if (typeof when === 'string') return 0;
   if (changedLines === undefined) return 1;
