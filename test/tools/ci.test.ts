@@ -37,8 +37,9 @@ test('a late or slow run defers an optional stage, but never a required one', ()
   const stage = (name: string): Stage => ({ name, when: 'always', seconds: 100, commands: [] });
   const [finished, required, optional] = [stage('finished'), stage('required'), stage('optional')];
   const plan = { required: [finished, required], optional: [optional], deferred: [] };
+  const cachedSetup = { stage: stage('setup'), seconds: 1 };
   const starts = (next: Stage, seconds: number, left: number) =>
-    shouldStart(next, plan, [{ stage: finished, seconds }], BUDGET_SECONDS - left);
+    shouldStart(next, plan, [cachedSetup, { stage: finished, seconds }], BUDGET_SECONDS - left);
   assert.deepEqual([starts(optional, 50, 200), starts(optional, 50, 199)], [true, false]);
   assert.deepEqual([starts(optional, 200, 400), starts(optional, 200, 399)], [true, false]);
   assert.equal(starts(required, 200, -1), true);

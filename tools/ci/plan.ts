@@ -67,7 +67,7 @@ export function shouldStart(
   if (plan.required.includes(stage)) return true;
   const done = finished.map((result) => result.stage);
   // Only the foreground shows the machine's speed: the setup slows `test` down, and the background yields to the rest.
-  const { foreground } = lanesOf(done);
+  const { foreground } = lanesOf([...plan.required, ...plan.optional].filter((each) => done.includes(each)));
   const measured = finished.filter((result) => foreground.includes(result.stage));
   const actual = measured.reduce((sum, { seconds }) => sum + seconds, 0);
   const slowness = Math.max(1, actual / Math.max(1, durationOf(foreground)));
