@@ -14,7 +14,7 @@ Dimensions: ${dimensions.map(({ name }) => name).join(', ')} (default: all)
 
   --factors N,N...   sizes as multiples of a usual one (default 1,10,100)
   --pause-ms N       the longest pause that is allowed (default 20)
-  --quick            repeats only sizes whose pause is too long; biased toward short pauses if it repeats any
+  --quick            repeats only sizes whose pause is too long; biased, so only for a check, never for published figures
   --output json      results as JSON on standard output`;
 
 const { values, positionals } = parseArgs({
