@@ -245,11 +245,11 @@ class GroupRun {
   }
 
   /**
-   * Waits until `explain` reports no problem. Gives up if nothing was applied anywhere for `limitMs`, and in any case
-   * after `LIMITS_MAX` times that.
+   * Waits until `explain` reports no problem. Gives up if nothing was applied or flushed anywhere for `limitMs`, and in
+   * any case after `LIMITS_MAX` times that.
    */
   private async runUntil(limitMs: number, invariant: Invariant, explain: () => string | undefined): Promise<void> {
-    let progress = this.appliedInTotal();
+    let progress = this.progress();
     const giveUpUs = this.scheduler.nowUs + LIMITS_MAX * limitMs * 1000;
     for (let idleMs = 0; ; idleMs += POLL_MS) {
       const problem = explain();
@@ -258,15 +258,16 @@ class GroupRun {
       check(this.scheduler.nowUs < giveUpUs, invariant, () => `${problem}, though something moves all the time`);
       await this.runFor(POLL_MS);
       this.chaos.restartFailed();
-      if (this.appliedInTotal() > progress) {
-        progress = this.appliedInTotal();
+      if (this.progress() > progress) {
+        progress = this.progress();
         idleMs = 0;
       }
     }
   }
 
-  private appliedInTotal(): number {
-    return this.replicas.reduce((sum, replica) => sum + replica.applied, 0);
+  /** Flushes count, because appends wait for them while the write-ahead log is full. */
+  private progress(): number {
+    return this.replicas.reduce((sum, { applied, disk }) => sum + applied + (disk.flushedIndex ?? 0), 0);
   }
 
   /** Changes that an administrator makes after healing: leaves joint configurations and removes broken nodes. */

@@ -10,7 +10,7 @@ import {
   openLogManager,
   type PartitionLog,
 } from '../src/log/index.ts';
-import type { AppendWork, Term } from '../src/raft/index.ts';
+import type { AppendWork, Index, Term } from '../src/raft/index.ts';
 import { copiedEntries } from './copied-entries.ts';
 import { SimulatedDisk } from './disk.ts';
 import { EntryLog } from './entry-log.ts';
@@ -73,6 +73,10 @@ export class LogDisk implements ReplicaDisk {
     this.start = start;
     this.simulated = new SimulatedDisk({ random, delay: () => this.delay() });
     this.condition = conditionOf(this.simulated);
+  }
+
+  get flushedIndex(): Index {
+    return this.watch?.flushedIndex ?? 0;
   }
 
   open(machine: Machine, listener: AppendListener, done: (storage: ReplicaStorage | undefined) => void): void {

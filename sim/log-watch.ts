@@ -2,7 +2,7 @@ import { basename } from 'node:path/posix';
 import type { PartitionLog } from '../src/log/index.ts';
 import { LOG_DEFAULTS } from '../src/log/options.ts';
 import type { UnifiedLog } from '../src/log/unified-log.ts';
-import { EntryKind } from '../src/raft/index.ts';
+import { EntryKind, type Index } from '../src/raft/index.ts';
 import type { SlowWork } from './faults.ts';
 import type { Machine } from './machine.ts';
 import type { LogLimits } from './plan.ts';
@@ -35,6 +35,10 @@ export class LogWatch {
     this.listener = listener;
     this.ownEntriesMax = limits.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax;
     this.followsUnsyncedCheckpoint = killed?.isCheckpointUnsynced === true;
+  }
+
+  get flushedIndex(): Index {
+    return this.log?.entryLog.flushedIndex ?? 0;
   }
 
   /** Called when the log of the group is recovered. */

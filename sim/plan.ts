@@ -117,7 +117,7 @@ export interface Plan {
   readonly linkQuality: LinkQuality;
   /** Faults occur within this time; then all of them are reverted. */
   readonly chaosMs: number;
-  /** Time limit of each check after healing, counted while nothing is applied anywhere. */
+  /** Time limit of each check after healing, counted while nothing is applied or flushed anywhere. */
   readonly settleMs: number;
   readonly faults: readonly Fault[];
 }

@@ -101,6 +101,8 @@ export interface ReplicaDisk {
   readonly condition: DiskCondition;
   /** What recovery would find if power failed now and all unsynced data was lost. */
   readonly durable: EntryLog;
+  /** Index of the last entry that was flushed to a segment, if the disk has real logs. */
+  readonly flushedIndex?: Index;
   /**
    * Recovers the storage. Calls `done` once, with undefined if the disk is damaged beyond what the node may repair
    * alone.

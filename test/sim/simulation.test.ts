@@ -14,6 +14,7 @@ import {
   runGroup,
   Trace,
 } from '../../sim/index.ts';
+import { watchedDisk } from '../../sim/watched-disk.ts';
 import { createRaftNode } from '../../src/raft/index.ts';
 import { mutants } from './mutants/index.ts';
 import { firstCatch } from './mutants/mutant.ts';
@@ -103,3 +104,12 @@ for (const file of readdirSync(PLANS).sort()) {
     assert.equal((await runGroup(plan, PARTS[plan.layer])).failure, undefined);
   });
 }
+
+test('a long flush that stops halfway fails the run', async () => {
+  const plan = JSON.parse(readFileSync(new URL('long-flush-after-restart.json', PLANS), 'utf8')) as Plan;
+  const hang = (_operation: string, path: string) => {
+    return /\/0+1\d\d\.timeindex$/.test(path) ? new Promise<void>(() => {}) : undefined;
+  };
+  const { failure } = await runGroup(plan, logParts(createRaftNode, { disk: (disk) => watchedDisk(disk, hang) }));
+  assert.match(failure?.message ?? 'no failure', /nothing has moved for 6000 ms/);
+});
