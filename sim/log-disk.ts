@@ -1,4 +1,4 @@
-import { silentLogger } from '../src/base/index.ts';
+import { type Logger, silentLogger } from '../src/base/index.ts';
 import {
   DEFAULT_LOG_SETTINGS,
   type Disk,
@@ -65,6 +65,8 @@ export class LogDisk implements ReplicaDisk {
   private isErased = false;
   /** Whether a write failed since the last start. */
   private hasFailed = false;
+  /** The process has reported an error that prevents the checkpoint of an orderly stop. */
+  private lacksLastCheckpoint = false;
 
   constructor(plan: Plan, random: SeededRandom, start: GroupStart | undefined, bugs: LogBugs = {}) {
     this.bugs = bugs;
@@ -81,6 +83,7 @@ export class LogDisk implements ReplicaDisk {
 
   open(machine: Machine, listener: AppendListener, done: (storage: ReplicaStorage | undefined) => void): void {
     this.machine = machine;
+    this.lacksLastCheckpoint = false;
     machine.settleSoon();
     // Leaves the promise chain, so that errors thrown by `done` reach the run and not the log.
     const settle = (action: () => void): void => machine.after(0, action);
@@ -104,12 +107,10 @@ export class LogDisk implements ReplicaDisk {
       done();
       return;
     }
-    const { metrics } = running.manager;
-    const { checkpointCount } = metrics;
     machine!.settleSoon();
     void running.manager.close().then(() => {
       machine!.after(0, () => {
-        const isClean = metrics.checkpointCount > checkpointCount && !this.hasFailed;
+        const isClean = !this.lacksLastCheckpoint && !this.hasFailed;
         done();
         if (isClean) this.lastEnd = 'orderly';
       });
@@ -183,7 +184,7 @@ export class LogDisk implements ReplicaDisk {
       disk: this.bugs.disk?.(disk) ?? disk,
       clock: machine.clock,
       random: machine.random,
-      logger: silentLogger,
+      logger: this.logger(),
       onFatal: (error) => {
         fatal = error;
         machine.after(0, () => {
@@ -224,6 +225,18 @@ export class LogDisk implements ReplicaDisk {
     this.running = { manager, storage, listener };
     watch.follow(opened);
     return storage;
+  }
+
+  private logger(): Logger {
+    return {
+      ...silentLogger,
+      error: (_fields, message) => {
+        this.lacksLastCheckpoint ||= message.startsWith('the log was not closed cleanly');
+      },
+      fatal: () => {
+        this.lacksLastCheckpoint = true;
+      },
+    };
   }
 
   /** Writes the initial entries or term at the first start of a replica, again if an earlier attempt did not complete. */
