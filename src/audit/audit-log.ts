@@ -207,7 +207,8 @@ export class AuditLog {
     // The map has the order of the writes, which a wrong clock cannot change.
     const older = [...known].filter(([id]) => !changes.has(id));
     const all = [...older, ...entries.map(({ id, text }) => [id, text] as const)];
-    for (const part of Map.groupBy(all, ([, text]) => isAboutToken(text)).values()) {
+    const parts = kind === 'user' ? Map.groupBy(all, ([, text]) => isAboutToken(text)).values() : [all];
+    for (const part of parts) {
       let length = part.reduce((sum, [, text]) => sum + text.length, 0);
       for (const [id, text] of part) {
         if (length <= KIND_LENGTH_MAX) break;
