@@ -16,8 +16,6 @@ const ROUNDS = Number(process.argv[2] ?? 7);
 const RECORDS = 4_000_000;
 const RECORD_BYTES = 200;
 const SETTLE_MS = 1_500;
-/** The indexer keeps trying the backlog of a deleted topic for a minute, and would hardly work in the next round. */
-const DELETED_INDEX_MS = 65_000;
 
 const directory = temporaryDirectory('indexing');
 const broker = await Broker.start({ kind: 'chronik', directory: directory.path });
@@ -57,7 +55,7 @@ async function round(number: number): Promise<{ plain: number; searchable: numbe
     topicNames,
     timeoutMs: 30_000,
   });
-  if (number < ROUNDS) await pause(DELETED_INDEX_MS);
+  await pause(2 * SETTLE_MS);
   return { plain, searchable, beside };
 }
 

@@ -39,6 +39,8 @@ const tools = { network, fetcher: new Fetcher(network), decoder: new Decoder(rem
 const followed = new Map<string, Followed>();
 lowerThreadPriority();
 const signal = new AbortController().signal;
+/** Time of the latest list of partitions. */
+let listedMs = 0;
 let wake = Promise.withResolvers<void>();
 
 function tell(message: FromIndexer): void {
@@ -62,6 +64,7 @@ function update(partitions: readonly SearchablePartition[]): void {
     entry.namedMs = nowMs;
     entry.index.update(partition);
   }
+  listedMs = nowMs;
   for (const [name, { index, namedMs }] of followed) {
     if (nowMs - namedMs < FORGET_MS) continue;
     index.delete();
@@ -102,7 +105,8 @@ async function round(): Promise<boolean> {
     const nowMs = performance.now();
     if (entry.pausedUntilMs > nowMs) continue;
     try {
-      if (entry.index.isBehind) {
+      // Each fetch from a deleted topic would hold up the other indexes until its retries end.
+      if (entry.index.isBehind && entry.namedMs >= listedMs) {
         const hasAdvanced = await entry.index.follow(signal);
         entry.busyMs = performance.now();
         if (hasAdvanced) isBusy = true;

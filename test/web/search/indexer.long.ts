@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Worker } from 'node:worker_threads';
+import { ApiKey, type MetadataResponse } from '../../../src/protocol/index.ts';
+import { startTestServer } from '../../../src/server/testing.ts';
+import type { FromIndexer } from '../../../src/web/search/index/messages.ts';
+import { connect } from '../../server/test-mode/support.ts';
+import { eventually } from '../../support/patience.ts';
+
+const INDEXER = new URL('../../../src/web/search/index/indexer.worker.ts', import.meta.url);
+const BEHIND = { from: 0, to: 1, flushedOffset: -1, dataDir: null, isCompacted: false };
+
+test('the backlog of a deleted topic does not hold up other indexes', async () => {
+  await using kafka = await startTestServer({ topics: ['orders'] });
+  await kafka.produce('orders', [{ value: 'a' }]);
+  const { topics } = await (await connect(kafka)).request<MetadataResponse>(ApiKey.Metadata, 12, {
+    topics: [{ name: 'orders' }],
+  });
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'chronik-indexer-'));
+  const facts = { kafka: { host: '127.0.0.1', port: kafka.port } };
+  await using worker = new Worker(INDEXER, { workerData: { folder: folder.path, facts, fileRecords: 1_000 } });
+  const messages: FromIndexer[] = [];
+  worker.on('message', (message) => messages.push(message));
+  const list = (topic: string, topicId: string, length: number) => {
+    const partitions = Array.from({ length }, (_, partition) => ({ topic, topicId, partition, ...BEHIND }));
+    worker.postMessage({ kind: 'partitions', partitions });
+  };
+
+  list('deleted', 'unknown', 5);
+  await eventually(() => {
+    list('orders', topics[0]!.topicId, 1);
+    return messages.some((each) => each.kind === 'states' && each.states.some(({ records }) => records === 1));
+  }, 'the record is indexed');
+  const problems = messages.filter(({ kind }) => kind === 'problem');
+  assert.ok(problems.length <= 1, `only a fetch that had begun may fail: ${JSON.stringify(problems)}`);
+});
