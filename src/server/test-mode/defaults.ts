@@ -1,6 +1,6 @@
 import type { Seed } from '../../seed/index.ts';
 import type { ChronikOptions } from '../options.ts';
-import { HOST } from './nodes.ts';
+import { HOST } from './port-pool.ts';
 
 const HEARTBEAT_MS = 200;
 

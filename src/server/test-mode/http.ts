@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { HttpError } from '../../base/index.ts';
 import type { RegistryFault } from './faults.ts';
-import { HOST } from './nodes.ts';
+import { HOST } from './port-pool.ts';
 import { type RegistryRequest, registryRequest, respondWithStatus } from './registry-faults.ts';
 
 // An `import` would also load the WebSocket client of the module.

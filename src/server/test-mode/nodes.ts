@@ -1,5 +1,3 @@
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { type AnyApiHandler, NodeRequestError, type NodeRequests } from '../../api/index.ts';
 import { formatAddress, HttpError, type Logger, systemClock } from '../../base/index.ts';
 import { type KafkaClient, nodeClient } from '../../client/index.ts';
@@ -10,10 +8,12 @@ import { type ChronikOptions, serverOptions } from '../options.ts';
 import { type ResolveOptions, securedOptions } from '../process/secured-options.ts';
 import { type Server, startServer } from '../server.ts';
 import { NetworkGate } from './network-gate.ts';
+import { HOST, PortPool } from './port-pool.ts';
 
-export const HOST = '127.0.0.1';
 /** Clients of the test mode retry after this time, so that a reset does not spend its time in pauses. */
 const RETRY_MS = 3;
+/** For clients, for the console, and for Raft or, on a standalone server, for metrics. */
+const PORTS_PER_NODE = 3;
 
 export interface NodesOptions {
   /** Undefined: one standalone server. */
@@ -58,20 +58,23 @@ export class TestNodes {
   securityProtocol = '';
   readonly #options: NodesOptions;
   readonly #nodes: readonly Node[];
+  readonly #pool: PortPool;
 
   /** Chooses the ports. Starts nothing. */
-  static async create(options: NodesOptions): Promise<TestNodes> {
-    const { count = 0, ports } = options;
-    const free = (await freePorts(2 * count + ports.length)).filter((port) => !ports.includes(port));
-    return new TestNodes(options, free);
+  static async create(nodesOptions: NodesOptions): Promise<TestNodes> {
+    const { count = 1, ports, options } = nodesOptions;
+    const named = [...ports, options.port, options.consolePort, options.metricsPort];
+    return new TestNodes(nodesOptions, await PortPool.open(PORTS_PER_NODE * count, named));
   }
 
-  private constructor(nodesOptions: NodesOptions, free: readonly number[]) {
+  private constructor(nodesOptions: NodesOptions, pool: PortPool) {
     this.#options = nodesOptions;
+    this.#pool = pool;
     const { count, firstId, ports, options } = nodesOptions;
     const ids = Array.from({ length: count ?? 1 }, (_, index) => firstId + index);
-    const portAt = (index: number): number => ports[index] || free[2 * index]!;
-    const peers = ids.map((id, index) => `${id}@${HOST}:${portAt(index)}:${free[2 * index + 1]}`).join(',');
+    const chosen = (port = 0): number => (port === 0 ? pool.take() : port);
+    const clientPorts = Array.from({ length: count ?? 0 }, (_, index) => chosen(ports[index]));
+    const peers = clientPorts.map((port, index) => `${ids[index]}@${HOST}:${port}:${pool.take()}`).join(',');
     // A single node has no peer to found the cluster with.
     const member = ['--cluster-peers', peers, ...(count === 1 ? ['--bootstrap'] : []), 'raft-cluster'];
     const standalone = [...(firstId === 1 ? [] : ['--node-id', String(firstId)]), 'standalone'];
@@ -81,8 +84,9 @@ export class TestNodes {
       disk: typeof options.storage === 'object' ? undefined : memoryDisk(true),
       options: {
         ...options,
-        ...(count !== undefined && { host: HOST, port: portAt(index) }),
-        consolePort: index === 0 ? (options.consolePort ?? 0) : 0,
+        ...(count !== undefined && { host: HOST, port: clientPorts[index]! }),
+        ...(options.metricsPort === 0 && { metricsPort: pool.take() }),
+        consolePort: chosen(index === 0 ? options.consolePort : 0),
       },
       run: undefined,
     }));
@@ -178,6 +182,7 @@ export class TestNodes {
   }
 
   async close(): Promise<void> {
+    this.#pool.close();
     await Promise.all(this.#nodes.map(({ id }) => (this.#nodes.length === 1 ? this.stop(id) : this.kill(id))));
   }
 
@@ -205,6 +210,8 @@ export class TestNodes {
     const { baseSettings, logger, onFatal, wrapHandler, hooks } = this.#options;
     const settings = { ...baseSettings, ...node.options.settings };
     const resolve: ResolveOptions = (defaults) => serverOptions({ ...node.options, settings }, node.args, defaults);
+    // The port of a standalone server can also come from the setting `listeners`.
+    if (resolve().kafka.port === 0) node.options = { ...node.options, port: this.#pool.take() };
     const options = await securedOptions(resolve(), resolve);
     this.securityProtocol = options.listeners[0]!.protocol;
     if (node === this.#nodes[0]) for (const warning of options.warnings) logger.warn({}, warning);
@@ -224,22 +231,5 @@ export class TestNodes {
     });
     if (run.isKilled) return server.stop();
     run.server = server;
-    // The ports stay the same after a restart.
-    node.options = { ...node.options, port: server.kafka.port, consolePort: server.webPort ?? -1 };
-    if (server.httpPort !== undefined) node.options = { ...node.options, metricsPort: server.httpPort };
   }
-}
-
-/** Returns distinct ports that were free a moment ago. */
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, async () => {
-      const server = createServer().listen(0, HOST);
-      await once(server, 'listening');
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }

@@ -22,7 +22,7 @@ import { allRegistered, applySeed, reset, type TestState } from './reset.ts';
 import { TestClock } from './test-clock.ts';
 
 export const NODES_MAX = 9;
-/** Another process can take one of the free ports that were chosen for a cluster. */
+/** Another process can take one of the chosen ports where `PortPool` cannot hold them. */
 const START_ATTEMPTS = 3;
 const PORT_MAX = 65_535;
 

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { ApiKey, ErrorCode, type JoinGroupResponse, type MetadataResponse } from '../../../src/protocol/index.ts';
 import { parseSeed } from '../../../src/seed/index.ts';
 import { startTestCluster, startTestServer, type TestCluster } from '../../../src/server/testing.ts';
+import { freePort } from '../../support/free-port.ts';
 import { within } from '../../support/patience.ts';
 import { connect, values } from './support.ts';
 
@@ -14,14 +14,6 @@ const SERVER = new URL('../../../bin/chronik-server', import.meta.url).pathname;
 async function nodeIds(kafka: Pick<TestCluster, 'brokers'>): Promise<number[]> {
   const { brokers } = await (await connect(kafka)).request<MetadataResponse>(ApiKey.Metadata, 9, { topics: [] });
   return brokers.map(({ nodeId }) => nodeId).sort();
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
 }
 
 test('only with kafkaLimits is a short session refused', async () => {
