@@ -19,6 +19,7 @@ import { ValueSync } from '../../src/links/sync/access-sync.ts';
 import type { LinkServices } from '../../src/links/types.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
+import { freePort } from '../support/free-port.ts';
 import { eventually, within } from '../support/patience.ts';
 import { runInProcess } from '../support/run-command.ts';
 import { linkedPair, type Side } from './linked-pair.ts';
@@ -269,7 +270,7 @@ test('a write to the source after the promotion is reported', async () => {
 });
 
 test('nothing is copied from another cluster at the address of the source', async () => {
-  await using pair = await linkedPair();
+  await using pair = await linkedPair({ port: await freePort() });
   await pair.create();
   await pair.sourceServer.stop();
   await using _ = await Chronik.start({ port: pair.sourceServer.port, topics: ['foreign'] });
@@ -278,7 +279,7 @@ test('nothing is copied from another cluster at the address of the source', asyn
 });
 
 test('a client of the source refuses a cluster that takes the address between two requests', async () => {
-  await using own = await Chronik.start({ port: 0 });
+  await using own = await Chronik.start({ port: await freePort() });
   const address = { bootstrapServers: [`127.0.0.1:${own.port}`], credentials: '', sourceClusterId: own.clusterId };
   const services = { clock: systemClock, config: { string: () => '' } } as unknown as LinkServices;
   const source = openSource(address, services);

@@ -6,6 +6,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { startTestServer } from '../../src/server/testing.ts';
+import { freePort } from '../support/free-port.ts';
 import { withFolder } from '../support/process.ts';
 import { WireClient } from '../support/wire-client.ts';
 
@@ -78,8 +79,8 @@ test("settings have Kafka's names, and an unknown one is rejected by name", asyn
 });
 
 test('a server can be stopped twice, and releases its port', async () => {
-  const chronik = await Chronik.start();
-  const port = Number(chronik.bootstrapServers.split(':')[1]);
+  const port = await freePort();
+  const chronik = await Chronik.start({ port });
   await Promise.all([chronik.stop(), chronik.stop()]);
   const again = await Chronik.start({ port });
   assert.equal(again.bootstrapServers, `127.0.0.1:${port}`);

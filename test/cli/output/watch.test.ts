@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Chronik } from '../../../src/server/index.ts';
+import { freePort } from '../../support/free-port.ts';
 import { runInProcess } from '../../support/run-command.ts';
 
 test('--watch repeats the output until Ctrl-C, even after a restart of the broker', async (t) => {
-  const first = await Chronik.start();
-  const port = Number(first.bootstrapServers.split(':').at(-1));
+  const port = await freePort();
+  const first = await Chronik.start({ port });
   const at = ['--bootstrap', first.bootstrapServers];
   await runInProcess([...at, 'topic', 'create', 'before']);
   const interrupt = new AbortController();
