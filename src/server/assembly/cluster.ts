@@ -75,6 +75,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
   );
   const httpPort = await endpoint.start(options, config, loggerOf('http'), clock);
   disposers.defer(() => endpoint.close());
+  dependencies.hooks?.onJoin?.(() => cluster.close());
   const node = await orStartError(cluster.start());
   const { metadata, controller } = node;
   const audit = new AuditLog({ nodeId, metadata, controller, clock, logger: loggerOf('audit') });

@@ -31,6 +31,8 @@ export interface NodeHooks {
   readonly wrapNetwork?: (network: Network) => Network;
   /** True: the node stops without handing over its partitions. */
   readonly isKilled?: () => boolean;
+  /** Called before the node waits for its cluster. `cancel` ends that wait, and the start fails. */
+  readonly onJoin?: (cancel: () => void) => void;
   /** Receives the replicas before any is opened; they take part in their groups long before the node serves. */
   readonly onReplicas?: (replicas: ReplicaManager) => void;
 }

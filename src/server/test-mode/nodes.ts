@@ -7,6 +7,7 @@ import type { NodeHooks } from '../assembly/context.ts';
 import { type ChronikOptions, serverOptions } from '../options.ts';
 import { type ResolveOptions, securedOptions } from '../process/secured-options.ts';
 import { type Server, startServer } from '../server.ts';
+import { StartError, withOptionNames } from '../start-error.ts';
 import { NetworkGate } from './network-gate.ts';
 import { HOST, PortPool } from './port-pool.ts';
 
@@ -39,6 +40,7 @@ interface Run {
   started: Promise<unknown>;
   server: Server | undefined;
   isKilled: boolean;
+  cancelJoin?: () => void;
 }
 
 interface Node {
@@ -162,9 +164,16 @@ export class TestNodes {
     node.run = undefined;
     run.isKilled = true;
     this.#options.onStop(id);
+    if (run.server === undefined) {
+      // The start must release its ports and its disk. Until then, its listener keeps the process alive.
+      run.gate.cut();
+      run.cancelJoin?.();
+      await run.started.catch(() => {});
+      return;
+    }
     run.gate.close();
-    run.server?.parts.broker.close();
-    await run.server?.stop();
+    run.server.parts.broker.close();
+    await run.server.stop();
   }
 
   isolate(id: number): void {
@@ -199,7 +208,9 @@ export class TestNodes {
 
   #run(node: Node): Run {
     const run: Run = { gate: new NetworkGate(), started: Promise.resolve(), server: undefined, isKilled: false };
-    run.started = this.#start(node, run);
+    run.started = this.#start(node, run).catch((error: unknown) => {
+      throw withOptionNames(error, 'the option port (--port)');
+    });
     run.started.catch(() => {
       if (node.run === run) node.run = undefined;
     });
@@ -224,6 +235,10 @@ export class TestNodes {
         wrapHandler: (handler) => wrapHandler(handler, node.id, metadata),
         wrapNetwork: (network) => run.gate.wrap(network),
         isKilled: () => run.isKilled,
+        onJoin: (cancel) => {
+          if (run.isKilled) throw new StartError(`node ${node.id} was stopped during its start`);
+          run.cancelJoin = cancel;
+        },
       },
       onFatal: (error) => {
         if (!run.isKilled) onFatal(error);

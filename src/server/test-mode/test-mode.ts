@@ -8,7 +8,7 @@ import { rethrow } from '../chronik.ts';
 import { type ChronikOptions, serverOptions } from '../options.ts';
 import { asConfigError, withListedTopics } from '../seeding/start-seed.ts';
 import type { Server } from '../server.ts';
-import { StartError, withOptionNames } from '../start-error.ts';
+import { StartError } from '../start-error.ts';
 import { actionOf, routeText } from './actions.ts';
 import { ClientGate } from './clients/client-gate.ts';
 import { testSettings } from './defaults.ts';
@@ -224,7 +224,7 @@ async function startNodes(create: () => Promise<TestNodes>): Promise<TestNodes> 
     } catch (error) {
       await nodes.close();
       const isTaken = ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'EADDRINUSE';
-      if (!isTaken || attempt === START_ATTEMPTS) throw withOptionNames(error, 'the option port (--port)');
+      if (!isTaken || attempt === START_ATTEMPTS) throw error;
     }
   }
 }
