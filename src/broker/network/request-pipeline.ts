@@ -40,8 +40,8 @@ export class RequestPipeline {
   #running = 0;
   #requestBytes = 0;
   #isProceeding = false;
-  /** The log has no memory for more records. */
-  #isWaitingForRoom = false;
+  /** This connection's turn at the log's memory; undefined unless it has had to wait for that. */
+  #turn: 'awaited' | 'due' | 'used' | undefined;
   /** Ends the pause of a client that has exceeded its quota, at #pauseEndsMs. */
   #pause: Timer | undefined;
   #pauseEndsMs = 0;
@@ -213,17 +213,26 @@ export class RequestPipeline {
 
   /**
    * Whether the log accepts more records now. If not, the connection continues when it does; meanwhile its socket fills
-   * up.
+   * up. Waiting connections then begin one request each in turn, or the first would take all the room every time.
    */
   #hasRoom(): boolean {
-    if (this.#isWaitingForRoom) return false;
-    const room = this.#shared.waitForRoom();
-    if (room === undefined) return true;
-    this.#isWaitingForRoom = true;
+    if (this.#turn === 'awaited') return false;
+    // A resolved promise continues after the connections that were woken together with this one.
+    const room = this.#turn === 'used' ? Promise.resolve() : this.#shared.waitForRoom();
+    if (room === undefined) {
+      if (this.#turn === 'due') this.#turn = 'used';
+      return true;
+    }
+    this.#turn = 'awaited';
     void room.then(() => {
-      this.#isWaitingForRoom = false;
+      this.#turn = 'due';
       this.#onProgress();
+      this.#endTurn();
     });
     return false;
+  }
+
+  #endTurn(): void {
+    if (this.#turn !== 'awaited') this.#turn = undefined;
   }
 }
