@@ -16,6 +16,7 @@ import {
   type ListOffsetsResponseInput,
   type ProduceResponse,
 } from '../../src/protocol/index.ts';
+import { ManualClock } from '../log/manual-clock.ts';
 import { requestFrame, WireClient } from '../support/wire-client.ts';
 import { batchOf, written } from './support/batches.ts';
 import { clockWithHeldTimer } from './support/held-timer.ts';
@@ -430,6 +431,26 @@ describe('limits', () => {
     }
     for (const client of clients) await client.frame();
     assert.equal(broker.broker.metrics.requestMemoryBytes(), 0);
+  });
+
+  test('no connection is dropped while requests pass through the full memory', async () => {
+    const [held, clock] = [gate(), new ManualClock()];
+    const settings = { 'socket.request.max.bytes': 1_000_000, 'queued.max.request.bytes': 1_000_000 };
+    await start({ clock, settings, replaceHandlers: held.replaceHandlers });
+    const topics = Array.from({ length: 20 }, () => ({ name: 'x'.repeat(20_000), partitions: [] }));
+    const frame = await requestFrame(ApiKey.ListOffsets, 4, 1, { ...LIST_OFFSETS_BODY, topics });
+    const [slow, busy] = [await broker.client(), await broker.client()];
+    const { metrics } = broker.broker;
+    slow.write(frame.subarray(0, 100));
+    for (let i = 0; i < 12; i++) busy.write(frame);
+    for (let begun = 1; begun <= 8; begun++) {
+      await held.waitForBegun(begun);
+      while (metrics.requestMemoryBytes() < 1_000_000) await new Promise(setImmediate);
+      clock.advance(1_000);
+      assert.deepEqual(broker.logLines, []);
+      held.begun[begun - 1]!.answer();
+      await busy.frame();
+    }
   });
 
   test('a stalled incomplete request that fills the memory is dropped in favour of others', async () => {

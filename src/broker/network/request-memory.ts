@@ -19,6 +19,8 @@ const SLAB_FRAME_BYTES_MAX = SLAB_BYTES / 8;
 export class RequestMemory {
   /** Pool for large frames. Those of Produce requests return to it when the log no longer needs them. */
   readonly frames: BufferPool;
+  /** Counts how often a stalled connection was read again. */
+  resumptions = 0;
 
   #bytesMax: number;
   /** Memory of incomplete frames. */
@@ -102,6 +104,7 @@ export class RequestMemory {
     for (const reader of this.#stalled) {
       if (this.exhausted) return;
       this.#stalled.delete(reader);
+      this.resumptions++;
       reader.resumeReading();
     }
   }

@@ -69,6 +69,7 @@ export class NetworkServer {
   #accepted = 0;
   #sweep: Timer | undefined;
   #memoryFullSinceMs: number | undefined;
+  #resumptionsSeen = 0;
   #onLastClosed: (() => void) | undefined;
 
   constructor(options: NetworkServerOptions) {
@@ -283,7 +284,10 @@ export class NetworkServer {
    */
   #freeMemory(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    if (!this.#memory.exhausted) {
+    const { exhausted, resumptions } = this.#memory;
+    // Under load, the memory is full at every sweep although requests pass through it.
+    if (!exhausted || resumptions !== this.#resumptionsSeen) {
+      this.#resumptionsSeen = resumptions;
       this.#memoryFullSinceMs = undefined;
       return;
     }
