@@ -6,6 +6,7 @@ import {
   groupState,
   type KafkaClient,
   LATEST,
+  type ListedGroup,
   offsetsAt,
   partitionKey,
   ResourceType,
@@ -76,7 +77,7 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
   groups: {
     columns: { group_id: 'VARCHAR', type: 'VARCHAR', state: 'VARCHAR', protocol: 'VARCHAR', coordinator: 'INTEGER' },
     async read(kafka) {
-      const { groups } = await allGroups(kafka);
+      const groups = await completeGroupList(kafka);
       return groups.map(({ group, type, state, protocol, coordinator }) => ({
         group_id: group,
         type,
@@ -197,11 +198,22 @@ function distinct(partitions: readonly TopicPartition[]): TopicPartition[] {
   return [...new Map(partitions.map((each) => [partitionKey(each), each])).values()];
 }
 
+async function completeGroupList(kafka: KafkaClient): Promise<readonly ListedGroup[]> {
+  const { groups, silent } = await allGroups(kafka);
+  if (silent.length === 0) return groups;
+  const hint = 'check `chronik cluster status`, and run the query again';
+  throw queryError(`the groups of ${silent.join(', ')} could not be listed`, {
+    status: 503,
+    type: 'ServiceUnavailable',
+    hint,
+  });
+}
+
 async function forEachGroup<Found>(
   kafka: KafkaClient,
   read: (group: string) => Promise<readonly Found[]>,
 ): Promise<Found[]> {
-  const { groups } = await allGroups(kafka);
+  const groups = await completeGroupList(kafka);
   const found: Found[] = [];
   for (let next = 0; next < groups.length; next += GROUPS_AT_ONCE) {
     const some = groups.slice(next, next + GROUPS_AT_ONCE);
