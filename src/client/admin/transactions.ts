@@ -42,7 +42,7 @@ export async function allTransactions(
   const found = new Map<string, ListedTransaction>();
   let silent: string[] = [];
   const ask = async (): Promise<void> => {
-    const { brokers } = await client.metadata([]);
+    const { brokers, topics } = await client.metadata(['__transaction_state']);
     const answers = await Promise.allSettled(
       brokers.map(async (broker) => {
         const request = { stateFilters: [], producerIdFilters: [], durationFilter: olderThanMs };
@@ -57,6 +57,12 @@ export async function allTransactions(
     silent = brokers.filter((_, index) => answers[index]!.status === 'rejected').map(({ nodeId }) => `node ${nodeId}`);
     const failure = answers.find((answer) => answer.status === 'rejected');
     if (failure !== undefined) throw failure.reason;
+    // Brokers omit the transactions of an offline partition without an error.
+    const offline = topics[0]?.partitions.find(({ leaderId }) => leaderId < 0);
+    if (offline === undefined) return;
+    const name = `${topics[0]!.name}-${offline.partitionIndex}`;
+    silent = [`the leader of ${name}`];
+    throw new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, `${name} has no leader; start its nodes`);
   };
   await client.retry(ask).catch((error: unknown) => {
     if (silent.length === 0 || found.size === 0) throw error;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { hangingAmong } from '../../../src/cli/commands/transaction/transaction-producers.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { jsonOf, type Outcome, runInProcess } from '../../support/run-command.ts';
@@ -54,6 +55,18 @@ test('a transaction can be aborted in one partition, where its coordinator does 
   assert.match((await chronik('abort', ...place)).stderr, /aborted the transaction of producer \d+ in orders-0/);
   assert.deepEqual(await json('producers', 'orders'), []);
   producer.close();
+});
+
+test('no transaction is called hanging while a partition of the coordinator is offline', async () => {
+  const client = {
+    metadata: async () => ({
+      brokers: [],
+      topics: [{ name: '__transaction_state', partitions: [{ partitionIndex: 7, leaderId: -1 }] }],
+    }),
+    retry: (work: () => unknown) => work(),
+  };
+  const open = [{ producerId: 1 }];
+  await assert.rejects(hangingAmong(client as never, open as never), /__transaction_state-7 has no leader/);
 });
 
 test('what does not exist, and a command line that makes no sense, are explained', async () => {
