@@ -1,4 +1,4 @@
-import { type Clock, Limiter, type Logger, runInSteps, withTimeout } from '../../base/index.ts';
+import { type Clock, Limiter, type Logger, runInSteps, sleep, withTimeout } from '../../base/index.ts';
 import type { BrokerImage, Controller, MetadataChange, MetadataView } from '../../metadata/index.ts';
 import { coordinatorPartition, ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
@@ -13,6 +13,9 @@ import type { CoordinatorDefinition, PeriodicTask } from './types.ts';
 
 /** A request for a partition that is still loading waits this long, milliseconds; then its client is told to retry. */
 const LOAD_WAIT_MS = 500;
+/** Maximum wait of a list request for elections; two rounds at the default `raft.election.timeout.ms`. */
+const ELECTION_WAIT_MS = 2_500;
+const ELECTION_POLL_MS = 10;
 /**
  * A closed partition is opened again after this time if this node still leads it and no request has opened it before.
  */
@@ -110,11 +113,29 @@ export class CoordinatorRuntime<Core, Rec> {
     await Promise.all(this.serving().map((coordinator) => coordinator.whenCommitted()));
   }
 
-  /** Whether partitions of this node are still being loaded. */
-  get isLoading(): boolean {
-    return [...this.#coordinators.values()].some(
-      ({ errorCode }) => errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  /**
+   * Returns the coordinators for a request that lists everything on this node, or the error code for the response.
+   * Waits for elections, because no node lists a partition without a leader. Omits offline partitions, as Kafka does.
+   */
+  async allCoordinators(): Promise<PartitionCoordinator<Core, Rec>[] | number> {
+    const { nodeId, metadata } = this.#options;
+    const known = new Set(metadata.brokers.keys());
+    const deadlineMs = this.clock.monotonicMs() + ELECTION_WAIT_MS;
+    while (!this.#isStopped && this.#isElecting() && this.clock.monotonicMs() < deadlineMs) {
+      await sleep(this.clock, ELECTION_POLL_MS);
+    }
+    // The client has not asked a broker that joined during the wait, such as another core of a starting server.
+    const missesBroker = this.#topic.image?.partitions.some(
+      ({ replicas, leaderId }) => !replicas.includes(nodeId) && metadata.brokers.has(leaderId) && !known.has(leaderId),
     );
+    if (this.#isStopped || missesBroker) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    // The metadata may not name this node as the leader yet.
+    this.#openAll();
+    const all = [...this.#coordinators.values()];
+    const pending = () => all.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
+    await Promise.all(pending().map((coordinator) => this.#waitForLoad(coordinator)));
+    const errorCode = pending()[0]?.errorCode;
+    return errorCode === ErrorCode.NOT_COORDINATOR ? ErrorCode.COORDINATOR_NOT_AVAILABLE : (errorCode ?? all);
   }
 
   /**
@@ -183,6 +204,16 @@ export class CoordinatorRuntime<Core, Rec> {
     });
     this.#coordinators.set(partitionId, coordinator);
     return coordinator;
+  }
+
+  /** Whether a partition lacks a leader. A replica knows that sooner than the metadata. */
+  #isElecting(): boolean {
+    const { nodeId, metadata, partitions } = this.#options;
+    return (this.#topic.image?.partitions ?? []).some(({ partition, replicas, leaderId }) => {
+      const status = partitions.get(this.#definition.topic, partition)?.status;
+      if (status === undefined) return replicas.includes(nodeId) || !metadata.brokers.has(leaderId);
+      return status.leaderId === -1 && status.failure === undefined;
+    });
   }
 
   #openAll(): void {

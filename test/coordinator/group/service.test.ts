@@ -32,6 +32,11 @@ function find(cluster: FakeCluster, version = 0, keyType = 0) {
   return cluster.findCoordinator(version, request);
 }
 
+async function list(cluster: FakeCluster) {
+  const { errorCode, groups } = await cluster.ask(listGroupsHandler, 5, { statesFilter: [], typesFilter: [] });
+  return [errorCode, groups.map(({ groupId }) => groupId)];
+}
+
 function partitionOf(cluster: FakeCluster, group = GROUP) {
   return cluster.partitions[coordinatorPartition(group, cluster.partitions.length)]!;
 }
@@ -198,11 +203,11 @@ describe('Group coordinator', () => {
       groupInstanceId: null,
     });
     const refused = join(cluster);
+    const listed = list(cluster);
     await cluster.advance(500);
     assert.equal((await refused).errorCode, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     assert.equal((await heartbeat).errorCode, ErrorCode.NONE);
-    const listed = await cluster.ask(listGroupsHandler, 5, { statesFilter: [], typesFilter: [] });
-    assert.equal(listed.errorCode, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
+    assert.deepEqual(await listed, [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, []]);
     const patient = committed(cluster);
     open();
     assert.equal(await patient, 7);
@@ -494,5 +499,66 @@ describe('ConsumerGroupHeartbeat', () => {
     const quiet = { ...valid, subscribedTopicNames: null, rebalanceTimeoutMs: -1, topicPartitions: null, memberEpoch };
     const answer = await cluster.ask(consumerGroupHeartbeatHandler, 1, quiet);
     assert.equal(answer.assignment?.topicPartitions.length, 2);
+  });
+});
+
+describe('ListGroups during an election', () => {
+  async function electing() {
+    const cluster = await started();
+    await commit(cluster);
+    const partition = partitionOf(cluster);
+    partition.otherLeaderId = -1;
+    partition.setLeader(false);
+    return { cluster, partition };
+  }
+
+  async function listUntilElected(cluster: FakeCluster) {
+    const listed = list(cluster);
+    await cluster.advance(200);
+    partitionOf(cluster).setLeader(true);
+    await cluster.advance(10);
+    return listed;
+  }
+
+  it('lists the groups of a partition that this node wins, before the metadata says so', async () => {
+    const { cluster } = await electing();
+    assert.deepEqual(await listUntilElected(cluster), [ErrorCode.NONE, [GROUP]]);
+  });
+
+  it('leaves the groups to another winner', async () => {
+    const { cluster, partition } = await electing();
+    const listed = list(cluster);
+    partition.otherLeaderId = 2;
+    await cluster.advance(10);
+    assert.deepEqual(await listed, [ErrorCode.NONE, []]);
+  });
+
+  it('omits an offline partition, and waits for it again in the next request', async () => {
+    const { cluster } = await electing();
+    const listed = list(cluster);
+    await cluster.advance(2_500);
+    assert.deepEqual(await listed, [ErrorCode.NONE, []]);
+    assert.deepEqual(await listUntilElected(cluster), [ErrorCode.NONE, [GROUP]]);
+  });
+
+  it('asks for a retry if the leader is a broker that the client cannot know yet', async () => {
+    const cluster = await started();
+    const topic = cluster.runtimeOptions().metadata.topic('__consumer_offsets')!;
+    const remote = { partition: topic.partitions.length, replicas: [2], isr: [2], leaderId: 2, leaderEpoch: 1 };
+    cluster.setTopic({ ...topic, partitions: [...topic.partitions, remote] });
+    const listed = list(cluster);
+    await cluster.advance(200);
+    cluster.brokers.set(2, { nodeId: 2, host: 'broker', port: 9093, rack: null });
+    await cluster.advance(10);
+    assert.deepEqual(await listed, [ErrorCode.COORDINATOR_NOT_AVAILABLE, []]);
+    assert.deepEqual(await list(cluster), [ErrorCode.NONE, []]);
+  });
+
+  it('fails if the node stops', async () => {
+    const { cluster } = await electing();
+    const listed = list(cluster);
+    cluster.restart();
+    await cluster.advance(10);
+    assert.deepEqual(await listed, [ErrorCode.COORDINATOR_NOT_AVAILABLE, []]);
   });
 });

@@ -16,6 +16,7 @@ import { VirtualClock } from './virtual-clock.ts';
 export class FakeNode {
   readonly clock = new VirtualClock();
   readonly partitions: FakePartition[] = [];
+  readonly brokers = new Map([[1, { nodeId: 1, host: 'broker', port: 9092, rack: null }]]);
   readonly #coordinatorTopic: string;
   readonly #partitionCount: number;
   readonly #topics = new Map<string, TopicImage>();
@@ -106,7 +107,7 @@ export class FakeNode {
       },
       featureLevelsKnown: { min: 1, max: OLDEST_PEER_LEVEL },
       controllerId: 1,
-      brokers: new Map([[1, { nodeId: 1, host: 'broker', port: 9092, rack: null }]]),
+      brokers: this.brokers,
       fencedBrokers: new Map(),
       topic: (name) => this.#topics.get(name),
       topicById: (id) => [...this.#topics.values()].find((topic) => topic.id === id),

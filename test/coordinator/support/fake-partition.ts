@@ -32,11 +32,14 @@ export class FakePartition {
   }
 
   localStartOffset = 0;
+  /** The leader while this node does not lead; -1 during an election. */
+  otherLeaderId = 2;
 
   get status() {
     const endOffset = this.#endOffset;
     const { isLeader, leaderEpoch } = this;
     return {
+      leaderId: isLeader ? 1 : this.otherLeaderId,
       isLeader,
       leaderEpoch,
       logStartOffset: 0,

@@ -213,6 +213,16 @@ describe('the APIs of transactions', () => {
     assert.deepEqual(await list({ producerIdFilters: [producer.producerId] }), [0, ['tx'], []]);
     assert.deepEqual(await list({ transactionalIdPattern: 'o.*' }), [0, ['other'], []]);
     assert.deepEqual(await list({ transactionalIdPattern: '(' }), [ErrorCode.INVALID_REGULAR_EXPRESSION, [], []]);
+
+    for (const partition of cluster.partitions) {
+      partition.otherLeaderId = -1;
+      partition.setLeader(false);
+    }
+    const duringElection = list({});
+    await cluster.advance(200);
+    for (const partition of cluster.partitions) partition.setLeader(true);
+    await cluster.advance(10);
+    assert.deepEqual(await duringElection, [0, ['other', 'tx'], []]);
   });
 });
 

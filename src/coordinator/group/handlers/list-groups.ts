@@ -18,13 +18,13 @@ export function listGroupsHandler({
     maxVersion: 5,
     access: 'each',
     async handle(context, request) {
-      if (runtime.isLoading) return { errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, groups: [] };
+      const coordinators = await runtime.allCoordinators();
+      if (typeof coordinators === 'number') return { errorCode: coordinators, groups: [] };
       const states = new Set(request.statesFilter.map((state) => state.toLowerCase()));
       const types = new Set(request.typesFilter.map((type) => type.toLowerCase()));
       const { Describe } = AclOperation;
       const seesAll = context.permits(Describe, AclResource.Cluster, CLUSTER_RESOURCE);
       const isVisible = (groupId: string) => seesAll || context.permits(Describe, AclResource.Group, groupId);
-      const coordinators = runtime.serving();
       const groups: ListedGroup[] = [];
       const steps = new Steps(runtime.clock);
       for (const { core } of coordinators) {

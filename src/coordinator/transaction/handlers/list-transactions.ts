@@ -28,7 +28,6 @@ export function listTransactionsHandler(
     access: 'each',
     async handle(context, { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern: pattern }) {
       const refuse = (errorCode: number) => ({ errorCode, unknownStateFilters: [], transactionStates: [] });
-      if (runtime.isLoading) return refuse(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
       const hasPattern = pattern !== null && pattern !== '';
       if (hasPattern) await patterns.load();
       const matches = hasPattern ? patterns.compile(pattern) : () => true;
@@ -44,7 +43,8 @@ export function listTransactionsHandler(
       const isVisible = (transactionalId: string) =>
         context.permits(AclOperation.Describe, AclResource.TransactionalId, transactionalId);
       const transactionStates: ListTransactionsResponseTransactionStateInput[] = [];
-      const coordinators = runtime.serving();
+      const coordinators = await runtime.allCoordinators();
+      if (typeof coordinators === 'number') return refuse(coordinators);
       const steps = new Steps(runtime.clock);
       const nowMs = runtime.clock.wallMs();
       for (const { core } of coordinators) {
