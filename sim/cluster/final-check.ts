@@ -55,6 +55,8 @@ async function verifyPartition(
   for (;;) {
     await client.refresh(topic.name);
     const { leaderId, replicas } = client.partition(topic.name, partition);
+    // A snapshot may have replaced a lagging replica since the last round, without the tombstones of what was read.
+    if (records.isCompacted) cursors.clear();
     for (const nodeId of replicas) {
       const cursor =
         cursors.get(nodeId) ?? new PartitionCursor(client, history, topic, partition, start, `verifier of n${nodeId}`);
