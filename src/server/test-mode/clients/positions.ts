@@ -122,6 +122,7 @@ export class Positions {
         this.#starts.onFetch(clientId, partition);
       } else {
         refused.add(partition);
+        old.isOutOfRange = !isEarly;
         // By connection, since two consumers with one id may match the same old position.
         if (!isEarly && !this.#starts.isSearching(clientId, partition, connection))
           this.#starts.begin(clientId, partition, connection, () => this.#seeded.get(partition) ?? EMPTY);

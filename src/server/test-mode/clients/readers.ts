@@ -12,6 +12,13 @@ interface OldPosition {
   readonly to: number;
   /** The client has asked for a new position, and has yet to fetch there. */
   isGivenUp?: boolean;
+  /** The answer to its last fetch was that the offset is out of range. */
+  isOutOfRange?: boolean;
+}
+
+/** Whether the client knows that it needs a new position. The answer may be lost with a broken connection. */
+function isSearching({ isOutOfRange, isGivenUp, connection }: OldPosition): boolean {
+  return isOutOfRange === true && !isGivenUp && connection.cutInTest === undefined;
 }
 
 /**
@@ -40,13 +47,15 @@ export class Readers {
     const positions = this.#positions(key);
     const own = positions.find((each) => each.connection === connection);
     const candidates = own === undefined ? positions.filter((each) => isFormer(each.connection)) : [own];
-    const old = candidates.find((each) => this.#covers(each, partition, offset));
+    const former = [...fetches.offsets.keys()].find(isFormer);
+    // A reader of this test that has moved explains the fetch better than a client that searches for a position.
+    const hasMoved = own === undefined && former !== undefined;
+    const old = candidates.find((each) => this.#covers(each, partition, offset) && !(hasMoved && isSearching(each)));
     if (old !== undefined) {
       old.connection = connection;
       return old;
     }
     // Each client counts once, so that no position is left over for the fetch of another one to match.
-    const former = [...fetches.offsets.keys()].find(isFormer);
     const ended = own ?? candidates.find(({ isGivenUp }) => isGivenUp) ?? (former ? undefined : candidates[0]);
     if (ended !== undefined)
       this.#old.set(
@@ -62,8 +71,11 @@ export class Readers {
 
   /** The client has asked where to read. Without `connection`, this applies to all clients with the id. */
   forget(clientId: string, partition: PartitionName, connection?: ClientConnection): void {
-    for (const each of this.#positions(keyOf(clientId, partition)))
-      if (each.connection === (connection ?? each.connection)) each.isGivenUp = true;
+    const positions = this.#positions(keyOf(clientId, partition));
+    const own = positions.filter((each) => each.connection === (connection ?? each.connection));
+    // The leader may have moved since the refusal.
+    const moved = positions.filter((each) => isSearching(each) && each.connection.nodeId !== connection?.nodeId);
+    for (const each of own.length > 0 ? own : moved.slice(0, 1)) each.isGivenUp = true;
   }
 
   /** Whether a client with this id may still be at this offset of an earlier test. */
