@@ -22,8 +22,9 @@ export function dirtiness(log: UnifiedLog, nowMs: TimestampMs): { ratio: number;
     else if (segment.sealed && isOldEnough(settings, segment, nowMs)) dirtyBytes += segment.sizeBytes;
   }
   // Add what will be sealed before the log is compacted: more than a segment, or records that have waited long enough.
-  if (unflushedBytes > settings.segmentBytesMax) dirtyBytes += unflushedBytes;
-  else if (isDue(log, nowMs)) dirtyBytes += (segments.open?.sizeBytes ?? 0) + unflushedBytes;
+  const unsealedBytes = (segments.open?.sizeBytes ?? 0) + unflushedBytes;
+  const overflows = unflushedBytes > 0 && unsealedBytes > settings.segmentBytesMax;
+  if (overflows || isDue(log, nowMs)) dirtyBytes += unsealedBytes;
   const sinceMs = oldestDirtyTimestamp(log);
   const isOverdue = sinceMs !== undefined && nowMs - sinceMs > settings.maxCompactionLagMs;
   const totalBytes = cleanBytes + dirtyBytes;
