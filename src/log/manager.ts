@@ -82,12 +82,13 @@ class NodeLogManager implements LogManager {
   /** Undefined until the replay is done. */
   #periodicTasks: PeriodicTasks | undefined;
   readonly #ownSettings = async (): Promise<SettingsOf> => (id) => this.#opened.get(logKey(id))?.segments.settings;
-  #currentSettings: () => Promise<SettingsOf | undefined> = this.#ownSettings;
+  #currentSettings: () => Promise<SettingsOf | undefined> = async () => undefined;
   #closed = false;
   #fatal: LogError | undefined;
 
   constructor(options: LogManagerOptions) {
     this.#options = options;
+    if (options.trustsOwnSettings) this.#currentSettings = this.#ownSettings;
     const { disk, walDisk, clock, random, logger } = options;
     const { metrics } = this;
     this.#logs = new LogRegistry(disk);

@@ -20,6 +20,8 @@ export interface LogManagerOptions {
   readonly onFatal: (error: LogError) => void;
   /** Settings of logs found on disk until their owner opens them. Retention and compaction do not apply. */
   readonly defaultSettings: LogSettings;
+  /** Cleans logs by the settings that they were given, until `setCurrentSettings` is called. Only for tests. */
+  readonly trustsOwnSettings?: boolean;
   /**
    * False: acknowledge what the operating system has, without waiting for the disk. For comparison only. Default true.
    */

@@ -137,7 +137,7 @@ export interface LogManager {
   checkpoint(): Promise<void>;
   /**
    * Sets the function that is called before each round of retention or compaction. It resolves with undefined if the
-   * settings may be outdated; the round then deletes no record. By default, a log has the settings that it was given.
+   * settings may be outdated; the round then deletes no record. Nor does a round that begins before this call.
    * Logs that are not opened are never cleaned.
    */
   setCurrentSettings(current: () => Promise<SettingsOf | undefined>): void;

@@ -140,6 +140,7 @@ export class CrashRun {
 
   #open(): Promise<LogManager> {
     return this.#openLogs({
+      trustsOwnSettings: true,
       disk: this.#disk.mount(),
       clock: systemClock,
       random: new SeededRandom(1),

@@ -37,6 +37,7 @@ export async function withFolder(use: (folder: string) => Promise<void>): Promis
 
 export function openOn(disk: Disk, options: Partial<LogManagerOptions> = {}): Promise<LogManager> {
   return openLogManager({
+    trustsOwnSettings: true,
     disk,
     clock: fileClock,
     random: systemRandom,

@@ -292,3 +292,17 @@ for (const between of ['nothing', 'a restart', 'a compaction'] as const) {
     assert.equal(writer.log.logStartOffset, 2);
   });
 }
+
+test('nothing expires before the owner of the logs provides current settings', async () => {
+  const clock = new ManualClock();
+  const manager = await open(newDisk(), clock, { trustsOwnSettings: false });
+  const writer = await Writer.open(manager, logId('t'), { ...SEGMENTS, retentionMs: 10_000 });
+  await fill(manager, writer, 50, clock.nowMs);
+  clock.nowMs += 60_000;
+  await manager.runPeriodicTasks();
+  assert.equal(writer.log.logStartOffset, 0);
+  manager.setCurrentSettings(async () => () => writer.log.settings);
+  await manager.runPeriodicTasks();
+  assert.equal(writer.log.logStartOffset, 50);
+  await manager.close();
+});

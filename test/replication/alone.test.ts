@@ -16,6 +16,7 @@ let partition: Partition;
 
 beforeEach(async () => {
   logs = await openLogManager({
+    trustsOwnSettings: true,
     disk: memoryDisk(),
     clock: systemClock,
     random: systemRandom,

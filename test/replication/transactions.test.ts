@@ -21,6 +21,7 @@ let partition: Partition;
 
 beforeEach(async () => {
   logs = await openLogManager({
+    trustsOwnSettings: true,
     disk: memoryDisk(),
     clock: systemClock,
     random: systemRandom,

@@ -203,6 +203,7 @@ export class TestCluster {
       const defer = (callback: () => void): void => void clock.setTimer(0, callback);
       const { walBytesMax = 2 << 20 } = this.#options;
       const logs = await openLogManager({
+        trustsOwnSettings: true,
         disk,
         clock,
         random,
