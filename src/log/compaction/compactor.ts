@@ -164,7 +164,7 @@ export class Compactor {
     });
     // After a change of the policy, segments can leave the node during the pass.
     const isAllowed = (): boolean =>
-      !log.owner.isPinned && (beginsInStore || (segments.settings.cleanupCompact && !mayBeginInStore()));
+      !log.owner.isPinned && segments.settings.cleanupCompact && (beginsInStore || !mayBeginInStore());
     let read = plan.segments.filter((segment) => segment.baseOffset < endOffset);
     for (const group of groupsToMerge(read, segments.settings)) {
       this.#throwIfStopped();
