@@ -1,6 +1,7 @@
 import type { Clock, Logger, Random } from '../base/index.ts';
 import type { ServerConfig } from '../config/index.ts';
 import type { LogManager } from '../log/index.ts';
+import type { Metadata } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { NodeState } from './data-folder/node-state.ts';
@@ -23,6 +24,8 @@ export interface ClusterOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  /** Called before replicas are opened, because their retention depends on the feature level. */
+  readonly onMetadata: (metadata: Metadata) => void;
   /** Called when the node cannot remain a member of the cluster and must stop. */
   readonly onFatal: (error: Error) => void;
 }

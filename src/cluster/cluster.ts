@@ -174,6 +174,7 @@ export class Cluster {
     if (isDoubted) await refuseFormerFolder(this.#options, metadata);
     if (isOldCopy) await distrustOldReplicas(this.#options, metadata, this.#calls);
     folderCheck?.start();
+    if (!disposers.disposed) this.#options.onMetadata(metadata);
     const replicasOpen = reconciler.start(logs.found);
     if (transport !== undefined) {
       const acceptance = new Acceptance(this.#options, transport, metadata);

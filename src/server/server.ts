@@ -86,7 +86,6 @@ async function assemble(context: NodeContext): Promise<Server> {
   const storage = await openStorage(context);
   const cluster = await joinCluster(context, storage);
   const { metadata, controller, admin } = cluster.node;
-  storage.useFeaturesOf(metadata);
   const services = await startServices(context, storage, cluster);
   const kafka = await serveKafka(context, storage, cluster, services);
   disposers.defer(() => leaveCluster(context, cluster));

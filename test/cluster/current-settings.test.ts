@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
+import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { TestNodes } from './nodes.ts';
 
@@ -109,4 +110,19 @@ describe('retention on a node', () => {
     nodes.nodes.get(1)!.transport!.stopServing('cluster.settings-end');
     await nodes.until(() => startOn(3) === 20, 'the records have expired');
   });
+});
+
+it('a follower leaves the log start to its leader also during a slow start', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  await nodes.found(THREE, { members: THREE });
+  await nodes.createTopic('t', THREE, { 'retention.ms': '3000' });
+  await nodes.write('t', 20, 100);
+  await nodes.sleep(500);
+  await nodes.nodes.get(3)!.kill();
+  await nodes.sleep(4_000);
+  t.mock.method(ReplicaReconciler.prototype, 'upToDate', () => nodes.sleep(1_000));
+  await nodes.restart(3, OPTIONS);
+  const starts = THREE.map((id) => nodes.nodes.get(id)!.partition('t', 0)!.status.logStartOffset);
+  assert.deepEqual(starts, [0, 0, 0]);
 });

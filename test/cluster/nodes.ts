@@ -199,9 +199,9 @@ export class TestNodes {
     };
     const disk = this.#disk(nodeId).mount();
     const onFatal = (error: Error): void => void fatal.push(error);
-    let node: TestNode | undefined;
+    let features = { featureLevel: 0 };
     const logs = await openLogManager({
-      commitsLogStart: () => (node?.featureLevel ?? 0) >= SAFETY_LEVEL,
+      commitsLogStart: () => features.featureLevel >= SAFETY_LEVEL,
       disk,
       clock,
       random,
@@ -265,9 +265,12 @@ export class TestNodes {
       clock,
       random,
       logger,
+      onMetadata: (metadata) => {
+        features = metadata;
+      },
       onFatal,
     });
-    node = new TestNode({ nodeId, cluster, replicas, state, transport, logs, lines, fatal });
+    const node = new TestNode({ nodeId, cluster, replicas, state, transport, logs, lines, fatal });
     this.nodes.set(nodeId, node);
     return node;
   }

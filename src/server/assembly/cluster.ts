@@ -23,7 +23,10 @@ export interface ClusterPart {
 }
 
 /** Connects to the other nodes and starts the replicas. Resolves when this node has the cluster's current metadata. */
-export async function joinCluster(context: NodeContext, { disk, logs }: StoragePart): Promise<ClusterPart> {
+export async function joinCluster(
+  context: NodeContext,
+  { disk, logs, useFeaturesOf }: StoragePart,
+): Promise<ClusterPart> {
   const { options, dependencies, nodeId, config, clock, random, buffers, loggerOf, disposers } = context;
   const { onFatal, defer } = dependencies;
   const link = await orStartError(
@@ -64,6 +67,7 @@ export async function joinCluster(context: NodeContext, { disk, logs }: StorageP
     clock,
     random,
     logger: loggerOf('cluster'),
+    onMetadata: useFeaturesOf,
     onFatal,
   });
   disposers.defer(() => cluster.close());
