@@ -133,6 +133,16 @@ export function learnCommit(core: Core, { commit, commitTerm }: VoteResponseMess
   if (core.role !== 'follower' && hasUnappliedConfChange(core)) becomeFollower(core, core.term, NO_NODE);
 }
 
+/**
+ * Answers a refused pre-vote with this node's commit index, if that is higher. The sender may have the longest log, so
+ * that nobody refuses it, and yet wait for a voter whose removal is committed. A granted vote has no field for that.
+ */
+export function shareCommit(core: Core, refusal: VoteResponseMessage): void {
+  // A replica without a commit index has no configuration that could be outdated.
+  const isBehind = refusal.commit > 0 && refusal.commit < core.log.committed;
+  if (isBehind && core.leader === NO_NODE) refuseVote(core, refusal, MessageType.PreVoteResponse);
+}
+
 /** Counts a vote. Responses to a pre-vote do not count as votes, and vice versa. */
 export function onVoteResponse(core: Core, message: VoteResponseMessage): void {
   const awaited = core.role === 'pre-candidate' ? MessageType.PreVoteResponse : MessageType.VoteResponse;

@@ -1,7 +1,7 @@
 import { assert } from '../base/index.ts';
 import { acknowledgeSelf, onAppendResponse, onHeartbeatResponse } from './acknowledgement.ts';
 import type { Core } from './core.ts';
-import { campaign, learnCommit, onVoteRequest, onVoteResponse, refuseVote } from './election.ts';
+import { campaign, learnCommit, onVoteRequest, onVoteResponse, refuseVote, shareCommit } from './election.ts';
 import { onAppend, onHeartbeat, onSnapshot } from './follower.ts';
 import { maybeLeaveJoint } from './membership.ts';
 import { type Message, MessageType, type StorageAppendedMessage } from './message-types.ts';
@@ -67,6 +67,8 @@ function onLowerTerm(core: Core, message: Message): void {
     core.sendAppendResponse(message, 0);
   } else if (type === MessageType.PreVote) {
     refuseVote(core, message, MessageType.PreVoteResponse);
+  } else if (type === MessageType.PreVoteResponse && message.reject) {
+    shareCommit(core, message);
   } else if (type === MessageType.StorageAppended) {
     onStorageAppended(core, message);
   }
@@ -106,6 +108,7 @@ function dispatch(core: Core, message: Message): void {
     case MessageType.VoteResponse:
     case MessageType.PreVoteResponse:
       if (message.reject) learnCommit(core, message);
+      if (message.reject && message.type === MessageType.PreVoteResponse) shareCommit(core, message);
       if (core.role === 'candidate' || core.role === 'pre-candidate') onVoteResponse(core, message);
       break;
     case MessageType.StorageAppended:
