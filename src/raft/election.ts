@@ -148,7 +148,9 @@ export function onVoteResponse(core: Core, message: VoteResponseMessage): void {
   const awaited = core.role === 'pre-candidate' ? MessageType.PreVoteResponse : MessageType.VoteResponse;
   if (message.type !== awaited) return;
   const peer = core.member(message.from, message.fromReplica);
-  if (peer !== undefined && peer.vote === undefined) {
+  // A refusal from `shareCommit` can precede the response to this pre-vote.
+  const replacesRefusal = core.role === 'pre-candidate' && peer?.vote === false;
+  if (peer !== undefined && (peer.vote === undefined || replacesRefusal)) {
     peer.vote = !message.reject;
     peer.isVoteUncertain = mayLack(core, message.uncertainTerm);
   }

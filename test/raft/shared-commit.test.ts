@@ -81,3 +81,12 @@ for (const [role, leader] of [
       assert.deepEqual(replies(member, refusal(term, 1)), []);
   });
 }
+
+test('a shared commit index does not cost a pre-candidate the vote of its sender', () => {
+  const member = new Cluster(3).member(2);
+  member.node.campaign();
+  const { term } = member.node;
+  replies(member, refusal(term, 0));
+  replies(member, { ...refusal(term + 1, 0), reject: false });
+  assert.equal(member.node.role, 'candidate');
+});
