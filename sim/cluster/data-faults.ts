@@ -58,7 +58,7 @@ export class DataFaults {
 
   /** Damages another batch in a second replica. Unless they are compacted, the two can repair each other. */
   private rotElsewhere(first: BrokerNode, folder: string, offset: number | undefined): void {
-    const { world, watch, plan } = this.options;
+    const { world, watch, plan, tolerance } = this.options;
     if (offset === undefined || plan.faults.filter(({ kind }) => kind === 'rot').length > 1) return;
     const [replica, node] =
       [...watch.replicas()].find(([each, { id }]) => nameOf(each) === folder && id !== first.id) ?? [];
@@ -72,6 +72,7 @@ export class DataFaults {
         .find(([each, at]) => (offsetAt(disk.contents(each), at) ?? offset) !== offset) ?? [];
     if (path === undefined || position === undefined) return;
     disk.rot(path, position, 1);
+    tolerance.noteRepairableDamage(node, folder);
     node.onState('two replicas are damaged in different places');
   }
 

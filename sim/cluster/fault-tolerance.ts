@@ -30,6 +30,8 @@ export class FaultTolerance {
   private losses: Loss[] = [];
   /** Nodes that have ever lost data on their disks. */
   private readonly damaged = new Set<BrokerNode>();
+  /** Replicas with damage that is no loss for Raft, but may have them rebuilt. */
+  private readonly repairable: Loss[] = [];
   /** Targets of reassignments by partition. A request may take effect long after it was sent. */
   private readonly requested = new Map<string, NodeIds[]>();
   /** Whether replicas may be created or moved at any time from now on. */
@@ -57,6 +59,11 @@ export class FaultTolerance {
   admitsDamage({ id }: BrokerNode, folder?: string): boolean {
     const node = this.nodeOf(id);
     return this.admitsDiskLoss(folder === undefined ? { node } : { node, folder });
+  }
+
+  /** For a damaged batch that all other replicas have. If they delete it before the repair, the replica is rebuilt. */
+  noteRepairableDamage({ id }: BrokerNode, folder: string): void {
+    this.repairable.push({ node: this.nodeOf(id), folder });
   }
 
   /** Partitions with fewer than three replicas survive this too, unless they are placed on the empty folder. */
@@ -130,7 +137,8 @@ export class FaultTolerance {
       : this.plan.nodes.replicationFactor;
     const least = Math.min(factor, ...[...this.requested.values()].flat().map(({ length }) => length));
     const nodes = voters.map((id) => this.nodeOf(id));
-    const dropped = before.voters.find((id) => !nodes.includes(this.nodeOf(id)) && !this.damaged.has(this.nodeOf(id)));
+    const intact = this.intact(nameOf(group), before.voters, this.repairable);
+    const dropped = intact.find((id) => !nodes.includes(this.nodeOf(id)) && !this.damaged.has(this.nodeOf(id)));
     const isShort = voters.length < Math.min(least, before.voters.length);
     check(dropped === undefined || !isShort || before.voters.length > factor, 'a move keeps enough voters', () => {
       return `${nameOf(group)} has dropped n${dropped}, which is intact, and is left with the voters ${voters}`;
