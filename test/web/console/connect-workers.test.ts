@@ -99,6 +99,16 @@ test('workers before Kafka 3.0 get a restart for each task, because they ignore 
   assert.deepEqual(await restarts('3.0.0', '?onlyFailed=true'), ['restart?includeTasks=true&onlyFailed=true']);
 });
 
+test('status 500 is retried only if the worker expects a rebalance', async () => {
+  using worker = await workerWithConnector();
+  await using web = await start(worker.url);
+  const refusals = [refusal(500, 'Request cannot be completed because a rebalance is expected')];
+  worker.intercept = () => refusals.shift();
+  assert.equal(await outcome(web, `${CONNECTORS}/out`), '200 ');
+  refusals.push(refusal(500, 'Request timed out'));
+  assert.match(await outcome(web, `${CONNECTORS}/out`), /^502 .*status 500: Request timed out/);
+});
+
 test('a request is repeated during a rebalance, until that takes too long', async () => {
   using worker = await workerWithConnector();
   await using web = await start(worker.url);

@@ -74,8 +74,7 @@ export class ConnectCluster {
       const { status, text } = await this.#send(request, isChange);
       if (status >= 200 && status < 300) return isChange ? undefined : this.#parse(text);
       const message = messageOf(text) ?? '';
-      // A worker returns 409 both for a name that is taken and for a request refused during a rebalance.
-      if (status !== 409 || message.endsWith('already exists')) throw this.#refusal(status, message);
+      if (!isRebalancing(status, message)) throw this.#refusal(status, message);
       const pauseMs = REBALANCE_PAUSES_MS[attempt];
       if (pauseMs === undefined)
         throw new HttpError(503, `the Connect cluster ${this.name} is rebalancing: try again in a moment`);
@@ -123,6 +122,12 @@ export class ConnectCluster {
     if (value !== undefined) return value;
     throw new HttpError(502, `the Connect cluster ${this.name} does not respond in JSON: check connect.workers`);
   }
+}
+
+/** During a rebalance, a worker refuses changes with 409, as it does a name that is taken, and reads with 500. */
+function isRebalancing(status: number, message: string): boolean {
+  if (status === 409) return !message.endsWith('already exists');
+  return status === 500 && message.endsWith('a rebalance is expected');
 }
 
 function loginAdvice({ login }: ConnectWorker): string {
