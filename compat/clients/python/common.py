@@ -1,5 +1,6 @@
 """What the checks of all Python clients share: the records they send, assertions, and the command line."""
 
+import json
 import os
 import sys
 import threading
@@ -26,6 +27,11 @@ REPLICATION = int(os.environ.get("COMPAT_REPLICATION", "1"))
 BASE = int(time.time() * 1000) - 3_600_000
 CODECS = ["none", "gzip", "snappy", "lz4", "zstd"]
 CHECKS = {}
+
+
+def print_json(value):
+    """Prints a line in one write: print() sends the line end separately, and another thread can come between."""
+    print(json.dumps(value) + "\n", end="", flush=True)
 
 
 def check(name):

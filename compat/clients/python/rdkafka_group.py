@@ -5,13 +5,12 @@ they read to the end and commit it. What may not be: an offset skipped, or one b
 again. Prints JSON, an object a line, as rdkafka_load.py does.
 """
 
-import json
 import os
 import sys
 import threading
 import time
 
-from common import BOOTSTRAP
+from common import BOOTSTRAP, print_json
 from confluent_kafka import Consumer, KafkaException, TopicPartition
 
 TOPIC, PARTITIONS, GROUP, MEMBERS = sys.argv[1], int(sys.argv[2]), sys.argv[3], int(sys.argv[4])
@@ -97,7 +96,7 @@ class Group:
             "repeated": self.repeated,
             "error": self.error,
         }
-        print(json.dumps({kind: facts}), flush=True)
+        print_json({kind: facts})
 
 
 def end_offsets():
@@ -118,7 +117,7 @@ def main():
     members = [threading.Thread(target=group.member, daemon=True) for _ in range(MEMBERS)]
     for member in members:
         member.start()
-    print(json.dumps({"ready": True}), flush=True)
+    print_json({"ready": True})
 
     def tick():
         while not group.stopping.is_set():

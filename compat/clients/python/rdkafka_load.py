@@ -15,7 +15,7 @@ import time
 import traceback
 import zlib
 
-from common import BOOTSTRAP, SECURITY
+from common import BOOTSTRAP, SECURITY, print_json
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 TOPIC, PARTITIONS, HISTORY, RATE, RACK = sys.argv[1], int(sys.argv[2]), sys.argv[3], float(sys.argv[4]), sys.argv[5]
@@ -223,8 +223,7 @@ class Load:
             "renewed": self.renewed,
             "error": self.error,
         }
-        # One write: print() sends the line end separately, and another thread can come between.
-        print(json.dumps({kind: facts}) + "\n", end="", flush=True)
+        print_json({kind: facts})
 
 
 def main():
@@ -235,7 +234,7 @@ def main():
     reader = threading.Thread(target=load.consume, daemon=True)
     for thread in [*producers, reader]:
         thread.start()
-    print(json.dumps({"ready": True}), flush=True)
+    print_json({"ready": True})
 
     def tick():
         while not load.reading.is_set():
