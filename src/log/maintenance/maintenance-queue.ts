@@ -16,7 +16,7 @@ export interface MaintenanceQueueOptions {
  */
 export class MaintenanceQueue {
   readonly #options: MaintenanceQueueOptions;
-  readonly #jobs: Job[] = [];
+  readonly #jobs: { readonly job: Job; readonly reject?: (error: LogError) => void }[] = [];
   #running: Promise<void> | undefined;
   #isStopped = false;
   /** The error that ended the queue; later jobs are rejected with it. */
@@ -34,18 +34,19 @@ export class MaintenanceQueue {
   run<T>(job: () => Promise<T>): Promise<T> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     return new Promise((resolve, reject) => {
-      this.push(() =>
+      const settling: Job = () =>
         job().then(resolve, (error: unknown) => {
           reject(error);
           if (isFatal(error)) throw error;
-        }),
-      );
+        });
+      this.#jobs.push({ job: settling, reject });
+      this.wake();
     });
   }
 
   /** Like `run`, for a job that nobody waits for. */
   push(job: Job): void {
-    this.#jobs.push(job);
+    this.#jobs.push({ job });
     this.wake();
   }
 
@@ -60,7 +61,7 @@ export class MaintenanceQueue {
 
   async #work(): Promise<void> {
     while (!this.#isStopped) {
-      const job = this.#jobs.shift() ?? this.#options.nextJob();
+      const job = this.#jobs.shift()?.job ?? this.#options.nextJob();
       if (job === undefined) return;
       try {
         await job();
@@ -70,10 +71,11 @@ export class MaintenanceQueue {
     }
   }
 
-  /** Ends the queue with an error. */
+  /** Ends the queue with an error, which also rejects the waiting jobs. */
   fail(error: LogError): void {
     this.#isStopped = true;
     this.#failure = error;
+    for (const { reject } of this.#jobs.splice(0)) reject?.(error);
   }
 
   /** Resolves when the current job has ended; the others are dropped. */
