@@ -28,18 +28,22 @@ export class StoreCheck {
   /** Like `confirm`, but does not rely on an earlier answer. */
   async confirmAgain(signal: AbortSignal): Promise<void> {
     this.#isConfirmed = false;
-    const missing: { readonly topic: string; readonly partition: number }[] = [];
-    for (const { topic, partition, settings, remoteHead } of this.#partitions()) {
+    const missing: CopiedPartition[] = [];
+    for (const partition of this.#partitions()) {
+      const { topic, settings, remoteHead } = partition;
       if (settings.remoteSource !== '' || remoteHead === undefined || remoteHead.manifest === '') continue;
       if (missing.filter((each) => each.topic === topic).length === PARTITIONS_PER_TOPIC_MAX) continue;
       if (await findsManifest(this.#store, remoteHead.manifest, signal)) {
         this.#isConfirmed = true;
         return;
       }
-      missing.push({ topic, partition });
+      missing.push(partition);
       if (missing.length === PARTITIONS_MAX) break;
     }
     if (missing.length > 0) {
+      // A topic may have been deleted meanwhile, with its objects. A node that must not copy lists no partitions.
+      const current = new Set(this.#partitions());
+      if (current.size > 0 && missing.some((each) => !current.has(each))) return this.confirmAgain(signal);
       const names = missing.slice(0, PARTITIONS_PER_TOPIC_MAX).map(({ topic, partition }) => `${topic}-${partition}`);
       const message = `The store has nothing of ${names.join(', ')}. Is its disk mounted, and is object.store.url right?`;
       throw new ObjectStoreError('missing', message);
