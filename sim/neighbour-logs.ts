@@ -1,4 +1,4 @@
-import { DEFAULT_LOG_SETTINGS, type LogId, type LogManager, type PartitionLog } from '../src/log/index.ts';
+import { DEFAULT_LOG_SETTINGS, LogError, type LogId, type LogManager, type PartitionLog } from '../src/log/index.ts';
 import { EntryKind } from '../src/raft/index.ts';
 import type { Machine } from './machine.ts';
 import type { AppendListener } from './replica-disk.ts';
@@ -15,7 +15,12 @@ export class NeighbourLogs {
 
   async create(manager: LogManager, machine: Machine, listener: AppendListener): Promise<void> {
     const partition = this.count++;
-    const log = await manager.open(idOf(partition), DEFAULT_LOG_SETTINGS);
+    const log = await manager.open(idOf(partition), DEFAULT_LOG_SETTINGS).catch((error: unknown) => {
+      // No log is created after a failed sync.
+      if (error instanceof LogError && error.reason === 'io-error') return undefined;
+      throw error;
+    });
+    if (log === undefined) return;
     let retry: 'none' | 'due' | 'made' = 'none';
     log.setProgressListener({
       onWritten: () => {},

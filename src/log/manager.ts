@@ -235,6 +235,8 @@ class NodeLogManager implements LogManager {
       log = this.#logs.find(id);
     }
     if (log === undefined) {
+      // The folder may still have the files of a log that was given up.
+      if (this.#flusher.queue.failure !== undefined) throw this.#flusher.queue.failure;
       const number = this.#logs.nextNumber++;
       const image = emptyLogImage(id, number, replicaId);
       log = new UnifiedLog(this.#context, image, settings, this.#logs.newFolder(id, number));
