@@ -104,6 +104,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         mayDelete: () => !ownedStore.isStarting,
         isReplaced: () => ownedStore.isReplaced,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),
+        hasTopic: (topicId) => metadata.topicById(topicId) !== undefined,
         deletedTopics: {
           list: () => (metadata.controllerId === nodeId && !ownedStore.isReplaced ? deletedTopics(metadata) : []),
           forget: (id) => metadata.propose([{ kind: 'topic-objects-deleted', id }]),

@@ -32,6 +32,7 @@ export interface RemoteCopierOptions
   > {
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
+  readonly hasTopic: (topicId: string) => boolean;
   readonly deletedTopics: DeletedTopicsSource;
   /** False while the store would refuse deletions for a reason that passes. */
   readonly mayDelete: () => boolean;
@@ -72,7 +73,7 @@ export class RemoteCopier {
         counter = Math.max(counter + 1, counterAt(clock.wallMs()));
         return counter;
       },
-      check: new StoreCheck(store, options.partitions),
+      check: new StoreCheck(store, options.partitions, options.hasTopic),
       health,
       metrics,
       pace: new CopyPace(clock, () => settings().bytesPerSecondMax, defer),

@@ -13,11 +13,13 @@ const PARTITIONS_MAX = 30;
 export class StoreCheck {
   readonly #store: ObjectStore;
   readonly #partitions: () => Iterable<CopiedPartition>;
+  readonly #hasTopic: (topicId: string) => boolean;
   #isConfirmed = false;
 
-  constructor(store: ObjectStore, partitions: () => Iterable<CopiedPartition>) {
+  constructor(store: ObjectStore, partitions: () => Iterable<CopiedPartition>, hasTopic: (topicId: string) => boolean) {
     this.#store = store;
     this.#partitions = partitions;
+    this.#hasTopic = hasTopic;
   }
 
   /** Call this before a partition's first upload. Throws ObjectStoreError. */
@@ -28,22 +30,19 @@ export class StoreCheck {
   /** Like `confirm`, but does not rely on an earlier answer. */
   async confirmAgain(signal: AbortSignal): Promise<void> {
     this.#isConfirmed = false;
-    const missing: CopiedPartition[] = [];
-    for (const partition of this.#partitions()) {
-      const { topic, settings, remoteHead } = partition;
+    const missing: { readonly topic: string; readonly partition: number }[] = [];
+    for (const { topic, topicId, partition, settings, remoteHead } of this.#partitions()) {
       if (settings.remoteSource !== '' || remoteHead === undefined || remoteHead.manifest === '') continue;
       if (missing.filter((each) => each.topic === topic).length === PARTITIONS_PER_TOPIC_MAX) continue;
       if (await findsManifest(this.#store, remoteHead.manifest, signal)) {
         this.#isConfirmed = true;
         return;
       }
-      missing.push(partition);
+      // The topic may have been deleted meanwhile, with its objects.
+      if (this.#hasTopic(topicId)) missing.push({ topic, partition });
       if (missing.length === PARTITIONS_MAX) break;
     }
     if (missing.length > 0) {
-      // A topic may have been deleted meanwhile, with its objects. A node that must not copy lists no partitions.
-      const current = new Set(this.#partitions());
-      if (current.size > 0 && missing.some((each) => !current.has(each))) return this.confirmAgain(signal);
       const names = missing.slice(0, PARTITIONS_PER_TOPIC_MAX).map(({ topic, partition }) => `${topic}-${partition}`);
       const message = `The store has nothing of ${names.join(', ')}. Is its disk mounted, and is object.store.url right?`;
       throw new ObjectStoreError('missing', message);

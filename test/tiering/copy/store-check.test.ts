@@ -5,21 +5,20 @@ import { StoreCheck } from '../../../src/tiering/copy/store-check.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 import { FakePartition, newCopier } from './support.ts';
 
-test('only partitions that the node still has after the answer show that the store is wrong', async () => {
+test('a replica that leaves during the check shows that the store is wrong, unless its topic was deleted', async () => {
   const clock = new ManualClock(1_750_000_000_000);
-  const create = (topic: string) => new FakePartition(clock, { segmentBytesMax: 1500 }, topic);
-  const [deleted, kept, added] = [create('deleted'), create('kept'), create('added')];
-  for (const partition of [deleted, kept]) {
-    partition.fill(1);
-    await newCopier(clock, [partition]).run();
-  }
-  const check = (before: FakePartition[], after: FakePartition[]) => {
-    let partitions = before;
-    const checking = new StoreCheck(memoryStore(clock), () => partitions).confirm(new AbortController().signal);
-    partitions = after;
+  const older = new FakePartition(clock, { segmentBytesMax: 1500 });
+  older.fill(1);
+  await newCopier(clock, [older]).run();
+  const confirm = (topicStays: boolean) => {
+    const partitions = [older];
+    const hasTopic = () => partitions.length > 0 || topicStays;
+    const checking = new StoreCheck(memoryStore(clock), () => partitions, hasTopic).confirm(
+      new AbortController().signal,
+    );
+    partitions.pop();
     return checking;
   };
-  await check([deleted, added], [added]);
-  await assert.rejects(check([deleted, kept, added], [kept, added]), /nothing of kept-0\./);
-  await assert.rejects(check([kept, added], []), /nothing of kept-0\./);
+  await confirm(false);
+  await assert.rejects(confirm(true), /nothing of orders-0/);
 });

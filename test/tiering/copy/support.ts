@@ -222,6 +222,7 @@ export function newCopier(
     mayDelete: () => true,
     isReplaced: () => false,
     defer: (callback) => void setImmediate(callback),
+    hasTopic: () => true,
     deletedTopics: { list: () => [], forget: async () => {} },
     ...options,
   });
