@@ -8,7 +8,8 @@ import { check } from '../violation.ts';
 export interface CheckedNode {
   readonly id: number;
   readonly isUp: boolean;
-  readonly server: { readonly partitions: { all(): Iterable<CheckedReplica> } } | undefined;
+  /** Also during a start: leaders commit heads before their node serves. */
+  readonly replicas: { all(): Iterable<CheckedReplica> } | undefined;
 }
 
 type CheckedReplica = Pick<Partition, 'topic' | 'topicId' | 'partition' | 'status' | 'settings'>;
@@ -103,9 +104,9 @@ export class StoreCheck implements BucketWatcher {
   }
 
   *replicas(): Iterable<{ readonly replica: CheckedReplica; readonly nodeId: number }> {
-    for (const { server, id, isUp } of this.nodes) {
-      if (server === undefined || !isUp) continue;
-      for (const replica of server.partitions.all()) yield { replica, nodeId: id };
+    for (const { replicas, id, isUp } of this.nodes) {
+      if (replicas === undefined || !isUp) continue;
+      for (const replica of replicas.all()) yield { replica, nodeId: id };
     }
   }
 

@@ -37,7 +37,7 @@ class Setting {
   private readonly node = {
     id: 1,
     isUp: true,
-    server: { partitions: { all: () => [{ ...id, status: { remoteHead: this.head } }] } },
+    replicas: { all: () => [{ ...id, status: { remoteHead: this.head } }] },
   } as unknown as CheckedNode;
   readonly check = new StoreCheck(this.store, [this.node], this.doomed, (error) => {
     this.violations.push((error as Error).message.split(':')[0]!);
