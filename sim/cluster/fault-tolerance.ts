@@ -1,5 +1,6 @@
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { MembershipConfig } from '../../src/raft/index.ts';
+import type { RaftPartition } from '../../src/replication/index.ts';
 import type { SimWorld } from '../host.ts';
 import { check } from '../violation.ts';
 import type { BrokerNode } from './broker-node.ts';
@@ -86,7 +87,7 @@ export class FaultTolerance {
       else ends ??= new Map([...this.watch.replicas()].map(([each]) => [this.watch.groupOf(each), 0]));
       for (const [replica] of ends ? this.watch.replicas() : []) {
         const group = this.watch.groupOf(replica);
-        if (replica.isLeader && ends!.get(group) === 0 && this.knowsLeader(node, group))
+        if (replica.isLeader && ends!.get(group) === 0 && this.follows(node, replica, group))
           ends!.set(group, replica.log.lastIndex);
       }
       return ends !== undefined && [...ends].every(([group, end]) => end > 0 && group.commitIndex >= end);
@@ -210,10 +211,13 @@ export class FaultTolerance {
   }
 
   /** True also if the node is no voter. A leader that is paused or cut off restores nothing. */
-  private knowsLeader(node: BrokerNode, { topic, partition, membership }: GroupFacts): boolean {
-    return [node, ...node.further].every(
-      ({ id, replicas }) => !membership.voters.includes(id) || replicas?.get(topic, partition)?.status.leaderId !== -1,
-    );
+  private follows(node: BrokerNode, leader: RaftPartition, { topic, partition, membership }: GroupFacts): boolean {
+    return [node, ...node.further].every(({ id, replicas }) => {
+      if (!membership.voters.includes(id)) return true;
+      // A replica may know its leader from a message that is older than the cut.
+      const isSilent = leader.followerState().some(({ nodeId, isActive }) => nodeId === id && !isActive);
+      return !isSilent && replicas?.get(topic, partition)?.status.leaderId !== -1;
+    });
   }
 
   /** Whether the node serves, and no fault waits on its disk. */
