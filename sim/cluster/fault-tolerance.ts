@@ -17,6 +17,8 @@ interface Loss {
   readonly isOfMemory?: boolean;
   /** Whether the loss is restored. Missing: that cannot be known. */
   readonly isOver?: () => boolean;
+  /** Whether one group is restored already, and must make progress again. */
+  readonly isOverFor?: (group: GroupFacts) => boolean;
 }
 
 /**
@@ -82,6 +84,10 @@ export class FaultTolerance {
     const { caching } = this.plan;
     if (caching === undefined) return true;
     let ends: Map<GroupFacts, number> | undefined;
+    const isOverFor = (group: GroupFacts): boolean => {
+      const end = ends?.get(group) ?? 0;
+      return end > 0 && group.commitIndex >= end;
+    };
     const isOver = (): boolean => {
       if (!this.isWell(node)) ends = undefined;
       else ends ??= new Map([...this.watch.replicas()].map(([each]) => [this.watch.groupOf(each), 0]));
@@ -90,9 +96,9 @@ export class FaultTolerance {
         if (replica.isLeader && ends!.get(group) === 0 && this.follows(node, replica, group))
           ends!.set(group, replica.log.lastIndex);
       }
-      return ends !== undefined && [...ends].every(([group, end]) => end > 0 && group.commitIndex >= end);
+      return ends !== undefined && [...ends.keys()].every(isOverFor);
     };
-    const loss = { node, isOver, isOfMemory: true };
+    const loss = { node, isOver, isOverFor, isOfMemory: true };
     // A majority may lose its memory then. But if one of them has lost its disk, the election waits for its vote for good.
     if (caching.isForOneTopic !== true || this.losses.some(({ isOfMemory }) => !isOfMemory)) return this.admits(loss);
     this.losses.push(loss);
@@ -121,7 +127,7 @@ export class FaultTolerance {
 
   /** Whether the group has a majority without `absent`, and `needed` replicas if it has that many. */
   isHealthy(group: GroupFacts, absent: BrokerNode, needed = 1): boolean {
-    const gone = [...this.losses, { node: absent }];
+    const gone = [...this.losses.filter(({ isOverFor }) => isOverFor?.(group) !== true), { node: absent }];
     return this.votingSets(group).every((set) => {
       const intact = this.intact(nameOf(group), set, gone).length;
       return 2 * intact > set.length && intact >= Math.min(needed, set.length);
