@@ -11,7 +11,7 @@
   <version>1</version>
 
   <properties>
-    <chronik.version>0.5.0</chronik.version>
+    <chronik.version>0.6.0</chronik.version>
     <!-- What `npm run release` has built. -->
     <chronik.repository>${project.baseUri}../../release/maven</chronik.repository>
   </properties>

@@ -3,8 +3,8 @@ name: chronik
 description: A cluster of Chronik, a streaming server that speaks the Kafka protocol
 type: application
 # The chart is published with each release.
-version: 0.5.0
-appVersion: "0.5.0"
+version: 0.6.0
+appVersion: "0.6.0"
 kubeVersion: ">=1.28.0-0"
 home: https://github.com/chronik-stream/chronik
 keywords: [kafka, streaming, raft]
