@@ -519,7 +519,8 @@ export class Replica implements Witness {
       });
     } else if (!isTaken && random.permille(300)) {
       this.machine.after(random.below(20_000), () => {
-        this.call(() => this.node.reportUnreachable(message.to));
+        const sentIndex = message.type === MessageType.Append ? message.prevIndex : undefined;
+        this.call(() => this.node.reportUnreachable(message.to, sentIndex));
       });
     }
   }

@@ -37,7 +37,8 @@ function onAccepted(core: Core, peer: Progress, index: Index): void {
   // one: if it opened the window, each old pair of a refusal and an acknowledgement would send the window again.
   if (!isNews && !(peer.state === 'probe' && peer.match === index && !peer.paused)) return;
   if (peer.state === 'probe') {
-    peer.becomeReplicate();
+    // A lower index answers a message from before the probe, and the entries behind it may still arrive.
+    if (peer.match + 1 === peer.next) peer.becomeReplicate();
   } else if (peer.state === 'snapshot') {
     // The peer may have installed any snapshot: what counts is that this log reaches back to it.
     if (peer.match + 1 >= core.log.firstIndex) peer.becomeReplicate();
@@ -67,9 +68,9 @@ export function onHeartbeatResponse(core: Core, peer: Progress, message: Heartbe
   confirmReads(core);
 }
 
-/** A message to the peer may have been lost, so entries that were sent ahead do not count as received. */
-export function onUnreachable(peer: Progress): void {
-  if (peer.state === 'replicate') peer.becomeProbe();
+/** See RaftNode.reportUnreachable. */
+export function onUnreachable(peer: Progress, sentIndex: Index = peer.next - 1): void {
+  if (peer.state === 'replicate') peer.confirmUpTo(sentIndex);
 }
 
 /**

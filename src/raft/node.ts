@@ -225,9 +225,9 @@ export class CoreRaftNode implements RaftNode {
     if (wasLeader) broadcastHeartbeat(core);
   }
 
-  reportUnreachable(peer: NodeId): void {
+  reportUnreachable(peer: NodeId, sentIndex?: Index): void {
     const progress = this.core.tracker.get(peer);
-    if (this.core.role === 'leader' && progress !== undefined) onUnreachable(progress);
+    if (this.core.role === 'leader' && progress !== undefined) onUnreachable(progress, sentIndex);
   }
 
   reportDataLoss(peer: NodeId): void {

@@ -5,6 +5,11 @@ import type { Index, NodeId, ReplicaId } from './types.ts';
 /**
  * A leader's replication progress and flow control for one peer (dissertation, 10.2.1: batching and pipelining).
  * Entries in (match, next) are in flight. Invariant: match < next.
+ *
+ * Entries are sent again only if the peer's response shows that it lacks them. Silence proves nothing: a peer answers
+ * heartbeats at once, but entries only after its disk has them. For example, a probe carries entries 6 to 9, and the
+ * peer's disk needs ten heartbeats. The probe is repeated ten times, without entries. If 6 to 9 have arrived, the
+ * first response acknowledges 9. If they were lost, it acknowledges 5, and they are sent again.
  */
 export class Progress {
   readonly id: NodeId;
@@ -25,6 +30,8 @@ export class Progress {
   recentlyActive = false;
   /** Nothing more is sent until a response arrives: a probe is in flight, or the window is full. */
   flowPaused = false;
+  /** Entries may still be on their way to the peer's disk, so probes carry none. */
+  #probesAreEmpty = false;
   /** Old entries for this peer are being read from disk. */
   loading = false;
   /** Largest commit index sent; may be beyond the peer's log. */
@@ -80,6 +87,19 @@ export class Progress {
     return this.state === 'snapshot' || this.flowPaused;
   }
 
+  /** Whether the next Append message may carry entries. */
+  get takesEntries(): boolean {
+    return !this.paused && !this.inflights.full && !this.#probesAreEmpty;
+  }
+
+  /** Sends no further entries until the peer has said whether it has those up to `sentIndex`. */
+  confirmUpTo(sentIndex: Index): void {
+    this.#enter('probe');
+    this.#probesAreEmpty = true;
+    this.next = Math.max(this.match + 1, Math.min(this.next, sentIndex + 1));
+    this.#clampSentCommit();
+  }
+
   /**
    * Starts to probe for the index at which the logs agree. After a snapshot, everything that it covers counts as
    * received.
@@ -115,6 +135,7 @@ export class Progress {
       this.flowPaused = this.inflights.full;
     } else if (entries > 0) {
       this.flowPaused = true;
+      this.#probesAreEmpty = true;
     }
   }
 
@@ -143,10 +164,11 @@ export class Progress {
       this.#clampSentCommit();
       return true;
     }
-    // Only one probe is in flight: a response to any other message is outdated.
+    // All current probes begin at `next`: a response to any other message is outdated.
     if (this.next - 1 !== rejected) return false;
     this.next = Math.max(Math.min(rejected, hint + 1), this.match + 1);
     this.flowPaused = false;
+    this.#probesAreEmpty = false;
     this.#clampSentCommit();
     return true;
   }
@@ -155,6 +177,7 @@ export class Progress {
     this.state = state;
     this.cachedMatch = 0;
     this.flowPaused = false;
+    this.#probesAreEmpty = false;
     this.pendingSnapshot = 0;
     this.inflights.clear();
   }

@@ -184,8 +184,8 @@ export interface RaftNode {
    */
   onStorageFailed(): void;
 
-  /** A message to `peer` may have been lost. */
-  reportUnreachable(peer: NodeId): void;
+  /** A message to `peer` may have been lost. With `sentIndex`, the entries after that index never left this node. */
+  reportUnreachable(peer: NodeId, sentIndex?: Index): void;
   /**
    * `peer` may have lost entries that it acknowledged: asks it again what it has. For a caller that tolerates such a
    * loss, at the risk that acknowledged entries are lost.

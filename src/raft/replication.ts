@@ -76,9 +76,9 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   }
 
   let entries = NO_ENTRIES;
-  // With a full window, an empty message is still sent from time to time: if everything in flight was lost, its
-  // rejection shows that.
-  if (peer.next <= lastIndex && (peer.state !== 'replicate' || !peer.inflights.full)) {
+  // A peer that takes no entries still gets an empty message from time to time: if everything in flight was lost, the
+  // response shows that.
+  if (peer.next <= lastIndex && peer.takesEntries) {
     const slice = log.slice(peer.next, lastIndex + 1, core.settings.appendBytesMax);
     // Only durable entries: beyond them, the storage may still return entries that the unstable tail replaces.
     if (slice === undefined) return requestLoad(core, peer, Math.min(lastIndex, log.durableIndex) + 1);
@@ -133,8 +133,7 @@ export function sendLoaded(core: Core, peer: Progress, from: number, entries: re
   if (entries === undefined) return;
   assert(entries.length > 0 && entries[0]!.index === from, 'loaded entries begin where they were asked for');
   const prevTerm = core.log.term(from - 1);
-  const isStillNext = peer.next === from && !peer.paused && !(peer.state === 'replicate' && peer.inflights.full);
-  if (isStillNext && prevTerm !== undefined) sendEntries(core, peer, prevTerm, entries);
+  if (peer.next === from && peer.takesEntries && prevTerm !== undefined) sendEntries(core, peer, prevTerm, entries);
   resumeAppends(core, peer);
 }
 

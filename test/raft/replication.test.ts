@@ -131,6 +131,36 @@ test('an unreachable follower is probed, and returns to pipelining when it answe
   assert.equal(cluster.node(1).status().peers[1]!.state, 'replicate');
 });
 
+test('entries are sent again if the probe that carried them was lost', () => {
+  const cluster = new Cluster(3);
+  cluster.elect(1);
+  let attempts = 0;
+  // The first attempt is an ordinary append, and the second is the probe.
+  cluster.passes = (message) =>
+    message.type !== MessageType.Append || message.to !== 2 || message.entries.length === 0 || ++attempts > 2;
+  cluster.node(1).propose(bytes('a'));
+  cluster.settle();
+  cluster.tick(3);
+  assert.deepEqual([attempts, appliedData(cluster.member(2))], [3, ['a']]);
+});
+
+test('after entries could not be sent, the leader continues with them once the earlier ones are acknowledged', () => {
+  const cluster = new Cluster(2, { appendBytesMax: 1 });
+  cluster.elect(1);
+  cluster.node(1).proposeBatch(['a', 'b', 'c'].map(bytes));
+  cluster.collect();
+  cluster.messages.pop();
+  cluster.node(1).reportUnreachable(2, 3);
+  const sent: string[] = [];
+  cluster.passes = (message) => {
+    if (message.type === MessageType.Append) sent.push(...message.entries.map(({ data }) => `${data}`));
+    assert.ok(message.type !== MessageType.AppendResponse || !message.reject);
+    return true;
+  };
+  cluster.settle();
+  assert.deepEqual(sent, ['a', 'b', 'c']);
+});
+
 test('conflicting log ends are resolved by terms in few messages', () => {
   const cluster = new Cluster(3);
   cluster.elect(1);

@@ -34,7 +34,8 @@ export class GroupSender {
     const { transport } = context;
     if (transport === undefined || followerChecks.withholds(message, node)) return;
     if (message.type === MessageType.Append && message.entries.length > 0) {
-      if (!transport.send(id, message, memory.hold(message.entries))) node.reportUnreachable(message.to);
+      if (!transport.send(id, message, memory.hold(message.entries)))
+        node.reportUnreachable(message.to, message.prevIndex);
       return;
     }
     if (message.type === MessageType.AppendResponse) {

@@ -17,7 +17,7 @@ import {
   ReplicaManager,
   type ReplicationSettings,
 } from '../../../src/replication/index.ts';
-import { createTransport, type Transport } from '../../../src/transport/index.ts';
+import { createTransport, type Transport, type TransportLimits } from '../../../src/transport/index.ts';
 
 const PORT = 9_093;
 const CLUSTER_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
@@ -32,6 +32,7 @@ export interface ClusterOptions {
   readonly replicas?: readonly number[];
   readonly settings?: Partial<PartitionSettings>;
   readonly replication?: Partial<ReplicationSettings>;
+  readonly transportLimits?: Partial<TransportLimits>;
   readonly logger?: Logger;
   /** With little memory, logs write segments early. */
   readonly tailBytesMax?: number;
@@ -238,6 +239,7 @@ export class TestCluster {
         listen: { host: simHost(id), port: PORT },
         identity: () => identity,
         admit: () => undefined,
+        limits: this.#options.transportLimits ?? {},
       });
       const syncsLog = this.#options.sync ?? true;
       const replication = { preferredLeaderDelayMs: 1e9, syncsLog, ...this.#options.replication };
