@@ -14,7 +14,8 @@ test('a run of many seeds reports how many passed and failed, and the simulated 
 });
 
 test('a count of seeds starts at the seed of the commit, and the range is printed', async () => {
-  const { stdout } = await sim('--seeds', '2');
+  // These seeds change with each commit, so their results must not decide this test.
+  const { stdout } = await sim('--seeds', '2').catch((error: { stdout: string }) => error);
   assert.equal(stdout.split('\n')[0], `layer core, seeds ${commitSeed()}..${commitSeed() + 1}`);
 });
 

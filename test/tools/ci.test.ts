@@ -3,46 +3,48 @@ import { execFile } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { BUDGET_SECONDS, durationOf, planFor, shouldStart } from '../../tools/ci/plan.ts';
+import { BUDGET_SECONDS, durationOf, planFor } from '../../tools/ci/plan.ts';
 import { describeSummary, namesOf } from '../../tools/ci/report.ts';
 import { StageRunner } from '../../tools/ci/stage-runner.ts';
 import { STAGES, type Stage } from '../../tools/ci/stages.ts';
+import { commitSeed } from '../../tools/commit-seed.ts';
 import { SLOW_TESTS } from '../../tools/slow-tests.ts';
 
 const wide = STAGES.filter(({ when }) => typeof when !== 'string');
 
-test('a change of a page runs only the required stages', () => {
-  const { required, optional, deferred } = planFor(STAGES, new Map([['docs/sql.md', 100]]), 1);
-  assert.equal(namesOf(required), 'test long-tests package structure seeds model manual promise clients upgrade');
-  assert.deepEqual([...optional, ...deferred], []);
+const EVERY_RUN = 'test long-tests package structure seeds model manual promise clients upgrade';
+const ci = (...options: string[]) => promisify(execFile)(process.execPath, ['tools/ci/main.ts', ...options]);
+
+test('a change of a page runs only the stages of every run', () => {
+  const { stages, deferred } = planFor(STAGES, new Map([['docs/sql.md', 100]]));
+  assert.deepEqual([namesOf(stages), deferred], [EVERY_RUN, []]);
 });
 
 test('a change of the links runs their stages', () => {
-  const { optional } = planFor(STAGES, new Map([['src/links/admin.ts', 3]]), 1);
-  assert.deepEqual(optional.map(({ name }) => name).sort(), ['links', 'sim-links']);
+  const { stages } = planFor(STAGES, new Map([['src/links/admin.ts', 3]]));
+  assert.equal(namesOf(stages), `${EVERY_RUN} sim-links links`);
 });
 
-test('if everything has changed, each run fits its budget, names the rest, and every stage gets its turn', () => {
-  const turns = new Set<Stage>();
-  for (let seed = 0; seed < 60; seed++) {
-    const { required, optional, deferred } = planFor(STAGES, undefined, seed);
-    assert.ok(durationOf([...required, ...optional]) <= BUDGET_SECONDS);
-    assert.deepEqual(new Set([...optional, ...deferred]), new Set(wide));
-    for (const stage of optional) turns.add(stage);
-  }
-  assert.deepEqual(turns, new Set(wide));
+for (const module of ['log', 'raft', 'replication']) {
+  test(`one changed line of ${module}/ runs the crash test and the simulator, whatever else has changed`, () => {
+    const others = ['ui/app.tsx', 'deploy/helm/a', 'src/links/a', 'wrappers/a', 'test/sim/findings/a', 'compat/chaos'];
+    const changes = new Map(others.map((file) => [file, 10_000])).set(`src/${module}/index.ts`, 1);
+    const names = planFor(STAGES, changes).stages.map(({ name }) => name);
+    for (const name of ['crash', 'sim-raft', 'sim-cluster', 'sim-store']) assert.ok(names.includes(name), name);
+  });
+}
+
+test('if everything has changed, the run fits its budget, and names the rest', () => {
+  const { stages, deferred } = planFor(STAGES, undefined);
+  assert.ok(durationOf(stages) <= BUDGET_SECONDS);
+  assert.deepEqual(new Set(deferred), new Set(wide.filter((stage) => !stages.includes(stage))));
 });
 
-test('a late or slow run defers an optional stage, but never a required one', () => {
-  const stage = (name: string): Stage => ({ name, when: 'always', seconds: 100, commands: [] });
-  const [finished, required, optional] = [stage('finished'), stage('required'), stage('optional')];
-  const plan = { required: [finished, required], optional: [optional], deferred: [] };
-  const cachedSetup = { stage: stage('setup'), seconds: 1 };
-  const starts = (next: Stage, seconds: number, left: number) =>
-    shouldStart(next, plan, [cachedSetup, { stage: finished, seconds }], BUDGET_SECONDS - left);
-  assert.deepEqual([starts(optional, 50, 200), starts(optional, 50, 199)], [true, false]);
-  assert.deepEqual([starts(optional, 200, 400), starts(optional, 200, 399)], [true, false]);
-  assert.equal(starts(required, 200, -1), true);
+test('the seed does not choose the stages, and follows the commit only with --all', async () => {
+  const [usual, seeded, all] = await Promise.all([ci('--plan'), ci('--plan', '--seed', '77'), ci('--plan', '--all')]);
+  assert.match(usual.stdout, /^seed 1; /m);
+  assert.equal(seeded.stdout, usual.stdout.replace('seed 1; ', 'seed 77; '));
+  assert.ok(all.stdout.startsWith(`seed ${commitSeed()}; `));
 });
 
 test('the quick stages install nothing', () => {
@@ -106,6 +108,5 @@ test('a stage ends at its first failing command, and the summary says how to rep
 });
 
 test('an unknown stage is an error', async () => {
-  const run = promisify(execFile)(process.execPath, ['tools/ci/main.ts', 'crsh']);
-  await assert.rejects(run, { code: 1, stderr: /'crsh' is invalid.*The stages are: .*crash/ });
+  await assert.rejects(ci('crsh'), { code: 1, stderr: /'crsh' is invalid.*The stages are: .*crash/ });
 });

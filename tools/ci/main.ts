@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { commitSeed } from '../commit-seed.ts';
 import { changesSince } from './changes.ts';
-import { durationOf, lanesOf, type Plan, planFor, shouldStart } from './plan.ts';
+import { durationOf, lanesOf, type Plan, planFor } from './plan.ts';
 import { describeResult, describeSummary, namesOf } from './report.ts';
 import { type Result, StageRunner } from './stage-runner.ts';
 import { STAGES, type Stage } from './stages.ts';
@@ -15,6 +15,9 @@ interface Options {
   readonly seed?: number;
   readonly without?: readonly Stage[];
 }
+
+/** First seed of every run without --all or --seed, so that a failure comes from the change. */
+const FIXED_SEED = 1;
 
 /** Runs before every other stage, so that they test the current sources. */
 const BUILD: Stage = { name: 'build', when: 'quick', seconds: 20, commands: ['npm run --silent build'] };
@@ -37,25 +40,24 @@ function elapsedSeconds(): number {
   return Number(process.env['CI_SECONDS_BEFORE'] ?? 0) + performance.now() / 1000;
 }
 
-function choose(named: readonly Stage[], options: Options, seed: number): Plan {
+function choose(named: readonly Stage[], options: Options): Plan {
   const stages = STAGES.filter((stage) => !options.without?.includes(stage));
-  const only = (required: readonly Stage[]): Plan => ({ required, optional: [], deferred: [] });
+  const only = (some: readonly Stage[]): Plan => ({ stages: some, deferred: [] });
   if (named.length > 0) return only(stages.filter((stage) => named.includes(stage)));
   if (options.all) return only(stages);
   if (options.quick) return only(stages.filter(({ when }) => when === 'quick'));
   const changes = changesSince(options.base);
   console.log(
     changes === undefined
-      ? 'the history does not show what has changed, so the seed chooses the wider checks'
+      ? 'the history does not show what has changed, so every file counts as changed'
       : `${changes.lines.size} files have changed since ${changes.base.slice(0, 8)}`,
   );
-  return planFor(stages, changes?.lines, seed);
+  return planFor(stages, changes?.lines);
 }
 
-async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunner) {
+async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunner): Promise<Result[]> {
   const results: Result[] = [];
-  const deferred = [...plan.deferred];
-  const lanes = lanesOf([...plan.required, ...plan.optional]);
+  const lanes = lanesOf(plan.stages);
 
   const run = async (stage: Stage): Promise<boolean> => {
     const result = await runner.run(stage);
@@ -64,10 +66,7 @@ async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunn
     return result.hasPassed;
   };
   const runEach = async (stages: readonly Stage[]): Promise<void> => {
-    for (const stage of stages) {
-      if (shouldStart(stage, plan, results, elapsedSeconds())) await run(stage);
-      else deferred.push(stage);
-    }
+    for (const stage of stages) await run(stage);
   };
 
   if (await run(BUILD)) {
@@ -77,42 +76,47 @@ async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunn
     await runEach(lanes.first.filter(({ lane }) => lane === 'alone'));
     await Promise.all([runEach(lanes.foreground), runEach(lanes.background)]);
   }
-  return { results, deferred };
+  return results;
 }
 
 const command = new Command('.ci/run')
   .description(
     'Runs `npm test`, the checks of the package, the manual, earlier releases and real clients, and then the wider ' +
-      'checks that the change concerns, as many as fit into 35 minutes on two cores. Installs what they need.',
+      'checks that the change concerns, as many as fit into 35 minutes on two cores. The same change gets the ' +
+      'same stages and seeds. Installs what they need.',
   )
   .argument('[stages...]', `run only these: ${namesOf(STAGES)}`, addStage)
   .addOption(new Option('--quick', 'a verdict in 10 minutes, without Java, Go or root').conflicts('all'))
-  .option('--all', 'run every stage')
+  .option('--all', 'run every stage, with new seeds')
   .option('--plan', 'print the stages that would run, and end')
   .option('--base <commit>', 'compare with this commit (default: the upstream branch, else 12 hours before HEAD)')
-  .option('--seed <number>', 'first seed of simulators and faults (default: from the hash of HEAD)', parseSeed)
+  .option(
+    '--seed <number>',
+    `first seed of simulators and faults (default: ${FIXED_SEED}; with --all, from the hash of HEAD)`,
+    parseSeed,
+  )
   .option('--without <stage>', 'leave out a stage that cannot run on this machine; can be repeated', addStage)
   .parse();
 const options = command.opts<Options>();
 const named = (command.processedArgs[0] ?? []) as readonly Stage[];
 if (named.length > 0 && (options.all || options.quick)) command.error('error: give either stages, --quick or --all');
-const seed = options.seed ?? commitSeed();
+const seed = options.seed ?? (options.all ? commitSeed() : FIXED_SEED);
 
 let plan: Plan;
 try {
-  plan = choose(named, options, seed);
+  plan = choose(named, options);
 } catch (error) {
   plan = command.error(`error: ${(error as Error).message}`);
 }
-const stages = [...plan.required, ...plan.optional];
+const { stages, deferred } = plan;
 console.log(`seed ${seed}; about ${Math.ceil(durationOf(stages) / 60)} min for: ${namesOf(stages)}`);
-if (plan.deferred.length > 0) console.log(`deferred: ${namesOf(plan.deferred)}`);
+if (deferred.length > 0) console.log(`deferred: ${namesOf(deferred)}`);
 
 if (!options.plan) {
   const runner = new StageRunner(seed);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.stop());
   const needs = new Set((named.includes(SETUP) ? STAGES : stages).flatMap((stage) => stage.needs ?? []));
-  const { results, deferred } = await perform(plan, needs, runner);
+  const results = await perform(plan, needs, runner);
   const excluded = options.without ?? [];
   console.log(
     describeSummary({ results, deferred, excluded, seed, seconds: elapsedSeconds(), logFolder: runner.folder }),

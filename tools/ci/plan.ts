@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { Stage } from './stages.ts';
 
 /** Time that a default run may plan for. The rest of its 35 minutes is for stages that take longer than usual. */
@@ -7,10 +6,8 @@ export const BUDGET_SECONDS = 32 * 60;
 const BACKGROUND_SLOWDOWN = 1.6;
 
 export interface Plan {
-  /** Stages that run however long they take. */
-  readonly required: readonly Stage[];
-  /** Stages that run unless time runs out, the most relevant first. */
-  readonly optional: readonly Stage[];
+  /** Stages that run, however long they take. */
+  readonly stages: readonly Stage[];
   /** Stages that the change concerns, but that do not fit. */
   readonly deferred: readonly Stage[];
 }
@@ -36,43 +33,22 @@ export function lanesOf(stages: readonly Stage[]): Record<'first' | 'foreground'
 }
 
 /**
- * Plans a default run: the required stages, then those that the change concerns, as many as fit. `changedLines` is
- * undefined if the change is unknown; then it concerns every stage.
+ * Plans a default run: the stages of every run, the required ones that the change concerns, and then as many other
+ * concerned ones as fit, those with the most changed lines first. The plan depends on nothing but the change, so neither
+ * chance nor the machine's speed decides what is checked. `changedLines` is undefined if the change is unknown; then
+ * it concerns every stage.
  */
-export function planFor(
-  stages: readonly Stage[],
-  changedLines: ReadonlyMap<string, number> | undefined,
-  seed: number,
-): Plan {
-  const required = stages.filter(({ when }) => when === 'quick' || when === 'always');
-  // The random factor gives every stage its turn, also when each change is large.
-  const concerned = stages
-    .map((stage) => ({ stage, weight: linesFor(stage, changedLines) * draw(seed, stage.name) }))
-    .filter(({ weight }) => weight > 0)
-    .sort((a, b) => b.weight - a.weight);
-  const optional: Stage[] = [];
+export function planFor(stages: readonly Stage[], changedLines: ReadonlyMap<string, number> | undefined): Plan {
+  const lines = (stage: Stage): number => linesFor(stage, changedLines);
+  const concerned = stages.filter((stage) => lines(stage) > 0).sort((a, b) => lines(b) - lines(a));
+  const chosen = [
+    ...stages.filter(({ when }) => when === 'quick' || when === 'always'),
+    ...concerned.filter(({ isRequired }) => isRequired),
+  ];
   const deferred: Stage[] = [];
-  for (const { stage } of concerned)
-    (durationOf([...required, ...optional, stage]) <= BUDGET_SECONDS ? optional : deferred).push(stage);
-  return { required, optional, deferred };
-}
-
-/** An optional stage starts only if it and the unfinished required stages fit into the budget at the speed so far. */
-export function shouldStart(
-  stage: Stage,
-  plan: Plan,
-  finished: readonly { readonly stage: Stage; readonly seconds: number }[],
-  elapsedSeconds: number,
-): boolean {
-  if (plan.required.includes(stage)) return true;
-  const done = finished.map((result) => result.stage);
-  // Only the foreground shows the machine's speed: the setup slows `test` down, and the background yields to the rest.
-  const { foreground } = lanesOf([...plan.required, ...plan.optional].filter((each) => done.includes(each)));
-  const measured = finished.filter((result) => foreground.includes(result.stage));
-  const actual = measured.reduce((sum, { seconds }) => sum + seconds, 0);
-  const slowness = Math.max(1, actual / Math.max(1, durationOf(foreground)));
-  const unfinished = plan.required.filter((each) => !done.includes(each));
-  return elapsedSeconds + durationOf([...unfinished, stage]) * slowness <= BUDGET_SECONDS;
+  for (const stage of concerned.filter(({ isRequired }) => !isRequired))
+    (durationOf([...chosen, stage]) <= BUDGET_SECONDS ? chosen : deferred).push(stage);
+  return { stages: stages.filter((stage) => chosen.includes(stage)), deferred };
 }
 
 function linesFor({ when }: Stage, changedLines: ReadonlyMap<string, number> | undefined): number {
@@ -81,9 +57,4 @@ function linesFor({ when }: Stage, changedLines: ReadonlyMap<string, number> | u
   let lines = 0;
   for (const [file, count] of changedLines) if (when.some((path) => file.startsWith(path))) lines += count;
   return lines;
-}
-
-/** A number in (0, 1] that follows from the seed and the name. */
-function draw(seed: number, name: string): number {
-  return (createHash('sha256').update(`${seed} ${name}`).digest().readUInt16BE() + 1) / 2 ** 16;
 }

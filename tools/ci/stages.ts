@@ -10,6 +10,8 @@ export interface Stage {
    * when a file below one of them has changed and the stage fits into the run.
    */
   readonly when: 'quick' | 'always' | 'all' | readonly string[];
+  /** With a list of paths: the stage is never deferred. All such stages together must fit into a run. */
+  readonly isRequired?: true;
   /** Usual duration on two cores. The runner prints the actual one. */
   readonly seconds: number;
   /** Bash commands, run until one fails. `$SEED` is the seed of the run. */
@@ -103,10 +105,10 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sim-raft',
     when: [...STORAGE, 'sim/', 'test/sim/'],
-    seconds: 360,
+    isRequired: true,
+    seconds: 200,
     lane: 'background',
     commands: [
-      tests('test/sim/mutants.long.ts'),
       furtherSeeds('core'),
       furtherSeeds('log'),
       `TEST_SEED=$SEED TEST_SEEDS=10 ${tests('test/replication/faults.test.ts')}`,
@@ -116,9 +118,31 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'sim-cluster',
     when: [...STORAGE, ...CLUSTER, ...KAFKA, 'sim/', 'test/sim/'],
+    isRequired: true,
+    seconds: 250,
+    lane: 'background',
+    commands: [
+      tests('test/sim/cluster-plans.long.ts'),
+      furtherSeeds('cluster'),
+      furtherSeeds('balanced'),
+      furtherSeeds('recovery'),
+    ],
+  },
+  {
+    name: 'sim-store',
+    when: [...STORAGE, ...STORE, ...src('backup'), 'sim/restore/', 'sim/object-store/'],
+    isRequired: true,
+    seconds: 170,
+    lane: 'background',
+    commands: [furtherSeeds('tiered'), furtherSeeds('restore')],
+  },
+  // Deliberate bugs and former defects check the simulator, not the server, so these two stages may be deferred.
+  {
+    name: 'sim-mutants',
+    when: [...STORAGE, ...CLUSTER, ...KAFKA, ...STORE, ...src('backup'), 'sim/', 'test/sim/'],
     seconds: 500,
     lane: 'background',
-    commands: [tests("'test/sim/cluster-*.long.ts'"), furtherSeeds('cluster')],
+    commands: [tests("test/sim/mutants.long.ts 'test/sim/!(link)-mutants.long.ts'")],
   },
   {
     name: 'sim-findings',
@@ -126,27 +150,6 @@ export const STAGES: readonly Stage[] = [
     seconds: 300,
     lane: 'background',
     commands: [tests('test/sim/findings.long.ts')],
-  },
-  {
-    name: 'sim-balance',
-    when: [...src('cluster', 'metadata'), 'src/replication/move-throttle.ts', 'sim/cluster/balance'],
-    seconds: 120,
-    lane: 'background',
-    commands: [tests('test/sim/balance-mutants.long.ts'), furtherSeeds('balanced')],
-  },
-  {
-    name: 'sim-store',
-    when: [...STORE, ...src('backup', 'log'), 'sim/restore/', 'sim/object-store/'],
-    seconds: 200,
-    lane: 'background',
-    commands: [tests('test/sim/restore-mutants.long.ts'), furtherSeeds('tiered'), furtherSeeds('restore')],
-  },
-  {
-    name: 'sim-recovery',
-    when: [...STORAGE, ...CLUSTER, 'src/coordinator/stored-', 'src/coordinator/transaction/', 'sim/recovery/'],
-    seconds: 70,
-    lane: 'background',
-    commands: [tests('test/sim/recovery-mutants.long.ts'), furtherSeeds('recovery')],
   },
   {
     name: 'sim-links',
@@ -173,6 +176,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'crash',
     when: [...STORAGE, 'compat/crash.ts'],
+    isRequired: true,
     seconds: 300,
     needs: ['go'],
     commands: ['node compat/crash.ts --kills 50 --seed $SEED'],
