@@ -164,8 +164,8 @@ test('a plan is complete with a limit, comments and parameters', async () => {
     method: 'POST',
     body: { query, parameters: [0], physical: true },
   });
-  assert.match(body.logical_plan, /LIMIT/);
-  assert.match(body.physical_plan, /LIMIT/);
+  assert.match(body.logical_plan, /LIMIT/i);
+  assert.match(body.physical_plan, /LIMIT/i);
   assert.deepEqual(await values(query, { parameters: [0] }), [1]);
 });
 

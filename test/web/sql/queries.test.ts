@@ -198,8 +198,8 @@ test('the plan of a query can be seen', async () => {
     method: 'POST',
     body: { query: 'select count(*) from empty', physical: true },
   });
-  assert.match(body.logical_plan, /AGGREGATE/);
-  assert.match(body.physical_plan, /AGGREGATE/);
+  assert.match(body.logical_plan, /AGGREGATE/i);
+  assert.match(body.physical_plan, /AGGREGATE/i);
 });
 
 test('a name with dots that needs quotes is shown with them', async () => {

@@ -18,6 +18,7 @@ export class DuckRows {
   #onTaken = (): void => {};
   /** The text that precedes the query in the running statement. */
   #prefix = '';
+  #result: (DuckDBResult & { closeSync?(): void }) | undefined;
 
   constructor(connection: DuckDBConnection, tell: (message: FromDuck, transfer?: readonly ArrayBuffer[]) => void) {
     this.#connection = connection;
@@ -44,7 +45,15 @@ export class DuckRows {
       else await this.#sendRows(run, run.format);
     } catch (error) {
       this.#tell({ kind: 'failed', error: (error as Error).message, prefixBytes: this.#prefix.length });
+    } finally {
+      this.#closeResult();
     }
+  }
+
+  /** DuckDB 2.0 refuses the next statement while a stream is open. 1.5 ends the stream itself, and has no such call. */
+  #closeResult(): void {
+    this.#result?.closeSync?.();
+    this.#result = undefined;
   }
 
   async #writeFile({ sql, parameters, file, rowsMax }: DuckRun): Promise<void> {
@@ -58,6 +67,7 @@ export class DuckRows {
     const { rowsMax } = run;
     const isPlan = /^\s*explain\b/i.test(run.sql);
     const result = isPlan ? await this.#plan(run) : await this.#stream(run);
+    this.#result = result;
     // The last column only marks the end of the rows.
     const names = result.columnNames().slice(0, isPlan ? undefined : -1);
     const types = result.columnTypes().slice(0, names.length);
@@ -112,6 +122,7 @@ export class DuckRows {
   /** Reruns a query whose stream failed, without streaming, to get the error. */
   async #failAgain(run: DuckRun, rowCount: number): Promise<never> {
     if (this.#isInterrupted) throw new Error('interrupted');
+    this.#closeResult();
     await this.#hashRows(run);
     throw new Error(`the engine has stopped after ${rowCount} rows, probably for lack of memory`);
   }

@@ -26,6 +26,9 @@ const micros = (fraction: string): string =>
     'timestamp',
     "case when ends_with(t, 'Z') then t::timestamp else make_timestamp(epoch_us(t::timestamptz)) end",
   );
+/** A cast to TIMESTAMP_NS applies the UTC offset in DuckDB 1.5, and drops it in 2.0. */
+const NANOS = `case when ends_with(t, 'Z') then t::timestamp_ns
+  else make_timestamp_ns(epoch_us(t::timestamptz) * 1000 + (epoch_ns(t::timestamp_ns) % 1000 + 1000) % 1000) end`;
 
 export const functionsSql = `
 create schema chronik;
@@ -44,7 +47,7 @@ ${macro('boolean', "when t = 'true' then true when t = 'false' then false")}
 ${macro('string', `when starts_with(t, '"') then t ->> '$'`)}
 ${macro('timestamp', micros(String.raw`\d{1,6}0{0,3}`))}
 ${macro('cut_timestamp', micros(String.raw`\d{1,9}`))}
-${macro('timestamp_ns', time(String.raw`\d{1,9}`, 'timestamp_ns', 't::timestamp_ns'))}
+${macro('timestamp_ns', time(String.raw`\d{1,9}`, 'timestamp_ns', NANOS))}
 create macro decode_utf8(x) as case when typeof(x) = 'BLOB' then try(decode(x::blob)) else x::varchar end;
 create macro decode_base64(x) as try(from_base64(x));
 create macro json_extract_int(x, path) as try_cast(json_extract_string(x, path) as bigint);

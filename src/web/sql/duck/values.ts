@@ -16,13 +16,10 @@ import {
 // Times are shown in UTC, whatever the zone of this machine.
 DuckDBTimestampTZValue.timezoneOffsetInMinutes = 0;
 
-const TIMESTAMPS: ReadonlySet<DuckDBTypeId> = new Set([
-  DuckDBTypeId.TIMESTAMP,
-  DuckDBTypeId.TIMESTAMP_S,
-  DuckDBTypeId.TIMESTAMP_MS,
-  DuckDBTypeId.TIMESTAMP_NS,
-  DuckDBTypeId.TIMESTAMP_TZ,
-]);
+/** Found by name, because DuckDB 2.0 has one more than 1.5. */
+const TIMESTAMPS: ReadonlySet<unknown> = new Set(
+  Object.entries(DuckDBTypeId).flatMap(([name, id]) => (name.startsWith('TIMESTAMP') ? [id] : [])),
+);
 
 /** A value as JSON text: numbers with all their digits, times in ISO 8601, bytes in Base64. */
 export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
@@ -46,6 +43,11 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
     const entry = (name: string, index: number): string =>
       `${JSON.stringify(name)}:${jsonOf(Object.hasOwn(value.entries, name) ? value.entries[name]! : null, entryTypes[index]!)}`;
     return `{${entryNames.map(entry).join(',')}}`;
+  }
+  if (type.typeId === DuckDBTypeId.STRUCT) {
+    // A tuple of DuckDB 2.0, such as (1, 'a').
+    const { items } = value as unknown as DuckDBListValue;
+    return `[${items.map((item, index) => jsonOf(item, type.entryTypes[index]!)).join(',')}]`;
   }
   if (value instanceof DuckDBMapValue) {
     const { keyType, valueType } = type as DuckDBType & {
@@ -84,6 +86,7 @@ export function textOf(value: DuckDBValue, type: DuckDBType): string | null {
     value instanceof DuckDBListValue ||
     value instanceof DuckDBArrayValue ||
     value instanceof DuckDBStructValue ||
+    type.typeId === DuckDBTypeId.STRUCT ||
     value instanceof DuckDBMapValue ||
     value instanceof DuckDBUnionValue
   )

@@ -1,5 +1,6 @@
 import type { DuckThread } from './duck-thread.ts';
-import { constantOf, isFilled, type SyntaxNode, serialized, type TableReference, visit } from './syntax.ts';
+import { constantOf, type SyntaxNode } from './nodes.ts';
+import { isFilled, serialized, type TableReference, visit } from './syntax.ts';
 
 /** Bounds of the records that a query can need from a topic. */
 export interface Bounds {
@@ -89,10 +90,10 @@ export function fromLeaves(from: SyntaxNode): SyntaxNode[] {
   return [...fromLeaves(from['left'] as SyntaxNode), ...fromLeaves(from['right'] as SyntaxNode)];
 }
 
-/** Whether there is an ASOF or POSITIONAL join, in which a row's partner depends on the other rows. */
+/** Whether there is an ASOF, POSITIONAL or NEAREST join, in which a row's partner depends on the other rows. */
 function pairsByOrder(from: SyntaxNode): boolean {
   if (from.type !== 'JOIN') return false;
-  const isOrdered = from['ref_type'] === 'ASOF' || from['ref_type'] === 'POSITIONAL';
+  const isOrdered = ['ASOF', 'POSITIONAL', 'NEAREST'].includes(String(from['ref_type']));
   return isOrdered || pairsByOrder(from['left'] as SyntaxNode) || pairsByOrder(from['right'] as SyntaxNode);
 }
 
@@ -147,7 +148,7 @@ function partitionsOf(
 async function milliseconds(expression: SyntaxNode, duck: DuckThread): Promise<number | undefined> {
   let isConstant = true;
   visit(expression, (node) => {
-    const isValue = node.class === undefined || node.class === 'CONSTANT' || node.class === 'CAST';
+    const isValue = node.class === undefined || ['CONSTANT', 'CAST', 'TYPE'].includes(node.class);
     const isFunction = node.class === 'FUNCTION' && CONSTANT_FUNCTIONS.has(String(node['function_name']));
     if (!isValue && !isFunction) isConstant = false;
   });

@@ -1,8 +1,9 @@
 import type { FromDuck } from '../duck/types.ts';
 import { type Bounds, fromLeaves } from './bounds.ts';
 import type { Feeds } from './feeds.ts';
+import { constantOf, integerLike, isRowLimit, type SyntaxNode } from './nodes.ts';
 import type { EngineParts } from './parts.ts';
-import { constantOf, isFilled, type Syntax, type SyntaxNode, serialized, visit } from './syntax.ts';
+import { isFilled, type Syntax, serialized, visit } from './syntax.ts';
 import type { TopicView } from './views.ts';
 
 /** For topics with fewer offsets, a full scan is as fast as searching for the start of the newest rows. */
@@ -72,7 +73,7 @@ function newestOf({ statement, tables, parts }: Syntax): Newest | undefined {
   const [order, limit, ...rest] = statement['modifiers'] as readonly SyntaxNode[];
   if (statement['aggregate_handling'] !== 'STANDARD_HANDLING' || isFilled(leaf['column_name_alias'])) return undefined;
   if (!isPlain || statement['qualify'] != null || order?.type !== 'ORDER_MODIFIER' || rest.length > 0) return undefined;
-  if (limit?.type !== 'LIMIT_MODIFIER') return undefined;
+  if (limit === undefined || !isRowLimit(limit)) return undefined;
   const [first] = order['orders'] as readonly SyntaxNode[];
   const expression = first!['expression'] as SyntaxNode;
   const column = (expression['column_names'] as readonly string[] | undefined)?.at(-1)?.toLowerCase();
@@ -95,12 +96,7 @@ function newestOf({ statement, tables, parts }: Syntax): Newest | undefined {
   });
   if (!isSimple) return undefined;
   const rowCount = count + offset;
-  const limited = { ...limit, offset: null, limit: integer(rowCount) };
+  const limited = { ...limit, offset: null, limit: integerLike(limit['limit'] as SyntaxNode, rowCount) };
   const narrowed = { ...statement, select_list: [expression], modifiers: [{ ...order, orders: [first!] }, limited] };
   return { column, rowCount, statement: narrowed };
-}
-
-function integer(value: number): SyntaxNode {
-  const type = { id: 'INTEGER', type_info: null };
-  return { class: 'CONSTANT', type: 'VALUE_CONSTANT', alias: '', value: { type, is_null: false, value } };
 }

@@ -1,32 +1,18 @@
 // Follows expressions and aliases back to the column or field that their value comes from. All names are in lower case.
-import { type SyntaxNode, visit } from './syntax.ts';
+import { castTarget, childrenOf, constantText, type SyntaxNode, statementInWith } from './nodes.ts';
+import { visit } from './syntax.ts';
 
 /** Functions that return their first argument, or an element of it. */
 const PASSING_FUNCTION = /^(unnest|list_extract|list_filter|to_json|map_values)$/;
 
-export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
-  return (node['children'] ?? []) as readonly SyntaxNode[];
-}
-
 /** The operands of a comparison, or the arguments of a function. */
 export function sidesOf(node: SyntaxNode): SyntaxNode[] {
-  return ['left', 'right', 'input', 'lower', 'upper', 'children'].flatMap((name) => (node[name] ?? []) as SyntaxNode[]);
+  const sides = ['left', 'right', 'input', 'lower', 'upper'].flatMap((name) => (node[name] ?? []) as SyntaxNode[]);
+  return [...sides, ...childrenOf(node)];
 }
 
 export function functionName(node: SyntaxNode): string {
   return String(node['function_name'] ?? '').toLowerCase();
-}
-
-export function constantText(node: SyntaxNode | undefined): string | undefined {
-  const value = node?.class === 'CONSTANT' ? (node['value'] as SyntaxNode)['value'] : undefined;
-  return typeof value === 'string' ? value : undefined;
-}
-
-/** The name of the type that a node casts to, in upper case. */
-export function castTarget(node: SyntaxNode): string | undefined {
-  if (node.class !== 'CAST') return undefined;
-  const { id, type_info } = node['cast_type'] as { readonly id: string; readonly type_info?: { name?: string } };
-  return (id === 'UNBOUND' ? type_info?.name : id)?.toUpperCase();
 }
 
 /** Matches `value['name']`, `value[1]` and `(value).name`. */
@@ -51,15 +37,15 @@ export function aliasesOf(statement: SyntaxNode): (readonly [string, SyntaxNode]
     if (name && node !== undefined) aliases.push([name.toLowerCase(), node]);
   };
   const addColumns = (names: unknown, query: unknown): void => {
-    const columns = ((query as SyntaxNode)['node'] as SyntaxNode)['select_list'] as readonly SyntaxNode[] | undefined;
+    const columns = (query as SyntaxNode)['select_list'] as readonly SyntaxNode[] | undefined;
     for (const [index, name] of (names as readonly string[]).entries()) add(name, columns?.[index]);
   };
   visit(statement, (node) => {
     if (node.class !== undefined) add(node['alias'] as string, node);
     else if (node.type === 'TABLE_FUNCTION')
       add((node['column_name_alias'] as readonly string[])[0], node['function'] as SyntaxNode);
-    else if (node.type === 'SUBQUERY') addColumns(node['column_name_alias'], node['subquery']);
-    else if (Array.isArray(node['aliases']) && node['query'] != null) addColumns(node['aliases'], node['query']);
+    else if (node.type === 'SUBQUERY') addColumns(node['column_name_alias'], (node['subquery'] as SyntaxNode)['node']);
+    else if (statementInWith(node) !== undefined) addColumns(node['aliases'], statementInWith(node));
     const [list, lambda] = childrenOf(node);
     if (lambda?.class === 'LAMBDA') add(originOf(lambda['lhs'] as SyntaxNode), list);
   });

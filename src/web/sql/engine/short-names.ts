@@ -1,5 +1,6 @@
 import { type EngineFailure, positionIn } from './failures.ts';
-import { type SyntaxNode, visit } from './syntax.ts';
+import type { SyntaxNode } from './nodes.ts';
+import { visit } from './syntax.ts';
 import { identifier } from './typed-values.ts';
 
 /** A query in which `added` characters were inserted after `position`. */

@@ -3,13 +3,7 @@ import { queryError } from '../sql-error.ts';
 import { RESERVED } from '../table-names.ts';
 import type { DuckThread } from './duck-thread.ts';
 import { positionIn } from './failures.ts';
-
-/** A node of the engine's syntax tree for a query. */
-export interface SyntaxNode {
-  readonly class?: string;
-  readonly type?: unknown;
-  readonly [property: string]: unknown;
-}
+import { constantOf, isRowLimit, namesTable, type SyntaxNode, statementInWith } from './nodes.ts';
 
 /** A table in a FROM. Its schema is empty if the query does not name one. */
 export interface TableReference {
@@ -64,6 +58,10 @@ const TABLE_FUNCTIONS = [
   'pg_timezone_names',
 ];
 
+/** The statements that only read. DuckDB 2.0 also takes INSERT, UPDATE, DELETE and COPY inside WITH. */
+const QUERY_NODES: readonly unknown[] = ['SELECT_NODE', 'SET_OPERATION_NODE', 'RECURSIVE_CTE_NODE', 'CTE_NODE'];
+const ONLY_QUERIES = 'only queries work here: nothing can be changed with SQL';
+
 /** Parses a query. Throws SqlError for syntax errors and for statements other than queries. */
 export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax> {
   const [[text] = []] = await duck.ask('select json_serialize_sql($1::varchar)', [sql]);
@@ -72,7 +70,7 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
     // DuckDB's error type for statements other than queries.
     if (parsed.error_type === 'not implemented') {
       const isPivot = /\bpivot\b/i.test(sql);
-      throw queryError('only queries work here: nothing can be changed with SQL', {
+      throw queryError(ONLY_QUERIES, {
         hint: isPivot
           ? 'PIVOT needs its values: PIVOT … ON column IN (value, …)'
           : 'begin with SELECT, FROM, WITH, DESCRIBE, SUMMARIZE or EXPLAIN',
@@ -123,12 +121,15 @@ function readSyntax(statement: SyntaxNode): Syntax {
   let isDescription = false;
   visit(statement, (node) => {
     for (const value of Object.values(node)) if (typeof value === 'string') words.add(value.toLowerCase());
-    if (node.type === 'BASE_TABLE') {
+    if (namesTable(node)) {
       const name = String(node['table_name']);
       tables.push({ schema: String(node['schema_name']), name, alias: String(node['alias']) || name, node });
     }
     if (node.type === 'TABLE_FUNCTION') checkTableFunction(node);
+    const inner = statementInWith(node);
+    if (inner !== undefined && !QUERY_NODES.includes(inner.type)) throw queryError(ONLY_QUERIES);
     if (node.type === 'SHOW_REF') isDescription = true;
+    if (node.type === 'SHOW_REF' && namesTable(node)) hasHiddenUses = true;
     if (node.class === 'STAR') hasStar = true;
     if (node['columns'] === true || (node.class === 'STAR' && node['expr'] != null)) choosesColumns = true;
     const isByPosition =
@@ -180,20 +181,12 @@ export function visit(value: unknown, look: (node: SyntaxNode) => void): void {
 
 function limitOf(statement: SyntaxNode): number | undefined {
   const modifiers = (statement['modifiers'] ?? []) as readonly SyntaxNode[];
-  const limit = modifiers.find(({ type }) => type === 'LIMIT_MODIFIER')?.['limit'];
+  const limit = modifiers.find(isRowLimit)?.['limit'];
   return constantOf(limit as SyntaxNode | undefined);
-}
-
-/** The value of an integer constant; undefined for any other expression. */
-export function constantOf(expression: SyntaxNode | null | undefined): number | undefined {
-  if (expression?.type !== 'VALUE_CONSTANT') return undefined;
-  const { value, type } = expression['value'] as { readonly value?: unknown; readonly type: { readonly id: string } };
-  // The value of a decimal is its digits without the point.
-  return type.id !== 'DECIMAL' && typeof value === 'number' && Number.isSafeInteger(value) ? value : undefined;
 }
 
 /** Serializes a syntax tree for the engine. Omits text positions, some of which exceed JavaScript's safe integers. */
 export function serialized(node: SyntaxNode): string {
   const tree = { error: false, statements: [{ node, named_param_map: [] }] };
-  return JSON.stringify(tree, (key, value: unknown) => (key === 'query_location' ? undefined : value));
+  return JSON.stringify(tree, (key, value: unknown) => (key.startsWith('query_location') ? undefined : value));
 }

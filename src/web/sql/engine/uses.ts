@@ -1,14 +1,6 @@
-import {
-  castTarget,
-  childrenOf,
-  constantText,
-  functionName,
-  isSubscript,
-  originOf,
-  originsIn,
-  sidesOf,
-} from './origins.ts';
-import { isFilled, type SyntaxNode, visit } from './syntax.ts';
+import { castTarget, childrenOf, constantText, type SyntaxNode, statementInWith } from './nodes.ts';
+import { functionName, isSubscript, originOf, originsIn, sidesOf } from './origins.ts';
+import { isFilled, visit } from './syntax.ts';
 
 const JSON_FUNCTION = /^(->>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
 const TEXT_FUNCTION =
@@ -149,10 +141,9 @@ function isInFrom(node: SyntaxNode): boolean {
 function innerTables(statement: SyntaxNode): SyntaxNode[] {
   const found: SyntaxNode[] = [];
   visit(statement, (node) => {
-    const keepsNames = isInFrom(node) && !isFilled(node['column_name_alias']);
-    const isInWith = Array.isArray(node['aliases']) && !isFilled(node['aliases']);
-    const query = (keepsNames ? node['subquery'] : isInWith ? node['query'] : undefined) as SyntaxNode | undefined;
-    if (query != null) found.push(query['node'] as SyntaxNode);
+    if (isFilled(node['column_name_alias']) || isFilled(node['aliases'])) return;
+    const query = isInFrom(node) ? (node['subquery'] as SyntaxNode)['node'] : statementInWith(node);
+    if (query !== undefined) found.push(query as SyntaxNode);
   });
   return found;
 }

@@ -1,8 +1,9 @@
 import type { Parameter, Parameters } from '../messages.ts';
 import { parseTime } from '../types/times.ts';
 import { positionIn } from './failures.ts';
-import { aliasesOf, castTarget, childrenOf, functionName, originOf, sidesOf } from './origins.ts';
-import { type SyntaxNode, visit } from './syntax.ts';
+import { castTarget, childrenOf, constantText, type SyntaxNode } from './nodes.ts';
+import { aliasesOf, functionName, originOf, sidesOf } from './origins.ts';
+import { visit } from './syntax.ts';
 
 const COMPARING = /^(greatest|least|nullif|date_?diff|date_?sub|age|list_contains)$/;
 /** Functions that return a timestamp if their first argument is one. */
@@ -40,7 +41,7 @@ export function withTimesInUtc(query: Statement, statement: SyntaxNode, timestam
         const key = Array.isArray(parameters) ? Number(name) - 1 : name;
         if (key in parameters) parameters[key] = inUtc(parameters[key]) ?? parameters[key]!;
       } else if (side.class === 'CONSTANT') {
-        const { value } = side['value'] as { readonly value?: unknown };
+        const value = constantText(side);
         const at = positionIn(sql, Number(side['query_location']));
         const [old, utc] = [`'${value}'`, inUtc(value)];
         if (utc !== undefined && at !== undefined && sql.startsWith(old, at))
