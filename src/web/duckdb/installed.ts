@@ -1,20 +1,39 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
 /** An optional package, because its 70 MB exceed everything else together. */
 export const DUCKDB_PACKAGE = '@duckdb/node-api';
 
-/** Returns what to do if a module at `from` cannot load DuckDB, as the end of the sentence "… needs". */
+/** The version of the lock file and the image. */
+const RECOMMENDED = '1.5.6-r.1';
+
+/**
+ * The lowest patch of each supported release. Others are refused: queries are checked and narrowed by their syntax
+ * trees, so a change of that format could give wrong results without an error.
+ */
+const PATCH_MIN: Readonly<Record<string, number>> = { '1.5': 6, '2.0': 0 };
+
+/** Returns what to do if a module at `from` finds no supported DuckDB, as the end of the sentence "… needs". */
 export function missingDuckDb(from = import.meta.url): string | undefined {
+  const advice = `run npm install ${DUCKDB_PACKAGE}@${RECOMMENDED} where Chronik is installed`;
+  const manifest = findManifest(from);
+  if (manifest === undefined) return `the package ${DUCKDB_PACKAGE}: ${advice}`;
+  const { version } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version: string };
+  const [major, minor, patch] = version.split(/[.-]/);
+  if (Number(patch) >= (PATCH_MIN[`${major}.${minor}`] ?? Number.POSITIVE_INFINITY)) return undefined;
+  const supported = Object.entries(PATCH_MIN).map(([release, least]) => `${release}.${least}`);
+  return `${DUCKDB_PACKAGE} ${supported.join(' or ')}, or a later patch, but finds ${version}: ${advice}`;
+}
+
+function findManifest(from: string): string | undefined {
   const { resolve } = createRequire(from);
+  // Node caches a resolution until it exits, but DuckDB runs in a new process, which sees a later installation.
+  const paths = (resolve.paths(DUCKDB_PACKAGE) ?? []).map((folder) => join(folder, DUCKDB_PACKAGE, 'package.json'));
   try {
-    resolve(DUCKDB_PACKAGE);
-    return undefined;
+    // Yarn's Plug'n'Play has no such folders.
+    return paths.find((path) => existsSync(path)) ?? resolve(`${DUCKDB_PACKAGE}/package.json`);
   } catch {
-    // Node caches a failed resolution until it exits, but DuckDB runs in a new process.
-    const folders = resolve.paths(DUCKDB_PACKAGE) ?? [];
-    if (folders.some((folder) => existsSync(join(folder, DUCKDB_PACKAGE, 'package.json')))) return undefined;
-    return `the package ${DUCKDB_PACKAGE}: run npm install ${DUCKDB_PACKAGE} where Chronik is installed`;
+    return undefined;
   }
 }
