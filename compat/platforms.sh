@@ -22,7 +22,7 @@ prepare() { # what to build, then npm's options for the platform
       mkdir "$work/jars"
       find "$release/maven" \( -name '*-linux-arm64.jar' -o -name 'chronik-junit-*[0-9].jar' \) -exec cp {} "$work/jars" \;
       ;;
-    musl) packages+=("$release"/*.tgz) ;;
+    musl) packages+=("chronik-stream@file:$(ls "$release"/*.tgz)") ;;
   esac
   cp "$checkout"/compat/platforms/{use-package.ts,test_fixture.py,pytest.ini,UseJar.java} "$work"
   echo '{ "type": "module" }' > "$work/package.json"

@@ -17,16 +17,17 @@ mkdir "$work/no-node"
 printf '#!/bin/sh\necho "this must work without Node.js" >&2\nexit 127\n' > "$work/no-node/node"
 chmod +x "$work/no-node/node"
 without_node() { PATH=$work/venv/bin:$work/no-node:$PATH "$@"; }
+name_of() { node -p "require('$root/tools/release/names.ts').NAMES.$1"; }
 
 install_wheel() {
   [ -d "$work/venv" ] && return 0
   python3 -m venv "$work/venv"
-  without_node pip install --quiet --disable-pip-version-check --no-index --find-links "$release" chronik-stream
+  without_node pip install --quiet --disable-pip-version-check --no-index --find-links "$release" "$(name_of pypi)"
 }
 
 typescript() {
   cd "$work/typescript"
-  npm install --silent --no-audit --no-fund "$release"/*.tgz
+  npm install --silent --no-audit --no-fund "chronik-stream@file:$(ls "$release"/*.tgz)"
   KAFKAJS_LOG_LEVEL=nothing KAFKAJS_NO_PARTITIONER_WARNING=1 npm test --silent
 }
 
@@ -40,13 +41,14 @@ python() {
 }
 
 java() {
+  group=$(name_of mavenGroup)
   # Maven would use an earlier build of the same version.
-  rm -rf "$cache/maven/io/chronik"
+  rm -rf "$cache/maven/${group//.//}"/chronik-{junit,runtime}
   # The example has no spring-kafka-test, which must stay optional.
   cp -r "$work/java/src/test/resources" "$work/test-mode/java/src/test"
   for folder in java test-mode/java; do
     cd "$work/$folder"
-    without_node mvn -B -q test -Dmaven.repo.local="$cache/maven" -Dchronik.repository="file://$release/maven" \
+    without_node mvn -B -q test -Dmaven.repo.local="$cache/maven" -Dchronik.repository="file://$release/maven" -Dchronik.group="$group" \
       -Dchronik.version="$(node -p "require('$root/package.json').version")" -Dchronik.cache="$work/unpacked"
     grep -h 'Tests run' target/surefire-reports/*.txt
   done
@@ -56,7 +58,7 @@ java() {
   mkdir -m 700 "$GNUPGHOME"
   trap 'gpgconf --kill gpg-agent' EXIT
   gpg --quiet --batch --pinentry-mode loopback --passphrase test --quick-generate-key test@example.com ed25519
-  node "$root/tools/maven-bundle.ts" "$work/signed" "$work/bundle.zip"
+  node "$root/tools/maven-bundle.ts" --trial "$work/signed" "$work/bundle.zip"
   python3 -m zipfile -e "$work/bundle.zip" "$work/bundle"
   find "$work/bundle" \( -name '*.pom' -o -name '*.jar' \) -print0 | xargs -0 -I{} gpg --quiet --verify {}.asc {}
 }

@@ -1,19 +1,25 @@
 // Signs the Maven artifacts of `npm run release` with the default key of GnuPG, and writes the archive that Maven
 // Central's portal takes. Refuses artifacts that break its rules (central.sonatype.org/publish/requirements).
 //
-//   node tools/maven-bundle.ts REPOSITORY BUNDLE.zip       $GPG_PASSPHRASE unlocks the key
+//   node tools/maven-bundle.ts [--trial] REPOSITORY BUNDLE.zip       $GPG_PASSPHRASE unlocks the key
+//
+// --trial checks and signs without the names of publishing.json. Maven Central refuses a bundle that lacks them.
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { requireAllNames } from './release/names.ts';
 import { folderEntries, writeZip } from './release/zip.ts';
 
-const POM_ELEMENTS = ['name', 'description', 'url', 'licenses', 'developers', 'scm'];
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { trial: { type: 'boolean' } } });
+const POM_ELEMENTS = ['name', 'description', 'licenses', 'developers', ...(values.trial ? [] : ['url', 'scm'])];
 
-const [repository, bundle] = process.argv.slice(2);
+const [repository, bundle] = positionals;
 if (repository === undefined || bundle === undefined) {
-  console.error('usage: node tools/maven-bundle.ts REPOSITORY BUNDLE.zip');
+  console.error('usage: node tools/maven-bundle.ts [--trial] REPOSITORY BUNDLE.zip');
   process.exit(2);
 }
+if (!values.trial) requireAllNames();
 
 const artifacts = globSync('**/*.{pom,jar}', { cwd: repository }).map((name) => join(repository, name));
 const problems = artifacts.length === 0 ? [`${repository} has no artifacts`] : artifacts.flatMap(problemsOf);

@@ -8,6 +8,8 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { writeChart } from './release/chart.ts';
 import { writeExtension, writeRuntimeJar } from './release/maven.ts';
+import { IS_PUBLISHABLE, requireValidNames } from './release/names.ts';
+import { writeNpmPackage } from './release/npm.ts';
 import { PLATFORMS, type Platform, ROOT, run } from './release/project.ts';
 import { runtimeEntries } from './release/runtime.ts';
 import { writeSourcePackage, writeWheel } from './release/wheel.ts';
@@ -28,6 +30,7 @@ for (const [given, known] of [
   console.error(`release: "${unknown}" is none of ${known!.join(', ')}`);
   process.exit(2);
 }
+requireValidNames();
 
 const out = resolve(values.out);
 const [hasPython, hasJava] = [values.only.includes('python'), values.only.includes('java')];
@@ -40,11 +43,16 @@ try {
   rmSync(work, { recursive: true, force: true });
 }
 for (const name of globSync('**/*.{tgz,whl,tar.gz,jar}', { cwd: out }).sort()) console.log(join(out, name));
+if (!IS_PUBLISHABLE)
+  console.error(
+    'release: these files are for local use; to publish, enter your names in publishing.json and build again',
+  );
 
 function writePackages(): void {
   run(ROOT, 'npm', 'run', '--silent', 'build');
   // The other artifacts are made from this one.
-  const tarball = join(out, run(ROOT, 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', out));
+  const tarball = join(work, run(ROOT, 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', work));
+  writeNpmPackage(out, tarball, work);
   if (hasPython) writeSourcePackage(out, work);
   if (hasJava) writeExtension(join(out, 'maven'), work);
   for (const platform of hasPython || hasJava ? (values.platform as Platform[]) : []) {

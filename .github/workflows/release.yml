@@ -17,6 +17,12 @@ jobs:
       charts: ${{ steps.read.outputs.charts }}
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      # Every other job waits for this one.
+      - if: github.event_name == 'push'
+        run: node tools/check-publishing.ts
       - id: read
         run: |
           version=$(jq -r .version package.json)
@@ -47,13 +53,13 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     env:
-      TAG: ${{ needs.names.outputs.image }}:${{ needs.names.outputs.version }}-${{ matrix.arch }}
+      TAG: ${{ needs.names.outputs.image || 'chronik' }}:${{ needs.names.outputs.version }}-${{ matrix.arch }}
     steps:
       - uses: actions/checkout@v4
       - run: docker build --file deploy/Dockerfile --tag "$TAG" .
       - name: A record survives a kill, and SQL reads it
         run: |
-          docker run --detach --name chronik "$TAG"
+          docker run --pull never --detach --name chronik "$TAG"
           ready() { timeout 60 sh -c 'until docker exec chronik chronik cluster info; do sleep 1; done'; }
           ready
           echo first | docker exec --interactive chronik chronik produce orders

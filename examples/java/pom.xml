@@ -11,6 +11,7 @@
   <version>1</version>
 
   <properties>
+    <chronik.group>io.chronik</chronik.group>
     <chronik.version>0.6.0</chronik.version>
     <!-- What `npm run release` has built. -->
     <chronik.repository>${project.baseUri}../../release/maven</chronik.repository>
@@ -34,7 +35,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.chronik</groupId>
+      <groupId>${chronik.group}</groupId>
       <artifactId>chronik-junit</artifactId>
       <version>${chronik.version}</version>
       <scope>test</scope>

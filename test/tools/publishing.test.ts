@@ -2,28 +2,36 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NAMES, ROOT, VERSION } from '../../tools/release/project.ts';
+import { parse } from 'yaml';
+import { NAMES } from '../../tools/release/names.ts';
+import { ROOT, VERSION } from '../../tools/release/project.ts';
+
+const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
 
 // Tools and readers need these names in their own files.
 const REPEATED = {
-  'package.json': [`"name": "${NAMES.npm}"`, `"url": "git+${NAMES.repository}.git"`],
-  'README.md': [`git clone ${NAMES.repository} `],
-  'deploy/helm/chronik/Chart.yaml': [
-    `home: ${NAMES.repository}\n`,
-    `\nversion: ${VERSION}\n`,
-    `appVersion: "${VERSION}"`,
-  ],
-  'examples/java/pom.xml': [`<groupId>${NAMES.mavenGroup}</groupId>`, `>${VERSION}<`],
-  'wrappers/java/io/chronik/junit/BundledServer.java': [`${NAMES.mavenGroup}:chronik-runtime`],
+  'deploy/helm/chronik/Chart.yaml': [`\nversion: ${VERSION}\n`, `appVersion: "${VERSION}"`],
+  'examples/java/pom.xml': [`<chronik.group>${NAMES.mavenGroup}<`, `>${VERSION}<`],
+  'docs/embedding.md': [`-${VERSION}.tgz`],
   'docs/testing.md': [`${NAMES.mavenGroup}:chronik-junit:${VERSION}`, `release ${NAMES.pypi}`],
 };
 
 for (const [file, texts] of Object.entries(REPEATED)) {
   test(`${file} has the version and the names of publishing.json`, () => {
-    const content = readFileSync(join(ROOT, file), 'utf8');
     assert.deepEqual(
-      texts.filter((text) => !content.includes(text)),
+      texts.filter((text) => !read(file).includes(text)),
       [],
     );
   });
 }
+
+test('on a tag, every job of the release workflow waits for the check of the names', () => {
+  const { jobs } = parse(read('.github/workflows/release.yml'));
+  const check = jobs.names.steps.find(({ run }: { run?: string }) => run === 'node tools/check-publishing.ts');
+  assert.equal(check?.if, "github.event_name == 'push'");
+  const waits = (name: string): boolean => name === 'names' || [jobs[name].needs ?? []].flat().some(waits);
+  for (const name of Object.keys(jobs)) {
+    assert.ok(waits(name), name);
+    if (name.startsWith('publish')) assert.equal(jobs[name].if, check.if, name);
+  }
+});

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DESCRIPTION, NAMES, NEEDS_GLIBC, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
+import { NAMES } from './names.ts';
+import { DESCRIPTION, NEEDS_GLIBC, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
 import { below, folderEntries, writeZip, type ZipEntry, zipEntry } from './zip.ts';
 
 const GROUP = NAMES.mavenGroup;
@@ -84,15 +85,19 @@ function pom(artifact: string, rest: string): string {
   ${coordinates(GROUP, artifact, VERSION)}
   <name>${artifact}</name>
   <description>${DESCRIPTION}, for tests with JUnit. ${NEEDS_GLIBC}</description>
-  <url>${NAMES.repository}</url>
   <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0.txt</url></license></licenses>
-  <developers><developer><name>${NAMES.developer}</name><url>${NAMES.repository}</url></developer></developers>
-  <scm>
-    <connection>scm:git:${NAMES.repository}.git</connection>
-    <developerConnection>scm:git:${NAMES.repository}.git</developerConnection>
-    <url>${NAMES.repository}</url>
-  </scm>
+  <developers><developer><name>${NAMES.developer ?? ''}</name></developer></developers>
+  ${NAMES.repository === undefined ? '' : addresses(NAMES.repository)}
   ${rest}
 </project>
 `;
+}
+
+function addresses(repository: string): string {
+  return `<url>${repository}</url>
+  <scm>
+    <connection>scm:git:${repository}.git</connection>
+    <developerConnection>scm:git:${repository}.git</developerConnection>
+    <url>${repository}</url>
+  </scm>`;
 }

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { IS_PUBLISHABLE, NAMES } from './names.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 export const { version: VERSION, description: DESCRIPTION } = JSON.parse(
@@ -10,13 +11,8 @@ export const { version: VERSION, description: DESCRIPTION } = JSON.parse(
   readonly description: string;
 };
 
-/** The names that need a domain or an account of the project's owner. */
-export const NAMES = JSON.parse(readFileSync(join(ROOT, 'publishing.json'), 'utf8')) as Readonly<
-  Record<'repository' | 'developer' | 'npm' | 'pypi' | 'mavenGroup' | 'image' | 'charts', string>
->;
-
 /** The bundled Node.js decides this. */
-export const NEEDS_GLIBC = `On Linux it needs glibc 2.28 or newer. On Alpine and other systems with musl, install Node.js 24 and the npm package ${NAMES.npm} instead.`;
+export const NEEDS_GLIBC = `On Linux it needs glibc 2.28 or newer. On Alpine and other systems with musl, install Node.js 24 and the npm package ${IS_PUBLISHABLE ? NAMES.npm : 'from a checkout'} instead.`;
 
 /** By Node's names. `node`: the npm package with its binary. `wheel`: Python's tag. `maven`: activates the profile. */
 export const PLATFORMS = {

@@ -1,10 +1,15 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DESCRIPTION, NAMES, NEEDS_GLIBC, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
+import { IS_PUBLISHABLE, NAMES } from './names.ts';
+import { DESCRIPTION, NEEDS_GLIBC, PLATFORMS, type Platform, ROOT, run, VERSION } from './project.ts';
 import { below, folderEntries, writeZip, type ZipEntry, zipEntry } from './zip.ts';
 
 /** Begins the names of all files for PyPI. */
 const STEM = `${NAMES.pypi.replaceAll(/[-.]/g, '_')}-${VERSION}`;
+
+/** PyPI refuses files with this classifier. */
+const PRIVATE = IS_PUBLISHABLE ? '' : 'Classifier: Private :: Do Not Upload\n';
+const SOURCE = NAMES.repository === undefined ? '' : `Project-URL: Source, ${NAMES.repository}\n`;
 
 const METADATA = `Metadata-Version: 2.4
 Name: ${NAMES.pypi}
@@ -14,8 +19,7 @@ License-Expression: Apache-2.0
 License-File: LICENSE
 Requires-Python: >=3.9
 Classifier: Framework :: Pytest
-Project-URL: Source, ${NAMES.repository}
-Description-Content-Type: text/plain
+${PRIVATE}${SOURCE}Description-Content-Type: text/plain
 
 This package has the server, its commands and a pytest fixture, and needs no Node.js. ${NEEDS_GLIBC}
 `;

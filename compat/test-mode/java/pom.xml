@@ -33,7 +33,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.chronik</groupId>
+      <groupId>${chronik.group}</groupId>
       <artifactId>chronik-junit</artifactId>
       <version>${chronik.version}</version>
       <scope>test</scope>

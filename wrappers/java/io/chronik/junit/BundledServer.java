@@ -29,7 +29,7 @@ final class BundledServer {
     URL id = BundledServer.class.getClassLoader().getResource(prefix + "id");
     if (id == null) {
       throw new ChronikException("the server for this platform is not on the class path: add the test dependency"
-          + " io.chronik:chronik-runtime with the classifier " + platform, null);
+          + " chronik-runtime, from the group of chronik-junit, with the classifier " + platform, null);
     }
     Path folder;
     try (InputStream content = id.openStream()) {
