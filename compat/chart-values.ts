@@ -40,6 +40,12 @@ test('numbers, lists and false arrive as written', () => {
   assert.match(JSON.stringify(render({ settings: { CORES: 2 } }, 'NetworkPolicy')), /12092/);
 });
 
+test('an image is pulled only from a repository that the user has named', () => {
+  assert.equal(container({}).imagePullPolicy, 'Never');
+  assert.equal(container({ image: { repository: 'registry.example/chronik' } }).imagePullPolicy, 'IfNotPresent');
+  assert.equal(container({ image: { pullPolicy: 'Always' } }).imagePullPolicy, 'Always');
+});
+
 test('values of the wrong type or without an effect are refused', () => {
   assert.throws(() => container({ image: { tag: 1.1 } }), /tag/);
   assert.throws(() => container({ zones: { enabled: 'false' } }), /enabled/);

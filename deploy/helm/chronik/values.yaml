@@ -8,7 +8,8 @@ image:
   repository: chronik
   # Default: the appVersion of the chart. Write a tag such as "1.10" in quotes.
   tag: ""
-  pullPolicy: IfNotPresent
+  # Default: IfNotPresent, but Never for the repository "chronik", which is not our name on Docker Hub.
+  pullPolicy: ""
   pullSecrets: []
 
 # Any setting of docs/configuration.md. The default of min.insync.replicas is 2.

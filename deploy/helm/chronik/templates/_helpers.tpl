@@ -25,6 +25,10 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ kindIs "string" $tag | ternary $tag (toJson $tag) }}
 {{- end -}}
 
+{{- define "chronik.pullPolicy" -}}
+{{ .Values.image.pullPolicy | default (eq .Values.image.repository "chronik" | ternary "Never" "IfNotPresent") }}
+{{- end -}}
+
 {{- define "chronik.bootstrap" -}}
 {{ include "chronik.name" . }}.{{ .Release.Namespace }}.svc:9092
 {{- end -}}
@@ -106,7 +110,7 @@ spec:
   containers:
     - name: {{ .name }}
       image: {{ include "chronik.image" .root }}
-      imagePullPolicy: {{ $values.image.pullPolicy }}
+      imagePullPolicy: {{ include "chronik.pullPolicy" .root }}
       command: [sh, -ec]
       args: [{{ quote .script }}]
       env: {{- include "chronik.adminVariables" .root | nindent 8 }}

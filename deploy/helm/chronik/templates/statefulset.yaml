@@ -59,7 +59,7 @@ spec:
       initContainers:
         - name: prepare
           image: {{ include "chronik.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "chronik.pullPolicy" . }}
           command: [node, /etc/chronik/bin/prepare.mjs]
           env:
             {{- include "chronik.podIndex" . | nindent 12 }}
@@ -87,7 +87,7 @@ spec:
       containers:
         - name: chronik
           image: {{ include "chronik.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          imagePullPolicy: {{ include "chronik.pullPolicy" . }}
           args: [sh, /etc/chronik/bin/start, standalone]
           env:
             - name: POD_NAME
