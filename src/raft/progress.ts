@@ -92,11 +92,11 @@ export class Progress {
     return !this.paused && !this.inflights.full && !this.#probesAreEmpty;
   }
 
-  /** Sends no further entries until the peer has said whether it has those up to `sentIndex`. */
+  /** Probes at `sentIndex`. Further entries wait until it is known whether the peer has those up to there. */
   confirmUpTo(sentIndex: Index): void {
     this.#enter('probe');
-    this.#probesAreEmpty = true;
     this.next = Math.max(this.match + 1, Math.min(this.next, sentIndex + 1));
+    this.#probesAreEmpty = this.next > this.match + 1;
     this.#clampSentCommit();
   }
 

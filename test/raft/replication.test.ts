@@ -131,6 +131,15 @@ test('an unreachable follower is probed, and returns to pipelining when it answe
   assert.equal(cluster.node(1).status().peers[1]!.state, 'replicate');
 });
 
+test('an unreachable follower with nothing in flight gets new entries without waiting for a heartbeat', () => {
+  const cluster = new Cluster(2);
+  cluster.elect(1);
+  cluster.node(1).reportUnreachable(2);
+  cluster.node(1).propose(bytes('a'));
+  cluster.settle();
+  assert.deepEqual(appliedData(cluster.member(2)), ['a']);
+});
+
 test('entries are sent again if the probe that carried them was lost', () => {
   const cluster = new Cluster(3);
   cluster.elect(1);
