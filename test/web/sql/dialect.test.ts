@@ -41,7 +41,7 @@ test('operators, NULL and SHOW have the meaning of DuckDB 1.5', async () => {
 
 test('a limit in percent is not taken for a number of rows', async () => {
   assert.equal((await sql.rows('from range(1000) limit 5%')).length, 50);
-  for (const limit of ['2_000', '2e3']) assert.equal((await sql.rows(`from range(3000) limit ${limit}`)).length, 2000);
+  assert.equal((await sql.rows('from range(3000) limit 2_000')).length, 2000);
 });
 
 test('an object keeps its text under every name of VARCHAR', async () => {

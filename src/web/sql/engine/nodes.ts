@@ -42,8 +42,7 @@ export function constantOf(node: SyntaxNode | null | undefined): number | undefi
   const { value, literal } = node as Constant;
   // The value of a decimal is its digits without the point.
   if (value?.type.id === 'DECIMAL') return undefined;
-  const isNumber = literal?.kind === 'INTEGER' || (literal?.kind === 'NUMERIC' && /e/i.test(literal.text));
-  const number = isNumber ? Number(literal.text.replaceAll('_', '')) : value?.value;
+  const number = literal?.kind === 'INTEGER' ? Number(literal.text.replaceAll('_', '')) : value?.value;
   return Number.isSafeInteger(number) ? (number as number) : undefined;
 }
 
