@@ -71,14 +71,15 @@ jobs:
         working-directory: ${{ runner.temp }}/use
         run: |
           echo '{ "type": "module" }' > package.json
-          npm install ./*.tgz @duckdb/node-api
-          npx chronik-server --version
+          npm install "chronik-stream@file:$(ls ./*.tgz)" @duckdb/node-api@2.0.0-r.1
+          npx --no -- chronik-server --version
           node use-package.ts node_modules/chronik-stream
       - name: The wheel
         working-directory: ${{ runner.temp }}/use
         run: |
           python -m pip install pytest
-          python -m pip install --no-index --find-links . --only-binary :all: chronik-stream
+          wheels=(*.whl)
+          python -m pip install --no-index --find-links . --only-binary :all: "${wheels[0]%%-*}"
           python -m pytest test_fixture.py
       - name: The jars
         working-directory: ${{ runner.temp }}/use
@@ -113,6 +114,6 @@ jobs:
         working-directory: /tmp/use
         run: |
           echo '{ "type": "module" }' > package.json
-          npm install ./*.tgz @duckdb/node-api
-          npx chronik-server --version
+          npm install "chronik-stream@file:$(ls ./*.tgz)" @duckdb/node-api@2.0.0-r.1
+          npx --no -- chronik-server --version
           node use-package.ts node_modules/chronik-stream

@@ -54,7 +54,8 @@ const withCoverage = (command: string): string => `NODE_V8_COVERAGE=$COVERAGE ${
 
 const scenarios = (names: string): string => `node compat/cluster.ts --seed $SEED --only ${names}`;
 const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
-const WAY_BACK = 'held-upgrade,held-upgrade-standalone,mixed-releases,upgrade-during-move';
+const WAY_BACK =
+  'held-upgrade,held-upgrade-standalone,mixed-releases,mixed-releases-with-0.4,rolling-upgrade-from-0.4,upgrade-during-move';
 
 export const STAGES: readonly Stage[] = [
   { name: 'test', when: 'quick', seconds: 220, commands: ['npm test'] },
@@ -165,6 +166,12 @@ export const STAGES: readonly Stage[] = [
     lane: 'background',
     commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.long.ts')}`],
   },
+  {
+    name: 'duckdb-2',
+    when: [...src('web/sql', 'web/duckdb', 'web/iceberg'), 'test/web/sql/', 'test/web/iceberg/', 'compat/duckdb'],
+    seconds: 150,
+    commands: ['node compat/duckdb.ts'],
+  },
 
   {
     name: 'hostile',
@@ -213,7 +220,7 @@ export const STAGES: readonly Stage[] = [
   {
     name: 'way-back',
     when: [...STORAGE, ...CLUSTER, ...src('config'), 'compat/cluster/upgrade.ts'],
-    seconds: 60,
+    seconds: 110,
     needs: CLIENTS,
     commands: [scenarios(WAY_BACK)],
   },
