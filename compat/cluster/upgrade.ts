@@ -22,6 +22,7 @@ const RELEASE_1: Release = { version: '0.1.0', level: 3 };
 const RELEASE_2: Release = { version: '0.2.0', level: 5 };
 const RELEASE_3: Release = { version: '0.3.0', level: 6 };
 const RELEASE_4: Release = { version: '0.4.0', level: 7 };
+const RELEASE_5: Release = { version: '0.5.0', level: 8 };
 
 /** An older release refuses the format or the feature level, whichever it finds raised first. */
 const TOO_OLD = /format says .* use the program that wrote it|supports feature levels .* its cluster uses level/;
@@ -277,32 +278,40 @@ const upgradeDuringMove: Scenario = {
   },
 };
 
-const mixedReleases: Scenario = {
-  shows: 'beside two nodes of 0.4.0, a node of this release sends and receives replicas, and applies retention',
-  chronikOnly: true,
-  run: async (stage) => {
-    const older = unpackRelease(RELEASE_4.version, join(stage.directory, RELEASE_4.version));
-    const cluster = await stage.plan();
-    for (const id of [2, 3]) cluster.node(id).program = older;
-    cluster.node(1).settings = { 'log.retention.check.interval.ms': '500' };
-    await cluster.launch();
-    const run = succeeding(cluster);
-    await run('topic create moved --partitions 1 --replication-factor 1');
-    const written: string[] = [];
-    for (const id of [1, 2, 1]) {
-      written.push(`before-move-${written.length}`);
-      await run('produce moved', `${written.at(-1)}\n`);
-      await run(`cluster reassign moved:0=${id}`);
-      contains(await run('consume moved'), written);
-    }
-    await run('config set topic:moved retention.ms=1');
-    await until(20_000, 'the records have expired', async () => !(await run('consume moved')).includes('before-move'));
-  },
-};
+function mixedReleases({ version }: Release): Scenario {
+  return {
+    shows: `beside two nodes of ${version}, a node of this release sends and receives replicas, and applies retention`,
+    chronikOnly: true,
+    run: async (stage) => {
+      const older = unpackRelease(version, join(stage.directory, version));
+      const cluster = await stage.plan();
+      for (const id of [2, 3]) cluster.node(id).program = older;
+      cluster.node(1).settings = { 'log.retention.check.interval.ms': '500' };
+      await cluster.launch();
+      const run = succeeding(cluster);
+      await run('topic create moved --partitions 1 --replication-factor 1');
+      const written: string[] = [];
+      for (const id of [1, 2, 1]) {
+        written.push(`before-move-${written.length}`);
+        await run('produce moved', `${written.at(-1)}\n`);
+        await run(`cluster reassign moved:0=${id}`);
+        contains(await run('consume moved'), written);
+      }
+      await run('config set topic:moved retention.ms=1');
+      await until(
+        20_000,
+        'the records have expired',
+        async () => !(await run('consume moved')).includes('before-move'),
+      );
+    },
+  };
+}
 
 export const upgrades: Readonly<Record<string, Scenario>> = {
-  'rolling-upgrade': rollingUpgrade(RELEASE_4),
-  'mixed-releases': mixedReleases,
+  'rolling-upgrade': rollingUpgrade(RELEASE_5),
+  'rolling-upgrade-from-0.4': rollingUpgrade(RELEASE_4),
+  'mixed-releases': mixedReleases(RELEASE_5),
+  'mixed-releases-with-0.4': mixedReleases(RELEASE_4),
   'held-upgrade': heldUpgrade(3, RELEASE_4),
   'held-upgrade-standalone': heldUpgrade(1, RELEASE_4),
   'upgrade-during-move': upgradeDuringMove,
