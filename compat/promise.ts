@@ -2,19 +2,21 @@
 // completely, takes a record, and opens again. Needs kcat, and the right to create namespaces.
 //
 //   node compat/promise.ts [--only ARCHIVE,…]
-//   node compat/promise.ts --record CHECKOUT      adds the interface of that release, and the contents of new archives
+//   node compat/promise.ts --record CHECKOUT      adds the interface of that release, and lets it write and read missing archives
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { expect, pause } from '../test/support/system/expect.ts';
 import { repositoryRoot } from '../test/support/system/paths.ts';
-import { ARCHIVES, type Archive, FOLDER } from './promise/archives.ts';
+import { ARCHIVES, type Archive, dataPath, FOLDER, mountFolder } from './promise/archives.ts';
 import { readContents } from './promise/contents.ts';
 import { declaredInterface } from './promise/declared.ts';
 import { withNodes } from './promise/nodes.ts';
+import { finishMove, SEQUELS } from './promise/sequels.ts';
 import { metricLabels, servedInterface } from './promise/served.ts';
 import { Session } from './promise/session.ts';
+import { writeArchive } from './promise/writers.ts';
 
 const SNAPSHOT = join(import.meta.dirname, 'promise/interface.txt');
 const CORRECTIONS = join(import.meta.dirname, 'promise/corrections.txt');
@@ -68,26 +70,32 @@ async function check(name: string, run: () => Promise<void>): Promise<void> {
 }
 
 async function checkArchive(archive: Archive): Promise<void> {
-  const path = join(import.meta.dirname, 'promise/data', archive.name);
-  execFileSync('mount', ['-t', 'tmpfs', 'none', FOLDER]);
-  execFileSync('tar', ['-xzf', `${path}.tar.gz`, '-C', FOLDER, '--no-same-owner']);
+  const path = dataPath(archive.name);
+  if (values.record !== undefined && archive.kind !== undefined && !existsSync(`${path}.tar.br`))
+    await writeArchive(checkout, archive, archive.kind);
+  mountFolder(archive);
   const session = new Session(checkout, archive, found);
-  const written = await withNodes(checkout, archive, async () => {
+  const written = await withNodes(checkout, archive, async (nodes) => {
+    await (archive.kind === 'move' ? finishMove(session, nodes) : nodes.start());
     if (archive.restore !== undefined) await session.chronik(archive.restore);
     const contents = await settledContents(session);
     if (values.record !== undefined && !existsSync(`${path}.txt`))
       writeFileSync(`${path}.txt`, `${contents.join('\n')}\n`);
     compare('after the first start', linesOf(`${path}.txt`), contents);
     if (archive === ARCHIVES.at(-1)) for await (const line of servedInterface(session)) found.add(line);
+    if (archive.kind !== undefined) await SEQUELS[archive.kind](session, nodes);
     const topic = contents.some((line) => line.startsWith('partition ["plain"')) ? 'plain' : 'clicks';
     await session.chronik(`produce ${topic}`, 'written later\n');
     expect((await session.chronik(`consume ${topic}`)).includes('written later\n'), 'the new record is missing');
     for (const at of archive.folders.keys()) for await (const line of metricLabels(at, sampled)) found.add(line);
     return settledContents(session);
   });
-  await withNodes(checkout, archive, async () =>
-    compare('after the second start', written, await settledContents(session)),
-  );
+  await withNodes(checkout, archive, async (nodes) => {
+    await nodes.start();
+    compare('after the second start', written, await settledContents(session));
+  });
+  // The unpacked files are in memory.
+  execFileSync('umount', ['--lazy', FOLDER]);
 }
 
 /** Repeats a reading that fails, but never one that differs. */

@@ -1,10 +1,12 @@
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
-import { BOOTSTRAP } from './nodes.ts';
+import { findOffsets, firstRecord } from '../../src/client/index.ts';
 import type { Json, Session } from './session.ts';
 
 const END_OF_RECORD = '<end of record>';
+/** For each partition: enough for several in each segment. */
+const LOOKUPS = 16;
 
 const fact = (subject: string, ...values: unknown[]): string => `${subject} ${JSON.stringify(values)}`;
 
@@ -17,7 +19,8 @@ export async function readContents(session: Session): Promise<string[]> {
 }
 
 async function* topicFacts(session: Session): AsyncIterable<string> {
-  for (const { topic } of await session.json('topic list')) {
+  const topics: string[] = (await session.json('topic list')).map(({ topic }: Json) => topic);
+  for (const topic of topics) {
     const [{ id, configs, partitions }] = await session.json('topic describe', topic);
     // A restore makes new topics.
     if (session.archive.restore === undefined) yield fact('topic', topic, id);
@@ -25,28 +28,62 @@ async function* topicFacts(session: Session): AsyncIterable<string> {
     // End offsets are left out: a coordinator that takes over may repeat the last marker.
     for (const { partition, replicas, startOffset } of partitions)
       yield fact('partition', topic, partition, replicas.length, startOffset);
-    // The registry adds records of its own; its contents are read as schemas.
-    if (topic === '_schemas') continue;
-    for (const level of ['read_committed', 'read_uncommitted'])
-      yield fact('records', topic, level, await digest(topic, level));
+  }
+  // The registry adds records of its own; its contents are read as schemas.
+  const readings = topics.filter((topic) => topic !== '_schemas').map((topic) => recordFacts(session, topic));
+  yield* (await Promise.all(readings)).flat();
+}
+
+/** What the present leaders return of a topic. */
+export async function recordFacts(session: Session, topic: string): Promise<string[]> {
+  const [committed, all] = await Promise.all([
+    readRecords(session, topic),
+    readRecords(session, topic, 'read_uncommitted'),
+  ]);
+  const facts = [
+    fact('records', topic, 'read_committed', digest(committed)),
+    fact('records', topic, 'read_uncommitted', digest(all)),
+  ];
+  // The contents of earlier formats were recorded without lookups.
+  if (Number.parseInt(session.archive.name, 10) >= 5)
+    for await (const line of lookupFacts(session, topic, all)) facts.push(line);
+  return facts;
+}
+
+/** Reading from the start needs no index, nor the aborted transactions that began in earlier segments. Lookups do. */
+async function* lookupFacts({ client }: Session, topic: string, records: readonly string[]): AsyncIterable<string> {
+  const places = records.map((record) => record.split(' ', 3).map(Number) as [number, number, number]);
+  places.sort(([, one], [, other]) => one - other);
+  for (const [partition, all] of Map.groupBy(places, ([each]) => each)) {
+    const byOffset: string[] = [];
+    const byTime: string[] = [];
+    for (const [, offset, time] of all.filter((_, at) => at % Math.ceil(all.length / LOOKUPS) === 0)) {
+      byOffset.push(`${offset}: ${(await firstRecord(client, { topic, partition, offset }))?.offset ?? 'none'}`);
+      byTime.push(`${time}: ${(await findOffsets(client, topic, [partition], time, true)).get(partition)!.offset}`);
+    }
+    yield fact('first-committed-from', topic, partition, byOffset);
+    yield fact('offset-at-time', topic, partition, byTime);
   }
 }
 
-/** The number of records, and a hash of everything that kcat reads in them. */
-async function digest(topic: string, level: string): Promise<string> {
+export function digest(records: readonly string[]): string {
+  return `${records.length}, sha256 ${hash('sha256', records.join(END_OF_RECORD))}`;
+}
+
+/** Everything that kcat reads in each record, sorted as text. */
+export async function readRecords({ bootstrap }: Session, topic: string, level = 'read_committed'): Promise<string[]> {
   const settings = [`isolation.level=${level}`, 'fetch.wait.max.ms=10', 'check.crcs=true'].flatMap((each) => [
     '-X',
     each,
   ]);
   const format = `%p %o %T %K %k %S %s %h${END_OF_RECORD}`;
-  const args = ['-C', '-e', '-q', '-b', BOOTSTRAP, '-t', topic, '-o', 'beginning', '-f', format, ...settings];
+  const args = ['-C', '-e', '-q', '-b', bootstrap, '-t', topic, '-o', 'beginning', '-f', format, ...settings];
   const { stdout } = await promisify(execFile)('kcat', args, {
     encoding: 'latin1',
     maxBuffer: 1 << 28,
     timeout: 120_000,
   });
-  const records = stdout.split(END_OF_RECORD).slice(0, -1).sort();
-  return `${records.length}, sha256 ${hash('sha256', records.join(END_OF_RECORD))}`;
+  return stdout.split(END_OF_RECORD).slice(0, -1).sort();
 }
 
 async function* groupFacts(session: Session): AsyncIterable<string> {
@@ -82,8 +119,9 @@ async function* clusterFacts(session: Session): AsyncIterable<string> {
     const topics = link.topics.map((topic: Json) => [topic.name, topic.state, topic.sourceTopicId]);
     yield fact('link', name, link.bootstrapServers, link.topicPatterns, link.sourceClusterId, topics);
   }
-  for (const { id, timeMs, action, kind, name } of (await session.json('audit')).entries)
-    yield fact('audit', id, timeMs, action, kind, name);
+  // The oldest entries, since later ones would displace the newest.
+  const audit = (await session.json('audit', '--limit 2000')).entries.slice(-50);
+  for (const { id, timeMs, action, kind, name } of audit) yield fact('audit', id, timeMs, action, kind, name);
   for (const { name } of (await session.http('/_api/iceberg')).tables) {
     const { metadata } = await session.http('/iceberg/v1/namespaces/chronik/tables/*', [name]);
     const current = metadata.snapshots.find((each: Json) => each['snapshot-id'] === metadata['current-snapshot-id']);

@@ -1,7 +1,8 @@
+import { KafkaClient } from '../../src/client/index.ts';
 import type { runInProcess } from '../../test/support/run-command.ts';
 import { expect } from '../../test/support/system/expect.ts';
 import { type Archive, LOGIN } from './archives.ts';
-import { BOOTSTRAP, WEB_URL } from './nodes.ts';
+import { kafkaPort, WEB_URL } from './nodes.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the JSON of commands and routes is only looked into
 export type Json = any;
@@ -20,13 +21,22 @@ const CHANGING = new Set([
 /** Asks the running nodes, and notes the fields of each answer as lines of the interface. */
 export class Session {
   readonly archive: Archive;
+  readonly bootstrap: string;
+  readonly client: KafkaClient;
   readonly #checkout: string;
   readonly #fields: Set<string>;
 
-  constructor(checkout: string, archive: Archive, fields: Set<string>) {
+  constructor(checkout: string, archive: Archive, fields = new Set<string>(), at = 0) {
+    this.bootstrap = `127.0.0.1:${kafkaPort(at)}`;
+    this.client = new KafkaClient([{ host: '127.0.0.1', port: kafkaPort(at) }]);
     this.#checkout = checkout;
     this.archive = archive;
     this.#fields = fields;
+  }
+
+  /** A session for commands and Kafka requests to the source of the archive's link. */
+  atSource(): Session {
+    return new Session(this.#checkout, this.archive, new Set(), this.archive.folders.length);
   }
 
   get hasUsers(): boolean {
@@ -36,14 +46,21 @@ export class Session {
   /** Runs the checkout's own command line, and returns its output. */
   async chronik(words: string, input = ''): Promise<string> {
     const run: typeof runInProcess = (await import(`${this.#checkout}/test/support/run-command.ts`)).runInProcess;
-    const { code, stdout, stderr } = await run([...words.split(' '), '--bootstrap', BOOTSTRAP], { input });
-    expect(code === 0, `chronik ${words}: ${stderr}`);
+    const { code, stdout, stderr } = await run([...words.split(' '), '--bootstrap', this.bootstrap], { input });
+    expect(code === 0, `chronik ${words}: ${stdout.slice(-2_000)}${stderr}`);
     return stdout;
   }
 
+  /** Notes no fields, for answers that depend on the moment. */
+  async peek(words: string): Promise<Json> {
+    return JSON.parse(await this.chronik(`${words} --output json`));
+  }
+
   async json(command: string, argument?: string): Promise<Json> {
-    const words = argument === undefined ? command : `${command} ${argument}`;
-    return this.#note(`chronik ${command}`, JSON.parse(await this.chronik(`${words} --output json`)));
+    return this.#note(
+      `chronik ${command}`,
+      await this.peek(argument === undefined ? command : `${command} ${argument}`),
+    );
   }
 
   /** `route` has a `*` for each parameter. With a body, the request is a POST. */
