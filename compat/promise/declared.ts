@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Setting } from '../../src/config/schema/setting.ts';
@@ -15,9 +16,12 @@ export async function declaredInterface(checkout: string): Promise<string[]> {
     await load('src/server/test-mode/actions.ts')
   ).ACTIONS;
   const chart = JSON.parse(read('deploy/helm/chronik/values.schema.json'));
+  // The reference leaves this command out.
+  const testHelp = execFileSync(join(checkout, 'bin/chronik-server'), ['test', '--help'], { encoding: 'utf8' });
   return [
     ...exportedTypes(checkout),
-    ...commands(read),
+    ...commands(read('docs/command-reference.md')),
+    ...commands(`## chronik-server test\n${testHelp}`),
     ...settings('broker', brokerSchema),
     ...settings('topic', topicSchema),
     ...settings('group', groupSchema),
@@ -36,11 +40,9 @@ export async function declaredInterface(checkout: string): Promise<string[]> {
   ];
 }
 
-/** From the reference, which is generated from `--help`. */
-function* commands(read: Read): Iterable<string> {
-  for (const section of read('docs/command-reference.md')
-    .split(/^#{2,} /m)
-    .slice(1)) {
+/** `reference` has a heading and the output of `--help` for each command. */
+function* commands(reference: string): Iterable<string> {
+  for (const section of reference.split(/^#{2,} /m).slice(1)) {
     const command = `command ${section.slice(0, section.indexOf('\n'))}`;
     yield command;
     for (const [, flags, help] of section.matchAll(/^ {2}(-\S+(?: \S+)*)(.*(?:\n {4,}\S.*)*)/gm)) {

@@ -25,5 +25,8 @@ export async function* metricLabels(node: number, sampled: Set<string>): AsyncIt
   const metrics = await (await fetch(`${metricsUrl(node)}/metrics`)).text();
   for (const [name] of metrics.matchAll(/^chronik_\w+/gm)) sampled.add(name);
   for (const [, name, labels] of metrics.matchAll(/^(chronik_\w+)\{(.*)\} /gm))
-    for (const [, label] of labels!.matchAll(/(\w+)="/g)) yield `metric ${name} label ${label}`;
+    for (const [, label] of labels!.matchAll(/(\w+)="/g)) {
+      // Whether a further event loop has samples of other metrics depends on what it leads.
+      if (label !== 'loop' || name!.startsWith('chronik_process_')) yield `metric ${name} label ${label}`;
+    }
 }
