@@ -4,15 +4,19 @@ import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger } from '../../src/base/index.ts';
 import { BatchCompactor } from '../../src/log/compaction/batch-compactor.ts';
+import { OffsetMap } from '../../src/log/compaction/offset-map.ts';
 import type { Disk, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader, buildBatch, Compression, type KafkaRecord, readRecords } from '../../src/protocol/index.ts';
+import { WorkPerTurn } from '../support/work-per-turn.ts';
 import { batch, marker, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
 import { MEMBERS, receive, type SentSnapshot, send, settle } from './snapshot-parts.ts';
 
+/** Positions in the header of a batch. */
+const [CRC_AT, LAST_OFFSET_DELTA_AT] = [17, 23];
 const DAY_MS = 86_400_000;
 const COMPACTED: Partial<LogSettings> = {
   cleanupCompact: true,
@@ -782,4 +786,33 @@ test('a read passes a gap that is followed by a segment without records', async 
   };
   await fixture.turn();
   assert.deepEqual([...lastOf(await fixture.records()).keys()], ['a', 'b']);
+});
+
+test('compaction uses the memory for keys a region at a time, since the system provides it slowly', async (t) => {
+  for (const lastOffset of [400_000, 4_000_000]) {
+    const fixture = await new Fixture().open(undefined, { random: new SeededRandom(1) });
+    await fixture.putAll(Array.from({ length: 40 }, (_, key) => [`${key}`, 'v']));
+    // The memory is sized for the range of offsets.
+    const last = buildBatch([{ key: Buffer.from('k'), value: null, timestamp: 0 }], {
+      baseOffset: 40,
+      partitionLeaderEpoch: 1,
+    });
+    last.writeInt32BE(lastOffset, LAST_OFFSET_DELTA_AT);
+    last.writeUInt32BE(batchHeader.computeCrc(last, 0), CRC_AT);
+    await fixture.writer.appendBatch(last);
+    await fixture.log.closeSegment();
+    const work = new WorkPerTurn();
+    const { put } = OffsetMap.prototype;
+    const puts = t.mock.method(OffsetMap.prototype, 'put', function (this: OffsetMap, ...key: Parameters<typeof put>) {
+      const { usedRegions } = this;
+      const hasRoom = put.apply(this, key);
+      if (this.usedRegions > usedRegions) work.count();
+      return hasRoom;
+    });
+    await fixture.turn();
+    puts.mock.restore();
+    await fixture.manager.close();
+    assert.ok(work.total > 5);
+    assert.equal(work.most, 1);
+  }
 });

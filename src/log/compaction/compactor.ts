@@ -220,8 +220,10 @@ export class Compactor {
       const [producerId, baseOffset] = [batchHeader.exactProducerId(batch, 0), batchHeader.baseOffset(batch, 0)];
       if (isTransactional && transactions.isAborted(producerId, baseOffset)) return undefined;
       return scanRecords(batch, 0, options, ({ bytes, keyFrom, keyTo, offset }) => {
-        if (keyFrom === -1 || offset < cleanOffset || fullAt !== undefined) return;
+        if (keyFrom === -1 || offset < cleanOffset || fullAt !== undefined) return undefined;
+        const { usedRegions } = latest;
         if (!latest.put(bytes, keyFrom, keyTo, offset)) fullAt = offset;
+        return latest.usedRegions > usedRegions ? this.#pace.turn() : undefined;
       });
     };
     for (const segment of segments) {

@@ -10,6 +10,8 @@ const LOAD_FACTOR = 0.75;
 const KEYS_MIN = 1024;
 /** Offsets are stored as unsigned 32-bit words, counted from 1. */
 const OFFSETS_MAX = 0xffff_fffe;
+/** Half of a huge page, since the map does not begin at the start of one. */
+const REGION_WORDS = (1 << 20) / 4;
 
 /**
  * The last offset of each key, in memory of a fixed size (Kafka's SkimpyOffsetMap). A key is stored as a 128-bit hash
@@ -23,6 +25,7 @@ export class OffsetMap {
   readonly #seed0: number;
   readonly #seed1: number;
   readonly #hash = new Int32Array(ENTRY_WORDS - 1);
+  readonly #usedRegions = new Set([0]);
   #size = 0;
 
   /** For offsets from `base` on, with room for `keys` as far as `bytesMax` allows. */
@@ -41,6 +44,11 @@ export class OffsetMap {
     return this.#size;
   }
 
+  /** The system provides memory at its first use, so a `put` that raises this number can take milliseconds. */
+  get usedRegions(): number {
+    return this.#usedRegions.size;
+  }
+
   /** Sets the offset of the key in [from, to) of `bytes`, higher than any before; returns false if there is no room. */
   put(bytes: Buffer, from: number, to: number, offset: Offset): boolean {
     if (offset - this.#base > OFFSETS_MAX) return false;
@@ -49,6 +57,7 @@ export class OffsetMap {
     if (words[at + 4] === 0) {
       if (this.#size === this.#keysMax) return false;
       this.#size++;
+      this.#usedRegions.add(Math.floor(at / REGION_WORDS));
       for (let word = 0; word < 4; word++) words[at + word] = this.#hash[word]!;
     }
     words[at + 4] = offset - this.#base + 1;
