@@ -1,10 +1,11 @@
-import type { Clock, Logger } from '../base/index.ts';
+import { type Clock, type Logger, Steps } from '../base/index.ts';
 import { DamagedRecordsError, LogError } from '../log/index.ts';
 import type { RaftPartition } from './raft-partition.ts';
 
 /** Little compared with the traffic of clients, but enough for a terabyte a day. */
 const BYTES_PER_SECOND = 16 << 20;
-const PIECE_BYTES = 1 << 20;
+/** The log reads 1 MiB at a time. If the last batch of a piece ended beyond that, it would read twice as much. */
+const PIECE_BYTES = 896 << 10;
 /** Longest pause between rounds. Only segments that are due are read, so most rounds find nothing to do. */
 const ROUND_PAUSE_MS = 60_000;
 /** Delay of the first round. A node alone has no replica to repair from, and often runs only for a test. */
@@ -52,6 +53,7 @@ export class Scrubber {
 
   /** Checks one piece of the first partition that has any left. */
   async #checkNext(): Promise<void> {
+    const steps = new Steps(this.#options.clock, (callback) => this.#options.after(0, callback));
     for (let partition = this.#round.at(-1); partition !== undefined; partition = this.#round.at(-1)) {
       const bytes = await this.#checkPiece(partition);
       if (bytes > 0) {
@@ -59,6 +61,7 @@ export class Scrubber {
         return;
       }
       this.#round.pop();
+      if (steps.isOver) await steps.next();
     }
     this.#startRoundAfter(ROUND_PAUSE_MS);
   }

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { silentLogger, systemClock } from '../../src/base/index.ts';
-import { DiskError } from '../../src/log/index.ts';
+import { type Clock, silentLogger, systemClock } from '../../src/base/index.ts';
+import { DiskError, type PartitionLog } from '../../src/log/index.ts';
 import type { RaftPartition } from '../../src/replication/raft-partition.ts';
 import { Scrubber } from '../../src/replication/scrubber.ts';
 import { openOn, SMALL, Writer } from '../log/opened.ts';
 import { overridden } from '../log/overridden.ts';
+import { WorkPerTurn } from '../support/work-per-turn.ts';
 
 test('the scrubber reports a segment that it cannot open, checks those behind it, and tries it again', async () => {
   const disk = new SimulatedDisk({ random: new SeededRandom(1) });
@@ -65,4 +66,55 @@ test('a segment that was checked while the clock was ahead is due again', async 
   const results = [whileAhead, await check(), await check()];
   await manager.close();
   assert.deepEqual(results, [false, true, false]);
+});
+
+function scrubOnce(logs: readonly Pick<PartitionLog, 'verifySome'>[], clock: Clock): Promise<void> {
+  return new Promise((resolve) =>
+    new Scrubber({
+      partitions: () => logs.map((log) => ({ log }) as RaftPartition),
+      intervalMs: () => 60_000,
+      clock,
+      logger: silentLogger,
+      after: (delayMs, callback) => (delayMs < 60_000 ? setImmediate(callback) : resolve()),
+    }).start('member'),
+  );
+}
+
+test('a round of the scrubber that finds nothing to check pauses between partitions', async () => {
+  for (const length of [10, 100]) {
+    const work = new WorkPerTurn();
+    const verifySome = async (): Promise<number> => {
+      work.count();
+      return 0;
+    };
+    await scrubOnce(
+      Array.from({ length }, () => ({ verifySome })),
+      work.clock,
+    );
+    assert.deepEqual([work.total, work.most], [length, 3]);
+  }
+});
+
+test('the scrubber reads little more than it checks', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  let manager = await openOn(disk.mount());
+  const writer = await Writer.open(manager);
+  for (let at = 0; at < 100; at++) await writer.append({ values: ['x'.repeat(50_000)] });
+  await manager.close();
+  const mounted = disk.mount();
+  let readBytes = 0;
+  const open: typeof mounted.open = async (path, options) => {
+    const file = await mounted.open(path, options);
+    const read: typeof file.read = (buffer, at, length, position) => {
+      if (path.endsWith('.log')) readBytes += length;
+      return file.read(buffer, at, length, position);
+    };
+    return overridden(file, { read });
+  };
+  manager = await openOn(overridden(mounted, { open }));
+  const { log } = await Writer.open(manager);
+  await scrubOnce([log], systemClock);
+  const ratio = readBytes / log.sizeBytes;
+  await manager.close();
+  assert.ok(ratio >= 1 && ratio < 1.2, `${ratio} bytes were read for each one`);
 });
