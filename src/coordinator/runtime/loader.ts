@@ -100,6 +100,8 @@ export class PartitionLoader<Core, Rec> {
     for (const at of iterateBatches(buffer)) {
       if (batchHeader.isControl(buffer, at)) {
         this.#applyControlBatch(core, buffer, at);
+        // Compaction leaves a day's markers without the records between them.
+        if (this.#steps.isOver) await this.#steps.next();
         continue;
       }
       const transaction = batchHeader.isTransactional(buffer, at) ? producerOf(buffer, at) : undefined;

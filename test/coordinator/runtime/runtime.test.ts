@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ask, readEach, readOne } from '../../../src/coordinator/runtime/index.ts';
 import { batchHeader, buildLeaderChange, ErrorCode } from '../../../src/protocol/index.ts';
+import { WorkPerTurn } from '../../support/work-per-turn.ts';
 import { turn } from '../support/fake-node.ts';
 import { type Registry, RegistryNode } from '../support/registry.ts';
 
@@ -44,6 +45,20 @@ describe('A coordinator runtime', () => {
     assert.equal(await set(node, 'two'), ErrorCode.NONE);
     node.restart();
     assert.equal(await get(node), 'two');
+  });
+
+  it('pauses between markers while it loads, also where no records are between them', async (t) => {
+    for (const markers of [10, 100]) {
+      const work = new WorkPerTurn();
+      const node = await RegistryNode.start({ replayTransactionEnd: work.count });
+      for (let at = 0; at < markers; at++) await endTransaction(node, true);
+      const options = { ...node.runtimeOptions(), defer: setImmediate };
+      t.mock.method(node, 'runtimeOptions', () => options);
+      t.mock.method(node.clock, 'monotonicMs', work.clock.monotonicMs);
+      node.restart();
+      await get(node);
+      assert.deepEqual([work.total, work.most], [markers, 1]);
+    }
   });
 
   it('reads again if a slow object store has returned nothing', async (t) => {
