@@ -22,6 +22,8 @@ export interface ClusterOptions {
   /** The node to which this additional event loop belongs; undefined for a node's first event loop. */
   readonly owner?: NodeId | undefined;
   readonly clock: Clock;
+  /** Runs a callback in the next turn of the event loop. Default: setImmediate. */
+  readonly defer?: ((callback: () => void) => void) | undefined;
   readonly random: Random;
   readonly logger: Logger;
   /** Called before replicas are opened, because their retention depends on the feature level. */

@@ -1,10 +1,11 @@
-import { type Clock, type Logger, sleep } from '../base/index.ts';
+import { type Clock, type Logger, Steps, sleep } from '../base/index.ts';
 import { DamagedRecordsError, LogError, type LogRead, type Offset } from '../log/index.ts';
-import { ErrorCode } from '../protocol/index.ts';
+import { batchHeader, ErrorCode, iterateBatches } from '../protocol/index.ts';
 import type { Partition } from '../replication/index.ts';
 import { ClusterError } from './cluster-error.ts';
 import { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 import type { MetadataEvent } from './events.ts';
+import { LEADERS_PER_ENTITY } from './topics.ts';
 import { ApiError } from './types.ts';
 
 /** A read of damaged records waits until replication has repaired them, or has taken the log offline. */
@@ -20,6 +21,8 @@ const NO_CHANGE: MetadataEvent = { kind: 'producer-ids-allocated', next: 0 };
 export interface MetadataLogOptions {
   readonly partition: Partition;
   readonly clock: Clock;
+  /** Unlike a timer, it keeps alive a process that only replays the log. */
+  readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
   /** Applies an event to the state. Called in log order, on every node. */
   readonly apply: (event: MetadataEvent) => void;
@@ -149,7 +152,7 @@ export class MetadataLog {
     if (partition.status.leaderEpoch !== leaderEpoch) throw this.#errorOf(ErrorCode.NOT_LEADER_OR_FOLLOWER, null);
     this.#proposals++;
     try {
-      await this.#append(events, false);
+      await this.#append(this.#encode(events, false));
     } finally {
       this.#proposals--;
       if (this.#proposals === 0) this.#proposalsDrained?.();
@@ -165,10 +168,12 @@ export class MetadataLog {
     this.#rejectWaiters(closed);
   }
 
-  async #append(events: readonly MetadataEvent[], snapshot: boolean): Promise<Offset> {
-    const { partition, clock } = this.#options;
-    const batch = encodeEventBatch(events, snapshot, clock.wallMs());
-    const appended = partition.append(batch, {
+  #encode(events: readonly MetadataEvent[], snapshot: boolean): Buffer {
+    return encodeEventBatch(events, snapshot, this.#options.clock.wallMs());
+  }
+
+  async #append(batch: Buffer): Promise<Offset> {
+    const appended = this.#options.partition.append(batch, {
       acks: -1,
       origin: 'coordinator',
       // Waits until the outcome is known, at the latest when leadership is lost. After a timeout, the batch could still
@@ -247,11 +252,18 @@ export class MetadataLog {
 
   /** Returns false if there was nothing to apply. */
   async #applyNext(): Promise<boolean> {
-    const { partition } = this.#options;
+    const { partition, clock, defer } = this.#options;
     const read = await this.#read();
     if (read === undefined) return true;
     try {
-      for (const { event, snapshot, offset } of decodeEventBatches(read.buffers, this.#applied)) {
+      // Only decoding pauses, which takes most of the time. Readers see the events of one read together.
+      const steps = new Steps(clock, defer);
+      const decoded = [];
+      for (const batch of batchesOf(read)) {
+        if (decoded.length > 0 && steps.isOver) await steps.next();
+        decoded.push(decodeEventBatches([batch], this.#applied));
+      }
+      for (const { event, snapshot, offset } of decoded.flat()) {
         this.#applied = offset;
         this.#applyOne(event, snapshot);
       }
@@ -349,22 +361,35 @@ export class MetadataLog {
     // applied.
     const isAllApplied = (): boolean => this.#applied >= this.#options.partition.status.logEndOffset;
     // A replay takes two snapshots for one, unless another event is between them.
-    if (replacedEnd > this.#replacedEnd && isAllApplied()) await this.#append([NO_CHANGE], false);
+    if (replacedEnd > this.#replacedEnd && isAllApplied()) await this.#append(this.#encode([NO_CHANGE], false));
     if (!isAllApplied()) return;
+    const { partition, clock, defer } = this.#options;
+    const { leaderEpoch, logEndOffset } = partition.status;
+    const steps = new Steps(clock, defer);
     const events = [...this.#options.snapshot()];
-    const appends: Promise<Offset>[] = [];
+    const batches: Buffer[] = [];
     for (let from = 0; from < events.length; from += SNAPSHOT_BATCH_EVENTS) {
-      appends.push(this.#append(events.slice(from, from + SNAPSHOT_BATCH_EVENTS), true));
+      if (from > 0 && steps.isOver) await this.#rejectedByClose(steps.next());
+      batches.push(this.#encode(events.slice(from, from + SNAPSHOT_BATCH_EVENTS), true));
     }
-    const [first] = await Promise.all(appends);
+    // Another controller may have changed the state between two steps.
+    if (partition.status.leaderEpoch !== leaderEpoch || partition.status.logEndOffset !== logEndOffset) return;
+    const [first] = await Promise.all(batches.map((batch) => this.#append(batch)));
     // Also if the deletion fails: another snapshot would only make the log longer.
     this.#eventsInLog = events.reduce((total, event) => total + weight(event), 0);
-    await this.#options.partition.deleteRecordsBefore(first!);
+    await partition.deleteRecordsBefore(first!);
     this.#replacedEnd = replacedEnd;
   }
 }
 
-/** An event about many topics counts as several. */
+function* batchesOf({ buffers }: LogRead): Iterable<Buffer> {
+  for (const buffer of buffers) {
+    for (const at of iterateBatches(buffer)) yield buffer.subarray(at, at + batchHeader.sizeBytes(buffer, at));
+  }
+}
+
+/** An event about many topics or partitions counts as several. */
 function weight(event: MetadataEvent): number {
-  return event.kind === 'leaders-changed' ? event.topics.length : 1;
+  if (event.kind !== 'leaders-changed') return 1;
+  return event.topics.reduce((sum, { partitions }) => sum + 1 + Math.floor(partitions.length / LEADERS_PER_ENTITY), 0);
 }

@@ -26,6 +26,8 @@ export interface MetadataOptions {
   readonly onUnreadable: (error: ClusterError) => void;
   readonly config: LiveConfig;
   readonly clock: Clock;
+  /** Runs a callback in the next turn of the event loop. Default: setImmediate. */
+  readonly defer?: ((callback: () => void) => void) | undefined;
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -53,6 +55,7 @@ export class Metadata implements MetadataView {
     this.#log = new MetadataLog({
       partition: options.partition,
       clock: options.clock,
+      defer: options.defer ?? setImmediate,
       logger: options.logger,
       apply: (event) => this.#apply(event),
       snapshot: () => this.#state.snapshot(),

@@ -13,6 +13,13 @@ export interface LeaderState {
   readonly isr: readonly NodeId[];
 }
 
+interface CachedView {
+  readonly base: TopicImage;
+  view: TopicImage;
+  /** Partitions whose observed leader has changed since. During a failover, a view is read after each of them. */
+  readonly outdated: Set<number>;
+}
+
 /**
  * The topics as this node shows them: the metadata, updated with the leaders that the Raft groups on this node already
  * know. A node with a replica learns of an election at once; all others learn of it from the metadata a moment later.
@@ -21,7 +28,7 @@ export class TopicViews {
   readonly #state: MetadataState;
   readonly #nodeId: NodeId;
   readonly #observed = new Map<Uuid, (LeaderState | undefined)[]>();
-  readonly #views = new Map<Uuid, { readonly base: TopicImage; readonly view: TopicImage }>();
+  readonly #views = new Map<Uuid, CachedView>();
   #sorted: { readonly base: readonly TopicImage[]; readonly views: readonly TopicImage[] } | undefined;
 
   constructor(state: MetadataState, nodeId: NodeId, earlier?: TopicViews) {
@@ -58,9 +65,9 @@ export class TopicViews {
       if (image === undefined || (known !== undefined && leader.leaderEpoch < known.leaderEpoch)) continue;
       observed[partition] = leader;
       if (sameLeader(this.#merge(image, known), this.#merge(image, leader))) continue;
+      this.#outdate(id, partition);
       changes.push({ kind: 'leader-changed', topic: base.name, partition });
     }
-    if (changes.length > 0) this.refresh(id);
     return changes;
   }
 
@@ -69,7 +76,7 @@ export class TopicViews {
     const observed = this.#observed.get(id);
     if (observed?.[partition] === undefined) return;
     observed[partition] = undefined;
-    this.refresh(id);
+    this.#outdate(id, partition);
   }
 
   forgetTopic(id: Uuid): void {
@@ -77,10 +84,15 @@ export class TopicViews {
     this.refresh(id);
   }
 
-  /** Discards the cached views of one topic, or of all, after a change of observed leaders or fenced brokers. */
+  /** Discards the cached views of one topic, or of all, for example after a change of the fenced brokers. */
   refresh(id?: Uuid): void {
     if (id === undefined) this.#views.clear();
     else this.#views.delete(id);
+    this.#sorted = undefined;
+  }
+
+  #outdate(id: Uuid, partition: number): void {
+    this.#views.get(id)?.outdated.add(partition);
     this.#sorted = undefined;
   }
 
@@ -89,11 +101,22 @@ export class TopicViews {
     const observed = this.#observed.get(base.id);
     if (observed === undefined) return base;
     const known = this.#views.get(base.id);
-    if (known?.base === base) return known.view;
+    if (known?.base === base) return this.#update(known, observed);
     const partitions = base.partitions.map((image) => this.#merge(image, observed[image.partition]));
     const view = { ...base, partitions };
-    this.#views.set(base.id, { base, view });
+    this.#views.set(base.id, { base, view, outdated: new Set() });
     return view;
+  }
+
+  #update(cached: CachedView, observed: readonly (LeaderState | undefined)[]): TopicImage {
+    const { base, view, outdated } = cached;
+    if (outdated.size === 0) return view;
+    // Readers may keep the previous view.
+    const partitions = view.partitions.slice();
+    for (const at of outdated) partitions[at] = this.#merge(base.partitions[at]!, observed[at]);
+    outdated.clear();
+    cached.view = { ...base, partitions };
+    return cached.view;
   }
 
   #merge(image: PartitionImage, seen: LeaderState | undefined): PartitionImage {

@@ -20,6 +20,8 @@ const DELETED_IDS_MAX = 4_096;
 
 /** Partitions in one `leaders-changed` event of a snapshot. */
 const LEADERS_PER_EVENT = 500;
+/** The leaders of this many partitions take as much room in the log as an ordinary event. */
+export const LEADERS_PER_ENTITY = 10;
 
 /** `withNextEpoch`, or nothing below its feature level. */
 export type NextEpoch = typeof withNextEpoch;
@@ -45,11 +47,13 @@ export class Topics {
     return this.#partitionCount;
   }
 
-  /** Approximate number of events in a snapshot. */
+  /** Approximate size of a snapshot, in ordinary events. */
   get entityCount(): number {
     let changedAssignments = 0;
     for (const partitions of this.#assignments.values()) changedAssignments += partitions.size;
-    return this.#topics.size + changedAssignments + Math.ceil(this.#partitionCount / LEADERS_PER_EVENT);
+    const leaderEvents = Math.ceil(this.#partitionCount / LEADERS_PER_EVENT);
+    const leaders = Math.floor(this.#partitionCount / LEADERS_PER_ENTITY);
+    return this.#topics.size + changedAssignments + leaderEvents + leaders;
   }
 
   get(name: string): TopicImage | undefined {

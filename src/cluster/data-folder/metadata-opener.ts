@@ -30,6 +30,7 @@ export interface MetadataOpenerOptions {
   readonly onOldCopyAccepted: (() => Promise<void>) | undefined;
   readonly replicas: ReplicaOpener;
   readonly onUnreadable: MetadataOptions['onUnreadable'];
+  readonly defer?: MetadataOptions['defer'];
   readonly config: LiveConfig;
   readonly clock: Clock;
   readonly random: Random;
@@ -114,6 +115,7 @@ async function readMetadata(partition: Partition, options: MetadataOpenerOptions
     featureLevels,
     config,
     clock,
+    defer: options.defer,
     random,
     logger,
     onUnreadable,

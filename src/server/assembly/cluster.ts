@@ -65,6 +65,7 @@ export async function joinCluster(
     rack: config.string('broker.rack') || null,
     owner: options.owner,
     clock,
+    defer,
     random,
     logger: loggerOf('cluster'),
     onMetadata: useFeaturesOf,
