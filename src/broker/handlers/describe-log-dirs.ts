@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { AclOperation, type ApiHandler } from '../../api/index.ts';
-import { volumeSize } from '../../base/index.ts';
+import { Steps, volumeSize } from '../../base/index.ts';
 import { describeLogDirsApi } from '../../protocol/generated/describe-log-dirs.ts';
 import {
   type DescribeLogDirsRequest,
@@ -38,7 +38,7 @@ export function describeLogDirsHandler(
       const logDir = logDirOf(services);
       return {
         errorCode: ErrorCode.NONE,
-        results: [{ errorCode: ErrorCode.NONE, logDir, topics: topicsOf(services, request), ...volume }],
+        results: [{ errorCode: ErrorCode.NONE, logDir, topics: await topicsOf(services, request), ...volume }],
       };
     },
   };
@@ -54,20 +54,23 @@ async function volumeOf(directory: string): Promise<Volume> {
   }
 }
 
-function topicsOf(
+async function topicsOf(
   services: HandlerServices,
   request: DescribeLogDirsRequest,
-): DescribeLogDirsResponseDescribeLogDirsTopicInput[] {
+): Promise<DescribeLogDirsResponseDescribeLogDirsTopicInput[]> {
   const wanted =
     request.topics === null
       ? undefined
       : new Map(request.topics.map(({ topic, partitions }) => [topic, new Set(partitions)]));
   const topics = new Map<string, DescribeLogDirsResponseDescribeLogDirsPartitionInput[]>();
-  for (const { topic, partition, status } of services.partitions.all()) {
+  const steps = new Steps(services.clock);
+  for (const replica of [...services.partitions.all()]) {
+    if (steps.isOver) await steps.next();
+    const { topic, partition } = replica;
     // Skips logs that are not topics for clients, such as the metadata log.
     if (services.metadata.topic(topic) === undefined) continue;
     if (wanted !== undefined && wanted.get(topic)?.has(partition) !== true) continue;
-    const { sizeBytes, remoteHead, localStartOffset } = status;
+    const { sizeBytes, remoteHead, localStartOffset } = replica.status;
     const remote = remoteHead === undefined ? {} : { remoteSize: remoteHead.sizeBytes, localStartOffset };
     const row = { partitionIndex: partition, partitionSize: sizeBytes, offsetLag: 0, isFutureKey: false, ...remote };
     const rows = topics.get(topic);

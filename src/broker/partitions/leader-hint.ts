@@ -43,7 +43,7 @@ export class LeaderHints {
   ): LeaderIdAndEpoch | undefined {
     if (errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER && errorCode !== ErrorCode.FENCED_LEADER_EPOCH) return undefined;
     const { metadata, nodeId } = this.#services;
-    const image = metadata.topic(topic)?.partitions.find((each) => each.partition === index);
+    const image = metadata.topic(topic)?.partitions[index];
     const known = newerLeader(partition?.status, image);
     if (known === undefined) return undefined;
     const { leaderId, leaderEpoch } = known;
