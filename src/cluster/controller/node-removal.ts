@@ -150,6 +150,8 @@ export class NodeRemoval implements ControllerTask {
       for (const node of replicas) count(counts, node);
       count(leads, replicas[0]!);
       if (!replicas.includes(nodeId)) continue;
+      // This runs after every move, so it plans no more moves than can begin.
+      if (assignment.target === undefined && toMove.length >= MOVES_AT_ONCE) continue;
       const kept = without(replicas, [nodeId]);
       const conditionOf = (member: NodeId): ReplicaCondition => room.conditionOf(member, { topic, partition });
       const candidates = nodes.filter(({ nodeId: id }) => mayTake(assignment, id, kept, conditionOf));

@@ -24,6 +24,9 @@ const REPLICAS_AT_ONCE = 128;
 /** Delay before a damaged log is replaced again after a disk error. */
 const REBUILD_AGAIN_MS = 1_000;
 
+/** The partitions of a topic that a reconciliation covers. */
+type Scope = Set<number | 'all'>;
+
 export interface ReplicaReconcilerOptions {
   readonly metadata: Metadata;
   readonly config: LiveConfig;
@@ -46,7 +49,7 @@ export class ReplicaReconciler {
   /** Serializes openings and deletions for each topic name, since a recreated topic uses the deleted one's folders. */
   readonly #queue = new KeyedQueue();
   /** Reconciliations that have not started, by topic id. Each covers all changes that come before it starts. */
-  readonly #scheduled = new Map<Uuid, Promise<void>>();
+  readonly #scheduled = new Map<Uuid, { readonly scope: Scope; readonly done: Promise<void> }>();
   /** By topic id and partition. */
   readonly #replicas = new Map<Uuid, Map<number, LocalReplica>>();
   readonly #openings: ReplicaOpenings;
@@ -131,7 +134,7 @@ export class ReplicaReconciler {
   /** All open partitions that this node leads. */
   *led(): Iterable<Partition> {
     for (const replicas of this.#replicas.values()) {
-      for (const { partition } of replicas.values()) if (partition.status.isLeader) yield partition;
+      for (const { partition } of replicas.values()) if (partition.leadership.isLeader) yield partition;
     }
   }
 
@@ -163,10 +166,7 @@ export class ReplicaReconciler {
         void this.#schedule(change.topic);
         break;
       case 'partition-moved':
-        void this.#schedule(change.topic).then(() => {
-          if (this.#releaseUnopened()) void this.#strayLogs.sweep();
-          this.#reportIfLeader(change.topic.id, change.partition);
-        });
+        void this.#onMoved(change.topic, change.partition);
         break;
       case 'topic-deleted':
         void this.#inOrder(change.topic.name, () => this.#deleteTopic(change.topic));
@@ -181,6 +181,14 @@ export class ReplicaReconciler {
       case 'brokers-changed':
         break;
     }
+  }
+
+  /** A new disk or a reassignment moves thousands of partitions one by one, so this looks at no other. */
+  async #onMoved(topic: TopicImage, partition: number): Promise<void> {
+    await this.#schedule(topic, partition);
+    const unopened = this.#unopened.get(logKey({ topic: topic.name, topicId: topic.id, partition }));
+    if (unopened !== undefined && this.#releaseUnopened([unopened])) void this.#strayLogs.sweep();
+    this.#reportIfLeader(topic.id, partition);
   }
 
   /**
@@ -211,16 +219,18 @@ export class ReplicaReconciler {
     if (replica?.status.isLeader === true) this.#options.onLed?.(replica);
   }
 
-  #schedule(topic: TopicImage): Promise<void> {
+  #schedule(topic: TopicImage, partition: number | 'all' = 'all'): Promise<void> {
     const scheduled = this.#scheduled.get(topic.id);
-    if (scheduled !== undefined) return scheduled;
+    const scope: Scope = scheduled?.scope ?? new Set();
+    scope.add(partition);
+    if (scheduled !== undefined) return scheduled.done;
     let hasStarted = false;
     const done = this.#inOrder(topic.name, () => {
       hasStarted = true;
       this.#scheduled.delete(topic.id);
-      return this.#reconcile(topic);
+      return this.#reconcile(topic, scope);
     });
-    if (!hasStarted) this.#scheduled.set(topic.id, done);
+    if (!hasStarted) this.#scheduled.set(topic.id, { scope, done });
     return done;
   }
 
@@ -236,14 +246,15 @@ export class ReplicaReconciler {
    * Opens, updates and retires the topic's replicas according to the current metadata, which may be newer than
    * `planned`.
    */
-  async #reconcile(planned: TopicImage): Promise<void> {
+  async #reconcile(planned: TopicImage, scope: Scope): Promise<void> {
     const { metadata, nodeId, opener } = this.#options;
     const topic = metadata.state.topicById(planned.id);
     if (topic === undefined || this.#closed) return;
     const replicas = this.#replicas.get(topic.id) ?? new Map<number, LocalReplica>();
     this.#replicas.set(topic.id, replicas);
     const toOpen: ReplicaToOpen[] = [];
-    for (const { partition } of topic.partitions) {
+    const moved = [...scope].filter((each) => each !== 'all').sort((one, other) => one - other);
+    for (const partition of scope.has('all') ? topic.partitions.keys() : moved) {
       const assignment = metadata.state.assignment(topic.id, partition);
       // The topic was deleted while a log was being replaced.
       if (assignment === undefined) return;
@@ -387,8 +398,8 @@ export class ReplicaReconciler {
   }
 
   /** Makes strays of the unopened logs that are not assigned to this node. Returns whether there were any. */
-  #releaseUnopened(): boolean {
-    const released = [...this.#unopened.values()].filter((id) => !this.#isAssigned(id));
+  #releaseUnopened(among = [...this.#unopened.values()]): boolean {
+    const released = among.filter((id) => !this.#isAssigned(id));
     for (const id of released) {
       this.#unopened.delete(logKey(id));
       this.#strayLogs.add(id);
