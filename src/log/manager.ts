@@ -303,7 +303,15 @@ class NodeLogManager implements LogManager {
   }
 
   waitForRoom(): Promise<void> | undefined {
-    const waiting = this.#context.budget.waitForRoom();
+    return this.#flushFor(this.#context.budget.waitForRoom());
+  }
+
+  get followerMemory(): LogManager['followerMemory'] {
+    const { budget } = this.#context;
+    return { budgetBytes: budget.grantedBytes, waitForRoom: () => this.#flushFor(budget.waitAsFollower()) };
+  }
+
+  #flushFor(waiting: Promise<void> | undefined): Promise<void> | undefined {
     if (waiting !== undefined) this.#flusher.onProducerWaits();
     return waiting;
   }

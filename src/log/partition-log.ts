@@ -124,6 +124,8 @@ export interface LogManager {
    * of memory, so the limit depends on callers asking first.
    */
   waitForRoom(): Promise<void> | undefined;
+  /** The same for entries from other nodes, which together may send `budgetBytes` before it is asked again. */
+  readonly followerMemory: { readonly budgetBytes: number; waitForRoom(): Promise<void> | undefined };
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;
   /** Undefined unless the write-ahead log has a folder of its own. */

@@ -149,6 +149,13 @@ export interface RaftLogStorage {
    * for it. Covers the entries that are in the log when it is set, so set it again from time to time.
    */
   lacksQuorum: boolean;
+  /** Counts the unflushed entries towards the memory of this node's producers, as in a log that was just opened. */
+  countAsLeader(): void;
+  /**
+   * Counts them towards `LogManager.followerMemory`; call it again when the commit index has advanced. Leaders wait only
+   * for logs that are `isWorking`, since the others may never be flushed.
+   */
+  countAsFollower(isWorking: boolean): void;
   /** Index of the first entry in memory; lastIndex + 1 if there is none. */
   readonly memoryFrom: Index;
   /**
@@ -182,7 +189,7 @@ export interface RaftLogStorage {
   exposeTo(index: Index): void;
   /** Starts to write the appends that wait because of `mayWait`. */
   flushCached(): void;
-  /** Whether the node's memory for entries is full, so that it must not acknowledge more before it has written them. */
+  /** Whether the node's memory for entries is full, so that producers or leaders wait for its disk. */
   readonly isMemoryFull: boolean;
   /** Sets the receiver of progress: the replica that owns the log. Replaces the previous one. */
   setProgressListener(listener: LogProgress): void;

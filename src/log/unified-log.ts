@@ -153,6 +153,14 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.entryLog.append(entries, hardState, options, limits);
   }
 
+  countAsLeader(): void {
+    this.entryLog.tail.countAs('leader', 0);
+  }
+
+  countAsFollower(isWorking: boolean): void {
+    this.entryLog.tail.countAs('follower', isWorking ? this.commitIndex : 0);
+  }
+
   flushCached(): void {
     this.entryLog.queue.flush();
   }

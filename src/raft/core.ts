@@ -7,6 +7,7 @@ import type { Progress } from './progress.ts';
 import { ReadQueue } from './read-queue.ts';
 import type { EntryLoad, Role } from './ready.ts';
 import type { ProtocolRules } from './rules.ts';
+import type { SendGate } from './send-gate.ts';
 import type { Storage } from './storage.ts';
 import { Tracker } from './tracker.ts';
 import { type Index, NO_NODE, type NodeId, type ReplicaId, type Term } from './types.ts';
@@ -21,6 +22,7 @@ export class Core {
   readonly settings: RaftSettings;
   readonly rules: ProtocolRules;
   readonly storage: Storage;
+  readonly gate: SendGate;
   readonly log: RaftLog;
   readonly tracker: Tracker;
   readonly caching = new CachingState();
@@ -71,12 +73,13 @@ export class Core {
   appendsWanted = false;
   heartbeatWanted = false;
 
-  constructor(settings: RaftSettings, storage: Storage) {
+  constructor(settings: RaftSettings, storage: Storage, gate: SendGate) {
     this.id = settings.id;
     this.replicaId = storage.replicaId ?? 0;
     this.settings = settings;
     this.rules = settings.rules;
     this.storage = storage;
+    this.gate = gate;
     this.log = new RaftLog(storage, settings.applyBytesMax);
     this.tracker = new Tracker(settings.inflightMessagesMax, settings.inflightBytesMax);
     // Request ids must not repeat after a restart, because a response to the earlier request may still be on its way.

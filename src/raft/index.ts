@@ -42,6 +42,7 @@ export type {
 export type { AppendWork, EntryLoad, ReadState, Ready, Role } from './ready.ts';
 export { memberChange, replicaIdOf, replicaIdsField } from './replica-ids.ts';
 export { type ProtocolRules, protocolRules } from './rules.ts';
+export type { SendGate } from './send-gate.ts';
 export type { Storage } from './storage.ts';
 export { storedVote, votedFor } from './stored-vote.ts';
 export {

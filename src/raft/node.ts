@@ -14,8 +14,9 @@ import { wake } from './quiescence.ts';
 import type { PeerStatus, PeerView, ProposeResult, RaftNode, RaftStatus, ReadResult } from './raft-node.ts';
 import { requestRead } from './reads.ts';
 import type { AppendWork, EntryLoad, Ready, Role } from './ready.ts';
-import { sendLoaded } from './replication.ts';
+import { resumeAppends, sendLoaded } from './replication.ts';
 import { becomeFollower } from './roles.ts';
+import { OPEN_GATE, type SendGate } from './send-gate.ts';
 import { isForThisReplica, onApplied, step } from './step.ts';
 import type { Storage } from './storage.ts';
 import { storedVote, votedFor } from './stored-vote.ts';
@@ -30,12 +31,12 @@ export function createRaftNode(config: RaftConfig): RaftNode {
 }
 
 /** Like `createRaftNode`, with the rest of the configuration given before. */
-export type RaftNodeFactory = (storage: Storage, applied?: Index) => RaftNode;
+export type RaftNodeFactory = (storage: Storage, applied?: Index, gate?: SendGate) => RaftNode;
 
 /** For the nodes of many groups, which then share their settings. */
 export function raftNodeFactory(config: SharedRaftConfig): RaftNodeFactory {
   const settings = settingsOf(config);
-  return (storage, applied = 0) => new CoreRaftNode(settings, storage, applied);
+  return (storage, applied = 0, gate = OPEN_GATE) => new CoreRaftNode(settings, storage, applied, gate);
 }
 
 /** The only implementation of `RaftNode`: delegates to the functions that act on the state in `core`. */
@@ -43,12 +44,12 @@ export class CoreRaftNode implements RaftNode {
   readonly core: Core;
   readonly #output: Output;
 
-  constructor(settings: RaftSettings, storage: Storage, applied: Index) {
+  constructor(settings: RaftSettings, storage: Storage, applied: Index, gate: SendGate = OPEN_GATE) {
     assert(
       !settings.appliesConfChangesOnly || storage.confChanges !== undefined,
       'who applies membership changes alone has a storage that knows them',
     );
-    const core = new Core(settings, storage);
+    const core = new Core(settings, storage, gate);
     this.core = core;
     const { hardState, membership } = storage.initialState();
     core.tracker.restore(membership, core.log.lastIndex);
@@ -228,6 +229,11 @@ export class CoreRaftNode implements RaftNode {
   reportUnreachable(peer: NodeId, sentIndex?: Index): void {
     const progress = this.core.tracker.get(peer);
     if (this.core.role === 'leader' && progress !== undefined) onUnreachable(progress, sentIndex);
+  }
+
+  resumeSending(peer: NodeId): void {
+    const progress = this.core.tracker.get(peer);
+    if (this.core.role === 'leader' && progress !== undefined) resumeAppends(this.core, progress);
   }
 
   reportDataLoss(peer: NodeId): void {

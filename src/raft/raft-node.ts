@@ -184,6 +184,8 @@ export interface RaftNode {
    */
   onStorageFailed(): void;
 
+  /** The `SendGate` admits entries for `peer` again. */
+  resumeSending(peer: NodeId): void;
   /** A message to `peer` may have been lost. With `sentIndex`, the entries after that index never left this node. */
   reportUnreachable(peer: NodeId, sentIndex?: Index): void;
   /**

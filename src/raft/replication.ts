@@ -76,13 +76,15 @@ export function sendAppend(core: Core, peer: Progress, evenIfEmpty: boolean): bo
   }
 
   let entries = NO_ENTRIES;
+  const admittedBytes = peer.next <= lastIndex && peer.takesEntries ? core.gate.admit(peer.id, peer.next) : 0;
   // A peer that takes no entries still gets an empty message from time to time: if everything in flight was lost, the
   // response shows that.
-  if (peer.next <= lastIndex && peer.takesEntries) {
-    const slice = log.slice(peer.next, lastIndex + 1, core.settings.appendBytesMax);
+  if (admittedBytes > 0) {
+    const slice = log.slice(peer.next, lastIndex + 1, Math.min(admittedBytes, core.settings.appendBytesMax));
     // Only durable entries: beyond them, the storage may still return entries that the unstable tail replaces.
     if (slice === undefined) return requestLoad(core, peer, Math.min(lastIndex, log.durableIndex) + 1);
     entries = slice;
+    core.gate.onQueued(peer.id, entries);
   }
   if (entries.length === 0 && !evenIfEmpty) return false;
   sendEntries(core, peer, prevTerm, entries);

@@ -36,8 +36,8 @@ export interface MoveThrottleOptions extends PaceOptions {
  */
 export class MoveThrottle {
   readonly #options: MoveThrottleOptions;
-  /** Apart, so that a repair does not wait behind a slow move. */
-  readonly #reads = { throttled: new Limiter(READS_AT_ONCE), others: new Limiter(READS_AT_ONCE) };
+  /** Apart, so that a repair does not wait behind a slow move, and no copy for the budget of another follower. */
+  readonly #reads = { throttled: new Map<NodeId, Limiter>(), others: new Map<NodeId, Limiter>() };
   readonly #sending: Pace;
   readonly #fetching: Pace;
   readonly #throttles = new Map<string, { readonly pace: Pace; bytesPerSecond: number }>();
@@ -64,7 +64,9 @@ export class MoveThrottle {
 
   /** Runs `send` when the limit allows it. `send` returns the bytes that count. */
   send(copy: ReplicaCopy, send: () => Promise<number>): Promise<void> {
-    const reads = this.#reads[this.isThrottled(copy) ? 'throttled' : 'others'];
+    const byFollower = this.#reads[this.isThrottled(copy) ? 'throttled' : 'others'];
+    const reads = byFollower.get(copy.follower) ?? new Limiter(READS_AT_ONCE);
+    byFollower.set(copy.follower, reads);
     return reads.run(async () => this.#take(copy, await send(), this.#sending));
   }
 

@@ -4,6 +4,7 @@ import type { Message, NodeId, ReplicaId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import { DamagedReplicas } from './damaged-replicas.ts';
 import { DiskWatch } from './disk-watch.ts';
+import { NodeFlow } from './flow/node-flow.ts';
 import { DiskPressure } from './group/disk-pressure.ts';
 import type { GroupContext } from './group/group-types.ts';
 import { HeldMessages } from './group/held-messages.ts';
@@ -37,7 +38,7 @@ export interface ReplicaManagerOptions {
   readonly buffers?: BufferPool;
   /** Whether a topic may use the reserve of the disk. Default: none may. */
   readonly isInternal?: (topic: string) => boolean;
-  /** The topic with the cluster's metadata. Its new replicas do not wait for the rate limit of moves. */
+  /** The topic with the cluster's metadata. It waits neither for the rate limit of moves nor for budgets. */
   readonly metadataTopic?: string;
   /** Called whenever settings are needed. Missing ones have their defaults. */
   readonly settings?: () => Partial<ReplicationSettings>;
@@ -120,6 +121,7 @@ export class ReplicaManager implements PartitionDirectory {
       settings,
       newNode,
       scheduler,
+      flow: new NodeFlow({ budgets: transport?.budgets, logs, exemptTopic: options.metadataTopic, defer }),
       moves,
       pool,
       metrics,

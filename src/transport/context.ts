@@ -1,6 +1,7 @@
 import type { FlushQueue, Uuid } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { FrameMemory } from './frame-memory.ts';
+import { Grants } from './grants.ts';
 import { type ConnectionClass, encodeHello } from './handshake.ts';
 import type { TransportLimits } from './limits.ts';
 import type { Deliver } from './message-reader.ts';
@@ -26,6 +27,9 @@ export class TransportContext implements OutboxShared {
   readonly life: Uuid;
   readonly handlers = new Map<string, CallHandler>();
   readonly deliver: Deliver;
+  readonly grants = new Grants();
+  /** See Budgets.onChange. */
+  onBudget: (peer: NodeId) => void = () => {};
   #sequence = 0;
   readonly #warnings = new Map<string, number>();
 
@@ -55,7 +59,15 @@ export class TransportContext implements OutboxShared {
   hello(to: NodeId, ofClass: ConnectionClass): Buffer {
     const { address } = this.options;
     const identity = this.options.identity();
-    return encodeHello({ to, class: ofClass, life: this.life, sequence: ++this.#sequence, identity, address });
+    return encodeHello({
+      to,
+      class: ofClass,
+      life: this.life,
+      sequence: ++this.#sequence,
+      identity,
+      address,
+      usesGrants: true,
+    });
   }
 
   /**

@@ -53,6 +53,7 @@ export class InboundRegistry implements InboundOwner {
     for (const classes of this.#peers.values()) {
       for (const inbound of classes.values()) {
         if (nowMs - Math.max(inbound.heardMs, sinceMs) > quietMs) inbound.close();
+        else inbound.tick();
       }
     }
   }

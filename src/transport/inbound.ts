@@ -1,8 +1,10 @@
 import type { Connection, ConnectionEvents, Timer } from '../base/index.ts';
 import { NO_NODE } from '../raft/index.ts';
+import { encodeGrant, type Grant } from './budget.ts';
 import { CallServer } from './call-server.ts';
 import type { TransportContext } from './context.ts';
 import { FrameReader } from './frame-reader.ts';
+import type { Grantee } from './grants.ts';
 import { decodeHello, decodeRefusal, encodeRefusal, type Hello } from './handshake.ts';
 import { MessageReader } from './message-reader.ts';
 import { Outbox } from './outbox.ts';
@@ -30,7 +32,7 @@ export interface InboundOwner {
 }
 
 /** An incoming connection: from a peer that sends messages or calls, from an HTTP/2 client, or not identified yet. */
-export class Inbound implements ConnectionEvents {
+export class Inbound implements ConnectionEvents, Grantee {
   readonly remoteAddress: string;
   hello: Hello | undefined;
   heardMs: number;
@@ -44,6 +46,7 @@ export class Inbound implements ConnectionEvents {
   #preamble: Buffer | undefined = Buffer.alloc(0);
   #messages: MessageReader | undefined;
   #calls: CallServer | undefined;
+  #isPaused = false;
   #isEnded = false;
 
   constructor(context: TransportContext, owner: InboundOwner, connection: Connection) {
@@ -86,6 +89,22 @@ export class Inbound implements ConnectionEvents {
   close(): void {
     this.#end();
     this.#connection.close();
+  }
+
+  grant(grant: Grant): void {
+    if (this.hello?.usesGrants === true) this.#outbox.frame(FrameType.Grant, encodeGrant(grant));
+  }
+
+  /** A peer that knows no grants is held back by TCP. */
+  setOverdrawn(isOverdrawn: boolean): void {
+    if (this.hello?.usesGrants === true || isOverdrawn === this.#isPaused) return;
+    this.#isPaused = isOverdrawn;
+    this.#connection.setPaused?.(isOverdrawn);
+  }
+
+  /** The pings of a paused connection are not read, and without a pong the peer would give it up. */
+  tick(): void {
+    if (this.#isPaused) this.#outbox.frame(FrameType.Pong, Buffer.alloc(8));
   }
 
   #accept(bytes: Buffer): void {
@@ -172,6 +191,7 @@ export class Inbound implements ConnectionEvents {
     this.#reader.allow(limits.frameBytesMax);
     this.#connection.write(this.#context.hello(nodeId, hello.class));
     this.#outbox.open(this.#connection);
+    if (hello.class === 'data') this.#context.grants.connected(nodeId, this);
     this.#owner.identified(this);
   }
 
@@ -194,6 +214,7 @@ export class Inbound implements ConnectionEvents {
     this.#deadline.cancel();
     this.#reader.end();
     this.#outbox.close();
+    if (this.hello !== undefined) this.#context.grants.disconnected(this.hello.identity.nodeId, this);
     this.#owner.ended(this);
   }
 }

@@ -1,3 +1,4 @@
+export { type Budgets, chargeOf, type SendBudget } from './budget.ts';
 export { createEncryptedNetwork } from './encrypted-network.ts';
 export { isOtherCluster } from './handshake.ts';
 export { defaultLimits, type TransportLimits } from './limits.ts';

@@ -12,7 +12,6 @@ import {
   identityProblem,
 } from './handshake.ts';
 import { Outbox } from './outbox.ts';
-import type { NodeIdentity } from './types.ts';
 import {
   checkFrame,
   FrameType,
@@ -33,7 +32,7 @@ const FAILURES_KEPT = 1;
 
 /** Receives the events of a link. */
 export interface LinkOwner {
-  opened(link: Link, identity: NodeIdentity): void;
+  opened(link: Link, hello: Hello): void;
   /**
    * The connection broke or could not be opened. `code`: the system's error code, if any. The link retries by itself
    * while `mayDial` allows it.
@@ -158,7 +157,7 @@ export class Link {
     this.#failures = Math.min(this.#failures, FAILURES_KEPT);
     this.#openedMs = this.#context.nowMs();
     this.outbox.open(this.#connection!);
-    this.#owner.opened(this, identity);
+    this.#owner.opened(this, hello);
     return undefined;
   }
 

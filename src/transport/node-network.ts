@@ -90,6 +90,11 @@ class NodeConnection implements Connection {
     return this.#socket.write(bytes, done);
   }
 
+  setPaused(isPaused: boolean): void {
+    if (isPaused) this.#socket.pause();
+    else this.#socket.resume();
+  }
+
   cork(): void {
     this.#socket.cork();
   }
@@ -137,6 +142,7 @@ class NodeConnection implements Connection {
     const handle = holder._handle;
     // Buffered data would be lost with the former socket; in that case `data` events continue.
     if (handle === null || handle === undefined || accepted.writableLength > 0 || accepted.readableLength > 0) return;
+    if (accepted.isPaused()) return;
     this.#release(accepted);
     holder._handle = null;
     const options = { handle, readable: true, writable: true, onread: this.#onRead() };

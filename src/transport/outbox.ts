@@ -36,6 +36,8 @@ export class Outbox {
   #isScheduled = false;
   /** When the network last accepted data, on the monotonic clock. Distinguishes a slow peer from a dead one. */
   progressMs = 0;
+  /** Called when the queue may have become shorter. */
+  onRoom: (() => void) | undefined;
 
   constructor(shared: OutboxShared, bytesMax: number) {
     this.#shared = shared;
@@ -70,6 +72,7 @@ export class Outbox {
     this.#piecesBytes = 0;
     this.#writer.reset();
     for (let i = next; i < pieces.length; i++) pieces[i]!.done?.();
+    this.onRoom?.();
   }
 
   /** Returns the encoded size, or false if the message was dropped; `done` was then called. */
@@ -100,10 +103,11 @@ export class Outbox {
         this.#next = 0;
         this.#piecesBytes = 0;
         for (const { bytes } of this.#pieces) this.#piecesBytes += bytes.length;
-        if (this.#pieces.length === 0) return;
+        if (this.#pieces.length === 0) break;
       }
       this.#write(this.#connection);
     }
+    this.onRoom?.();
   }
 
   drained(nowMs: number): void {

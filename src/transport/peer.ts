@@ -1,7 +1,10 @@
 import { formatAddress } from '../base/index.ts';
 import { type Message, MessageType, type NodeId } from '../raft/index.ts';
+import { chargeOf, decodeGrant, type SendBudget } from './budget.ts';
 import { OutgoingCalls } from './calls.ts';
 import type { TransportContext } from './context.ts';
+import { GrantedBudget } from './granted-budget.ts';
+import type { Hello } from './handshake.ts';
 import { Link, type LinkOwner } from './link.ts';
 import { rpcTypeOf } from './metrics.ts';
 import type { PeerAddresses } from './peer-addresses.ts';
@@ -24,6 +27,8 @@ export class Peer implements LinkOwner {
   readonly #data: Link;
   readonly #callsLink: Link;
   readonly #calls: OutgoingCalls;
+  /** Of the latest data connection. */
+  #budget: GrantedBudget | undefined;
   #state: PeerState = 'connecting';
   #reason: string | undefined;
   #identity: NodeIdentity | undefined;
@@ -43,12 +48,17 @@ export class Peer implements LinkOwner {
     this.roundTrips = new RoundTrips(context);
     this.#control = new Link(context, id, 'control', limits.controlQueueBytesMax, this);
     this.#data = new Link(context, id, 'data', limits.dataQueueBytesMax, this);
+    this.#data.outbox.onRoom = () => context.onBudget(id);
     this.#callsLink = new Link(context, id, 'calls', limits.callQueueBytesMax, this);
     this.#calls = new OutgoingCalls(id, context.options.clock, limits, context.metrics, this.#callsLink.outbox);
   }
 
   get status(): PeerStatus {
     return { state: this.#state, lastHeardMs: this.#lastHeardMs, identity: this.#identity, reason: this.#reason };
+  }
+
+  get budget(): SendBudget | undefined {
+    return this.#data.isOpen ? this.#budget : undefined;
   }
 
   /** Bytes queued for this peer. */
@@ -92,7 +102,10 @@ export class Peer implements LinkOwner {
     }
     const counters = metrics.counters(type);
     counters.sent++;
-    if (message.type === MessageType.Append) metrics.appendsSent++;
+    if (message.type === MessageType.Append) {
+      metrics.appendsSent++;
+      this.#budget!.sentBytes += chargeOf(message.entries);
+    }
     counters.sizeBytes.observe(sizeBytes);
     this.roundTrips.sent(type, group, message);
     return true;
@@ -145,8 +158,10 @@ export class Peer implements LinkOwner {
     return this.#state === 'up';
   }
 
-  opened(link: Link, identity: NodeIdentity): void {
+  opened(link: Link, { identity, usesGrants = false }: Hello): void {
     this.#identity = identity;
+    if (link === this.#data)
+      this.#budget = new GrantedBudget(link.outbox, this.#context.limits.dataQueueBytesMax, usesGrants);
     if (link === this.#control) {
       this.#addresses.found();
       this.#data.dial();
@@ -183,6 +198,11 @@ export class Peer implements LinkOwner {
 
   frame(link: Link, frame: Buffer, headEnd: number, own: Buffer | undefined): void {
     const type = frameType(frame);
+    if (link === this.#data && type === FrameType.Grant) {
+      this.#budget!.grant = decodeGrant(frame, headEnd);
+      this.#context.onBudget(this.id);
+      return;
+    }
     if (link !== this.#callsLink || type !== FrameType.Answer) {
       throw new WireError('protocol', `a frame of type ${type} on an answering connection`);
     }

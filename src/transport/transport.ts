@@ -1,5 +1,6 @@
 import { assert, BufferPool, FlushQueue, type NetworkListener, newUuid, type Timer } from '../base/index.ts';
-import type { Message, NodeId } from '../raft/index.ts';
+import { type Message, MessageType, type NodeId } from '../raft/index.ts';
+import { type Budgets, chargeOf } from './budget.ts';
 import { TransportContext } from './context.ts';
 import { FrameMemory } from './frame-memory.ts';
 import { InboundRegistry } from './inbound-registry.ts';
@@ -32,6 +33,14 @@ export function createTransport(options: TransportOptions): Transport {
 
 class NodeTransport implements Transport {
   readonly metrics = new TransportMetrics();
+  readonly budgets: Budgets = {
+    to: (peer) => this.#peers.get(peer)?.budget,
+    onChange: (handler) => {
+      this.#context.onBudget = handler;
+    },
+    grantFrom: (memory) => this.#context.grants.setMemory(memory),
+    keep: (peer, entries) => this.#context.grants.keep(peer, chargeOf(entries)),
+  };
   readonly #options: TransportOptions;
   readonly #limits: TransportLimits;
   readonly #context: TransportContext;
@@ -150,8 +159,10 @@ class NodeTransport implements Transport {
   #deliver(group: GroupId, message: Message, release: (() => void) | undefined): void {
     this.metrics.counters(rpcTypeOf[message.type]!).received++;
     this.#peers.get(message.from)?.roundTrips.received(group, message);
+    const bytes = message.type === MessageType.Append ? chargeOf(message.entries) : 0;
     if (this.#isStopped || this.#handler === undefined) release?.();
     else this.#handler(group, message, release);
+    if (bytes > 0) this.#context.grants.received(message.from, bytes);
   }
 
   #onHeard(id: NodeId, isNew: boolean): void {
@@ -207,5 +218,6 @@ class NodeTransport implements Transport {
     }
     this.metrics.queueBytes = queueBytes;
     this.#inbounds.tick(nowMs, this.#awakeSinceMs);
+    this.#context.grants.tick();
   }
 }

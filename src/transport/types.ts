@@ -1,5 +1,6 @@
 import type { BufferPool, Clock, Logger, Network, NetworkAddress, Random, Uuid } from '../base/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
+import type { Budgets } from './budget.ts';
 import type { TransportLimits } from './limits.ts';
 import type { TransportMetrics } from './metrics.ts';
 
@@ -67,6 +68,7 @@ export type CallHandler = (from: NodeId, payload: Buffer) => Promise<Buffer> | B
 /** Connections to the other nodes of the cluster. */
 export interface Transport {
   readonly metrics: TransportMetrics;
+  readonly budgets: Budgets;
   /** Starts listening. Rejects if the port is in use. */
   start(): Promise<{ readonly port: number }>;
   /** Closes all connections and rejects calls in progress. */

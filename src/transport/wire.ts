@@ -4,8 +4,8 @@ import { crc32c } from '@node-rs/crc32';
 //
 // Each side of a connection starts with a preamble of 8 bytes and a Hello frame:
 //   0 magic "CHRN" | 4 oldest supported version u8 | 5 newest supported version u8 | 6 zeros
-// Both then use the newest version that they share. New frame types, message types and layouts need a new version, or
-// a feature level that all nodes must have. New fields in a Hello or in a call's JSON do not: readers ignore them.
+// Both then use the newest version that they share. New frame types, message types and layouts need a new version, a
+// feature level, or a field in the Hello that announces them. Readers ignore unknown fields of a Hello or a call's JSON.
 // Frames follow:
 //   0 size of the whole frame u32 | 4 CRC-32C of [8, end of head) u32 | 8 type u32 | 12 size of the head u32
 //   16 head | payloads
@@ -37,6 +37,8 @@ export const FrameType = {
   Payload: 6,
   Call: 7,
   Answer: 8,
+  /** Head: the fields of a `Grant` as f64. Returns on a data connection whose Hellos both have `usesGrants`. */
+  Grant: 9,
 } as const;
 export type FrameType = (typeof FrameType)[keyof typeof FrameType];
 

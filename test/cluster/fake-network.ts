@@ -96,6 +96,12 @@ function link(a: number, b: number): string {
 /** The transport of one node in a {@link FakeNetwork}. */
 export class FakeTransport implements Transport {
   readonly metrics = new TransportMetrics();
+  readonly budgets: Transport['budgets'] = {
+    to: () => ({ sizeBytes: 2 ** 40, freeBytes: 2 ** 40 }),
+    onChange() {},
+    grantFrom() {},
+    keep: () => () => {},
+  };
   readonly nodeId: number;
   readonly identified: Identified;
   readonly #network: FakeNetwork;

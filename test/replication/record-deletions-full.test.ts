@@ -82,8 +82,10 @@ for (const [reserveBytes, missesCall] of [
     const heal = cluster.isolate(3);
     await append(cluster, 200);
     const disk = cluster.world.disk(3);
-    disk.capacityBytes = disk.usedBytes + reserveBytes + 150_000;
     heal();
+    await cluster.until(() => cluster.log(3).logEndOffset > 300);
+    // Too suddenly for the reserve to help.
+    disk.capacityBytes = disk.usedBytes;
     await cluster.runFor(10_000);
     assert.ok(cluster.log(3).isDiskFull);
     const reconnect = missesCall ? cluster.isolate(3) : undefined;

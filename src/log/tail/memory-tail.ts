@@ -35,6 +35,11 @@ export class MemoryTail implements TailHolder {
   #peerNextIndex: Index = 0;
   /** See RaftLogStorage.lacksQuorum: the unflushed bytes when it was last set to true; 0 while it is false. */
   #bytesWithoutQuorum = 0;
+  #role: 'leader' | 'follower' = 'leader';
+  /** `memoryBytes` of the unflushed entries, and of those among them up to `#committedIndex`. See `countAs`. */
+  #memoryBytes = 0;
+  #committedBytes = 0;
+  #committedIndex: Index = 0;
 
   constructor(budget: TailBudget, flushed: FlushedEnd) {
     this.#budget = budget;
@@ -78,6 +83,7 @@ export class MemoryTail implements TailHolder {
     this.#noteEnd(entry);
     this.#unflushedBytes += entry.sizeBytes;
     this.#unflushedOwnBytes += ownBytes(entry);
+    this.#count(entry.memoryBytes, 0);
     this.#budget.added(entry.memoryBytes);
   }
 
@@ -114,6 +120,7 @@ export class MemoryTail implements TailHolder {
     }
     this.#flushed = { index: last.index, term: last.term, nextOffset: last.nextOffset };
     this.#unflushedBytes -= bytes;
+    this.#count(-memoryBytes, -Math.min(memoryBytes, this.#committedBytes));
     this.#budget.flushed(this, last.index, memoryBytes);
   }
 
@@ -130,6 +137,8 @@ export class MemoryTail implements TailHolder {
       memoryBytes += entry.memoryBytes;
     }
     this.#noteEnd(this.last ?? this.#flushed);
+    if (index <= this.#committedIndex) this.#forgetCommitted();
+    this.#count(-memoryBytes, 0);
     this.#budget.truncated(memoryBytes);
     return entries;
   }
@@ -148,6 +157,34 @@ export class MemoryTail implements TailHolder {
     this.lastIndex = index;
     this.lastTerm = term;
     this.endOffset = nextOffset;
+  }
+
+  /** Tells the budget whose share the unflushed entries take. Leaders may wait for those up to `committedIndex`. */
+  countAs(role: 'leader' | 'follower', committedIndex: Index): void {
+    if (role !== this.#role || committedIndex < this.#committedIndex) {
+      this.#forgetCommitted();
+      const bytes = this.#memoryBytes;
+      this.#count(-bytes, 0);
+      this.#role = role;
+      this.#count(bytes, 0);
+      this.#budget.update();
+    }
+    const last = Math.min(committedIndex, this.lastIndex);
+    for (let index = Math.max(this.#committedIndex, this.#flushed.index) + 1; index <= last; index++) {
+      this.#count(0, this.at(index)!.memoryBytes);
+    }
+    this.#committedIndex = last;
+  }
+
+  #forgetCommitted(): void {
+    this.#count(0, -this.#committedBytes);
+    this.#committedIndex = 0;
+  }
+
+  #count(bytes: number, committedBytes: number): void {
+    this.#memoryBytes += bytes;
+    this.#committedBytes += committedBytes;
+    if (this.#role === 'follower') this.#budget.addOfFollower(bytes, committedBytes);
   }
 
   get peerNextIndex(): Index {

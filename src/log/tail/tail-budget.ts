@@ -4,10 +4,17 @@ import type { LogMetrics } from '../metrics.ts';
 
 /**
  * Producers wait for a peer only while it frees at least this share of the limit (20 MB/s with the default) per period
- * of `AWAIT_MS_MAX`.
+ * of `PEER_WAIT_MS_MAX`.
  */
 const PEER_SHARE_MIN = 1 / 16;
 const PEER_WAIT_MS_MAX = 200;
+/** Shares of the limit that producers, and the committed entries of followers, get however much the other side holds. */
+const PRODUCER_SHARE = 1 / 4;
+const FOLLOWER_SHARE = 1 / 2;
+/** Leaders on other nodes wait from here on: after the flusher has begun, and before producers wait. */
+const LEADERS_WAIT_SHARE = 3 / 4;
+/** The budgets of all peers together. */
+const GRANTED_SHARE = 1 / 2;
 
 /** A log whose flushed entries can be evicted from memory. */
 export interface TailHolder {
@@ -25,6 +32,9 @@ interface FlushedPiece {
 /**
  * Limits the memory of the tails of all logs of a node. Flushed entries stay as a cache until the limit is reached; the
  * oldest are evicted first. Unflushed entries cannot be evicted: when they alone reach the limit, producers must wait.
+ *
+ * Leaders on other nodes wait too, but only for committed entries, which the disk alone can free: to commit the others
+ * may take further entries. Neither side waits while it has less than its share, so neither can starve the other.
  *
  * Producers also wait while the memory is full of entries that must still be sent to a peer that keeps up, as Kafka's
  * wait for every in-sync replica. Without its entries in memory, the peer would be served from disk, more slowly than
@@ -48,6 +58,10 @@ export class TailBudget {
   #peerTimer: Timer | undefined;
   #freedBytes = 0;
   #waiting: (() => void)[] = [];
+  #waitingLeaders: (() => void)[] = [];
+  /** Unflushed bytes of the logs that this node does not lead, and the committed part of them. */
+  #followerBytes = 0;
+  #followerCommittedBytes = 0;
   /** Unflushed bytes that no majority can commit at present. */
   #bytesWithoutQuorum = 0;
   /** True while waiting for room would never end (full disk): appends are accepted, and fail. */
@@ -64,8 +78,24 @@ export class TailBudget {
     return this.#metrics.unflushedBytes - this.#exemptBytes;
   }
 
+  /** Whether producers or leaders depend on a flush. */
   get isFull(): boolean {
-    return this.unflushedBytes >= this.bytesMax;
+    return this.unflushedBytes >= this.bytesMax || this.#mustLeadersWait;
+  }
+
+  get grantedBytes(): number {
+    return this.bytesMax * GRANTED_SHARE;
+  }
+
+  /** Undefined if there is room for entries from other nodes now. */
+  waitAsFollower(): Promise<void> | undefined {
+    return this.#mustLeadersWait ? new Promise((resolve) => this.#waitingLeaders.push(resolve)) : undefined;
+  }
+
+  /** More of the unflushed bytes (fewer if negative) belong to followers. Admits nobody: see `update`. */
+  addOfFollower(bytes: number, committedBytes: number): void {
+    this.#followerBytes += bytes;
+    this.#followerCommittedBytes += committedBytes;
   }
 
   /** Undefined if there is room now. */
@@ -76,7 +106,9 @@ export class TailBudget {
 
   setUnlimited(open: boolean): void {
     this.#isUnlimited = open;
-    if (open) this.#admit();
+    if (!open) return;
+    admit(this.#waiting);
+    admit(this.#waitingLeaders);
   }
 
   added(bytes: number): void {
@@ -87,13 +119,13 @@ export class TailBudget {
 
   /** A peer needs fewer entries than before. */
   onPeerProgress(): void {
-    if (this.#neededByPeers.length > 0) this.#update();
+    if (this.#neededByPeers.length > 0) this.update();
   }
 
   /** `bytes` more (fewer if negative) wait for a majority that is missing. */
   addWithoutQuorum(bytes: number): void {
     this.#bytesWithoutQuorum += bytes;
-    this.#update();
+    this.update();
   }
 
   close(): void {
@@ -104,30 +136,39 @@ export class TailBudget {
   flushed(holder: TailHolder, throughIndex: Index, bytes: number): void {
     this.#metrics.unflushedBytes -= bytes;
     this.#flushed.push({ holder, throughIndex });
-    this.#update();
+    this.update();
   }
 
   /** `bytes` of unflushed entries were removed. */
   truncated(bytes: number): void {
     this.#metrics.tailBytes -= bytes;
     this.#metrics.unflushedBytes -= bytes;
-    this.#update();
+    this.update();
   }
 
   /** `bytes` of flushed entries left memory without being evicted. */
   released(bytes: number): void {
     this.#metrics.tailBytes -= bytes;
-    this.#update();
+    this.update();
   }
 
   get #hasRoom(): boolean {
-    return !this.isFull && this.#peerTimer === undefined;
+    if (this.#peerTimer !== undefined) return false;
+    const ownBytes = this.#metrics.unflushedBytes - this.#followerBytes;
+    return this.unflushedBytes < this.bytesMax || ownBytes < this.bytesMax * PRODUCER_SHARE;
   }
 
-  #update(): void {
+  get #mustLeadersWait(): boolean {
+    if (this.#isUnlimited || this.#followerCommittedBytes < this.bytesMax * FOLLOWER_SHARE) return false;
+    return this.unflushedBytes >= this.bytesMax * LEADERS_WAIT_SHARE;
+  }
+
+  /** Evicts what is over the limit, and admits those who need not wait any more. */
+  update(): void {
     assert(this.#metrics.unflushedBytes >= 0, 'unflushed bytes are never negative');
     this.#evict();
-    if (this.#hasRoom) this.#admit();
+    if (this.#hasRoom) admit(this.#waiting);
+    if (!this.#mustLeadersWait) admit(this.#waitingLeaders);
   }
 
   get #isOver(): boolean {
@@ -185,10 +226,10 @@ export class TailBudget {
   #endPeerWait(): void {
     this.#peerTimer = undefined;
     this.#dropNeeded(() => true);
-    this.#update();
+    this.update();
   }
+}
 
-  #admit(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve();
-  }
+function admit(waiting: (() => void)[]): void {
+  if (waiting.length > 0) for (const resolve of waiting.splice(0)) resolve();
 }

@@ -1,5 +1,6 @@
 import type { EntriesRead, PartitionLog } from '../../log/index.ts';
 import type { EntryLoad, RaftNode } from '../../raft/index.ts';
+import type { GroupGate } from '../flow/group-gate.ts';
 import type { GroupContext } from './group-types.ts';
 
 /** Limit for `#moveCredit` while no new replica waits for entries: it would otherwise grow while one is away. */
@@ -8,6 +9,7 @@ const MOVE_CREDIT_BYTES_MAX = 16 << 20;
 export interface EntryLoaderOptions {
   readonly log: PartitionLog;
   readonly context: Pick<GroupContext, 'nodeId' | 'scheduler' | 'moves'>;
+  readonly gate: GroupGate;
   /** The group's Raft node, which is replaced after a storage failure; undefined when the group is closed. */
   readonly currentNode: () => RaftNode | undefined;
   /** The Raft node has the entries. The group sends them, and releases `read`. */
@@ -36,8 +38,8 @@ export class EntryLoader {
 
   load(node: RaftNode, load: EntryLoad): void {
     const { log, context } = this.#options;
-    const { scheduler, moves } = context;
-    const send = (bytesMax: number): Promise<number> => scheduler.loads.run(() => this.#read(node, load, bytesMax));
+    const { moves } = context;
+    const send = (bytesMax: number): Promise<number> => this.#send(node, load, bytesMax);
     if (!node.membership.learners.includes(load.peer) || !moves.appliesTo(log.id.topic)) {
       void send(load.bytesMax);
       return;
@@ -51,6 +53,22 @@ export class EntryLoader {
       return sizeBytes - credited;
     });
     void sent.finally(() => this.#moveLoads--);
+  }
+
+  /** Waits for the peer's budget first, so that nothing is read that cannot be sent. Returns the size of the entries. */
+  async #send(node: RaftNode, load: EntryLoad, bytesMax: number): Promise<number> {
+    const { context, gate, currentNode } = this.#options;
+    if (node !== currentNode() || node.term !== load.term) return 0;
+    const room = await gate.reserveOld(load.peer);
+    if (room === undefined) {
+      node.onLoaded(load, undefined);
+      return 0;
+    }
+    const sizeBytes = await context.scheduler.loads.run(() =>
+      this.#read(node, load, Math.min(bytesMax, room.bytesMax)),
+    );
+    room.end(sizeBytes);
+    return sizeBytes;
   }
 
   /** Reads entries for the Raft node that asked for them. Returns their size. */

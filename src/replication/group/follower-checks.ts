@@ -52,8 +52,6 @@ export class FollowerChecks {
 
   /** Whether the message must not be sent: the leader would answer each response with the refused records. */
   withholds({ type }: Message, node: RaftNode): boolean {
-    // The leader then waits for this node's disk, which is all that limits the memory of a follower.
-    if (type === MessageType.Cached) return this.#log.isMemoryFull;
     if (this.#refused === undefined) return false;
     if (!this.#refuses(node, this.#refused)) this.#refused = undefined;
     return (

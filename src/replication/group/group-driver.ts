@@ -12,6 +12,7 @@ import {
   type SnapshotMessage,
   type Term,
 } from '../../raft/index.ts';
+import { GroupGate } from '../flow/group-gate.ts';
 import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotGroup, SnapshotSource } from '../snapshots/snapshot-types.ts';
 import type { CommitInterest } from './commit-interest.ts';
@@ -62,6 +63,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
   readonly #times: GroupTimes;
   readonly #snapshots: SnapshotSource | undefined;
   readonly #sender: GroupSender;
+  readonly #gate: GroupGate;
   readonly #termAtOpen: Term;
   /** Created with the first snapshot, which most groups never get. */
   #installer: SnapshotInstaller | undefined;
@@ -87,6 +89,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.writes = new LogWrites(log, this.memory, metrics, this);
     const { followerChecks, memory } = this;
     this.#sender = new GroupSender(options, { group, followerChecks, memory, commitInterest: group.commitInterest });
+    this.#gate = new GroupGate(context.flow, log, this);
     this.#node = this.#openNode();
     // After the node is opened, which commits the log of a sole voter.
     this.position = new CommitPosition(log, this.#times, group.events);
@@ -96,6 +99,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     // The node may have voted or acknowledged entries because of data that is lost now.
     if (this.#failure !== undefined) this.#node.onStorageFailed();
     log.setProgressListener(this);
+    this.#countMemory();
     if (this.#node.isUncertain)
       context.logger.warn(this.#subject(), this.#node.isSoleVoter ? UNCERTAIN_ALONE : UNCERTAIN);
   }
@@ -120,6 +124,15 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
   noteProposed(index: Index, sizeBytes: number): void {
     this.#times.proposed(index);
     this.#loader?.noteProposed(sizeBytes, this.#node.membership.learners.length);
+  }
+
+  /** Received entries take up their leader's budget until they are durable; cached ones only if memory is full. */
+  noteReceived(leader: NodeId, entries: readonly Entry[]): void {
+    const { transport } = this.#context;
+    const work = this.writes.newest;
+    if (transport === undefined || work === undefined || (work.mayWait && !this.#log.isMemoryFull)) return;
+    this.writes.afterNewest(transport.budgets.keep(leader, entries));
+    if (work.mayWait) this.#log.flushCached();
   }
 
   /** See SnapshotGroup.install. */
@@ -149,6 +162,8 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.writes.clear();
     this.#installer?.cancel();
     this.checks.endAll();
+    this.#gate.close();
+    this.#countMemory();
     this.memory.received.detach();
   }
 
@@ -168,11 +183,18 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
       const ready = node.ready();
       this.memory.whileSending(() => this.#handle(ready));
     }
+    this.#gate.onSent();
     this.#noteCommit();
     if (this.isLeader) this.position.cacheTo(this.#node.cachedIndex);
     this.noteQuiescence();
     this.#log.peerNextIndex = this.isLeader ? peerNextIndex(this.#node, this.#log) : 0;
+    this.#countMemory();
     this.#group.events.progress();
+  }
+
+  #countMemory(): void {
+    if (this.isLeader) this.#log.countAsLeader();
+    else this.#log.countAsFollower(this.takesPart);
   }
 
   #handle(ready: Ready): void {
@@ -198,6 +220,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#loader ??= new EntryLoader({
       log: this.#log,
       context: this.#context,
+      gate: this.#gate,
       currentNode: () => (this.#closed ? undefined : this.#node),
       onLoaded: (read) => this.memory.whileSendingLoaded(read, () => this.pump()),
     });
@@ -330,7 +353,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
 
   #openNode(): RaftNode {
     const { nodeId, newNode } = this.#context;
-    return openNode({ log: this.#log, nodeId, newNode, owner: this });
+    return openNode({ log: this.#log, nodeId, newNode, owner: this, gate: this.#gate });
   }
 
   offerSnapshot(): Snapshot | undefined {

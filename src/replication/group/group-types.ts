@@ -2,6 +2,7 @@ import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
 import type { LogError, PartitionLog } from '../../log/index.ts';
 import type { Index, NodeId, RaftNodeFactory } from '../../raft/index.ts';
 import type { GroupId, Transport } from '../../transport/index.ts';
+import type { NodeFlow } from '../flow/node-flow.ts';
 import type { GroupMetrics, ReplicationMetrics } from '../metrics.ts';
 import type { MoveThrottle } from '../move-throttle.ts';
 import type { ReplicationSettings } from '../settings.ts';
@@ -26,6 +27,7 @@ export interface GroupContext {
   readonly settings: ReplicationSettings;
   readonly newNode: RaftNodeFactory;
   readonly scheduler: NodeScheduler;
+  readonly flow: NodeFlow;
   readonly moves: MoveThrottle;
   readonly pool: BufferPool;
   readonly metrics: ReplicationMetrics;

@@ -8,6 +8,7 @@ interface PendingWork {
   readonly work: AppendWork;
   /** The number of the log's append that makes the work durable. */
   readonly appendNumber: number;
+  onEnded: (() => void) | undefined;
 }
 
 export interface WritesOwner {
@@ -53,10 +54,23 @@ export class LogWrites {
 
   add(work: AppendWork): void {
     if (!work.mayWait) this.#log.flushCached();
-    const pending = { work, appendNumber: this.#append(work) };
+    const pending = { work, appendNumber: this.#append(work), onEnded: undefined };
     // Usually it is the only one, and `push` would make room for 16 more.
     if (this.#works.length === 0) this.#works = [pending];
     else this.#works.push(pending);
+  }
+
+  /** Undefined if all works are durable. */
+  get newest(): AppendWork | undefined {
+    return this.#works.at(-1)?.work;
+  }
+
+  /** Calls `onEnded` when the newest work is durable or dropped. */
+  afterNewest(onEnded: () => void): void {
+    const pending = this.#works.at(-1)!;
+    // A message that has caused no work of its own has added nothing to the log.
+    if (pending.onEnded === undefined) pending.onEnded = onEnded;
+    else onEnded();
   }
 
   /** Removes and returns the next work if it is durable; undefined otherwise. */
@@ -65,11 +79,18 @@ export class LogWrites {
     if (pending === undefined || pending.appendNumber > this.#log.durableAppend) return undefined;
     this.#head++;
     if (this.#head === this.#works.length) this.clear();
+    // Under steady load the list is never empty, and finished works would keep their entries in memory.
+    else if (this.#head * 2 >= this.#works.length) {
+      this.#works = this.#works.slice(this.#head);
+      this.#head = 0;
+    }
+    pending.onEnded?.();
     return pending.work;
   }
 
   /** Drops all works: nobody waits for them any more. */
   clear(): void {
+    for (let at = this.#head; at < this.#works.length; at++) this.#works[at]!.onEnded?.();
     this.#works = NO_WORKS;
     this.#head = 0;
   }

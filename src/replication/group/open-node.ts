@@ -7,6 +7,7 @@ import {
   type RaftNode,
   type RaftNodeFactory,
   raftNodeFactory,
+  type SendGate,
 } from '../../raft/index.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import { GroupStorage, type StorageOwner } from './group-storage.ts';
@@ -45,6 +46,7 @@ export interface NodeOptions {
   readonly nodeId: NodeId;
   readonly newNode: RaftNodeFactory;
   readonly owner: StorageOwner;
+  readonly gate: SendGate;
 }
 
 /**
@@ -62,8 +64,8 @@ export function openNode(options: NodeOptions): RaftNode {
   return makeNode(options);
 }
 
-function makeNode({ log, nodeId, newNode, owner }: NodeOptions): RaftNode {
-  const node = newNode(new GroupStorage(log, startMembership(log, nodeId), owner), log.commitIndex);
+function makeNode({ log, nodeId, newNode, owner, gate }: NodeOptions): RaftNode {
+  const node = newNode(new GroupStorage(log, startMembership(log, nodeId), owner), log.commitIndex, gate);
   for (const entry of log.confChangesAfter(log.membershipIndex)) {
     if (entry.index > log.commitIndex) break;
     log.setMembership(entry.index, node.applyConfChange(decodeConfChange(entry.data)));

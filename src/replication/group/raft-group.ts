@@ -255,6 +255,7 @@ export class RaftGroup {
       this.commitInterest.noteEntries(message.entries);
       // At once, so that the write starts in this turn of the event loop.
       this.#driver.memory.received.whileAppending(message.entries, release, () => this.pump());
+      this.#driver.noteReceived(message.from, message.entries);
       return;
     }
     if (message.type === MessageType.Heartbeat) this.metrics.lastHeartbeatMs = this.#context.clock.monotonicMs();
