@@ -201,6 +201,8 @@ export class LogDisk implements ReplicaDisk {
       maintenance: () => (compactionMs === undefined ? {} : { cleanerBackoffMs: compactionMs }),
       defer: (callback) => machine.after(0, () => letGo(machine, callback)),
     });
+    // Node 1 keeps the format of a cluster that can still go back to release 0.5.
+    if (machine.id !== 1) await manager.excludeRelease5();
     if (this.isErased) await manager.delete(LOG_ID);
     this.isErased = false;
     // Compaction and retention wait until the replica has read the log.

@@ -88,7 +88,7 @@ export class LogWatch {
     if (isBeingCompacted && entryLog.isBeingReplaced) listener.reach('a snapshot replaces a log in compaction');
     const { open } = segments;
     if (open === undefined) return;
-    let count = open.ownEntries.length;
+    let count = open.ownEntryCount;
     if (open.sizeBytes === 0 && count >= ownEntriesMax) listener.reach('own entries fill a segment without records');
     if (open.directTo <= open.sizeBytes) return;
     for (const { kind } of entryLog.unflushed()) if (kind !== EntryKind.Data) count++;

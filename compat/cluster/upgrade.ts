@@ -207,8 +207,8 @@ function heldUpgrade(nodes: number, from: Release): Scenario {
       const first = cluster.node(1);
       await start(first, older);
       equal((await first.exited(20_000)).code, 1, `exit code of ${from.version}`);
-      // At the feature level it would stop too, but only after writing a checkpoint without the replica ids.
-      contains(first.log(), ['format says "chronik-log 3"']);
+      // At the feature level it would stop too, but only after writing a checkpoint without what it does not know.
+      contains(first.log(), ['format says "chronik-log 4"']);
     },
   };
 }
@@ -312,8 +312,10 @@ export const upgrades: Readonly<Record<string, Scenario>> = {
   'rolling-upgrade-from-0.4': rollingUpgrade(RELEASE_4),
   'mixed-releases': mixedReleases(RELEASE_5),
   'mixed-releases-with-0.4': mixedReleases(RELEASE_4),
-  'held-upgrade': heldUpgrade(3, RELEASE_4),
-  'held-upgrade-standalone': heldUpgrade(1, RELEASE_4),
+  'held-upgrade': heldUpgrade(3, RELEASE_5),
+  'held-upgrade-standalone': heldUpgrade(1, RELEASE_5),
+  'held-upgrade-from-0.4': { ...heldUpgrade(3, RELEASE_4), isExtra: true },
+  'held-upgrade-standalone-from-0.4': { ...heldUpgrade(1, RELEASE_4), isExtra: true },
   'upgrade-during-move': upgradeDuringMove,
   'held-upgrade-from-0.3': { ...heldUpgrade(3, RELEASE_3), isExtra: true },
   'upgrade-0.3-to-0.4': { ...rollingUpgrade(RELEASE_3, RELEASE_4), isExtra: true },

@@ -112,5 +112,5 @@ function drawSome<T>(
 
 function withHeldUpgrade(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
   const finalize: ClusterFault = { atMs: random.between(500, plan.chaosMs), kind: 'finalize' };
-  return { ...plan, heldLevel: random.pick([6, 7]), faults: [...plan.faults, finalize] };
+  return { ...plan, heldLevel: random.pick([6, 7, 8]), faults: [...plan.faults, finalize] };
 }

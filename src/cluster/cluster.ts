@@ -9,6 +9,7 @@ import {
   NODE_ZERO_LEVEL,
   OLDEST_PEER_LEVEL,
   SAFETY_LEVEL,
+  SCALE_LEVEL,
 } from '../metadata/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
@@ -73,7 +74,11 @@ export class Cluster {
     if (transport === undefined) return;
     // Peers connect before the metadata is read.
     node.clusterLevel = () =>
-      Math.max(logs.excludesRelease4 ? SAFETY_LEVEL : 0, this.#components?.metadata.featureLevel ?? 0);
+      Math.max(
+        logs.excludesRelease5 ? SCALE_LEVEL : 0,
+        logs.excludesRelease4 ? SAFETY_LEVEL : 0,
+        this.#components?.metadata.featureLevel ?? 0,
+      );
     this.#folderCheck = new FolderCheck({ node, logs, calls, transport, clock, onFatal: options.onFatal });
     this.#disposers.defer(() => this.#folderCheck?.close());
     this.#bootstrap = new Bootstrap({

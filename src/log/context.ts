@@ -7,6 +7,7 @@ import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
 import type { LogMetrics } from './metrics.ts';
 import type { LogManagerOptions } from './options.ts';
+import type { IndexCache } from './segment/index-cache.ts';
 import type { ReadAhead } from './segment/read-ahead.ts';
 import type { SegmentWriter } from './segment/segment-writer.ts';
 import type { ProducerLimit } from './state/producer-limit.ts';
@@ -22,13 +23,14 @@ export interface LogContext extends EntryLogContext {
   readonly files: FileCache;
   readonly readBuffers: ReadBuffers;
   readonly readAhead: ReadAhead;
+  readonly indexCache: IndexCache;
   readonly budget: TailBudget;
   readonly producerLimit: ProducerLimit;
   readonly writer: SegmentWriter;
   readonly removals: DelayedRemovals;
   readonly openRemote: LogManagerOptions['openRemote'];
-  /** Runs a job in the maintenance queue, which orders flushes, checkpoints and changes of files. */
-  maintain<T>(job: () => Promise<T>): Promise<T>;
+  /** See Flusher.maintain. */
+  maintain<T>(log: Pick<MaintainedLog, 'entryLog'>, job: () => Promise<T>): Promise<T>;
   /** Writes a checkpoint, in the maintenance queue. */
   checkpoint(): Promise<void>;
   /** Resolves when all frames that were written are on disk, also with sync off. */

@@ -263,7 +263,7 @@ export class LogReader {
       segments: this.#segments.all,
       unflushed: () => this.#entryLog.unflushed(),
       logStartOffset: Math.max(from, this.#segments.startOffset),
-      indexIntervalBytes: this.#segments.settings.indexIntervalBytes,
+      indexes: this.#access.indexes,
     };
   }
 
@@ -284,14 +284,13 @@ export class LogReader {
   }
 
   async #segmentEntries(from: Index, to: Index, bytesMax: number): Promise<EntriesRead> {
-    const { firstIndex, settings, all } = this.#segments;
+    const { firstIndex, all } = this.#segments;
     if (from < firstIndex) throw this.#outOfRange(`index ${from} is below the first one, ${firstIndex}`);
     const segment = all.find((candidate) => candidate.lastIndex >= from);
     assert(segment !== undefined && segment.firstIndex <= from, 'an entry that is not in memory is in a segment');
     const termAt = (index: Index): Term => this.#entryLog.state.terms.termAt(index);
-    const { indexIntervalBytes } = settings;
-    this.#entryReader ??= new EntryReader(this.#options);
-    return await this.#entryReader.read(segment, { from, to, bytesMax, termAt, indexIntervalBytes });
+    this.#entryReader ??= new EntryReader(this.#options, this.#access.indexes);
+    return await this.#entryReader.read(segment, { from, to, bytesMax, termAt });
   }
 
   #outOfRange(what: string): LogError {

@@ -1,5 +1,6 @@
 import { BufferPool } from '../base/index.ts';
 import { CheckpointWriter } from './checkpoint/checkpoint-writer.ts';
+import type { FormatVersion } from './checkpoint/format-file.ts';
 import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
 import { Compactor } from './compaction/compactor.ts';
 import type { LogContext } from './context.ts';
@@ -23,6 +24,7 @@ import { DEFAULT_MAINTENANCE, LOG_DEFAULTS, type LogManagerOptions, type Mainten
 import type { LogManager, PartitionLog, SettingsOf } from './partition-log.ts';
 import { PeriodicTasks } from './periodic-tasks.ts';
 import { DirectSegmentWriter } from './segment/direct-segment-writer.ts';
+import { IndexCache } from './segment/index-cache.ts';
 import { ReadAhead } from './segment/read-ahead.ts';
 import { SegmentWriter } from './segment/segment-writer.ts';
 import { SmallBatchPolicy } from './segment/small-batch-policy.ts';
@@ -44,6 +46,8 @@ import { WalFolder } from './wal-folder/wal-folder.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
 const READ_AHEAD_CHUNKS_MAX = 12;
+/** Size of the cache for segment indexes, as a share of the memory for tails. */
+const INDEX_CACHE_SHARE = 1 / 8;
 /** A log with this much to flush, or a 16th of the memory for tails if that is less, is flushed. */
 const FLUSH_LOG_BYTES_MAX = 4 << 20;
 /**
@@ -114,6 +118,7 @@ class NodeLogManager implements LogManager {
       metrics,
       direct: options.bypassPageCache ?? true,
       wholeBlocksBytesMin: this.#flushLogBytes / 4,
+      movesEntries: () => this.excludesRelease5,
       ownEntriesMax: options.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax,
     });
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;
@@ -129,7 +134,8 @@ class NodeLogManager implements LogManager {
       removals: this.#removals,
       damage: this.damage,
       entryMemory: new EntryMemory(options.buffers ?? new BufferPool()),
-      readAhead: new ReadAhead(READ_AHEAD_CHUNKS_MAX),
+      indexCache: new IndexCache(tailBytesMax * INDEX_CACHE_SHARE),
+      readAhead: new ReadAhead(clock, READ_AHEAD_CHUNKS_MAX),
       readBuffers: new ReadBuffers(disk, Math.ceil(readBuffersBytes / READ_BYTES_MAX)),
       budget: new TailBudget(tailBytesMax, metrics, clock),
       openRemote: options.openRemote,
@@ -139,7 +145,7 @@ class NodeLogManager implements LogManager {
         () => clock.wallMs(),
       ),
       defer: options.defer ?? ((callback) => void setImmediate(callback)),
-      maintain: (job) => this.#flusher.queue.run(job),
+      maintain: (log, job) => this.#flusher.maintain(log, job),
       commitsLogStart: options.commitsLogStart ?? (() => false),
       isDiskFull: () => this.space.isFull || this.#flusher.diskFull !== undefined,
       onDiskFull: () => this.space.noteFull(),
@@ -197,16 +203,28 @@ class NodeLogManager implements LogManager {
   }
 
   checkpoint(): Promise<void> {
-    return this.#flusher.queue.run(() => this.#flusher.writeCheckpoint('open'));
+    return this.#flusher.checkpoint();
   }
 
   get excludesRelease4(): boolean {
-    return this.#options.disk.persistent && this.#checkpoints.hasVersion3;
+    return this.#checkpoints.formatVersion >= 3;
   }
 
-  async excludeRelease4(): Promise<void> {
-    if (!this.#options.disk.persistent || this.#checkpoints.hasVersion3 || this.#closed) return;
-    await this.#flusher.queue.run(() => this.#checkpoints.raiseToVersion3());
+  get excludesRelease5(): boolean {
+    return this.#checkpoints.formatVersion >= 4;
+  }
+
+  excludeRelease4(): Promise<void> {
+    return this.#raiseFormat(3);
+  }
+
+  excludeRelease5(): Promise<void> {
+    return this.#raiseFormat(4);
+  }
+
+  async #raiseFormat(version: FormatVersion): Promise<void> {
+    if (!this.#options.disk.persistent || this.#checkpoints.formatVersion >= version || this.#closed) return;
+    await this.#flusher.queue.run(() => this.#checkpoints.raiseFormat(version));
   }
 
   async start(): Promise<void> {
@@ -286,7 +304,7 @@ class NodeLogManager implements LogManager {
     await snapshots.abort();
     await this.#periodicTasks?.leave(log);
     await log.owner.leave();
-    await this.#flusher.queue.run(() => this.#folders.setAside(log, reason));
+    await this.#flusher.maintain(log, () => this.#folders.setAside(log, reason));
   }
 
   /**
@@ -329,7 +347,7 @@ class NodeLogManager implements LogManager {
     const { writer } = this.#context;
     const seal = (log: UnifiedLog): Promise<void> => writer.flush(log).then(() => writer.roll(log));
     for (const log of [...this.#opened.values()])
-      await this.#periodicTasks?.guard(log, 'sealing', () => this.#flusher.queue.run(() => seal(log)));
+      await this.#periodicTasks?.guard(log, 'sealing', () => this.#flusher.maintain(log, () => seal(log)));
     await this.#periodicTasks?.retainAll(this.#ownSettings, true);
     await this.#periodicTasks?.compactAll(this.#ownSettings, true);
   }

@@ -107,6 +107,9 @@ export interface LogManager {
    */
   excludeRelease4(): Promise<void>;
   readonly excludesRelease4: boolean;
+  /** The same for release 0.5. From then on, checkpoints repeat neither unchanged segments nor Raft's own entries. */
+  excludeRelease5(): Promise<void>;
+  readonly excludesRelease5: boolean;
   /** Deletes the log at once, and its files after fileDeleteDelayMs. */
   delete(id: LogId): Promise<void>;
   /**

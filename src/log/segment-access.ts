@@ -8,15 +8,17 @@ import type { EntryLog } from './entries/entry-log.ts';
 import { toLogError } from './errors.ts';
 import type { LogManagerOptions } from './options.ts';
 import type { LogRead, LogReadRequest } from './record-log.ts';
+import { readOwnEntries } from './segment/entries-file.ts';
+import { IndexReader, type IndexReaderOptions } from './segment/index-reader.ts';
 import type { Segment } from './segment/segment.ts';
 import { verifySegment } from './segment/segment-check.ts';
 import type { Chunk } from './segment/segment-chunk.ts';
-import { completeIndex } from './segment/segment-files.ts';
 import { type IntactPart, SegmentReader, type SegmentReaderOptions } from './segment/segment-reader.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
 import { walkBatches } from './segment/segment-walk.ts';
 import { isHeld } from './segment/stable-reads.ts';
 import { movesToStore } from './segment/tiered-settings.ts';
+import type { OwnEntry } from './state/segment-image.ts';
 import type { StoredRecords } from './stored-records.ts';
 import { LogError, type Offset, type TimestampMs } from './types.ts';
 
@@ -32,7 +34,7 @@ export interface BatchPlace {
   readonly offset: Offset;
 }
 
-export interface SegmentAccessOptions extends SegmentReaderOptions {
+export interface SegmentAccessOptions extends SegmentReaderOptions, IndexReaderOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly damage: DamageReports;
@@ -45,6 +47,7 @@ interface AccessedLog {
   readonly entryLog: EntryLog;
   readonly segments: SegmentSet;
   readonly stored: StoredRecords;
+  readonly owner: { storeSideFiles(segment: Segment): Promise<void> };
   expireBefore(offset: Offset): Promise<void>;
 }
 
@@ -56,6 +59,7 @@ export class SegmentAccess {
   readonly #segments: SegmentSet;
   /** Remembers the positions of sequential readers. Most logs are only read from memory. */
   #segmentReader: SegmentReader | undefined;
+  #indexes: IndexReader | undefined;
   #damage: KnownDamage | undefined;
   /** The end of the last damaged segment that was left to the object store. */
   #leftTo: Offset = 0;
@@ -72,10 +76,27 @@ export class SegmentAccess {
     return this.#damage;
   }
 
+  /** Use it within `guard`. */
+  get indexes(): IndexReader {
+    this.#indexes ??= new IndexReader(this.#options, this.#segments, (segment) => {
+      // After a failure, the next round of retention stores it.
+      this.#log.owner.storeSideFiles(segment).catch(() => undefined);
+    });
+    return this.#indexes;
+  }
+
+  /** All of Raft's own entries in a segment. Errors: LogError. */
+  ownEntries(segment: Segment): Promise<readonly OwnEntry[]> {
+    return this.guard(async () => {
+      this.#throwIfGone(segment);
+      return await readOwnEntries(this.#options, segment);
+    });
+  }
+
   /** Reads within `guard`, and avoids known damage. */
   async readRecords(segment: Segment, request: LogReadRequest): Promise<LogRead> {
     const { indexIntervalBytes } = this.#segments.settings;
-    this.#segmentReader ??= new SegmentReader(this.#options);
+    this.#segmentReader ??= new SegmentReader(this.#options, this.indexes);
     const part = this.#damage?.of(segment) && (await this.#intactPart(segment, request.offset));
     return await this.#segmentReader.read(segment, request, indexIntervalBytes, part);
   }
@@ -167,8 +188,7 @@ export class SegmentAccess {
     return this.guard(async () => {
       this.#throwIfGone(segment);
       const { files } = this.#options;
-      const index = await completeIndex(files, segment, this.#segments.settings.indexIntervalBytes);
-      const start = index.placeForOffset(offset) ?? { position: 0, index: segment.firstIndex };
+      const start = await this.indexes.placeForOffset(segment, offset);
       let found = { position: segment.sizeBytes, offset: segment.nextOffset };
       await walkBatches(files, segment, start, segment.sizeBytes, ({ lastOffset, position, baseOffset }) => {
         if (lastOffset < offset) return true;
@@ -183,7 +203,7 @@ export class SegmentAccess {
   readPiece(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
     return this.guard(async () => {
       this.#throwIfGone(segment);
-      this.#segmentReader ??= new SegmentReader(this.#options);
+      this.#segmentReader ??= new SegmentReader(this.#options, this.indexes);
       return await this.#segmentReader.piece(segment, position, sizeBytes);
     });
   }

@@ -3,18 +3,18 @@ import type { Index } from '../raft/index.ts';
 import type { LogContext } from './context.ts';
 import type { EntryLog } from './entries/entry-log.ts';
 import { NoteItem } from './entries/log-items.ts';
+import { readOwnEntries } from './segment/entries-file.ts';
 import { type Pin, Pins } from './segment/pins.ts';
-import { Segment } from './segment/segment.ts';
-import { writeIndexFiles } from './segment/segment-files.ts';
-import type { SegmentIndex } from './segment/segment-index.ts';
+import { Segment, withoutSideFiles } from './segment/segment.ts';
 import { finishSwaps, removeFiles, removeReplaced, setSegmentAside } from './segment/segment-names.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
+import { writeIndexFiles } from './segment/side-files.ts';
 import type { SegmentImage } from './state/segment-image.ts';
 import { LogError, type Offset } from './types.ts';
 import { FLAG_REQUESTED } from './wal/wal-format.ts';
 
-/** Creates and syncs the `.log` file of `target`, sets its fields to match, and returns its index. */
-export type SegmentWrite = (target: Segment) => Promise<SegmentIndex>;
+/** Creates and syncs the `.log` file of `target`, and sets its fields and index to match. */
+export type SegmentWrite = (target: Segment) => Promise<void>;
 
 /** A new segment that is to replace neighbouring ones, which a checkpoint names as closed. */
 export interface Rewrite {
@@ -112,14 +112,14 @@ export class SegmentOwner {
 
   /** Removes the segments below the log start, up to the first that a reader or a replay needs. Errors: DiskError. */
   dropDead(): Promise<void> {
-    const { maintain, writer, syncWal } = this.#context;
+    const { writer, syncWal } = this.#context;
     return this.#inTurn(async () => {
-      const dropped = await maintain(async () => {
+      const dropped = await this.#maintain(async () => {
         const pinnedFrom = this.#pinnedFrom;
         return this.#segments.dropDead((segment) => segment.nextOffset > pinnedFrom || writer.isReferenced(segment));
       });
       // The frame with the log start must not be lost.
-      if (dropped.length > 0) await maintain(syncWal);
+      if (dropped.length > 0) await this.#maintain(syncWal);
       await this.#setAside(dropped);
     });
   }
@@ -127,10 +127,17 @@ export class SegmentOwner {
   /** See SegmentSet.forgetEntriesIfEmpty. */
   forgetOwnEntries(): Promise<void> {
     return this.#inTurn(() =>
-      this.#context.maintain(async () => {
+      this.#maintain(async () => {
         if (!this.isPinned) this.#segments.forgetEntriesIfEmpty();
       }),
     );
+  }
+
+  /** Moves index rows and Raft's own entries of a segment from memory to its files. Errors: DiskError. */
+  storeSideFiles(segment: Segment): Promise<void> {
+    return this.#maintain(async () => {
+      if (this.#holds([segment])) await this.#context.writer.sideFiles.store(this.#segments, segment);
+    });
   }
 
   // --- replacing segments ---
@@ -144,10 +151,10 @@ export class SegmentOwner {
     if (old === undefined) return false;
     await this.#context.checkpoint();
     const checked: SegmentWrite = async (target) => {
-      const index = await write(target);
+      target.ownEntries = await readOwnEntries(this.#context, old);
+      await write(target);
       const isSame = target.firstIndex === old.firstIndex && target.lastIndex === old.lastIndex;
       assert(isSame && (target.compacted || target.sizeBytes > 0), 'a repaired segment has the same entries');
-      return index;
     };
     return await this.rewrite({ read: [old], count: 1, changes, write: checked, isAllowed: () => true });
   }
@@ -170,14 +177,15 @@ export class SegmentOwner {
     const { read, changes, write, isAllowed } = rewrite;
     if (!this.#holds(read)) return false;
     const swapNumber = segments.beginDraft();
-    const target = new Segment(segments.folder, { ...read[0]!.image(), ...changes, swapNumber }, read[0]!.epochAt);
+    const image = { ...withoutSideFiles(read[0]!.image(), NO_ITEMS), ...changes, swapNumber };
+    const target = new Segment(segments.folder, image, read[0]!.epochAt);
     // Even a frame that failed may be on disk. The files belong to the log after the next start then.
     let mayBeInLog = false;
     try {
       // A crash may have left files of this name.
       await removeFiles(disk, files, target);
-      const index = await write(target);
-      if (target.sizeBytes > 0) await writeIndexFiles(files, target, index);
+      await write(target);
+      if (target.sizeBytes > 0) await writeIndexFiles(files, target);
       await disk.syncFolder(segments.folder);
       await rewrite.whenReady?.();
       return await this.#inTurn(async () => {
@@ -214,7 +222,7 @@ export class SegmentOwner {
   }
 
   async #swap({ read, count, cleanOffset }: Rewrite, target: Segment): Promise<void> {
-    const { disk, files, maintain, syncWal, writer } = this.#context;
+    const { disk, files, syncWal, writer } = this.#context;
     const [entryLog, segments] = [this.#entryLog, this.#segments];
     const group = read.slice(0, count);
     const isWithin = target.baseOffset === group[0]!.baseOffset && target.nextOffset <= group.at(-1)!.nextOffset;
@@ -237,7 +245,7 @@ export class SegmentOwner {
     } finally {
       segments.isSwapping = false;
     }
-    await maintain(async () => {
+    await this.#maintain(async () => {
       // The frame must not be lost once files are renamed.
       await syncWal();
       // Files that `#takeNames` failed to rename are renamed too, and may have been written since.
@@ -273,13 +281,13 @@ export class SegmentOwner {
 
   /** Gives the files of installed segments their final names, and removes those of `old` that were not replaced. */
   async #takeNames(old: readonly Segment[]): Promise<void> {
-    const { disk, files, logger, maintain, syncWal, writer } = this.#context;
+    const { disk, files, logger, syncWal, writer } = this.#context;
     const segments = this.#segments;
     try {
-      await maintain(async () => {
+      await this.#maintain(async () => {
         await syncWal();
         // No file may have unsynced writes when its name changes.
-        await writer.unsynced.sync();
+        await writer.unsynced.syncFolder(segments.folder);
         await segments.reads.whileRenaming(() => finishSwaps(disk, files, segments));
         for (const segment of old) writer.forget(segment.path);
         await removeReplaced(disk, files, segments, old);
@@ -296,10 +304,10 @@ export class SegmentOwner {
 
   /** Renames the files of segments that have left the log, and removes them after Kafka's `file.delete.delay.ms`. */
   async #setAside(left: readonly Segment[]): Promise<void> {
-    const { disk, files, maintain, writer, removals, refusal } = this.#context;
+    const { disk, files, writer, removals, refusal } = this.#context;
     const segments = this.#segments;
     for (const segment of left) {
-      const paths = await maintain(async () => {
+      const paths = await this.#maintain(async () => {
         const { baseOffset, path } = segment;
         // Its replacement has the name, or the whole folder is about to go.
         const isTaken = segments.all.some((other) => other.baseOffset === baseOffset && other.path === path);
@@ -310,6 +318,10 @@ export class SegmentOwner {
       const delayMs = refusal() === undefined ? segments.settings.fileDeleteDelayMs : 0;
       for (const path of paths) removals.add(path, delayMs, () => disk.remove(path).catch(() => this.#noteStrays()));
     }
+  }
+
+  #maintain<T>(job: () => Promise<T>): Promise<T> {
+    return this.#context.maintain({ entryLog: this.#entryLog }, job);
   }
 
   /** Files that are not in the log may remain. Retention removes them, and reports it if that fails too. */

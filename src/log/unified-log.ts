@@ -516,6 +516,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
       segments.startOffset,
       segments.deletedOffset,
       segments.reads.replacements,
+      segments.sideFileWrites,
       this.failure,
       entryLog.isReplacing,
       segments.open !== undefined,

@@ -20,6 +20,9 @@ export const OPERATIONS_LEVEL = 7;
 /** Data format 5. From this level on, all members understand the entries, events and calls that release 0.4 lacks. */
 export const SAFETY_LEVEL = 8;
 
+/** Data format 6. From this level on, nodes write checkpoints and segment files that release 0.5 cannot read. */
+export const SCALE_LEVEL = 9;
+
 /**
  * The level from which all members apply a dynamic setting. Older releases ignore it, and refuse to change other
  * settings of the resource while it is stored.

@@ -27,6 +27,7 @@ export {
   OLDEST_PEER_LEVEL,
   OPERATIONS_LEVEL,
   SAFETY_LEVEL,
+  SCALE_LEVEL,
   unsupportedLevel,
 } from './feature-level.ts';
 export { factorToRegain, rememberFactors } from './former-factors.ts';

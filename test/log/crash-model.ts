@@ -160,6 +160,7 @@ export class CrashRun {
     const manager = await this.#open();
     this.#managers.push(manager);
     await this.#check(manager);
+    if (this.#openLogs === openLogManager && this.#managers.length > 1) await manager.excludeRelease5();
     const logs = new Map<LogModel, PartitionLog>();
     for (const model of this.#models.values()) logs.set(model, await this.#attach(manager, model));
     const steps = this.#random.below(400);

@@ -9,39 +9,40 @@ import { ID, openOn, SMALL, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
 import { settle } from './snapshot-parts.ts';
 
-test('a failed sync stops the node, also if the same checkpoint gets no handle for another file', async (t) => {
-  const simulated = new SimulatedDisk({ random: new SeededRandom(1) });
-  t.after(() => simulated.kill());
-  const mounted = simulated.mount();
-  let isFailing = false;
-  let failedSyncs = 0;
-  const sync = async (): Promise<void> => {
-    await nextTurn();
-    failedSyncs++;
-    throw new DiskError('ESYNC', 'cannot sync');
-  };
-  const disk = overridden(mounted, {
-    async open(path, options) {
-      if (isFailing && path.startsWith('orders-1/')) throw new DiskError('ENOSPC', 'too many open files');
-      const file = await mounted.open(path, options);
-      return isFailing && path.startsWith('orders-2/') ? overridden(file, { sync }) : file;
-    },
+for (const code of ['ENOSPC', 'EIO'] as const)
+  test(`a failed sync stops the node, also if the same checkpoint cannot open another file (${code})`, async (t) => {
+    const simulated = new SimulatedDisk({ random: new SeededRandom(1) });
+    t.after(() => simulated.kill());
+    const mounted = simulated.mount();
+    let isFailing = false;
+    let failedSyncs = 0;
+    const sync = async (): Promise<void> => {
+      await nextTurn();
+      failedSyncs++;
+      throw new DiskError('ESYNC', 'cannot sync');
+    };
+    const disk = overridden(mounted, {
+      async open(path, options) {
+        if (isFailing && path.startsWith('orders-1/')) throw new DiskError(code, 'cannot open');
+        const file = await mounted.open(path, options);
+        return isFailing && path.startsWith('orders-2/') ? overridden(file, { sync }) : file;
+      },
+    });
+    const fatal: string[] = [];
+    const manager = await openOn(disk, {
+      ...SMALL,
+      openFilesMax: 0,
+      clock: new ManualClock(),
+      onFatal: ({ message }) => void fatal.push(message),
+    });
+    for (const partition of [1, 2]) {
+      const writer = await Writer.open(manager, { ...ID, partition });
+      await writer.append();
+      (await writer.log.copySegments(0, true)).release();
+    }
+    isFailing = true;
+    await assert.rejects(manager.checkpoint());
+    await settle();
+    assert.equal(failedSyncs, 1);
+    assert.match(fatal.join(), /cannot sync/);
   });
-  const fatal: string[] = [];
-  const manager = await openOn(disk, {
-    ...SMALL,
-    openFilesMax: 0,
-    clock: new ManualClock(),
-    onFatal: ({ message }) => void fatal.push(message),
-  });
-  for (const partition of [1, 2]) {
-    const writer = await Writer.open(manager, { ...ID, partition });
-    await writer.append();
-    await writer.log.closeSegment();
-  }
-  isFailing = true;
-  await assert.rejects(manager.checkpoint());
-  await settle();
-  assert.equal(failedSyncs, 1);
-  assert.match(fatal.join(), /cannot sync/);
-});

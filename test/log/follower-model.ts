@@ -97,6 +97,7 @@ export class FollowerRun {
       walBytesMax: (seed % 2 === 0 ? 16 : 4) * FILE_BYTES,
       tailBytesMax: seed % 3 === 0 ? 1 << 22 : 1 << 18,
     });
+    if (seed % 4 !== 0) await manager.excludeRelease5();
     const log = (await manager.open(ID, SETTINGS)) as UnifiedLog;
     life.match = await this.#check(log);
     this.#listen(life, log);

@@ -236,6 +236,7 @@ export class RestartRun {
       walBytesMax: this.#walFiles * FILE_BYTES,
       tailBytesMax: 1 << 18,
     });
+    await manager.excludeRelease5();
     for (const [partition, each] of this.#partitions.entries())
       await each.adopt((await manager.open({ ...ID, partition }, settings)) as UnifiedLog);
     for (const step of steps) {

@@ -95,7 +95,7 @@ class Source implements FlushableLog {
 function newWriter(disk: Disk, files: FileCache, random: Random): SegmentWriter {
   const metrics = newLogMetrics();
   const clock = new ManualClock();
-  const limits = { wholeBlocksBytesMin: 4 * BLOCK, ownEntriesMax: 1_000 };
+  const limits = { wholeBlocksBytesMin: 4 * BLOCK, ownEntriesMax: 1_000, movesEntries: () => true };
   return new SegmentWriter({ disk, files, clock, random, metrics, direct: true, ...limits });
 }
 

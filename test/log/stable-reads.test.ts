@@ -25,13 +25,16 @@ test('a read that finds no record batch releases its memory', async () => {
     held.add(buffer);
     return buffer;
   };
-  const reader = new SegmentReader({
-    disk: { blockBytes: 512 },
-    files: { use: async () => 200 },
-    readBuffers: { bufferBytes: 4_096, take, give: (buffer: Buffer) => held.delete(buffer) },
-    readAhead: { take: async () => undefined },
-    metrics: {},
-  } as unknown as SegmentReaderOptions);
+  const reader = new SegmentReader(
+    {
+      disk: { blockBytes: 512 },
+      files: { use: async () => 200 },
+      readBuffers: { bufferBytes: 4_096, take, give: (buffer: Buffer) => held.delete(buffer) },
+      readAhead: { take: async () => undefined },
+      metrics: {},
+    } as unknown as SegmentReaderOptions,
+    undefined as never,
+  );
   const segment = Segment.create('orders-0', 0, 1, 0);
   segment.sizeBytes = 200;
   const request = { offset: 0, endOffset: 10, bytesMax: 100, atLeastOneBatch: true };

@@ -72,6 +72,7 @@ test('a timestamp search finds a record that is flushed while older segments are
   const slow = overridden(disk, {
     open: async (path, options) => {
       const file = await disk.open(path, options);
+      if (!path.endsWith('.log')) return file;
       return overridden(file, { read: (...place) => isReadable.then(() => file.read(...place)) });
     },
   });

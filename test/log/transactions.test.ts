@@ -199,6 +199,7 @@ class Run {
       // Producers without an open transaction are always due.
       ...(this.#expires ? { maintenance: () => ({ producerExpirationMs: 1_000, producerCheckMs: 10_000 }) } : {}),
     });
+    await this.#manager.excludeRelease5();
     await this.#attach();
     const { entries, commitIndex } = this.#model;
     const { lastIndex } = this.#log;

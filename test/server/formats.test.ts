@@ -14,9 +14,9 @@ import { withFolder } from '../support/process.ts';
 /** A file of a data folder as a later release would write it: intact, but with another version. */
 const LATER: Readonly<Record<string, { readonly edit: (bytes: Buffer) => Buffer; readonly message: RegExp }>> = {
   format: {
-    edit: () => Buffer.from('chronik-log 4\n'),
+    edit: () => Buffer.from('chronik-log 5\n'),
     message:
-      /format says "chronik-log 4"; this program reads "chronik-log 1" to "chronik-log 3" only: use the program that wrote it$/,
+      /format says "chronik-log 5"; this program reads "chronik-log 1" to "chronik-log 4" only: use the program that wrote it$/,
   },
   'node.json': {
     edit: (bytes) => Buffer.from(JSON.stringify({ ...JSON.parse(bytes.toString()), version: 2 })),
@@ -52,7 +52,7 @@ test('files of a later release are rejected at startup with one line that names 
     const filter = (path: string): boolean => !/\.(new|next)$/.test(path);
     const copies = Object.keys(LATER).map((file) => cp(written, join(folder, file), { recursive: true, filter }));
     await Promise.all(copies).finally(() => chronik.stop());
-    assert.equal(await readFile(join(written, 'format'), 'utf8'), 'chronik-log 3\n');
+    assert.equal(await readFile(join(written, 'format'), 'utf8'), 'chronik-log 4\n');
     for (const [file, { edit, message }] of Object.entries(LATER)) {
       const path = join(folder, file, file);
       await writeFile(path, edit(await readFile(path)));
@@ -84,10 +84,10 @@ test('a node of a cluster raises the format of its folder when the feature level
     // Written before the node knew whether members of release 0.4 exist.
     const atStart = await format();
     const { featureLevel } = await server.admin.status().finally(() => server.stop());
-    assert.equal(featureLevel, 8);
+    assert.equal(featureLevel, 9);
     const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
     assert.ok(manual.includes(`| 0.5.0 | 5 | ${featureLevel} |`), 'the manual calls that level data format 5');
     assert.equal(atStart, 'chronik-log 2\n');
-    assert.equal(await format(), 'chronik-log 3\n');
+    assert.equal(await format(), 'chronik-log 4\n');
   });
 });

@@ -61,18 +61,21 @@ const HAS_MEMBERSHIP = 4;
 const HAS_REMOTE = 8;
 const IS_CACHING = 16;
 const HAS_REPLICA_ID = 32;
+const HAS_SIDE_FILES = 64;
 const IS_SEALED = 1;
 const IS_COMPACTED = 2;
 const HAS_GAPS = 4;
 
 export function writeLogFacts(writer: NumberWriter, facts: LogFacts): void {
   const { hardState, failure, membership, transactions, remote, replicaId = 0 } = facts;
+  const hasSideFiles = facts.segments.some(({ indexRows, storedEntries }) => indexRows ?? storedEntries);
   writer.uint(
     (facts.isReplacing === true ? IS_REPLACING : 0) |
       (failure === null ? 0 : HAS_FAILURE) |
       (membership === undefined ? 0 : HAS_MEMBERSHIP) |
       (remote === undefined ? 0 : HAS_REMOTE) |
       (replicaId === 0 ? 0 : HAS_REPLICA_ID) |
+      (hasSideFiles ? HAS_SIDE_FILES : 0) |
       (hardState.isCaching === true ? IS_CACHING : 0),
   );
   writer.uint(hardState.term);
@@ -97,6 +100,8 @@ export function writeLogFacts(writer: NumberWriter, facts: LogFacts): void {
   writeTransactions(writer, transactions);
   if (remote !== undefined) writer.text(JSON.stringify(remote));
   if (replicaId !== 0) writer.uint(replicaId);
+  // At the end, where release 0.5 skips them.
+  if (hasSideFiles) for (const segment of facts.segments) writeSideFiles(writer, segment);
 }
 
 export function readLogFacts(reader: NumberReader, { topic, topicId, partition }: LogId, number: number): LogFacts {
@@ -130,11 +135,11 @@ export function readLogFacts(reader: NumberReader, { topic, topicId, partition }
     flushedOffset,
     isReplacing: (flags & IS_REPLACING) !== 0 || undefined,
     terms,
-    segments,
     committedIndex,
     transactions: readTransactions(reader),
     remote: (flags & HAS_REMOTE) === 0 ? undefined : (JSON.parse(reader.text()) as RemoteImage),
     replicaId: (flags & HAS_REPLICA_ID) === 0 ? undefined : reader.uint(),
+    segments: (flags & HAS_SIDE_FILES) === 0 ? segments : segments.map((each) => readSideFiles(reader, each)),
     membership,
     cleanOffset,
     cleanCount,
@@ -235,6 +240,22 @@ function readSegment(reader: NumberReader): SegmentImage {
     swapNumber,
     ownEntries,
   };
+}
+
+function writeSideFiles(writer: NumberWriter, { indexRows = 0, storedEntries }: SegmentImage): void {
+  writer.uint(indexRows);
+  writer.uint(storedEntries?.to ?? 0);
+  if (storedEntries === undefined) return;
+  writer.uint(storedEntries.from);
+  writer.uint(storedEntries.count);
+  writer.uint(storedEntries.crc);
+}
+
+function readSideFiles(reader: NumberReader, segment: SegmentImage): SegmentImage {
+  const indexRows = reader.uint() || undefined;
+  const to = reader.uint();
+  const storedEntries = to === 0 ? undefined : { to, from: reader.uint(), count: reader.uint(), crc: reader.uint() };
+  return Object.assign(segment, { indexRows, storedEntries });
 }
 
 function writeTransactions(writer: NumberWriter, { open, aborted }: TransactionsImage): void {

@@ -20,6 +20,7 @@ import {
 import type { CheckpointContent, DamagedLog, ProducerFilter } from './checkpoint-types.ts';
 import { readVersion1 } from './checkpoint-v1.ts';
 import { CHECKPOINT_VERSION } from './checkpoint-writer.ts';
+import { readLogChanges } from './log-changes.ts';
 import { NumberReader } from './packed-numbers.ts';
 
 /** Limit for the first line of a checkpoint. */
@@ -203,6 +204,10 @@ class RecordFiles {
     }
     const log = this.#logs.get(logNumber);
     if (log === undefined) return false;
+    if (type === RecordType.LogChanges) {
+      log.facts = payload && log.facts && readLogChanges(new NumberReader(payload), log.facts);
+      return true;
+    }
     log.producers ??= new Map();
     if (type === RecordType.FirstProducers) {
       log.producers.clear();

@@ -28,6 +28,8 @@ export const RecordType = {
   Removed: 4,
   /** Ends a checkpoint. Written when everything before it is on disk; records after the last one do not count. */
   End: 5,
+  /** As `Log`, but its lists continue those of the log's previous record. See `log-changes.ts`. */
+  LogChanges: 6,
 } as const;
 export type RecordType = (typeof RecordType)[keyof typeof RecordType];
 

@@ -4,7 +4,8 @@ import { type CheckpointHead, writeHead, writeLogFacts, writeProducer } from './
 import { CHECKPOINT_FILE, copyCheckpoint, nextOf, putInPlace, writeFile } from './checkpoint-files.ts';
 import { encodeLine, RECORD_HEAD_BYTES, RecordType, recordName, sealRecord } from './checkpoint-records.ts';
 import type { CheckpointEnd, CheckpointedLog } from './checkpoint-types.ts';
-import { checkFormat, type Format, replaceFormat } from './format-file.ts';
+import { checkFormat, type Format, type FormatVersion, replaceFormat } from './format-file.ts';
+import { type LogLists, longLists, writeLogChanges } from './log-changes.ts';
 import { NumberWriter } from './packed-numbers.ts';
 
 export const CHECKPOINT_VERSION = 2;
@@ -15,13 +16,15 @@ const LOGS_A_TURN = 256;
 /** Checkpoints are appended to the file until they outgrow both the first one in it and this size. */
 const APPENDED_BYTES_MIN = 1 << 20;
 
+/** The logs in a file by number, with their lists if later records are to continue these. */
+type PresentLogs = Map<number, LogLists | undefined>;
+
 /** State of the file on disk; both copies are the same. */
 interface Written {
   sizeBytes: number;
   /** Size of the first checkpoint in the file, which contains all logs. */
   readonly fullBytes: number;
-  /** Numbers of the logs in it. */
-  readonly logs: Set<number>;
+  readonly logs: PresentLogs;
 }
 
 export interface CheckpointWriterOptions {
@@ -42,7 +45,7 @@ export class CheckpointWriter {
   readonly #turn: () => Promise<void>;
   #format: Format = { version: 1, isWalOutside: false };
   /** The version that the folder gets with the next new checkpoint file at the latest. */
-  #wantedVersion: 2 | 3 = 2;
+  #wantedVersion: FormatVersion = 2;
   #written: Written | undefined;
 
   /** Number of the newest file. It distinguishes two copies of one file from two different files. */
@@ -70,14 +73,14 @@ export class CheckpointWriter {
     return this.#changeFormat({ isWalOutside });
   }
 
-  get hasVersion3(): boolean {
-    return this.#format.version === 3;
+  get formatVersion(): FormatVersion {
+    return this.#format.version;
   }
 
   /** Must not be called during `write`. Errors: DiskError. */
-  async raiseToVersion3(): Promise<void> {
-    this.#wantedVersion = 3;
-    if (!this.hasVersion3) await this.#changeFormat({ version: 3 });
+  async raiseFormat(version: FormatVersion): Promise<void> {
+    if (version > this.#wantedVersion) this.#wantedVersion = version;
+    if (version > this.formatVersion) await this.#changeFormat({ version });
   }
 
   async #changeFormat(change: Partial<Format>): Promise<void> {
@@ -102,7 +105,7 @@ export class CheckpointWriter {
     const isNew =
       before === undefined || before.sizeBytes - before.fullBytes > Math.max(before.fullBytes, APPENDED_BYTES_MIN);
     const path = isNew ? nextOf(CHECKPOINT_FILE) : CHECKPOINT_FILE;
-    const present = isNew ? new Set<number>() : before.logs;
+    const present: PresentLogs = isNew ? new Map() : before.logs;
     const { lastPosition, sizeBytes } = await writeFile(disk, path, isNew, async (file) => {
       const records = new RecordStream(file, isNew ? 0 : before.sizeBytes);
       if (isNew) records.line(JSON.stringify({ version: CHECKPOINT_VERSION, number: ++this.fileNumber }));
@@ -128,7 +131,7 @@ export class CheckpointWriter {
   async #writeLogs<Log extends CheckpointedLog>(
     records: RecordStream,
     logs: ReadonlyMap<number, Log>,
-    present: Set<number>,
+    present: PresentLogs,
     visit: (log: Log) => void,
     end: (logCount: number) => CheckpointEnd,
   ): Promise<CheckpointHead> {
@@ -139,15 +142,18 @@ export class CheckpointWriter {
       const isNew = !present.has(log.number);
       const { facts, producers } = log.takeChanges(isNew);
       if (facts !== undefined) {
-        records.add(RecordType.Log, log.number, recordName(facts), (writer) => writeLogFacts(writer, facts));
-        present.add(log.number);
+        const before = present.get(log.number);
+        if (before === undefined)
+          records.add(RecordType.Log, log.number, recordName(facts), (writer) => writeLogFacts(writer, facts));
+        else records.add(RecordType.LogChanges, log.number, '', (writer) => writeLogChanges(writer, before, facts));
+        present.set(log.number, this.formatVersion >= 4 ? longLists(facts) : undefined);
       }
       const hasProducers = producers.producers.length > 0 || (producers.isAll && !isNew);
       if (hasProducers) await this.#writeProducers(records, log.number, producers);
       if (records.pendingBytes >= PIECE_BYTES) await records.flush();
       else if (++visited % LOGS_A_TURN === 0) await this.#turn();
     }
-    for (const number of present) {
+    for (const number of present.keys()) {
       if (logs.has(number)) continue;
       records.add(RecordType.Removed, number, '', () => undefined);
       present.delete(number);

@@ -4,9 +4,10 @@ import { otherVersion } from '../errors.ts';
 
 /**
  * Version of the data folder. 1 has the checkpoints of release 0.1, and 2 binary ones. 3 may have replica ids and entries
- * with a log start: release 0.4 would drop them in its first checkpoint, before it finds the feature level too high.
+ * with a log start: release 0.4 would drop them in its first checkpoint, before it finds the feature level too high. 4 may
+ * have `.entries` files and `LogChanges` records in checkpoints, which release 0.5 does not know.
  */
-type FormatVersion = 1 | 2 | 3;
+export type FormatVersion = 1 | 2 | 3 | 4;
 
 export interface Format {
   readonly version: FormatVersion;
@@ -15,7 +16,7 @@ export interface Format {
 }
 
 export const FORMAT_FILE = 'format';
-const FORMAT_TEXT = /^chronik-log ([123])( with wal\.dir)?\n$/;
+const FORMAT_TEXT = /^chronik-log ([1-4])( with wal\.dir)?\n$/;
 
 /** Undefined on a new disk. Throws LogError('damaged') if the format is unknown. Errors: DiskError. */
 export async function readFormat(disk: Disk): Promise<Format | undefined> {
@@ -24,7 +25,7 @@ export async function readFormat(disk: Disk): Promise<Format | undefined> {
   const [, version, outside] = FORMAT_TEXT.exec(found) ?? [];
   if (version !== undefined) return { version: Number(version) as FormatVersion, isWalOutside: outside !== undefined };
   const text = found.trim().slice(0, 40);
-  throw otherVersion(`${disk.description}/${FORMAT_FILE} says "${text}"`, '"chronik-log 1" to "chronik-log 3"');
+  throw otherVersion(`${disk.description}/${FORMAT_FILE} says "${text}"`, '"chronik-log 1" to "chronik-log 4"');
 }
 
 /** As `readFormat`, but a new disk gets version 2. */

@@ -7,7 +7,6 @@ import type { Basis } from '../maintenance/basis.ts';
 import type { Flusher } from '../maintenance/flusher.ts';
 import type { MaintenanceSettings } from '../options.ts';
 import type { Segment } from '../segment/segment.ts';
-import type { SegmentIndex } from '../segment/segment-index.ts';
 import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { LogError, type Offset } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
@@ -32,7 +31,6 @@ const EMPTY = {
   maxTimestampOffset: -1,
   firstTimestamp: -1,
   compacted: true,
-  ownEntries: [],
 };
 
 export interface CompactorOptions {
@@ -105,11 +103,10 @@ export class Compactor {
     bases: ReadonlyMap<UnifiedLog, Basis>,
   ): Promise<readonly UnifiedLog[]> {
     const { flusher, clock, guard } = this.#options;
-    const { queue } = flusher;
     const covered = new Set<Segment>();
     for (const log of logs) {
       await guard(log, WHAT, async () => {
-        await queue.run(() => this.#seal(log));
+        await flusher.maintain(log, () => this.#seal(log));
         const { committedOffset } = bases.get(log)!;
         for (const segment of log.owner.view()) if (segment.nextOffset <= committedOffset) covered.add(segment);
       });
@@ -117,7 +114,7 @@ export class Compactor {
     // Replay replaces the segments that the checkpoint names, so it must name the current ones before files change.
     let hasCheckpoint = false;
     await guard(logs.find(({ entryLog }) => !entryLog.removed) ?? logs[0]!, WHAT, async () => {
-      await queue.run(() => flusher.writeCheckpoint('open'));
+      await flusher.checkpoint();
       hasCheckpoint = true;
     });
     const compacted: UnifiedLog[] = [];
@@ -235,12 +232,7 @@ export class Compactor {
   }
 
   /** Writes what is kept of `group` to `target`. */
-  async #write(
-    log: UnifiedLog,
-    group: readonly Segment[],
-    compactor: BatchCompactor,
-    target: Segment,
-  ): Promise<SegmentIndex> {
+  async #write(log: UnifiedLog, group: readonly Segment[], compactor: BatchCompactor, target: Segment): Promise<void> {
     const { files, space } = this.#options;
     const output = new SegmentOutput(target, log.segments.settings.indexIntervalBytes);
     await files.use(target.path, { create: true }, async (file) => {
@@ -256,7 +248,6 @@ export class Compactor {
       }
       await output.finish(file);
     });
-    return output.index;
   }
 
   #throwIfStopped(): void {

@@ -1,41 +1,32 @@
 import type { DiskFile } from '../disk/disk.ts';
 import type { Segment } from '../segment/segment.ts';
-import { SegmentIndex } from '../segment/segment-index.ts';
 import type { CompactedBatch } from './batch-compactor.ts';
 
 const WRITE_BYTES = 1 << 20;
 
 /** Writes batches to a new segment file and indexes them. */
 export class SegmentOutput {
-  readonly index: SegmentIndex;
   readonly #target: Segment;
   readonly #indexIntervalBytes: number;
   readonly #pending = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #pendingBytes = 0;
-  #bytesSincePlace = 0;
 
   constructor(target: Segment, indexIntervalBytes: number) {
     this.#target = target;
     this.#indexIntervalBytes = indexIntervalBytes;
-    this.index = new SegmentIndex(target.baseOffset, target.firstIndex, 0);
   }
 
   /** The caller may reuse the memory of the batch once this has resolved. */
   async add(file: DiskFile, { bytes, lastOffset, maxTimestamp }: CompactedBatch): Promise<void> {
     const target = this.#target;
     const position = target.sizeBytes;
-    if (this.#bytesSincePlace > this.#indexIntervalBytes) {
-      // The Raft index of a compacted batch is unknown and never needed. Its position keeps the order instead.
-      this.index.addPlace(lastOffset, position, target.firstIndex + position);
-      if (target.maxTimestamp >= 0) this.index.addTime(target.maxTimestamp, target.maxTimestampOffset);
-      this.#bytesSincePlace = 0;
-    }
+    // The Raft index of a compacted batch is unknown and never needed.
+    target.index.noteBatch(target, lastOffset, Number.POSITIVE_INFINITY, this.#indexIntervalBytes);
     if (position === 0) target.firstTimestamp = maxTimestamp;
     if (maxTimestamp > target.maxTimestamp) {
       target.maxTimestamp = maxTimestamp;
       target.maxTimestampOffset = lastOffset;
     }
-    this.#bytesSincePlace += bytes.length;
     target.nextOffset = lastOffset + 1;
     if (this.#pendingBytes + bytes.length > WRITE_BYTES) await this.#write(file);
     if (bytes.length > WRITE_BYTES) await file.write(bytes, 0, bytes.length, position);
@@ -45,7 +36,6 @@ export class SegmentOutput {
 
   async finish(file: DiskFile): Promise<void> {
     await this.#write(file);
-    if (this.#target.maxTimestamp >= 0) this.index.addTime(this.#target.maxTimestamp, this.#target.maxTimestampOffset);
     await file.sync();
   }
 

@@ -23,7 +23,7 @@ interface Run extends OffsetRange {
 export class Placeholders {
   readonly #runs: readonly (readonly Run[])[];
 
-  /** `intact`: the number of intact batches of each term. */
+  /** `intact`: the number of intact entries of each term, Raft's own included. */
   constructor(
     segment: Segment,
     terms: TermHistory,
@@ -36,7 +36,7 @@ export class Placeholders {
     // From the end, each run takes the commits that have the least room before it.
     const commits = markers.commits().toSorted((a, b) => b.after - a.after);
     for (const [term, runs] of Map.groupBy(this.#runs.flat().reverse(), (run) => run.term)) {
-      const lost = batchCount(segment, terms, term) - (intact.get(term) ?? 0);
+      const lost = entryCount(segment, terms, term) - (intact.get(term) ?? 0);
       let left = segment.compacted ? Number.POSITIVE_INFINITY : runs.reduce((rest, { count }) => rest - count, lost);
       const grow = (run: Run, more: number): boolean => {
         const added = Math.max(0, Math.min(more, left, run.toOffset - run.fromOffset - run.count));
@@ -103,12 +103,12 @@ function runsOf(
   });
 }
 
-/** The number of batches of a term that the segment had. */
-function batchCount({ firstIndex, lastIndex, ownEntries }: Segment, { starts }: TermHistory, term: Term): number {
+/** The number of entries of a term that the segment had. */
+function entryCount({ firstIndex, lastIndex }: Segment, { starts }: TermHistory, term: Term): number {
   const at = starts.findIndex((start) => start.term === term);
   const from = Math.max(firstIndex, starts[at]?.startIndex ?? firstIndex);
   const to = Math.min(lastIndex + 1, starts[at + 1]?.startIndex ?? lastIndex + 1);
-  return Math.max(0, to - from) - ownEntries.filter((own) => own.term === term).length;
+  return Math.max(0, to - from);
 }
 
 function markerAt(offset: Offset, marker: LostAbort | LostCommit): Buffer {

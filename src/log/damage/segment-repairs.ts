@@ -157,7 +157,7 @@ export class SegmentRepairs implements LogDamage {
       });
       target.hasGaps ||= addsGaps;
       await this.#describe(target);
-      return await checkReceivedSegment(files, target, entryLog.state.terms, segments.settings.indexIntervalBytes);
+      await checkReceivedSegment(files, target, entryLog.state.terms, segments.settings.indexIntervalBytes);
     });
     if (!isReplaced) throw new LogError('busy', `${segment.path} is being written or replaced; try again`);
   }
@@ -180,12 +180,15 @@ export class SegmentRepairs implements LogDamage {
     const { ownEntries, firstIndex, sizeBytes } = target;
     target.maxTimestamp = -1;
     target.maxTimestampOffset = -1;
-    await walkBatches(this.#context.files, target, { position: 0, index: firstIndex }, sizeBytes, (batch) => {
+    const visit = (batch: WalkedBatch): boolean => {
       while ((ownEntries[positions.length]?.index ?? batch.index) < batch.index) positions.push(batch.position);
       if (batch.maxTimestamp <= target.maxTimestamp) return true;
       target.maxTimestamp = batch.maxTimestamp;
       target.maxTimestampOffset = batch.lastOffset;
       return true;
+    };
+    await walkBatches(this.#context.files, target, { position: 0, index: firstIndex }, sizeBytes, visit, {
+      ownEntries,
     });
     target.ownEntries = ownEntries.map((own, at) => ({ ...own, position: positions[at] ?? sizeBytes }));
   }
@@ -194,6 +197,7 @@ export class SegmentRepairs implements LogDamage {
     const { entryLog, segments, access } = this.#log;
     const markers = new LostMarkers(entryLog.state.transactions, ranges);
     const intact = new Map<Term, number>();
+    for (const { term } of await access.ownEntries(segment)) intact.set(term, (intact.get(term) ?? 0) + 1);
     const note = (isOwn: boolean, { bytes }: WalkedBatch): boolean => {
       const term = batchHeader.partitionLeaderEpoch(bytes, 0);
       if (isOwn) intact.set(term, (intact.get(term) ?? 0) + 1);

@@ -1,4 +1,4 @@
-import type { Disk, DiskFile } from './disk.ts';
+import { type Disk, DiskError, type DiskFile } from './disk.ts';
 
 /** How a file is opened, see OpenOptions. */
 export interface FileUse {
@@ -9,6 +9,7 @@ export interface FileUse {
 
 interface CachedFile {
   readonly opening: Promise<DiskFile>;
+  isOpen: boolean;
   users: number;
   /** Close it as soon as the last user is done. */
   isForgotten: boolean;
@@ -40,24 +41,46 @@ export class FileCache {
   async use<T>(path: string, use: FileUse, action: (file: DiskFile) => Promise<T>): Promise<T> {
     const key = path + (use.direct === true ? DIRECT : '') + (use.dataSync === true ? SYNCED : '');
     let cached = this.#files.get(key);
+    // A reader may be failing to open the file that is to be created.
+    while (use.create === true && cached?.isOpen === false) {
+      await cached.opening.catch(() => undefined);
+      cached = this.#files.get(key);
+    }
     if (cached === undefined) {
-      cached = { opening: this.#disk.open(path, { write: true, ...use }), users: 0, isForgotten: false };
+      cached = { opening: this.#disk.open(path, { write: true, ...use }), isOpen: false, users: 0, isForgotten: false };
     } else {
       this.#files.delete(key);
     }
     this.#files.set(key, cached);
     cached.users++;
     try {
-      return await action(await cached.opening);
+      const file = await cached.opening;
+      cached.isOpen = true;
+      return await action(file);
     } catch (error) {
       // Do not cache a file that could not be opened.
-      const file = await cached.opening.catch(() => undefined);
-      if (file === undefined && this.#files.get(key) === cached) this.#files.delete(key);
+      if (!cached.isOpen && this.#files.get(key) === cached) this.#files.delete(key);
       throw error;
     } finally {
       cached.users--;
       if (cached.isForgotten && cached.users === 0) await closeQuietly(cached);
       if (this.#files.size > this.#filesMax) await this.#closeOldest();
+    }
+  }
+
+  /**
+   * Reads a part of a file, or all of it, for a caller that checks the bytes. Returns fewer if the file is shorter,
+   * missing, or unreadable there. Errors: DiskError.
+   */
+  async read(path: string, position = 0, sizeBytes?: number): Promise<Buffer> {
+    try {
+      return await this.use(path, {}, async (file) => {
+        const bytes = Buffer.allocUnsafeSlow(sizeBytes ?? (await file.sizeBytes()));
+        return bytes.subarray(0, await file.read(bytes, 0, bytes.length, position));
+      });
+    } catch (error) {
+      if (error instanceof DiskError && (error.code === 'ENOENT' || error.code === 'EMEDIUM')) return Buffer.alloc(0);
+      throw error;
     }
   }
 

@@ -1,16 +1,22 @@
-import type { Clock, Logger, Timer } from '../../base/index.ts';
-import type { CheckpointWriter } from '../checkpoint/checkpoint-writer.ts';
+import type { Logger, Timer } from '../../base/index.ts';
 import { allEnded } from '../disk/all-ended.ts';
-import { type Disk, DiskError } from '../disk/disk.ts';
+import { DiskError } from '../disk/disk.ts';
+import type { EntryLog } from '../entries/entry-log.ts';
 import { toLogError } from '../errors.ts';
-import type { LogMetrics } from '../metrics.ts';
-import type { FlushExtent, SegmentWriter } from '../segment/segment-writer.ts';
+import type { FlushExtent } from '../segment/segment-writer.ts';
 import type { TailBudget } from '../tail/tail-budget.ts';
 import { LogError } from '../types.ts';
-import type { WalSlots } from '../wal/wal-slots.ts';
+import { divideAged } from './aged-logs.ts';
+import { Checkpointer, type CheckpointerOptions } from './checkpointer.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 import { MaintenanceQueue } from './maintenance-queue.ts';
 
+/** Entries leave their WAL file when it is this many checkpoints old. At two, the checkpoint waits for that. */
+const AGED_CHECKPOINTS = 1.5;
+/** A flush of less than this share of the largest one would cost a file sync, and free next to no memory. */
+const FREED_SHARE_MIN = 1 / 64;
+/** After so many flushes, other logs may have become the largest. */
+const FREED_AT_ONCE = 64;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -51,33 +57,14 @@ function awaitingSegment(logs: Iterable<MaintainedLog>): readonly MaintainedLog[
   return found;
 }
 
-export interface FlusherOptions {
-  readonly disk: Disk;
-  readonly clock: Clock;
+export interface FlusherOptions extends CheckpointerOptions {
   readonly logger: Logger;
-  readonly metrics: LogMetrics;
   readonly budget: TailBudget;
-  readonly writer: SegmentWriter;
-  readonly slots: WalSlots;
-  readonly checkpoints: CheckpointWriter;
-  readonly salt: Buffer;
-  readonly logs: ReadonlyMap<number, MaintainedLog>;
   /**
    * A log with this many unflushed bytes is flushed, in writes that are as large as possible. With half of them, it is
    * still written past the page cache when memory is short.
    */
   readonly flushLogBytes: number;
-  /**
-   * A checkpoint is written each time this many WAL files were filled. Logs with entries in older files than the last
-   * `2 * slotsPerCheckpoint` are flushed before it.
-   */
-  readonly slotsPerCheckpoint: number;
-  readonly slotBytes: number;
-  /** Generation of the WAL file that is being written. */
-  readonly walGeneration: () => number;
-  /** Sequence number of the next WAL commit. */
-  readonly walSequence: () => number;
-  readonly nextLogNumber: () => number;
   readonly onFatal: (error: LogError) => void;
   /** Called when a segment or checkpoint found no room: remove whatever can be removed. */
   readonly onDiskFull: () => void;
@@ -86,30 +73,41 @@ export interface FlusherOptions {
 /**
  * Flushes logs to their segments and writes checkpoints, when enough was written, when memory is short, or when WAL
  * files are to be reused.
+ *
+ * Producers wait for the flushes that free memory. So these have a queue of their own, and wait neither for a
+ * checkpoint nor for a change of another log's files.
  */
 export class Flusher {
-  /** Queue for flushes and all other changes of segments. */
+  /** Queue for checkpoints, and for the jobs of `maintain`. */
   readonly queue: MaintenanceQueue;
   readonly #options: FlusherOptions;
+  readonly #flushes: MaintenanceQueue;
+  readonly #checkpointer: Checkpointer;
+  /** The logs that `#flushes` is flushing. The promises do not reject. */
+  readonly #flushing = new Map<EntryLog, Promise<unknown>>();
+  /** The log whose files the job in `queue` uses. `skipped` is set if a flush has left it out for that. */
+  #held: { readonly entryLog: EntryLog; skipped?: MaintainedLog } | undefined;
   readonly #flushSoon = new Set<MaintainedLog>();
+  /** Logs with entries in a WAL file that is to be reused soon. */
+  readonly #aged = new Set<MaintainedLog>();
+  /** The logs whose entries were last carried forward because they cannot be flushed. */
+  #stuck: readonly EntryLog[] = [];
   /**
    * Numbers of the logs that may have entries to flush. After a crash memory is short until thousands of logs know
    * again what is committed, and each of their commits would otherwise lead to a search through all logs.
    */
   readonly #flushable = new Set<number>();
   #isMemoryShort = false;
-  #checkpoint: 'none' | 'usual' | 'urgent' = 'none';
-  #lastCheckpointGeneration: number;
-  /** Written directly to segments since the last checkpoint. */
-  #directBytes = 0;
   #diskFull: LogError | undefined;
   #retryTimer: Timer | undefined;
   #roomWaiters: { readonly resolve: () => void; readonly reject: (error: LogError) => void }[] = [];
 
   constructor(options: FlusherOptions) {
     this.#options = options;
-    this.#lastCheckpointGeneration = options.walGeneration();
-    this.queue = new MaintenanceQueue({ nextJob: () => this.#nextJob(), onError: (error) => this.#onError(error) });
+    const onError = (error: unknown): void => this.#onError(error);
+    this.#checkpointer = new Checkpointer(options, () => this.queue.failure);
+    this.queue = new MaintenanceQueue({ nextJob: () => this.#nextCheckpoint(), onError });
+    this.#flushes = new MaintenanceQueue({ nextJob: () => this.#nextFlush(), onError });
   }
 
   /** Returns an error if appends must be refused: nothing can be flushed, and memory is full of unflushed entries. */
@@ -122,6 +120,29 @@ export class Flusher {
     return this.#diskFull;
   }
 
+  /** Runs a job that uses the files of a log, while no checkpoint, no other such job and no flush of that log runs. */
+  maintain<T>({ entryLog }: Pick<MaintainedLog, 'entryLog'>, job: () => Promise<T>): Promise<T> {
+    return this.queue.run(() => this.#holding(entryLog, job));
+  }
+
+  /** Errors: DiskError, LogError. */
+  checkpoint(): Promise<void> {
+    return this.queue.run(() => this.#checkpointer.write());
+  }
+
+  async #holding<T>(entryLog: EntryLog, job: () => Promise<T>): Promise<T> {
+    this.#held = { entryLog };
+    try {
+      if (this.#flushing.has(entryLog)) await this.#flushing.get(entryLog);
+      if (this.queue.failure !== undefined) throw this.queue.failure;
+      return await job();
+    } finally {
+      const { skipped } = this.#held;
+      this.#held = undefined;
+      if (skipped !== undefined) this.onFlushable(skipped);
+    }
+  }
+
   // --- when to flush ---
 
   onFlushable(log: MaintainedLog): void {
@@ -131,14 +152,14 @@ export class Flusher {
     if (isLarge || this.#isMostlyWritten(log) || this.#servesCachedWrites(log)) this.#flushSoon.add(log);
     else if (budget.unflushedBytes * 2 > budget.bytesMax) this.#isMemoryShort = true;
     else return;
-    this.queue.wake();
+    this.#flushes.wake();
   }
 
   /** A producer waits for memory. It causes no commit, which would lead to a flush. */
   onProducerWaits(): void {
     if (!this.#options.budget.isFull) return;
     this.#isMemoryShort = true;
-    this.queue.wake();
+    this.#flushes.wake();
   }
 
   /** Whether a flush would only record direct writes. One that writes too would keep the next commit from doing so. */
@@ -160,26 +181,25 @@ export class Flusher {
    * next checkpoint is scheduled for it.
    */
   onFound(generation: number, directBytes: number): void {
-    this.#lastCheckpointGeneration = generation;
+    this.#checkpointer.noteFound(generation);
     this.onDirectWrite(directBytes);
   }
 
-  /** Counts bytes written directly to segments: they fill no WAL files, but a replay must read them too. */
   onDirectWrite(bytes: number): void {
-    this.#directBytes += bytes;
-    this.#checkpointWhenDue();
+    this.#checkpointer.noteDirectWrite(bytes);
+    if (this.#checkpointer.isDue) this.queue.wake();
   }
 
+  /** Empties one old WAL file for each new one, so that this work is spread over the WAL's cycle. */
   onWalRotated(): void {
-    this.#checkpointWhenDue();
-  }
-
-  #checkpointWhenDue(): void {
     const { slotsPerCheckpoint, slotBytes, walGeneration } = this.#options;
-    const filled = walGeneration() - this.#lastCheckpointGeneration + Math.floor(this.#directBytes / slotBytes);
-    if (filled < slotsPerCheckpoint || this.#checkpoint !== 'none') return;
-    this.#checkpoint = 'usual';
-    this.queue.wake();
+    const generation = walGeneration() - Math.ceil(AGED_CHECKPOINTS * slotsPerCheckpoint);
+    const aged = this.#flushableLogs().filter(({ entryLog }) => entryLog.oldestGeneration() === generation);
+    const { carried, flushed } = divideAged(this.#diskFull === undefined ? aged : [], slotBytes);
+    for (const { entryLog } of carried) entryLog.carryForward();
+    for (const log of flushed) this.#aged.add(log);
+    this.#flushes.wake();
+    if (this.#checkpointer.isDue) this.queue.wake();
   }
 
   /**
@@ -189,29 +209,48 @@ export class Flusher {
   makeRoom(): Promise<void> {
     const refusal = this.queue.failure ?? this.#diskFull;
     if (refusal !== undefined) return Promise.reject(refusal);
-    this.#checkpoint = 'urgent';
     return new Promise((resolve, reject) => {
       this.#roomWaiters.push({ resolve, reject });
       this.queue.wake();
     });
   }
 
-  #nextJob(): (() => Promise<void>) | undefined {
+  #nextCheckpoint(): (() => Promise<void>) | undefined {
+    const isDue = this.#roomWaiters.length > 0 || this.#checkpointer.isDue;
+    return isDue && this.#diskFull === undefined ? () => this.#makeCheckpoint() : undefined;
+  }
+
+  #nextFlush(): (() => Promise<void>) | undefined {
     if (this.#diskFull !== undefined) return undefined;
-    if (this.#checkpoint !== 'none') return () => this.#makeCheckpoint(this.#checkpoint === 'urgent');
     const starting = awaitingSegment(this.#flushSoon);
     if (starting.length > 1) return () => allEnded(starting.map((log) => this.#flushOne(log)));
     if (this.#isMemoryShort) return () => this.#freeMemory();
     const [log] = this.#flushSoon;
-    return log && (() => this.#flushOne(log));
+    if (log !== undefined) return () => this.#flushOne(log);
+    const [aged] = this.#aged;
+    return aged && (() => this.#flushUnlessHeld(aged));
   }
 
   // --- flushes ---
 
   async #flushOne(log: MaintainedLog): Promise<void> {
     this.#flushSoon.delete(log);
-    await this.#flush(log, 'whole-blocks');
+    await this.#flushUnlessHeld(log, 'whole-blocks');
     if (this.#options.budget.isFull) this.#isMemoryShort = true;
+  }
+
+  async #flushUnlessHeld(log: MaintainedLog, extent: FlushExtent = 'all'): Promise<void> {
+    const { entryLog } = log;
+    if (extent === 'all') this.#aged.delete(log);
+    if (this.#diskFull !== undefined || this.queue.failure !== undefined) return;
+    if (this.#held?.entryLog === entryLog) {
+      this.#held.skipped = log;
+      return;
+    }
+    // Errors are noted before a job that waits for this flush goes on.
+    const flushing = this.#flush(log, extent).catch((error: unknown) => this.#onError(error));
+    this.#flushing.set(entryLog, flushing);
+    await flushing.finally(() => this.#flushing.delete(entryLog));
   }
 
   /** The unflushed entries of a damaged log stay in the write-ahead log. Errors: DiskError. */
@@ -231,21 +270,26 @@ export class Flusher {
     const { budget, flushLogBytes } = this.#options;
     const bySize = this.#flushableLogs();
     bySize.sort((left, right) => right.entryLog.unflushedBytes - left.entryLog.unflushedBytes);
-    for (const log of bySize) {
+    const largest = bySize.slice(0, FREED_AT_ONCE);
+    const bytesMin = (largest[0]?.entryLog.unflushedBytes ?? 0) * FREED_SHARE_MIN;
+    const chosen = largest.filter(({ entryLog }) => entryLog.unflushedBytes >= bytesMin);
+    for (const log of chosen) {
       if (budget.unflushedBytes * 4 < budget.bytesMax) return;
-      await this.#flush(log, log.entryLog.unflushedBytes * 2 >= flushLogBytes ? 'whole-blocks' : 'all');
+      await this.#flushUnlessHeld(log, log.entryLog.unflushedBytes * 2 >= flushLogBytes ? 'whole-blocks' : 'all');
     }
     // Perhaps only the ends of large batches are left, which fill no block. Nothing follows them while producers wait,
     // so flush them now.
-    for (const log of bySize) if (budget.isFull) await this.#flush(log);
+    for (const log of largest) if (budget.isFull) await this.#flushUnlessHeld(log);
+    const isFollowed = bySize.length > largest.length && largest.some(({ entryLog }) => !entryLog.hasFlushable);
+    if (isFollowed && (budget.isFull || chosen.length === largest.length)) this.#isMemoryShort = true;
   }
 
-  /** Returns the logs that can be flushed, and forgets those that were flushed or deleted meanwhile. */
+  /** Returns the logs that can be flushed, and forgets those that were flushed, deleted or taken offline meanwhile. */
   #flushableLogs(): MaintainedLog[] {
     const found: MaintainedLog[] = [];
     for (const number of this.#flushable) {
       const log = this.#options.logs.get(number);
-      if (log?.entryLog.hasFlushable === true) found.push(log);
+      if (log?.entryLog.hasFlushable === true && log.entryLog.failure === undefined) found.push(log);
       else this.#flushable.delete(number);
     }
     return found;
@@ -267,6 +311,7 @@ export class Flusher {
    * Flushes everything that can be flushed within the time limit, and writes the last checkpoint. Errors: DiskError.
    */
   async finish(): Promise<void> {
+    await this.#flushes.stop();
     await this.queue.run(async () => {
       const { clock, writer, logs, walGeneration } = this.#options;
       const startMs = clock.monotonicMs();
@@ -283,29 +328,37 @@ export class Flusher {
         }
       };
       await allEnded(Array.from({ length: CLOSING_AT_ONCE }, flushSome));
-      await this.writeCheckpoint('closing');
+      for (const { entryLog, segments } of byGeneration) {
+        if (clock.monotonicMs() - startMs >= CLOSING_FLUSH_MS_MAX) break;
+        if (segments.open !== undefined && entryLog.failure === undefined)
+          await writer.sideFiles.store(segments, segments.open, 'closing');
+      }
+      await this.#checkpointer.write(CLOSING_AT_ONCE);
     });
   }
 
   async stop(): Promise<void> {
+    await Promise.all([this.#flushes.stop(), this.queue.stop()]);
     this.#retryTimer?.cancel();
-    await this.queue.stop();
   }
 
   // --- checkpoints ---
 
-  async #makeCheckpoint(isUrgent: boolean): Promise<void> {
+  async #makeCheckpoint(): Promise<void> {
     const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
+    const diskFull = this.#diskFull;
     const old = walGeneration() - 2 * slotsPerCheckpoint;
-    const target = isUrgent ? walGeneration() : old;
+    // A full WAL needs only a few free files. The retry on a full disk has to show that flushes succeed.
+    const needed = this.#roomWaiters.length > 0 ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
+    const target = diskFull === undefined ? Math.min(walGeneration(), Math.max(old, needed)) : walGeneration();
     for (const number of this.#flushable) if (!logs.has(number)) this.#flushable.delete(number);
     for (const log of logs.values()) {
-      if ((log.entryLog.oldestGeneration() ?? target) < target) await this.#flush(log);
+      if ((log.entryLog.oldestGeneration() ?? target) < target)
+        await this.#holding(log.entryLog, () => this.#flush(log));
     }
     if (this.#diskFull === undefined) this.#carryOlderThan(old);
-    await this.writeCheckpoint('open');
-    this.#checkpoint = 'none';
-    this.#endDiskFull();
+    await this.#checkpointer.write();
+    if (diskFull !== undefined && diskFull === this.#diskFull) this.#endDiskFull();
     for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
   }
 
@@ -315,49 +368,11 @@ export class Flusher {
    */
   #carryOlderThan(old: number): void {
     const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
+    const recent = walGeneration() - slotsPerCheckpoint;
+    if (this.#stuck.some(({ removed, carriedGeneration }) => !removed && carriedGeneration > recent)) return;
     const all = [...logs.values()].map(({ entryLog }) => entryLog);
-    if (all.some(({ carriedGeneration }) => carriedGeneration > walGeneration() - slotsPerCheckpoint)) return;
-    for (const entryLog of all) if ((entryLog.oldestGeneration() ?? old) < old) entryLog.carryForward();
-  }
-
-  /** Syncs segments and writes a checkpoint of all logs. Call this only within the queue. Errors: DiskError. */
-  async writeCheckpoint(state: 'open' | 'closing'): Promise<void> {
-    const { disk, clock, metrics, writer, slots, salt, logs, walGeneration, walSequence, nextLogNumber } =
-      this.#options;
-    if (!disk.persistent) return;
-    const startedMs = clock.monotonicMs();
-    await writer.unsynced.sync(state === 'closing' ? CLOSING_AT_ONCE : undefined);
-    const covered = writer.sealedReferenced();
-    // Everything that becomes durable from here on is in this WAL file or a later one, so the states of the logs need
-    // not be from the same moment.
-    let generation = walGeneration();
-    const nextSequence = walSequence();
-    await this.#options.checkpoints.write(
-      logs,
-      ({ entryLog }) => {
-        generation = Math.min(generation, entryLog.oldestGeneration() ?? generation);
-      },
-      (logCount) => {
-        const firstSequence = slots.firstSequenceOf(generation);
-        const head = {
-          salt: salt.toString('hex'),
-          // Without a file of that generation, only future commits are needed.
-          generation: firstSequence === undefined ? generation + 1 : generation,
-          firstSequence: firstSequence ?? nextSequence,
-          nextLogNumber: nextLogNumber(),
-          closedAtSequence: walSequence(),
-          logCount,
-        };
-        // The checkpoint depends on frames written before it, such as the entry of an applied membership.
-        return { head, ready: slots.sync() };
-      },
-    );
-    writer.noteCheckpointed(covered);
-    await slots.recycleBelow(generation);
-    this.#lastCheckpointGeneration = walGeneration();
-    this.#directBytes = 0;
-    metrics.checkpointCount++;
-    metrics.checkpointMsTotal += clock.monotonicMs() - startedMs;
+    this.#stuck = all.filter((entryLog) => (entryLog.oldestGeneration() ?? old) < old);
+    for (const entryLog of this.#stuck) entryLog.carryForward();
   }
 
   // --- errors ---
@@ -369,6 +384,7 @@ export class Flusher {
     }
     const fatal = toLogError(error, 'maintenance of the log failed');
     this.queue.fail(fatal);
+    this.#flushes.fail(fatal);
     for (const waiter of this.#roomWaiters.splice(0)) waiter.reject(fatal);
     this.#options.onFatal(fatal);
   }
@@ -380,16 +396,15 @@ export class Flusher {
     budget.setUnlimited(true);
     onDiskFull();
     logger.error({ retryMs: DISK_FULL_RETRY_MS }, `${this.#diskFull.message}; free some space`);
-    this.#retryTimer = clock.setTimer(DISK_FULL_RETRY_MS, () => {
-      this.#checkpoint = 'urgent';
-      this.queue.push(() => this.#makeCheckpoint(true));
-    });
+    this.#retryTimer?.cancel();
+    this.#retryTimer = clock.setTimer(DISK_FULL_RETRY_MS, () => this.queue.push(() => this.#makeCheckpoint()));
   }
 
   #endDiskFull(): void {
-    if (this.#diskFull === undefined) return;
     this.#diskFull = undefined;
     this.#options.budget.setUnlimited(false);
     this.#options.logger.info({}, 'the disk has free space again; the log accepts writes');
+    this.#isMemoryShort ||= this.#options.budget.isFull;
+    this.#flushes.wake();
   }
 }

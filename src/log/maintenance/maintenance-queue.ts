@@ -4,20 +4,18 @@ import type { LogError } from '../types.ts';
 type Job = () => Promise<unknown>;
 
 export interface MaintenanceQueueOptions {
-  /** Returns what to do while no job waits; undefined if there is nothing to do. */
+  /** Returns a job that is due, without any effect; undefined if there is nothing to do. */
   readonly nextJob: () => Job | undefined;
   /** Receives the errors of jobs that nobody waits for, and all after which the disk cannot be trusted. */
   readonly onError: (error: unknown) => void;
 }
 
-/**
- * Runs everything that changes segments or checkpoints, one job at a time, so that a checkpoint never sees half a
- * flush. No acknowledgement waits for it.
- */
+/** Runs one job at a time. Submitted jobs and those of `nextJob` take turns, so that neither kind starves. */
 export class MaintenanceQueue {
   readonly #options: MaintenanceQueueOptions;
   readonly #jobs: { readonly job: Job; readonly reject?: (error: LogError) => void }[] = [];
   #running: Promise<void> | undefined;
+  #isWorking = false;
   #isStopped = false;
   /** The error that ended the queue; later jobs are rejected with it. */
   #failure: LogError | undefined;
@@ -52,16 +50,19 @@ export class MaintenanceQueue {
 
   /** Called when `nextJob` may have something to do. */
   wake(): void {
-    if (this.#running !== undefined || this.#isStopped) return;
+    if (this.#isWorking || this.#isStopped) return;
+    // Set first, because a job can lead to another call before it first waits.
+    this.#isWorking = true;
     this.#running = this.#work().finally(() => {
-      this.#running = undefined;
+      this.#isWorking = false;
       if (this.#jobs.length > 0 || this.#options.nextJob() !== undefined) this.wake();
     });
   }
 
   async #work(): Promise<void> {
-    while (!this.#isStopped) {
-      const job = this.#jobs.shift()?.job ?? this.#options.nextJob();
+    const { nextJob } = this.#options;
+    for (let isDueFirst = false; !this.#isStopped; isDueFirst = !isDueFirst) {
+      const job = (isDueFirst ? nextJob() : undefined) ?? this.#jobs.shift()?.job ?? nextJob();
       if (job === undefined) return;
       try {
         await job();

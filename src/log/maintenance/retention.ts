@@ -44,7 +44,6 @@ export class Retention {
    */
   async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
     const { writer, flusher } = this.#options;
-    const { queue } = flusher;
     // One file that cannot be removed must not stop retention.
     const cleanupError = await this.#removeLeftovers(log).catch((error: unknown) => {
       if (isFatal(error)) throw error;
@@ -53,8 +52,9 @@ export class Retention {
     try {
       await log.applyCommittedStart();
       if (basis !== undefined) await this.#expire(log, basis, isAlone);
-      if (hasDeletedEnd(log)) await queue.run(() => unlessFull(closeDeleted(log, writer)));
+      if (hasDeletedEnd(log)) await flusher.maintain(log, () => unlessFull(closeDeleted(log, writer)));
       await this.#forgetOwnEntries(log);
+      await unlessFull(this.#storeSideFiles(log));
     } finally {
       // Even the frame of a new start may find no room until this is done.
       await this.#removeDead(log);
@@ -70,20 +70,18 @@ export class Retention {
       await owner.endDoubts();
       await snapshots.expireKeptFiles(space.lacksRoomFor(0));
     } finally {
-      if (segments.mayHaveStrays) await flusher.queue.run(() => sweep(this.#options, log));
+      if (segments.mayHaveStrays) await flusher.maintain(log, () => sweep(this.#options, log));
     }
   }
 
   async #removeDead(log: UnifiedLog): Promise<void> {
     const { writer, flusher, removals, space } = this.#options;
-    const { queue } = flusher;
     const { segments } = log;
     if (segments.dead().length === 0) return;
     // A replay may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
     const isCheckpointDue = segments.dead().some((segment) => writer.isReferenced(segment));
-    if (isCheckpointDue && flusher.diskFull === undefined)
-      await queue.run(() => unlessFull(flusher.writeCheckpoint('open')));
+    if (isCheckpointDue && flusher.diskFull === undefined) await unlessFull(flusher.checkpoint());
     await log.owner.dropDead();
     if (!space.isShort) return;
     // If this has freed enough, the next logs keep their local copies.
@@ -99,11 +97,18 @@ export class Retention {
     await owner.forgetOwnEntries();
   }
 
+  /** Flushes do this for the open segment. Others need it after an upgrade, a snapshot or a repair. */
+  async #storeSideFiles({ segments, owner }: UnifiedLog): Promise<void> {
+    const { writer, space } = this.#options;
+    for (const segment of segments.all)
+      if (!space.isShort && writer.sideFiles.isDue(segment)) await owner.storeSideFiles(segment);
+  }
+
   async #expire(log: UnifiedLog, basis: Basis, isAlone: boolean): Promise<void> {
     const { writer, flusher, space } = this.#options;
     // Under load, each turn in the queue waits for a flush or a checkpoint, which adds up over all logs.
     if (mayHaveToClose(log, basis.nowMs))
-      await flusher.queue.run(() => unlessFull(closeExpired(log, writer, basis.nowMs)));
+      await flusher.maintain(log, () => unlessFull(closeExpired(log, writer, basis.nowMs)));
     // A committed head has deleted these records, whatever the settings are now.
     const expiredTo = startWithoutExpired(log);
     if (expiredTo > log.localStartOffset) await log.expireBefore(expiredTo);

@@ -6,10 +6,12 @@ import { READ_BYTES_MAX, type ReadBuffers } from '../disk/read-buffers.ts';
 import type { EntriesRead } from '../raft-log-storage.ts';
 import type { OwnEntry } from '../state/segment-image.ts';
 import type { Offset } from '../types.ts';
+import { readOwnEntries } from './entries-file.ts';
+import type { IndexCache } from './index-cache.ts';
+import type { IndexReader } from './index-reader.ts';
+import type { IndexedPlace } from './index-rows.ts';
 import type { Segment } from './segment.ts';
 import { type Chunk, readChunk, useChunk } from './segment-chunk.ts';
-import { completeIndex } from './segment-files.ts';
-import type { IndexedPlace } from './segment-index.ts';
 import { checkBatch, checkedBatchBytes, expectedAt } from './segment-walk.ts';
 
 /** Positions remembered for each log, so that as many peers can continue reading without an index lookup. */
@@ -19,6 +21,7 @@ export interface EntryReaderOptions {
   readonly disk: Disk;
   readonly files: FileCache;
   readonly readBuffers: ReadBuffers;
+  readonly indexCache: IndexCache;
 }
 
 /** A read from one segment, which contains `from`: entries in [from, to), up to `bytesMax` but at least one. */
@@ -27,7 +30,6 @@ export interface EntriesRequest {
   readonly to: Index;
   readonly bytesMax: number;
   readonly termAt: (index: Index) => Term;
-  readonly indexIntervalBytes: number;
 }
 
 /**
@@ -35,27 +37,28 @@ export interface EntriesRequest {
  * buffers, and bypasses the page cache where the writer did.
  */
 export class EntryReader {
-  readonly #disk: Disk;
-  readonly #files: FileCache;
-  readonly #buffers: ReadBuffers;
+  readonly #options: EntryReaderOptions;
+  readonly #indexes: IndexReader;
   /** Position of the entry that follows the last one sent to a peer, by its index; oldest first. */
   readonly #places = new Map<Index, { readonly segment: Segment; readonly position: number }>();
 
-  constructor({ disk, files, readBuffers }: EntryReaderOptions) {
-    this.#disk = disk;
-    this.#files = files;
-    this.#buffers = readBuffers;
+  constructor(options: EntryReaderOptions, indexes: IndexReader) {
+    this.#options = options;
+    this.#indexes = indexes;
   }
 
   /** Errors: DiskError, LogError('damaged'). */
-  async read(segment: Segment, request: EntriesRequest): Promise<EntriesRead> {
-    let place = await this.#locate(segment, request);
+  async read(segment: Segment, asked: EntriesRequest): Promise<EntriesRead> {
+    // Entries that are flushed from now on are not among `ownEntries`.
+    const request = { ...asked, to: Math.min(asked.to, segment.lastIndex + 1) };
+    const ownEntries = await readOwnEntries(this.#options, segment);
+    let place = await this.#locate(segment, request.from);
     let wantedBytes = READ_BYTES_MAX;
     for (;;) {
       const sizeBytes = Math.min(wantedBytes, segment.sizeBytes - place.position);
       const chunk = sizeBytes === 0 ? NOTHING : await this.#load(segment, place.position, sizeBytes);
       const begin = place;
-      const cut = useChunk(chunk, (bytes) => new EntryCut(segment, bytes, begin, request));
+      const cut = useChunk(chunk, (bytes) => new EntryCut(segment, ownEntries, bytes, begin, request));
       if (cut.entries.length > 0) {
         this.#remember(segment, cut.next);
         return { entries: cut.entries, release: () => chunk.release() };
@@ -67,14 +70,14 @@ export class EntryReader {
   }
 
   #load(segment: Segment, position: number, sizeBytes: number): Promise<Chunk> {
-    return readChunk(this.#files, this.#buffers, this.#disk.blockBytes, segment, position, sizeBytes);
+    const { files, readBuffers, disk } = this.#options;
+    return readChunk(files, readBuffers, disk.blockBytes, segment, position, sizeBytes);
   }
 
-  async #locate(segment: Segment, { from, indexIntervalBytes }: EntriesRequest): Promise<IndexedPlace> {
+  async #locate(segment: Segment, from: Index): Promise<IndexedPlace> {
     const known = this.#places.get(from);
     if (known?.segment === segment) return { position: known.position, index: from };
-    const index = await completeIndex(this.#files, segment, indexIntervalBytes);
-    return index.placeForIndex(from) ?? { position: 0, index: segment.firstIndex };
+    return await this.#indexes.placeForIndex(segment, from);
   }
 
   #remember(segment: Segment, { position, index }: IndexedPlace): void {
@@ -102,18 +105,23 @@ class EntryCut {
   #takenBytes = 0;
   #expected: Offset | undefined;
 
-  constructor(segment: Segment, bytes: Buffer, begin: IndexedPlace, request: EntriesRequest) {
+  constructor(
+    segment: Segment,
+    ownEntries: readonly OwnEntry[],
+    bytes: Buffer,
+    begin: IndexedPlace,
+    request: EntriesRequest,
+  ) {
     this.#segment = segment;
     this.#bytes = bytes;
     this.#begin = begin.position;
     this.#request = request;
     this.next = begin;
     this.#expected = expectedAt(segment, begin.position);
-    const last = Math.min(request.to - 1, segment.lastIndex);
     // Raft's own entries are not in the file, but have Raft indexes too.
-    let ownAt = segment.ownEntries.findIndex((own) => own.index >= begin.index);
-    while (this.next.index <= last) {
-      const own = segment.ownEntries[ownAt];
+    let ownAt = ownEntries.findIndex((own) => own.index >= begin.index);
+    while (this.next.index < request.to) {
+      const own = ownEntries[ownAt];
       const isOwn = ownAt >= 0 && own?.index === this.next.index;
       if (!(isOwn ? this.#takeOwn(own) : this.#takeBatch())) return;
       if (isOwn) ownAt++;

@@ -2,6 +2,7 @@ import { type Clock, type Random, randomBelow } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LogSettings, TimestampMs } from '../types.ts';
+import { OFFSET_ENTRY_BYTES } from './kafka-indexes.ts';
 import { baseOffsetFor, type Segment } from './segment.ts';
 
 /** The part of a log that decides whether its open segment may be closed. */
@@ -32,7 +33,7 @@ export class RollPolicy {
   }
 
   isFullOfOwnEntries(segment: Segment): boolean {
-    return segment.ownEntries.length >= this.#ownEntriesMax;
+    return segment.ownEntryCount >= this.#ownEntriesMax;
   }
 
   /**
@@ -49,7 +50,8 @@ export class RollPolicy {
     const { segmentBytesMax, indexBytesMax } = settings;
     if (sizeBytes + entry.sizeBytes > segmentBytesMax || !segment.canAddress(entry.nextOffset, entry.index))
       return true;
-    if (segment.index !== undefined && segment.index.offsetBytes >= indexBytesMax) return true;
+    // Kafka's index has no entry for the first batch.
+    if ((segment.index.rowCount - 1) * OFFSET_ENTRY_BYTES >= indexBytesMax) return true;
     const ageMs =
       segment.firstTimestamp >= 0 && entry.maxTimestamp >= 0
         ? entry.maxTimestamp - segment.firstTimestamp

@@ -2,63 +2,45 @@ import { batchHeader } from '../../protocol/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { TermHistory } from '../state/term-history.ts';
 import type { Offset } from '../types.ts';
+import { indexBatch } from './index-reader.ts';
 import type { Segment } from './segment.ts';
-import { SegmentIndex } from './segment-index.ts';
-import { damaged, walkBatches } from './segment-walk.ts';
+import { damaged, type WalkedBatch, walkBatches } from './segment-walk.ts';
 
 /**
  * Checks a whole segment that was received from another node: the CRCs of its batches, that offsets increase, and the
- * number and terms of its entries. Returns the segment's index. Errors: DiskError; LogError('damaged').
+ * number and terms of its entries. Indexes it too. Errors: DiskError; LogError('damaged').
  */
 export async function checkReceivedSegment(
   files: FileCache,
   segment: Segment,
   terms: TermHistory,
   indexIntervalBytes: number,
-): Promise<SegmentIndex> {
-  const index = new SegmentIndex(segment.baseOffset, segment.firstIndex, 0);
-  let count = segment.compacted ? 0 : segment.ownEntries.length;
+): Promise<void> {
+  const { ownEntries } = segment;
+  let count = segment.compacted ? 0 : ownEntries.length;
   let nextOffset: Offset = segment.baseOffset;
-  let bytesSincePlace = 0;
-  let maxTimestamp = -1;
-  let maxTimestampOffset = -1;
+  const earlier = { sizeBytes: 0, maxTimestamp: -1, maxTimestampOffset: -1 };
   if (segment.sizeBytes > 0) {
     const start = { position: 0, index: segment.firstIndex };
-    const visit = (batch: Parameters<Parameters<typeof walkBatches>[4]>[0]): boolean => {
+    const visit = (batch: WalkedBatch): boolean => {
       if (batch.baseOffset < nextOffset) throw damaged(segment, batch.position, 'offsets do not increase');
       const term = batchHeader.partitionLeaderEpoch(batch.bytes, 0);
       if (!segment.compacted && terms.termAt(batch.index) !== term) {
         throw damaged(segment, batch.position, `entry ${batch.index} is of term ${term}`);
       }
-      if (bytesSincePlace > indexIntervalBytes) {
-        // In a compacted segment, Raft indexes are unknown; the number only has to increase.
-        index.addPlace(
-          batch.lastOffset,
-          batch.position,
-          segment.compacted ? segment.firstIndex + batch.position : batch.index,
-        );
-        if (maxTimestamp >= 0) index.addTime(maxTimestamp, maxTimestampOffset);
-        bytesSincePlace = 0;
-      }
-      bytesSincePlace += batch.sizeBytes;
-      if (batch.maxTimestamp > maxTimestamp) {
-        maxTimestamp = batch.maxTimestamp;
-        maxTimestampOffset = batch.lastOffset;
-      }
+      indexBatch(segment.index, earlier, batch, indexIntervalBytes);
       nextOffset = batch.lastOffset + 1;
       count++;
       return true;
     };
-    await walkBatches(files, segment, start, segment.sizeBytes, visit, { whole: true, checkContents: true });
+    await walkBatches(files, segment, start, segment.sizeBytes, visit, { checkContents: true, ownEntries });
   }
-  if (segment.sealed && maxTimestamp >= 0) index.addTime(maxTimestamp, maxTimestampOffset);
-  if (nextOffset !== segment.nextOffset || maxTimestamp !== segment.maxTimestamp) {
+  if (nextOffset !== segment.nextOffset || earlier.maxTimestamp !== segment.maxTimestamp) {
     throw damaged(segment, segment.sizeBytes, `it ends at offset ${nextOffset} instead of ${segment.nextOffset}`);
   }
   if (!segment.compacted && count !== segment.lastIndex - segment.firstIndex + 1) {
     throw damaged(segment, segment.sizeBytes, `it has ${count} entries`);
   }
-  return index;
 }
 
 /**

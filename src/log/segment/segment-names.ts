@@ -17,6 +17,9 @@ export async function finishSwaps(disk: Disk, files: FileCache, { folder, all }:
   const names = new Set(await disk.list(folder));
   try {
     for (const segment of waiting) {
+      // This file is of a replaced segment. The new one has all its entries in its image.
+      await disk.remove(segment.finalPath('.entries'));
+      await files.forget(segment.finalPath('.entries'));
       // The `.log` file last: after a failure it must be where the segment expects it. Indexes can be built again.
       for (const suffix of SEGMENT_SUFFIXES.toReversed()) {
         const from = segment.filePath(suffix);

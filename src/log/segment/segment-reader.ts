@@ -5,10 +5,10 @@ import { READ_BYTES_MAX, type ReadBuffers } from '../disk/read-buffers.ts';
 import type { LogMetrics } from '../metrics.ts';
 import type { LogRead, LogReadRequest } from '../record-log.ts';
 import type { Offset } from '../types.ts';
+import type { IndexReader } from './index-reader.ts';
 import type { ReadAhead } from './read-ahead.ts';
 import type { Segment } from './segment.ts';
 import { type Chunk, readChunk, useChunk } from './segment-chunk.ts';
-import { completeIndex } from './segment-files.ts';
 import {
   checkBatch,
   checkedBatchBytes,
@@ -52,7 +52,6 @@ interface Search {
   readonly offset: Offset;
   readonly isSequential: boolean;
   readonly part: IntactPart;
-  readonly indexIntervalBytes: number;
 }
 
 const WHOLE: IntactPart = { from: 0, to: Number.POSITIVE_INFINITY };
@@ -71,11 +70,13 @@ export class SegmentReader {
   readonly #buffers: ReadBuffers;
   readonly #metrics: LogMetrics;
   readonly #readAhead: ReadAhead;
+  readonly #indexes: IndexReader;
   readonly #blockBytes: number;
   /** Position of the batch that follows the last one returned to a reader, by that batch's offset; oldest first. */
   readonly #cursors = new Map<Offset, { readonly segment: Segment; readonly position: number }>();
 
-  constructor({ disk, files, readBuffers, readAhead, metrics }: SegmentReaderOptions) {
+  constructor({ disk, files, readBuffers, readAhead, metrics }: SegmentReaderOptions, indexes: IndexReader) {
+    this.#indexes = indexes;
     this.#blockBytes = disk.blockBytes;
     this.#files = files;
     this.#buffers = readBuffers;
@@ -91,7 +92,7 @@ export class SegmentReader {
   async read(segment: Segment, request: LogReadRequest, indexIntervalBytes: number, part = WHOLE): Promise<LogRead> {
     const isSequential = this.#cursors.get(request.offset)?.segment === segment;
     const usual = Math.min(READ_BYTES_MAX, Math.max(request.bytesMax, indexIntervalBytes * 4));
-    let start = Math.max(part.from, await this.#locate(segment, request.offset, indexIntervalBytes));
+    let start = Math.max(part.from, await this.#locate(segment, request.offset));
     // A sequential reader continues exactly at a batch.
     let expected = isSequential ? request.offset : expectedAt(segment, start);
     const restFrom = (position: number): number => Math.min(part.to, segment.sizeBytes) - position;
@@ -112,7 +113,7 @@ export class SegmentReader {
       }
       const sizeBytes = cut.end - cut.start;
       if (mayHaveGaps(segment)) {
-        const search = { offset: request.offset, isSequential, part, indexIntervalBytes };
+        const search = { offset: request.offset, isSequential, part };
         await this.#confirmOffsets(segment, chunk, cut, search).catch((error: unknown) => {
           chunk.release();
           throw error;
@@ -142,14 +143,13 @@ export class SegmentReader {
    * batches on both sides of a gap that the reader is about to cross, and the header behind the batches that it gets.
    */
   async #confirmOffsets(segment: Segment, { bytes, position }: Chunk, cut: Cut, search: Search): Promise<void> {
-    const { offset, isSequential, part, indexIntervalBytes } = search;
+    const { offset, isSequential, part } = search;
     const to = Math.min(part.to, segment.sizeBytes);
     const hasHeaderAt = (at: number): boolean => position + at < to && at + batchHeader.HEADER_BYTES <= bytes.length;
     const isEmpty = cut.end === cut.start;
     const isFound = hasHeaderAt(cut.start);
     if ((isEmpty || !isSequential) && (!isFound || batchHeader.baseOffset(bytes, cut.start) > offset)) {
-      const index = await completeIndex(this.#files, segment, indexIntervalBytes);
-      const before = offset > segment.baseOffset ? (index.placeForOffset(offset - 1)?.position ?? 0) : 0;
+      const { position: before } = await this.#indexes.placeForOffset(segment, offset - 1);
       const behind = isFound ? position + cut.start + batchHeader.sizeBytes(bytes, cut.start) : to;
       // The Raft index is not used here.
       const from = { position: Math.max(part.from, before), index: segment.firstIndex };
@@ -178,7 +178,7 @@ export class SegmentReader {
     for (let ahead = 0; ahead < chunks; ahead++) {
       const from = next;
       const sizeBytes = Math.min(usual, segment.sizeBytes - from);
-      if (sizeBytes <= 0 || (ahead > 0 && !this.#readAhead.hasRoom)) return;
+      if (sizeBytes <= 0) return;
       const chunk = await this.#readAhead.begin(segment, from, () => this.#load(segment, from, sizeBytes));
       const taken = chunk === undefined ? 0 : wholeBatchBytes(chunk.bytes, bytesMax);
       if (taken === 0) return;
@@ -186,12 +186,11 @@ export class SegmentReader {
     }
   }
 
-  async #locate(segment: Segment, offset: Offset, indexIntervalBytes: number): Promise<number> {
+  async #locate(segment: Segment, offset: Offset): Promise<number> {
     if (offset <= segment.baseOffset) return 0;
     const cursor = this.#cursors.get(offset);
     if (cursor?.segment === segment) return cursor.position;
-    const index = await completeIndex(this.#files, segment, indexIntervalBytes);
-    return index.placeForOffset(offset)?.position ?? 0;
+    return (await this.#indexes.placeForOffset(segment, offset)).position;
   }
 
   #remember(segment: Segment, nextOffset: Offset, position: number): void {

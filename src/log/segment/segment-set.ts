@@ -69,6 +69,8 @@ export class SegmentSet {
   lastReceived = 0;
   /** Set while the frame of a swap is written. */
   isSwapping = false;
+  /** Counts the writes of index rows and Raft's own entries, each of which changes the image of a segment. */
+  sideFileWrites = 0;
   readonly reads = new StableReads();
 
   readonly #tail: MemoryTail;
@@ -169,14 +171,20 @@ export class SegmentSet {
 
   /**
    * Removes Raft's own entries, except the last, from a log whose only segment has no records and so never expires. The
-   * file stays as it is, so a crash only brings these entries back.
+   * files stay as they are, so a crash only brings these entries back.
    */
   forgetEntriesIfEmpty(): void {
     const { open } = this;
     if (open === undefined || this.#all.length > 1 || open.sizeBytes > 0 || open.directTo > 0) return;
     if (this.directWrite !== undefined) return;
     const ownEntries = open.ownEntries.slice(-1);
-    this.#replaceAll([this.#fromImage({ ...open.image(), firstIndex: open.lastIndex, ownEntries })]);
+    const storedEntries = open.storedEntries && {
+      ...open.storedEntries,
+      from: open.storedEntries.to,
+      count: 0,
+      crc: 0,
+    };
+    this.#replaceAll([this.#fromImage({ ...open.image(), firstIndex: open.lastIndex, ownEntries, storedEntries })]);
   }
 
   // --- log start ---

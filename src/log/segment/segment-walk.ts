@@ -3,9 +3,10 @@ import type { Index } from '../../raft/index.ts';
 import { DiskError, type DiskFile } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
+import type { OwnEntry } from '../state/segment-image.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
+import type { IndexedPlace } from './index-rows.ts';
 import type { Segment } from './segment.ts';
-import type { IndexedPlace } from './segment-index.ts';
 
 /**
  * A batch found by `walkBatches`. `bytes` is a view that is valid only during the visit, and may end before the batch
@@ -17,7 +18,7 @@ export interface WalkedBatch {
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
   readonly maxTimestamp: TimestampMs;
-  /** Raft index, which also counts Raft's own entries in between. Meaningless in a compacted segment. */
+  /** Raft index. Meaningless without the option `ownEntries`, and in a compacted segment. */
   readonly index: Index;
   readonly bytes: Buffer;
 }
@@ -123,6 +124,13 @@ export async function readSegment(
   }
 }
 
+interface WalkOptions {
+  readonly whole?: boolean;
+  readonly checkContents?: boolean;
+  /** All of Raft's own entries in the segment, which take Raft indexes between the batches. */
+  readonly ownEntries?: readonly OwnEntry[] | undefined;
+}
+
 /**
  * Visits the batches of [start, endPosition) in order, reading the file in pieces of 1 MiB, until `visit` returns
  * false. `bytes` has the whole batch if that is within the piece, or if `whole` or `checkContents` is set.
@@ -133,15 +141,16 @@ export async function walkBatches(
   start: IndexedPlace,
   endPosition: number,
   visit: (batch: WalkedBatch) => boolean,
-  options: { readonly whole?: boolean; readonly checkContents?: boolean } = {},
+  options: WalkOptions = {},
 ): Promise<void> {
   let buffer = Buffer.allocUnsafeSlow(Math.max(1, Math.min(READ_BYTES_MAX, endPosition - start.position)));
   let position = start.position;
   let index = start.index;
   let expected = expectedAt(segment, start.position);
-  let ownAt = segment.ownEntries.findIndex((own) => own.index >= index);
+  const { ownEntries = [] } = options;
+  let ownAt = ownEntries.findIndex((own) => own.index >= index);
   const skipOwnEntries = (): void => {
-    while (ownAt >= 0 && segment.ownEntries[ownAt]?.index === index) {
+    while (ownAt >= 0 && ownEntries[ownAt]?.index === index) {
       index++;
       ownAt++;
     }

@@ -1,14 +1,13 @@
 import { assert, type Clock, type Random } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
 import { type Disk, DiskError, type DiskFile } from '../disk/disk.ts';
-import type { FileCache } from '../disk/file-cache.ts';
 import type { LogMetrics } from '../metrics.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { RollPolicy } from './roll-policy.ts';
 import { baseOffsetFor, Segment } from './segment.ts';
-import { completeIndex, writeIndexFiles } from './segment-files.ts';
 import type { SegmentSet } from './segment-set.ts';
+import { SideFiles, type SideFilesOptions } from './side-files.ts';
 import { UnsyncedFiles } from './unsynced-files.ts';
 
 /** Largest write to a segment: large enough for the page cache to take it in large pieces. */
@@ -43,9 +42,8 @@ export interface FlushableLog {
   readonly segments: SegmentSet;
 }
 
-export interface SegmentWriterOptions {
+export interface SegmentWriterOptions extends SideFilesOptions {
   readonly disk: Disk;
-  readonly files: FileCache;
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: LogMetrics;
@@ -57,9 +55,10 @@ export interface SegmentWriterOptions {
   readonly ownEntriesMax: number;
 }
 
-/** Flushes entries to segment files. All calls come from the node's maintenance queue, for one log one at a time. */
+/** Flushes entries to segment files. `Flusher` sees to it that one log gets one call at a time. */
 export class SegmentWriter {
   readonly unsynced: UnsyncedFiles;
+  readonly sideFiles: SideFiles;
   readonly rollPolicy: RollPolicy;
   readonly #options: SegmentWriterOptions;
   #staging: Buffer | undefined;
@@ -71,6 +70,7 @@ export class SegmentWriter {
   constructor(options: SegmentWriterOptions) {
     this.#options = options;
     this.unsynced = new UnsyncedFiles(options);
+    this.sideFiles = new SideFiles(options, this.unsynced);
     this.rollPolicy = new RollPolicy(options.clock, options.random, options.ownEntriesMax);
   }
 
@@ -88,7 +88,7 @@ export class SegmentWriter {
    */
   async flush(log: FlushableLog, extent: FlushExtent = 'all'): Promise<void> {
     await this.#alone(log, async () => {
-      // On a slow disk, a busy log would otherwise keep the maintenance queue to itself.
+      // On a slow disk, a busy log would otherwise keep all others from being flushed.
       const { lastIndex } = log.entryLog;
       for (;;) {
         const entries = log.entryLog.flushable(STAGING_BYTES);
@@ -144,6 +144,11 @@ export class SegmentWriter {
     segments.isBeingFlushed = true;
     try {
       await write();
+      // Direct writes need not wait for the index.
+      segments.isBeingFlushed = false;
+      const { open } = segments;
+      if (open !== undefined && !entryLog.removed && this.sideFiles.isDue(open))
+        await this.sideFiles.store(segments, open);
     } catch (error) {
       if (!(error instanceof DiskError && error.code === 'ENOENT') || segments.open === undefined) throw error;
       this.unsynced.delete(segments.open.path);
@@ -158,7 +163,9 @@ export class SegmentWriter {
   /** Removes what a crash or truncated entries have left in the file of `segment`, behind its end. */
   async #cut({ entryLog, segments }: FlushableLog, segment: Segment, file: DiskFile): Promise<void> {
     const sizeBytes = await file.sizeBytes();
-    const isShared = segments.all.some((other) => other !== segment && other.path === segment.path);
+    const isShared = segments.all.some(
+      (other) => other !== segment && other.baseOffset === segment.baseOffset && other.path === segment.path,
+    );
     assert(!isShared, 'a file that is cut belongs to no other segment');
     // The write-ahead log has only references to these batches.
     for (const { segmentBase } of entryLog.unflushed())
@@ -167,15 +174,12 @@ export class SegmentWriter {
   }
 
   async #seal(log: FlushableLog, segment: Segment): Promise<void> {
-    const { segments } = log;
-    const index = await completeIndex(this.#options.files, segment, segments.settings.indexIntervalBytes);
-    if (segment.maxTimestamp >= 0) index.addTime(segment.maxTimestamp, segment.maxTimestampOffset);
     // Before the cut: if a later step fails, the segment stays open, and the next flush must not skip those bytes.
     segment.isDirect = false;
     segment.directTo = Math.min(segment.directTo, segment.sizeBytes);
     await this.#options.files.use(segment.path, {}, (file) => this.#cut(log, segment, file));
     this.unsynced.add(segment.path);
-    await writeIndexFiles(this.#options.files, segment, index);
+    await this.sideFiles.store(log.segments, segment, 'sealing');
     segment.sealed = true;
   }
 
@@ -327,7 +331,6 @@ export class SegmentWriter {
     to: number,
     direct: boolean,
   ): Promise<void> {
-    this.unsynced.add(segment.path);
     if (!direct && to - from <= SMALL_BYTES) {
       await this.#writeThrough(Buffer.allocUnsafe(to - from), segment, entries, from, to, direct);
     } else {
@@ -341,6 +344,8 @@ export class SegmentWriter {
       this.#stagingFree = written.catch(() => undefined);
       await written;
     }
+    // After the write: a checkpoint may have synced the file meanwhile.
+    this.unsynced.add(segment.path);
     this.#options.metrics.segmentBytesWritten += to - from;
   }
 

@@ -1,6 +1,6 @@
 import { NO_ITEMS, withItem } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
-import type { OwnEntry, SegmentImage } from '../state/segment-image.ts';
+import type { OwnEntry, SegmentImage, StoredEntries } from '../state/segment-image.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LeaderEpoch, Offset, TimestampMs } from '../types.ts';
 import { SegmentIndex } from './segment-index.ts';
@@ -9,7 +9,7 @@ const DIGITS = 20;
 const CLEANED = '.cleaned';
 const RECEIVED = '.received';
 
-export const SEGMENT_SUFFIXES = ['.log', '.index', '.timeindex', '.raft'] as const;
+export const SEGMENT_SUFFIXES = ['.log', '.index', '.timeindex', '.raft', '.entries'] as const;
 /** Ends the name of the file with the batches that were in no segment when their log was given up. */
 export const UNFLUSHED_SUFFIX = '.unflushed.log';
 export type SegmentSuffix = (typeof SEGMENT_SUFFIXES)[number];
@@ -52,6 +52,11 @@ export function baseOffsetFor(offset: Offset, batch: TailEntry): Offset {
   return batch.nextOffset - offset <= 0x7fff_ffff ? offset : batch.baseOffset;
 }
 
+/** The image for a copy of a segment's `.log` file alone. `ownEntries`: all of them. */
+export function withoutSideFiles(image: SegmentImage, ownEntries: readonly OwnEntry[]): SegmentImage {
+  return { ...image, ownEntries, storedEntries: undefined, indexRows: undefined };
+}
+
 let lastId = 0;
 
 /** A segment: a file of whole batches, named after its first offset. */
@@ -74,9 +79,10 @@ export class Segment {
   compacted: boolean;
   hasGaps: boolean;
   swapNumber: number;
+  /** See SegmentImage; `readOwnEntries` returns all of them. */
   ownEntries: readonly OwnEntry[];
-  /** Undefined until it is needed. */
-  index: SegmentIndex | undefined;
+  storedEntries: StoredEntries | undefined;
+  index: SegmentIndex;
   /** When this process created the segment or last checked all of it. */
   checkedMs: TimestampMs = Number.NEGATIVE_INFINITY;
   /** The last check could not read the file, so `checkedMs` only postpones the next one. */
@@ -94,7 +100,6 @@ export class Segment {
   isNameDurable = false;
   /** No record was added after this time. Not stored: `SegmentSet` estimates it for segments that it did not write. */
   writtenMs: TimestampMs;
-  #bytesSincePlace = 0;
 
   constructor(folder: string, image: SegmentImage, epochAt: (offset: Offset) => LeaderEpoch = () => 0) {
     this.epochAt = epochAt;
@@ -112,6 +117,8 @@ export class Segment {
     this.compacted = image.compacted;
     this.hasGaps = image.hasGaps === true;
     this.ownEntries = image.ownEntries;
+    this.storedEntries = image.storedEntries;
+    this.index = new SegmentIndex(this, image.indexRows);
     this.swapNumber = image.swapNumber;
     this.#folder = folder;
   }
@@ -132,7 +139,6 @@ export class Segment {
       swapNumber: 0,
       ownEntries: NO_ITEMS,
     });
-    segment.index = new SegmentIndex(baseOffset, firstIndex, 0);
     segment.checkedMs = createdMs;
     return segment;
   }
@@ -140,6 +146,10 @@ export class Segment {
   /** The time from which its age counts: that of its newest record, or the last write if no record has a timestamp. */
   get newestMs(): TimestampMs {
     return this.maxTimestamp >= 0 ? this.maxTimestamp : this.writtenMs;
+  }
+
+  get ownEntryCount(): number {
+    return this.ownEntries.length + (this.storedEntries?.count ?? 0);
   }
 
   /** Path of the `.log` file. */
@@ -184,20 +194,14 @@ export class Segment {
       this.ownEntries = withItem(this.ownEntries, own);
       return;
     }
-    this.index ??= new SegmentIndex(this.baseOffset, this.firstIndex, this.sizeBytes);
     const lastOffset = entry.nextOffset - 1;
-    if (this.#bytesSincePlace > indexIntervalBytes) {
-      this.index.addPlace(lastOffset, this.sizeBytes, entry.index);
-      if (this.maxTimestamp >= 0) this.index.addTime(this.maxTimestamp, this.maxTimestampOffset);
-      this.#bytesSincePlace = 0;
-    }
+    this.index.noteBatch(this, lastOffset, entry.index, indexIntervalBytes);
     if (this.sizeBytes === 0) this.firstTimestamp = entry.maxTimestamp;
     if (entry.baseOffset !== this.nextOffset) this.hasGaps = true;
     if (entry.maxTimestamp > this.maxTimestamp) {
       this.maxTimestamp = entry.maxTimestamp;
       this.maxTimestampOffset = lastOffset;
     }
-    this.#bytesSincePlace += entry.sizeBytes;
     this.sizeBytes += entry.sizeBytes;
     this.nextOffset = entry.nextOffset;
   }
@@ -220,6 +224,8 @@ export class Segment {
       hasGaps: hasGaps || undefined,
       swapNumber,
       ownEntries,
+      storedEntries: this.storedEntries,
+      indexRows: this.index.storedRows || undefined,
     };
   }
 }

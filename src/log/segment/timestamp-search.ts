@@ -4,9 +4,9 @@ import type { FileCache } from '../disk/file-cache.ts';
 import type { TimestampOffset } from '../record-log.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { Offset, TimestampMs } from '../types.ts';
+import type { IndexReader } from './index-reader.ts';
+import type { IndexedPlace } from './index-rows.ts';
 import type { Segment } from './segment.ts';
-import { completeIndex } from './segment-files.ts';
-import type { IndexedPlace } from './segment-index.ts';
 import { checkBatch, type WalkedBatch, walkBatches } from './segment-walk.ts';
 
 /** The part of a log that a search needs: the segments, then the unflushed entries, oldest first. */
@@ -14,7 +14,7 @@ export interface SearchedLog {
   readonly segments: readonly Segment[];
   readonly unflushed: () => Iterable<TailEntry>;
   readonly logStartOffset: Offset;
-  readonly indexIntervalBytes: number;
+  readonly indexes: IndexReader;
 }
 
 /**
@@ -38,9 +38,7 @@ export async function findTimestamp(
   for (const segment of [...log.segments]) {
     if (segment.maxTimestamp < timestamp || segment.nextOffset <= log.logStartOffset) continue;
     if (segment.baseOffset >= endOffset) return undefined;
-    const index = await completeIndex(files, segment, log.indexIntervalBytes);
-    const from = Math.max(index.offsetBefore(timestamp), log.logStartOffset);
-    const start = index.placeForOffset(from) ?? { position: 0, index: segment.firstIndex };
+    const start = await log.indexes.placeForTime(segment, timestamp, log.logStartOffset);
     let found: TimestampOffset | undefined;
     const visit = (batch: WalkedBatch): boolean => {
       if (batch.baseOffset >= endOffset) return false;
@@ -88,10 +86,8 @@ async function maxOfSegment(
   segment: Segment,
   inRange: (offset: Offset) => boolean,
 ): Promise<TimestampOffset | undefined> {
-  const index = await completeIndex(files, segment, log.indexIntervalBytes);
-  const first = { position: 0, index: segment.firstIndex };
   let found: TimestampOffset | undefined;
-  const known = index.placeForOffset(segment.maxTimestampOffset) ?? first;
+  const known = await log.indexes.placeForOffset(segment, segment.maxTimestampOffset);
   const visitKnown = (batch: WalkedBatch): boolean => {
     if (batch.lastOffset < segment.maxTimestampOffset) return true;
     found = firstRecord(batch.bytes, (time, offset) => time === segment.maxTimestamp && inRange(offset));
@@ -106,7 +102,7 @@ async function maxOfSegment(
     if (latest !== undefined && latest.timestamp > (found?.timestamp ?? -1)) found = latest;
     return true;
   };
-  const start = index.placeForOffset(log.logStartOffset) ?? first;
+  const start = await log.indexes.placeForOffset(segment, log.logStartOffset);
   await walkReadable(files, log, segment, start, visitAll);
   return found;
 }

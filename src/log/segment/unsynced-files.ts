@@ -1,5 +1,5 @@
 import { allEnded } from '../disk/all-ended.ts';
-import type { Disk } from '../disk/disk.ts';
+import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { LogMetrics } from '../metrics.ts';
 
@@ -15,33 +15,36 @@ export interface UnsyncedFilesOptions {
   readonly metrics: LogMetrics;
 }
 
-/** Segment files and folders with changes that a power loss would take. */
+/** Segment files and folders with changes that a power loss would take. They may change again during a sync. */
 export class UnsyncedFiles {
   readonly #options: UnsyncedFilesOptions;
-  /** Paths of files, by folder. */
-  readonly #paths = new Map<string, Set<string>>();
-  /** Folders with new files. */
-  readonly #folders = new Set<string>();
+  /** Paths of files by folder, each with the number of its last change. */
+  readonly #paths = new Map<string, Map<string, number>>();
+  /** The same for folders with new files. */
+  readonly #folders = new Map<string, number>();
+  #changes = 0;
 
   constructor(options: UnsyncedFilesOptions) {
     this.#options = options;
   }
 
+  /** Call this when the write has ended. */
   add(path: string): void {
     const folder = folderOf(path);
-    const paths = this.#paths.get(folder);
-    if (paths === undefined) this.#paths.set(folder, new Set([path]));
-    else paths.add(path);
+    const paths = this.#paths.get(folder) ?? new Map<string, number>();
+    this.#paths.set(folder, paths.set(path, ++this.#changes));
   }
 
   /** Notes a new file in the folder. */
   addFolder(folder: string): void {
-    this.#folders.add(folder);
+    this.#folders.set(folder, ++this.#changes);
   }
 
   /** Called when a file was or will be removed. */
   delete(path: string): void {
-    this.#paths.get(folderOf(path))?.delete(path);
+    const folder = folderOf(path);
+    const paths = this.#paths.get(folder);
+    if (paths?.delete(path) === true && paths.size === 0) this.#paths.delete(folder);
   }
 
   deleteFolder(folder: string): void {
@@ -49,15 +52,14 @@ export class UnsyncedFiles {
     this.#paths.delete(folder);
   }
 
-  /** Syncs all of them, `atOnce` at a time. Errors: DiskError, which must stop the node. */
+  /** Syncs all that have changed before the call, `atOnce` at a time. Errors: DiskError, which must stop the node. */
   async sync(atOnce = SYNCS_AT_ONCE): Promise<void> {
-    const paths = [...this.#paths.values()].flatMap((some) => [...some]).values();
+    const paths = [...this.#paths.values()].flatMap((some) => [...some.keys()]).values();
+    const folders = [...this.#folders.keys()].values();
     const syncFiles = async (): Promise<void> => {
       for (const path of paths) await this.#syncFile(path);
     };
     await allEnded(Array.from({ length: atOnce }, syncFiles));
-    this.#paths.clear();
-    const folders = [...this.#folders].values();
     const syncFolders = async (): Promise<void> => {
       for (const folder of folders) await this.#syncName(folder);
     };
@@ -66,19 +68,28 @@ export class UnsyncedFiles {
 
   /** Like `sync`, for one folder. */
   async syncFolder(folder: string): Promise<void> {
-    for (const path of this.#paths.get(folder) ?? []) await this.#syncFile(path);
-    this.#paths.delete(folder);
+    for (const path of [...(this.#paths.get(folder)?.keys() ?? [])]) await this.#syncFile(path);
     if (this.#folders.has(folder)) await this.#syncName(folder);
   }
 
   async #syncFile(path: string): Promise<void> {
-    await this.#options.files.use(path, {}, (file) => file.sync());
+    const lastChange = (): number | undefined => this.#paths.get(folderOf(path))?.get(path);
+    const synced = lastChange();
+    if (synced === undefined) return;
+    try {
+      await this.#options.files.use(path, {}, (file) => file.sync());
+    } catch (error) {
+      // A side file was removed with its segment. Otherwise its readers notice that it is missing.
+      if (!(error instanceof DiskError && error.code === 'ENOENT') || /\/\d+\.log[^/]*$/.test(path)) throw error;
+    }
+    if (lastChange() === synced) this.delete(path);
     this.#options.metrics.segmentSyncCount++;
   }
 
   async #syncName(folder: string): Promise<void> {
+    const synced = this.#folders.get(folder);
     await this.#options.disk.syncFolder(folder);
-    this.#folders.delete(folder);
+    if (this.#folders.get(folder) === synced) this.#folders.delete(folder);
   }
 }
 

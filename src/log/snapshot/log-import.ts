@@ -7,9 +7,9 @@ import { isFatal, toLogError } from '../errors.ts';
 import type { SnapshotInstall, SnapshotSegment } from '../raft-log-storage.ts';
 import { SEGMENT_SUFFIXES, Segment } from '../segment/segment.ts';
 import { checkReceivedSegment } from '../segment/segment-check.ts';
-import { writeIndexFiles } from '../segment/segment-files.ts';
 import type { SegmentSet } from '../segment/segment-set.ts';
 import { damaged } from '../segment/segment-walk.ts';
+import { writeIndexFiles } from '../segment/side-files.ts';
 import { TermHistory } from '../state/term-history.ts';
 import { LogError } from '../types.ts';
 import type { KeptFiles } from './kept-files.ts';
@@ -208,14 +208,8 @@ export class LogImport implements SnapshotInstall {
     } finally {
       await file.close();
     }
-    const index = await checkReceivedSegment(
-      files,
-      segment,
-      this.#terms,
-      this.#log.segments.settings.indexIntervalBytes,
-    );
-    if (segment.sealed) await writeIndexFiles(files, segment, index);
-    segment.index = index;
+    await checkReceivedSegment(files, segment, this.#terms, this.#log.segments.settings.indexIntervalBytes);
+    await writeIndexFiles(files, segment);
     incoming.isComplete = true;
   }
 

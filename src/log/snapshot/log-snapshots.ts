@@ -4,13 +4,14 @@ import type { LogContext } from '../context.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { toLogError } from '../errors.ts';
 import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
-import type { Segment } from '../segment/segment.ts';
+import { type Segment, withoutSideFiles } from '../segment/segment.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { BatchPlace, SegmentAccess } from '../segment-access.ts';
 import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
 import type { SegmentOwner } from '../segment-owner.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
+import type { SegmentImage } from '../state/segment-image.ts';
 import { fromStoredTransactions } from '../state/transaction-table.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { CopiedSegment } from './copied-segment.ts';
@@ -73,7 +74,8 @@ export class LogSnapshots {
     const whole = owner.pin();
     try {
       await owner.settled();
-      const { manifest, files } = await this.#context.maintain(() => this.#describe(isWhole));
+      const { manifest: described, files } = await this.#context.maintain(this.#log, () => this.#describe(isWhole));
+      const manifest = { ...described, segments: await this.#withAllEntries(described.segments, files) };
       const encoded = await encodeManifest(manifest, this.#newSteps());
       // Otherwise one snapshot after another would keep expired segments for good.
       const pin = owner.pin(files[0]?.baseOffset ?? manifest.endOffset);
@@ -83,6 +85,18 @@ export class LogSnapshots {
     } finally {
       whole.release();
     }
+  }
+
+  /** The receiver gets only the `.log` files, so the manifest lists all of Raft's own entries. */
+  async #withAllEntries(images: readonly SegmentImage[], files: readonly Segment[]): Promise<SegmentImage[]> {
+    const complete: SegmentImage[] = [];
+    for (const [at, image] of images.entries()) {
+      const all = image.storedEntries ? await this.#log.access.ownEntries(files[at]!) : image.ownEntries;
+      // The open segment may have grown.
+      const entries = all.filter(({ index }) => index <= image.lastIndex);
+      complete.push(withoutSideFiles(image, entries));
+    }
+    return complete;
   }
 
   /** See RaftLogStorage.keepEntries. */
@@ -134,7 +148,7 @@ export class LogSnapshots {
       await owner.settled();
       const { maintain, writer } = this.#context;
       const mayClose = entryLog.unflushedBytes > segments.settings.segmentBytesMax;
-      if (withOpen || mayClose) await maintain(() => writer.flush(this.#log));
+      if (withOpen || mayClose) await maintain(this.#log, () => writer.flush(this.#log));
       const copies: SegmentCopy[] = [];
       for (const { segment, fromOffset, toOffset, whole, aborted } of this.#partsToCopy(from, withOpen)) {
         const end = toOffset === whole.offset ? whole : await access.placeOf(segment, toOffset);
@@ -177,7 +191,7 @@ export class LogSnapshots {
     entryLog.throwIfFailed();
     try {
       if (entryLog.flushedOffset < entryLog.committedOffset || writer.dueMs(segments) <= writer.nowMs())
-        await maintain(() => writer.rollIfDue(this.#log));
+        await maintain(this.#log, () => writer.rollIfDue(this.#log));
     } catch (error) {
       const failure = toLogError(error, entryLog.name);
       // Copying the segments that are closed already is what frees the disk.
@@ -192,7 +206,7 @@ export class LogSnapshots {
     const { entryLog } = this.#log;
     entryLog.throwIfFailed();
     try {
-      await maintain(async () => {
+      await maintain(this.#log, async () => {
         await writer.flush(this.#log);
         await writer.roll(this.#log);
       });

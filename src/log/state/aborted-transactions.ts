@@ -35,6 +35,8 @@ interface Block {
  * millions of them before retention deletes its records, so all but the newest are packed, in about 12 bytes each.
  */
 export class AbortedTransactions {
+  /** Includes those that are forgotten. */
+  pushedCount = 0;
   /** Oldest first. */
   #blocks: readonly Block[] = NO_ITEMS;
   #newest: BoundedRange[] = [];
@@ -53,6 +55,7 @@ export class AbortedTransactions {
       bounded[at] = { producerId, firstOffset, lastOffset, laterFrom: Math.min(laterFrom, lastOffset) };
       laterFrom = Math.min(laterFrom, firstOffset);
     }
+    this.pushedCount += ranges.length;
     for (const range of bounded) {
       this.#newest.push(range);
       if (this.#newest.length === BLOCK_RANGES) this.#pack();
@@ -95,7 +98,7 @@ export class AbortedTransactions {
 
   /** The present content, which later changes do not affect. Copies only the newest. */
   image(): PackedRanges {
-    return new PackedRanges(this.#blocks, [...this.#newest]);
+    return new PackedRanges(this, this.#blocks, [...this.#newest]);
   }
 
   #pack(): void {
@@ -111,10 +114,14 @@ export class AbortedTransactions {
 
 /** Aborted transactions for a checkpoint, which stores them as they are packed. */
 export class PackedRanges implements AbortedRanges {
+  readonly #source: AbortedTransactions;
+  readonly #pushedCount: number;
   readonly #blocks: readonly Block[];
   readonly #newest: readonly AbortedRange[];
 
-  constructor(blocks: readonly Block[], newest: readonly AbortedRange[]) {
+  constructor(source: AbortedTransactions, blocks: readonly Block[], newest: readonly AbortedRange[]) {
+    this.#source = source;
+    this.#pushedCount = source.pushedCount;
     this.#blocks = blocks;
     this.#newest = newest;
   }
@@ -126,6 +133,16 @@ export class PackedRanges implements AbortedRanges {
   *[Symbol.iterator](): Iterator<AbortedRange> {
     for (const block of this.#blocks) yield* rangesIn(block);
     yield* this.#newest;
+  }
+
+  /** Those that were added since the image `before`. All others are the last ones of `before`. */
+  since(before: AbortedRanges): AbortedRanges {
+    if (!(before instanceof PackedRanges) || before.#source !== this.#source) return this;
+    const added = this.#pushedCount - before.#pushedCount;
+    let first = this.#blocks.length;
+    for (let count = this.#newest.length; first > 0 && count < added; ) count += this.#blocks[--first]!.count;
+    const last = [...this.#blocks.slice(first).flatMap((block) => [...rangesIn(block)]), ...this.#newest];
+    return last.slice(Math.max(0, last.length - added));
   }
 
   writeTo(writer: NumberWriter): void {

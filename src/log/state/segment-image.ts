@@ -11,6 +11,16 @@ export interface OwnEntry {
   readonly data: string;
 }
 
+/** The valid part of a segment's `.entries` file. */
+export interface StoredEntries {
+  readonly count: number;
+  /** Positions in the file. */
+  readonly from: number;
+  readonly to: number;
+  /** CRC-32C of [from, to). */
+  readonly crc: number;
+}
+
 /**
  * The metadata of a segment that is needed without opening it. Stored in checkpoints, the write-ahead log and
  * manifests.
@@ -39,5 +49,9 @@ export interface SegmentImage {
    * they were received with a snapshot, 0 if they have their final names.
    */
   readonly swapNumber: number;
+  /** Those that are not in the `.entries` file. Manifests and the write-ahead log have all of them here. */
   readonly ownEntries: readonly OwnEntry[];
+  readonly storedEntries?: StoredEntries | undefined;
+  /** Valid rows of the `.raft` file. Missing if 0. */
+  readonly indexRows?: number | undefined;
 }

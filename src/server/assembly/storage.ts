@@ -1,5 +1,5 @@
 import type { Disk, LogManager } from '../../log/index.ts';
-import { type Metadata, SAFETY_LEVEL } from '../../metadata/index.ts';
+import { type Metadata, SAFETY_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
 import { openDisk, openLogs } from '../node/storage.ts';
 import type { Tiering } from '../node/tiering.ts';
 import { openTiering } from '../node/tiering.ts';
@@ -57,7 +57,8 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
       features = metadata;
       const follow = (): void => {
         if (metadata.featureLevel < SAFETY_LEVEL) return;
-        logs.excludeRelease4().catch((err: unknown) => loggerOf('log').debug({ err }, 'cannot raise the format now'));
+        const raising = metadata.featureLevel < SCALE_LEVEL ? logs.excludeRelease4() : logs.excludeRelease5();
+        raising.catch((err: unknown) => loggerOf('log').debug({ err }, 'cannot raise the format now'));
       };
       disposers.defer(
         metadata.onChange(({ kind }) => {

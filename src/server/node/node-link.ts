@@ -4,7 +4,7 @@ import { type BufferPool, type Clock, type Logger, type Network, type Random, ve
 import { diskNodeStateStore, NodeState } from '../../cluster/index.ts';
 import type { ServerConfig, ServerOptions } from '../../config/index.ts';
 import type { Disk } from '../../log/index.ts';
-import { OLDEST_PEER_LEVEL, SAFETY_LEVEL } from '../../metadata/index.ts';
+import { OLDEST_PEER_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from '../../replication/index.ts';
 import { nodeEncryption } from '../../security/index.ts';
@@ -21,7 +21,7 @@ import { addressError } from '../start-error.ts';
  * Feature levels that this release supports. `max` grows when a message between nodes, an event in `__meta` or a file
  * in the data folder changes so that an older release would fail.
  */
-const FEATURE_LEVEL = { min: 1, max: SAFETY_LEVEL } as const;
+const FEATURE_LEVEL = { min: 1, max: SCALE_LEVEL } as const;
 /** Bytes per second that each event loop may copy for moves, however many share the limit. */
 const MOVE_SHARE_MIN = 1 << 20;
 

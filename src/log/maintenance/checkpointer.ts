@@ -1,0 +1,121 @@
+import type { Clock } from '../../base/index.ts';
+import type { CheckpointWriter } from '../checkpoint/checkpoint-writer.ts';
+import type { Disk } from '../disk/disk.ts';
+import type { LogMetrics } from '../metrics.ts';
+import type { SegmentWriter } from '../segment/segment-writer.ts';
+import type { LogError } from '../types.ts';
+import type { WalSlots } from '../wal/wal-slots.ts';
+import type { MaintainedLog } from './maintained-log.ts';
+
+export interface CheckpointerOptions {
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly metrics: LogMetrics;
+  readonly writer: SegmentWriter;
+  readonly slots: WalSlots;
+  readonly checkpoints: CheckpointWriter;
+  readonly salt: Buffer;
+  readonly logs: ReadonlyMap<number, MaintainedLog>;
+  /** A checkpoint is due each time this many WAL files were filled. */
+  readonly slotsPerCheckpoint: number;
+  readonly slotBytes: number;
+  /** Generation of the WAL file that is being written. */
+  readonly walGeneration: () => number;
+  /** Sequence number of the next WAL commit. */
+  readonly walSequence: () => number;
+  readonly nextLogNumber: () => number;
+}
+
+/**
+ * Writes checkpoints of all logs, and frees the WAL files that they cover.
+ *
+ * Flushes go on meanwhile. That is safe because of the order: a checkpoint first takes the state of each log, then syncs
+ * all files that were written so far, and only then writes its end record. A later flush only adds bytes behind the
+ * recorded sizes, and the WAL files with its entries stay.
+ */
+export class Checkpointer {
+  readonly #options: CheckpointerOptions;
+  readonly #failure: () => LogError | undefined;
+  /** Generation of the WAL file in which the last checkpoint began. */
+  #lastGeneration: number;
+  #oldestGeneration: number;
+  /** Written directly to segments since then. */
+  #directBytes = 0;
+
+  /** `failure`: the error that has stopped the node, if any. */
+  constructor(options: CheckpointerOptions, failure: () => LogError | undefined) {
+    this.#options = options;
+    this.#failure = failure;
+    this.#lastGeneration = options.walGeneration();
+    this.#oldestGeneration = this.#lastGeneration;
+  }
+
+  get isDue(): boolean {
+    const { slotsPerCheckpoint, slotBytes, walGeneration } = this.#options;
+    return walGeneration() - this.#lastGeneration + Math.floor(this.#directBytes / slotBytes) >= slotsPerCheckpoint;
+  }
+
+  /** Generation of the oldest WAL file that a replay needs. */
+  get oldestGeneration(): number {
+    return this.#oldestGeneration;
+  }
+
+  /** The replay had to read WAL files from `generation` on. */
+  noteFound(generation: number): void {
+    this.#lastGeneration = generation;
+    this.#oldestGeneration = generation;
+  }
+
+  /** Counts bytes written directly to segments: they fill no WAL files, but a replay must read them too. */
+  noteDirectWrite(bytes: number): void {
+    this.#directBytes += bytes;
+  }
+
+  /** Call this only within the maintenance queue. Errors: DiskError, LogError. */
+  async write(syncsAtOnce?: number): Promise<void> {
+    const { disk, clock, metrics, writer, slots, salt, logs, walGeneration, walSequence, nextLogNumber } =
+      this.#options;
+    if (!disk.persistent) return;
+    const started = { ms: clock.monotonicMs(), generation: walGeneration(), directBytes: this.#directBytes };
+    const covered = writer.sealedReferenced();
+    // Everything that becomes durable from here on is in this WAL file or a later one, so the states of the logs need
+    // not be from the same moment.
+    let { generation } = started;
+    const nextSequence = walSequence();
+    await this.#options.checkpoints.write(
+      logs,
+      ({ entryLog }) => {
+        generation = Math.min(generation, entryLog.oldestGeneration() ?? generation);
+      },
+      (logCount) => {
+        const firstSequence = slots.firstSequenceOf(generation);
+        const head = {
+          salt: salt.toString('hex'),
+          // Without a file of that generation, only future commits are needed.
+          generation: firstSequence === undefined ? generation + 1 : generation,
+          firstSequence: firstSequence ?? nextSequence,
+          nextLogNumber: nextLogNumber(),
+          closedAtSequence: walSequence(),
+          logCount,
+        };
+        return { head, ready: this.#sync(syncsAtOnce) };
+      },
+    );
+    writer.noteCheckpointed(covered);
+    await slots.recycleBelow(generation);
+    this.#oldestGeneration = generation;
+    this.#lastGeneration = started.generation;
+    this.#directBytes -= started.directBytes;
+    metrics.checkpointCount++;
+    metrics.checkpointMsTotal += clock.monotonicMs() - started.ms;
+  }
+
+  async #sync(atOnce: number | undefined): Promise<void> {
+    await this.#options.writer.unsynced.sync(atOnce);
+    // The checkpoint depends on frames written before it, such as the entry of an applied membership.
+    await this.#options.slots.sync();
+    // A flush may have failed to sync a folder meanwhile. A second sync succeeds then, but proves nothing.
+    const failure = this.#failure();
+    if (failure !== undefined) throw failure;
+  }
+}

@@ -1,0 +1,59 @@
+import { crc32c } from '@node-rs/crc32';
+import { EntryKind } from '../../raft/index.ts';
+import type { FileCache } from '../disk/file-cache.ts';
+import type { OwnEntry, StoredEntries } from '../state/segment-image.ts';
+import { LogError } from '../types.ts';
+import type { IndexCache } from './index-cache.ts';
+import type { Segment } from './segment.ts';
+
+// A segment's `.entries` file has Raft's own entries, one line of JSON each. Only followers that lag, snapshots and
+// repairs need them. The checkpoint says which bytes count, and has their CRC.
+
+const NONE: StoredEntries = { count: 0, from: 0, to: 0, crc: 0 };
+/** A file is not worth its syncs for less. That is one upload, or a dozen elections. */
+const MOVED_BYTES_MIN = 192;
+/** Size of an entry in a checkpoint, without its data. */
+const ENTRY_BYTES = 16;
+/** Heap for the decoded entries, per byte of the file. */
+const DECODED_FACTOR = 2;
+
+/**
+ * The entries that should move from the checkpoint to the file. Membership changes stay, because Raft reads them without
+ * waiting, and so does the newest entry, for `SegmentSet.forgetEntriesIfEmpty`. None move while the segment has a
+ * temporary name: unlike an index, this file could not be built again after a failed rename.
+ */
+export function entriesToMove({ ownEntries, swapNumber }: Segment): readonly OwnEntry[] | undefined {
+  if (ownEntries.length < 2 || swapNumber !== 0) return undefined;
+  const movable = ownEntries.slice(0, -1).filter(({ kind }) => kind !== EntryKind.ConfChange);
+  return movable.reduce((sum, { data }) => sum + ENTRY_BYTES + data.length, 0) < MOVED_BYTES_MIN ? undefined : movable;
+}
+
+/** Appends entries to the file, without sync, and returns what it has then. Errors: DiskError. */
+export async function appendEntries(
+  files: FileCache,
+  segment: Segment,
+  entries: readonly OwnEntry[],
+): Promise<StoredEntries> {
+  const { count, from, to, crc } = segment.storedEntries ?? NONE;
+  const bytes = Buffer.from(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+  await files.use(segment.finalPath('.entries'), { create: true }, (file) => file.write(bytes, 0, bytes.length, to));
+  return { count: count + entries.length, from, to: to + bytes.length, crc: crc32c(bytes, crc) };
+}
+
+/** All of Raft's own entries that the segment has at the call, in order. Errors: DiskError, LogError('damaged'). */
+export async function readOwnEntries(
+  { files, indexCache }: { readonly files: FileCache; readonly indexCache: IndexCache },
+  segment: Segment,
+): Promise<readonly OwnEntry[]> {
+  const { id, ownEntries, storedEntries: { count, from, to, crc } = NONE } = segment;
+  if (count === 0) return ownEntries;
+  const stored = await indexCache.get(`entries ${id} ${to}`, DECODED_FACTOR * (to - from), async () => {
+    const path = segment.finalPath('.entries');
+    const bytes = await files.read(path, from, to - from);
+    if (bytes.length < to - from || crc32c(bytes) !== crc)
+      throw new LogError('damaged', `${path} is missing or damaged: ${count} Raft entries cannot be read`);
+    const lines = bytes.toString().trimEnd().split('\n');
+    return lines.map((line) => JSON.parse(line) as OwnEntry);
+  });
+  return [...stored, ...ownEntries].sort((left, right) => left.index - right.index);
+}

@@ -1,0 +1,96 @@
+import type { FileCache } from '../disk/file-cache.ts';
+import { appendEntries, entriesToMove } from './entries-file.ts';
+import { ROW_BYTES } from './index-rows.ts';
+import { writeKafkaIndexes } from './kafka-indexes.ts';
+import type { Segment, SegmentSuffix } from './segment.ts';
+import type { SegmentSet } from './segment-set.ts';
+import type { UnsyncedFiles } from './unsynced-files.ts';
+
+/**
+ * An open segment stores its new index rows whenever its size passes a multiple of this. So a crash leaves at most this
+ * much without rows, and quiet partitions have no second file to sync.
+ */
+const STORE_STEP_BYTES = 1 << 20;
+/** The same when the node stops. */
+const CLOSING_STEP_BYTES = 16 << 10;
+/** Limits the memory of an open segment with a dense index. */
+const PENDING_ROWS_MAX = 128;
+
+/** The segment is about to be sealed, or the node is stopping. */
+type Occasion = 'sealing' | 'closing';
+
+export interface SideFilesOptions {
+  readonly files: FileCache;
+  /** Whether the format of the data folder permits `.entries` files. */
+  readonly movesEntries: () => boolean;
+}
+
+/**
+ * Moves index rows and Raft's own entries from memory to the files beside a segment's `.log`. The next checkpoint syncs
+ * them. As for a flush, nothing else may write to the log's files meanwhile.
+ */
+export class SideFiles {
+  readonly #options: SideFilesOptions;
+  readonly #unsynced: UnsyncedFiles;
+
+  constructor(options: SideFilesOptions, unsynced: UnsyncedFiles) {
+    this.#options = options;
+    this.#unsynced = unsynced;
+  }
+
+  isDue(segment: Segment): boolean {
+    if (hasRowsToStore(segment)) return true;
+    return this.#options.movesEntries() && entriesToMove(segment) !== undefined;
+  }
+
+  /** Stores what is due. Errors: DiskError. */
+  async store(segments: SegmentSet, segment: Segment, occasion?: Occasion): Promise<void> {
+    const { files, movesEntries } = this.#options;
+    // In the step in which the segment's image changes, since a checkpoint can take that at any time.
+    const noteWritten = (suffix: SegmentSuffix, isNew: boolean): void => {
+      this.#unsynced.add(segment.filePath(suffix));
+      if (isNew) this.#unsynced.addFolder(segments.folder);
+      segments.sideFileWrites++;
+    };
+    const { index } = segment;
+    const hasRows = hasRowsToStore(segment, occasion);
+    if (hasRows) {
+      await writePendingRows(files, segment);
+      noteWritten('.raft', index.storedRows === 0);
+      index.noteStored();
+    }
+    if (occasion === 'sealing' || (hasRows && segment.sealed)) await writeKafkaIndexes(files, segment);
+    const moved = new Set(movesEntries() ? entriesToMove(segment) : undefined);
+    if (moved.size === 0) return;
+    const stored = await appendEntries(files, segment, [...moved]);
+    noteWritten('.entries', segment.storedEntries === undefined);
+    segment.storedEntries = stored;
+    segment.ownEntries = segment.ownEntries.filter((entry) => !moved.has(entry));
+  }
+}
+
+/** Writes and syncs the index of a compacted, repaired or received segment that is not in a log yet. Errors: DiskError. */
+export async function writeIndexFiles(files: FileCache, segment: Segment): Promise<void> {
+  if (hasRowsToStore(segment)) {
+    await writePendingRows(files, segment);
+    await files.use(segment.filePath('.raft'), {}, (file) => file.sync());
+    segment.index.noteStored();
+  }
+  if (segment.sealed) await writeKafkaIndexes(files, segment);
+  await files.forget(segment.filePath('.raft'));
+}
+
+function hasRowsToStore({ index, sealed, sizeBytes }: Segment, occasion?: Occasion): boolean {
+  const count = index.rowCount - index.storedRows;
+  if (count === 0) return false;
+  if (sealed || occasion === 'sealing' || count >= PENDING_ROWS_MAX) return true;
+  const stepBytes = occasion === 'closing' ? CLOSING_STEP_BYTES : STORE_STEP_BYTES;
+  return Math.floor(index.pendingRow(index.storedRows).position / stepBytes) < Math.floor(sizeBytes / stepBytes);
+}
+
+function writePendingRows(files: FileCache, segment: Segment): Promise<void> {
+  const { pending, storedRows } = segment.index;
+  return files.use(segment.filePath('.raft'), { create: true }, (file) =>
+    file.write(pending, 0, pending.length, storedRows * ROW_BYTES),
+  );
+}
