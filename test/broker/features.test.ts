@@ -137,7 +137,7 @@ test('an update that the cluster cannot follow is refused with the reason, and c
     ['transaction.version', 2, 7, /upgrade type 7/],
     ['metadata.version', 30, SAFE_DOWNGRADE, /only level 33/],
     ['eligible.leader.replicas.version', 0, SAFE_DOWNGRADE, /only level 1/],
-    ['chronik.version', 10, UPGRADE, /levels 1 to 9/],
+    ['chronik.version', 9, UPGRADE, /levels 1 to 8/],
     ['chronik.version', 4, SAFE_DOWNGRADE, /never goes back/],
     ['other.version', 1, UPGRADE, /does not have the feature/],
   ] as const) {

@@ -28,7 +28,7 @@ test('thousands of aborted transactions are found by offset, also after a restar
   const restored = new AbortedTransactions();
   const image = packed.image();
   assert.equal(image.length, COUNT);
-  restored.push([...image], Number.POSITIVE_INFINITY);
+  restored.load(image, Number.POSITIVE_INFINITY);
   const start = 4_000;
   for (const list of [packed, restored]) list.forgetBefore(start);
   assert.deepEqual([...image].map(plain), all, 'an image does not change');

@@ -123,7 +123,9 @@ function byNumber(images: readonly LogImage[]): ReadonlyMap<number, unknown> {
 async function found(disk: SimulatedDisk): Promise<{ sequence: number; fileNumber: number; logs: unknown }> {
   const read = (await readCheckpoint(disk.mount(), () => true))!;
   assert.deepEqual(read.damaged, []);
-  const logs = byNumber(read.logs);
+  const logs = byNumber(
+    read.logs.map((log) => ({ ...log, transactions: { ...log.transactions, aborted: [...log.transactions.aborted] } })),
+  );
   return { sequence: read.head.firstSequence, fileNumber: read.fileNumber, logs };
 }
 

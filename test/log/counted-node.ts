@@ -75,7 +75,7 @@ export class CountedNode {
 
   async restart(how: 'stop' | 'power loss', meanwhile?: () => unknown): Promise<void> {
     if (how === 'stop') await this.manager.close();
-    this.disk.crash();
+    else this.disk.crash();
     await meanwhile?.();
     await this.open();
   }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { crc32c } from '@node-rs/crc32';
 import { IndexCache } from '../../src/log/segment/index-cache.ts';
 import { SegmentIndex } from '../../src/log/segment/segment-index.ts';
 import { noOp } from './batches.ts';
@@ -81,6 +82,23 @@ test("a closed segment keeps no rows in memory, and has Kafka's index files", as
     assert.equal(Number(log!.readBigInt64BE(offsets!.readInt32BE(at + 4))), offsets!.readInt32BE(at));
   for (let at = 0; at < times!.length; at += 12)
     assert.equal(Number(times!.readBigInt64BE(at)), 10 * times!.readInt32BE(at + 8));
+});
+
+test('the index files of release 0.5 are converted without reading the segment', async () => {
+  const node = await filled();
+  await node.log.closeSegment();
+  await node.restart('stop', async () => {
+    const raft = Buffer.alloc(8 + 4 * BATCHES, 'CHRX');
+    raft.writeUInt32BE(node.log.sizeBytes, 8);
+    for (let at = 1; at < BATCHES; at++) raft.writeInt32BE(at + 20 * Math.floor(at / 200), 8 + 4 * at);
+    const others = ['.index', '.timeindex'].map((suffix) => node.disk.contents(FIRST + suffix));
+    raft.writeUInt32BE(crc32c(Buffer.concat([raft.subarray(8), ...others])), 4);
+    const file = await node.disk.mount().open(`${FIRST}.raft`, { write: true });
+    await file.truncate(0);
+    await file.write(raft, 0, raft.length, 0);
+  });
+  assert.ok((await node.count('read', /\.log$/, () => fetch(node, 700))) < 50_000);
+  await checkSearches(node);
 });
 
 test('the cache drops the least recently used pages, and keeps no failure', async () => {

@@ -1,5 +1,5 @@
 import type { EntryKind } from '../../raft/index.ts';
-import { PackedRanges, readRange, writeRange } from '../state/aborted-transactions.ts';
+import { CheckpointedRanges, PackedRanges, writeRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import type { MembershipImage } from '../state/membership-record.ts';
 import { BATCH_FIELDS, BatchField, FIELDS, Field, type ProducerFacts } from '../state/producer-state.ts';
@@ -274,7 +274,7 @@ function readTransactions(reader: NumberReader): TransactionsImage {
     producerId: reader.producerId(),
     firstOffset: reader.uint(),
   }));
-  const aborted = reader.list(readRange);
+  const aborted = new CheckpointedRanges(reader);
   return { open, aborted };
 }
 

@@ -1,11 +1,11 @@
-import { type AbortedRange, type AbortedRanges, PackedRanges } from '../state/aborted-transactions.ts';
+import { type AbortedRanges, type CheckpointedRanges, PackedRanges } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { readLogFacts, writeLogFacts } from './checkpoint-codec.ts';
 import type { NumberReader, NumberWriter } from './packed-numbers.ts';
 
 // Terms, segments and aborted transactions grow with a log's size and age, but change mostly at their ends. For each of
-// these lists, a `LogChanges` record has the range of the previous list that stays. The log's facts follow, with only the
-// items behind that range.
+// these lists, a `LogChanges` record has the range of the previous list that stays; for aborted transactions, only
+// its start. The log's facts follow, with only the items behind that range.
 //
 // Example: the segments were A B C. Retention removes A, C grows, and D begins. The record says [1, 2), and lists C and D.
 
@@ -28,7 +28,6 @@ export function writeLogChanges(writer: NumberWriter, before: LogLists, facts: L
   const { open, aborted: all } = facts.transactions;
   const aborted = all instanceof PackedRanges ? all.since(before.aborted) : all;
   writer.uint(before.aborted.length - (all.length - aborted.length));
-  writer.uint(before.aborted.length);
   writeLogFacts(writer, { ...facts, terms, segments, transactions: { open, aborted } });
 }
 
@@ -58,11 +57,12 @@ function isSame<Item extends object>(left: Item | undefined, right: Item | undef
 export function readLogChanges(reader: NumberReader, before: LogFacts): LogFacts {
   const terms = readKept(reader, before.terms);
   const segments = readKept(reader, before.segments);
-  const aborted = readKept(reader, before.transactions.aborted as readonly AbortedRange[]);
+  const droppedAborts = reader.uint();
   const facts = readLogFacts(reader, before, before.number);
   for (const term of facts.terms) terms.push(term);
   for (const segment of facts.segments) segments.push(segment);
-  for (const range of facts.transactions.aborted) aborted.push(range);
+  const aborted = before.transactions.aborted as CheckpointedRanges;
+  aborted.change(droppedAborts, facts.transactions.aborted as CheckpointedRanges);
   return { ...facts, terms, segments, transactions: { open: facts.transactions.open, aborted } };
 }
 

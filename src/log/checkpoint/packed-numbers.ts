@@ -69,6 +69,13 @@ export class NumberReader {
     return items;
   }
 
+  /** A copy of the bytes that `read` consumes. */
+  copyOf(read: () => void): Buffer {
+    const from = this.#position;
+    read();
+    return Buffer.from(this.#bytes.subarray(from, this.#position));
+  }
+
   text(): string {
     const length = this.uint();
     if (length === 0) return '';

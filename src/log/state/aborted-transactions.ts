@@ -22,9 +22,12 @@ interface BoundedRange extends AbortedRange {
   readonly laterFrom: Offset;
 }
 
-interface Block {
+interface Piece {
   readonly bytes: Buffer;
   readonly count: number;
+}
+
+interface Block extends Piece {
   /** Last offset of the block's last range. */
   readonly lastOffset: Offset;
   readonly laterFrom: Offset;
@@ -35,7 +38,7 @@ interface Block {
  * millions of them before retention deletes its records, so all but the newest are packed, in about 12 bytes each.
  */
 export class AbortedTransactions {
-  /** Includes those that are forgotten. */
+  /** Counts the ranges of `push`, also those that are forgotten. */
   pushedCount = 0;
   /** Oldest first. */
   #blocks: readonly Block[] = NO_ITEMS;
@@ -60,6 +63,26 @@ export class AbortedTransactions {
       this.#newest.push(range);
       if (this.#newest.length === BLOCK_RANGES) this.#pack();
     }
+  }
+
+  /** Like `push`, for the first ones. Unpacks only one block at a time, since there may be millions. */
+  load(ranges: AbortedRanges, oldestOpen: Offset): void {
+    const blocks: { readonly block: Block; readonly from: Offset }[] = [];
+    const firstOf = (some: readonly AbortedRange[]): Offset => Math.min(...some.map(({ firstOffset }) => firstOffset));
+    let rest: AbortedRange[] = [];
+    for (const range of ranges) {
+      if (rest.push(range) < BLOCK_RANGES) continue;
+      blocks.push({ block: packed(rest, range.lastOffset), from: firstOf(rest) });
+      rest = [];
+    }
+    let laterFrom = Math.min(oldestOpen, firstOf(rest));
+    const bounded = blocks.reverse().map(({ block, from }) => {
+      const result = { ...block, laterFrom: Math.min(laterFrom, block.laterFrom) };
+      laterFrom = Math.min(laterFrom, from);
+      return result;
+    });
+    if (bounded.length > 0) this.#blocks = bounded.reverse();
+    this.push(rest, oldestOpen);
   }
 
   /** Yields the aborted transactions that overlap [from, to). */
@@ -151,13 +174,42 @@ export class PackedRanges implements AbortedRanges {
   }
 }
 
+/** Aborted transactions from the records of a checkpoint, still packed. */
+export class CheckpointedRanges implements AbortedRanges {
+  length: number;
+  readonly #pieces: Piece[];
+  #droppedCount = 0;
+
+  /** Reads a count, and this many ranges. */
+  constructor(reader: NumberReader) {
+    const count = reader.uint();
+    const skipAll = (): void => {
+      for (let at = 0; at < count; at++) readRange(reader);
+    };
+    this.#pieces = count === 0 ? [] : [{ bytes: reader.copyOf(skipAll), count }];
+    this.length = count;
+  }
+
+  /** Drops the first `count`, and appends those of a later record. */
+  change(count: number, added: CheckpointedRanges): void {
+    this.#droppedCount += count;
+    this.#pieces.push(...added.#pieces);
+    this.length += added.length - count;
+  }
+
+  *[Symbol.iterator](): Iterator<AbortedRange> {
+    let at = 0;
+    for (const piece of this.#pieces) for (const range of rangesIn(piece)) if (at++ >= this.#droppedCount) yield range;
+  }
+}
+
 export function writeRange(writer: NumberWriter, { producerId, firstOffset, lastOffset }: AbortedRange): void {
   writer.producerId(producerId);
   writer.uint(firstOffset);
   writer.uint(lastOffset - firstOffset);
 }
 
-export function readRange(reader: NumberReader): AbortedRange {
+function readRange(reader: NumberReader): AbortedRange {
   const producerId = reader.producerId();
   const firstOffset = reader.uint();
   return { producerId, firstOffset, lastOffset: firstOffset + reader.uint() };
@@ -171,7 +223,7 @@ function packed(ranges: readonly AbortedRange[], laterFrom: Offset): Block {
   return { bytes, count: ranges.length, lastOffset: ranges.at(-1)!.lastOffset, laterFrom };
 }
 
-function* rangesIn({ bytes, count }: Block): Generator<AbortedRange, void> {
+function* rangesIn({ bytes, count }: Piece): Generator<AbortedRange, void> {
   const reader = new NumberReader(bytes);
   for (let at = 0; at < count; at++) yield readRange(reader);
 }

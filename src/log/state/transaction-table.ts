@@ -132,7 +132,7 @@ export class TransactionTable {
 
   load({ open, aborted }: TransactionsImage): void {
     for (const { producerId, firstOffset } of open) this.begin(0, producerId, firstOffset);
-    this.#addAborted([...aborted]);
+    this.#aborted.load(aborted, this.oldest?.firstOffset ?? Number.POSITIVE_INFINITY);
   }
 
   #addAborted(ranges: readonly AbortedRange[]): void {
