@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { version } from './base/index.ts';
+import { containerMemory, version } from './base/index.ts';
 import { ConfigError, type ParsedCommand, parseServerOptions, type ServerOptions } from './config/index.ts';
 import { runServer, StartError } from './server/index.ts';
 import { exitCodeOfStart } from './server/process/exit-code.ts';
@@ -10,8 +10,16 @@ import { checkReport } from './server/review/report.ts';
 import { hasSeed } from './server/seeding/with-seed.ts';
 
 async function main(): Promise<void> {
-  const parse = (defaults?: ReadonlyMap<string, string>): ParsedCommand =>
-    parseServerOptions(process.argv.slice(2), process.env, (path) => readFileSync(path), hostname(), defaults);
+  const container = containerMemory();
+  const found = new Map(container && [['memory.limit.bytes', String(container.limitBytes)]]);
+  const parse = (defaults: ReadonlyMap<string, string> = new Map()): ParsedCommand =>
+    parseServerOptions(
+      process.argv.slice(2),
+      process.env,
+      (path) => readFileSync(path),
+      hostname(),
+      new Map([...found, ...defaults]),
+    );
   const resolve: ResolveOptions = (defaults) => (parse(defaults) as { readonly options: ServerOptions }).options;
   const command = parse();
   if (command.kind === 'print') process.stdout.write(`${command.text}\n`);

@@ -8,6 +8,7 @@ export { BufferPool } from './buffer-pool.ts';
 export { Channel, type ChannelMessage } from './channel.ts';
 export { forkProgram, onChildEnd, sendToChild } from './child-process.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
+export { type ContainerMemory, containerMemory } from './container-memory.ts';
 export { copyToShared } from './copy-to-shared.ts';
 export {
   type DiskState,

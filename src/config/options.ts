@@ -18,6 +18,7 @@ import {
   type ListenerOptions,
 } from './listeners.ts';
 import { advertisedHost, boundHost, type Members, namedPeers, onOneHost, ownId, resolveMembers } from './members.ts';
+import { withMemoryDefaults } from './memory-plan.ts';
 import { ConfigError } from './names.ts';
 import { brokerSchema } from './schema/index.ts';
 import { fileKey } from './secret-file.ts';
@@ -169,7 +170,10 @@ function resolveOptions(
     warnings: [...sources.warnings, ...warnings(given, members, hostName, sources.isKafka)],
   };
   checkPorts(options, members);
-  return { ...options, settings: staticSettings(given, options) };
+  return {
+    ...options,
+    ...withMemoryDefaults({ settings: staticSettings(given, options), warnings: options.warnings }),
+  };
 }
 
 /**

@@ -76,6 +76,8 @@ persistence:
   # Default: the class of the cluster. Choose local or block storage: every acknowledgement waits for a write.
   storageClass: ""
 
+# Below a memory limit of 4Gi, the defaults of buffers, search, SQL and Iceberg tables shrink with it: see docs/sizing.md.
+# Give a node at least 512Mi, and 1Gi with thousands of partitions.
 resources:
   requests:
     cpu: "1"

@@ -134,6 +134,12 @@ export const serverSettings: readonly Setting[] = [
     max: 1_073_741_824,
   }),
   long(
+    'memory.limit.bytes',
+    -1,
+    'Memory for all processes of the node. Below 4 GiB, the defaults of buffers, search, SQL and Iceberg tables shrink with it; -1: they do not. If not set, chronik-server takes the limit of its container.',
+    { min: -1 },
+  ),
+  long(
     'memory.tail.bytes',
     67_108_864,
     'Memory for the newest records of all partitions, from which consumers and replicas are served. Producers wait while it is full of records that are not in segments yet, or not on a replica that keeps up. Each batch counts 300 bytes more.',

@@ -11,7 +11,7 @@ import {
   systemRandom,
 } from '../../base/index.ts';
 import type { MakeClientListener } from '../../broker/index.ts';
-import { ServerConfig, type ServerOptions } from '../../config/index.ts';
+import { memoryPlan, ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import type { LinkServices } from '../../links/index.ts';
 import type { Disk, LogManagerOptions } from '../../log/index.ts';
@@ -103,8 +103,12 @@ export interface NodeContext {
 }
 
 export function nodeContext(options: ServerOptions, dependencies: ServerDependencies): NodeContext {
-  const { clock = systemClock, random = systemRandom, buffers = new BufferPool() } = dependencies;
   const config = new ServerConfig(options.settings);
+  const {
+    clock = systemClock,
+    random = systemRandom,
+    buffers = new BufferPool(memoryPlan(config).poolBytes),
+  } = dependencies;
   const logLevels = new LogLevels(dependencies.logger, config.string('log.level'));
   return {
     options,

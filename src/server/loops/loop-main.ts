@@ -1,6 +1,7 @@
 import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import { exitCodeOfFailure, exitCodeOfStart } from '../process/exit-code.ts';
+import { setHeapGrowth } from '../process/heap-growth.ts';
 import { standardOutput } from '../process/log-output.ts';
 import { createLogger, logFailure } from '../process/logging.ts';
 import { type Server, startServer } from '../server.ts';
@@ -45,6 +46,7 @@ export function runLoop(): void {
     try {
       const { release } = await reserved;
       server = await startServer(options, { logger, onFatal: die, loadsAhead: true, beforeRaftListens: release });
+      setHeapGrowth(options);
       tell({ kind: 'started' });
     } catch (error) {
       if (!(error instanceof StartError)) throw error;

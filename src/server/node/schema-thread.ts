@@ -1,11 +1,10 @@
 import type { Worker } from 'node:worker_threads';
 import type { CheckSchemas, NodeRequests } from '../../api/index.ts';
 import { Channel, workerFile } from '../../base/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
+import { type LiveConfig, memoryPlan } from '../../config/index.ts';
 import type { ValidatorHost, ValidatorMethods, ValidatorStart } from '../../web/api/index.ts';
 import { relay } from '../web/relay.ts';
 
-const HEAP_MB_MAX = 512;
 /**
  * Maximum time without any response. Exceeds the timeouts for reading schemas and checking batches, so only a hung
  * thread reaches it.
@@ -60,7 +59,7 @@ export class SchemaThread {
       workerData: { nodeId: this.#nodeId, topic: this.#config.string('kafkastore.topic') } satisfies ValidatorStart,
       // The flags of a program that embeds the server may not suit a thread.
       execArgv: ['--disable-warning=ExperimentalWarning'],
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+      resourceLimits: { maxOldGenerationSizeMb: memoryPlan(this.#config).heapMegabytes },
     });
     const methods: ValidatorHost = { relay: (request) => relay(this.#requests, request) };
     const channel = new Channel<ValidatorMethods>((message) => worker.postMessage(message), methods);

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { formatAddress, type MetricFamily } from '../../base/index.ts';
 import { ServerConfig, type ServerOptions } from '../../config/index.ts';
 import { startNode } from '../loops/node-loops.ts';
@@ -8,15 +7,11 @@ import type { Server } from '../server.ts';
 import { accessSummary } from './access-summary.ts';
 import { banner } from './banner.ts';
 import { exitCodeOfFailure } from './exit-code.ts';
+import { setHeapGrowth } from './heap-growth.ts';
 import { type LogOutput, standardOutput } from './log-output.ts';
 import { createLogger, logFailure } from './logging.ts';
 import { stopOnSignals } from './signals.ts';
 
-/**
- * V8 runs a full garbage collection when the heap has grown by this percentage. By default it does so after 8 MB, which
- * the buffers of a node allocate again and again while their pool fills. See docs/internals/memory.md.
- */
-const HEAP_GROWING_PERCENT = 200;
 /**
  * After this time the process ends even if stopping hangs; acknowledged records are on disk already. In a cluster, the
  * time limit for transferring leadership is added. Less than the time that deploy/ tells supervisors to wait.
@@ -60,7 +55,7 @@ export async function runServer(options: ServerOptions): Promise<void> {
     output.flush();
     throw error;
   }
-  if (options.mode === 'cluster') setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`);
+  setHeapGrowth(options);
   const dataDir = resolve(options.dataDir);
   if (server.webPort !== undefined && isConsoleReadOnly(options))
     logger.info(

@@ -1,6 +1,6 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { backoffMs, formatAddress, type Logger, version } from '../../base/index.ts';
-import type { ServerConfig, ServerOptions } from '../../config/index.ts';
+import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { NodeFacts, WebUser } from '../../web/api/index.ts';
 import { addressError } from '../start-error.ts';
 import { webAccess } from './access.ts';
@@ -30,6 +30,7 @@ export class WebEndpoint {
   readonly #idleMs: number;
   /** Version of the files that this server was started from. */
   #version = '';
+  #heapMegabytes = 0;
   readonly #listeners: Server[] = [];
   #process: WebProcess | undefined;
   #startedMs = 0;
@@ -72,6 +73,7 @@ export class WebEndpoint {
       return undefined;
     }
     this.#version = version();
+    this.#heapMegabytes = memoryPlan(config).heapMegabytes;
     const port = await this.#listen(kafka.host, searchPort, 'search.port', settings.has('search.port'));
     const registryPort = config.string('schema.registry.port');
     if (registryPort !== '') await this.#listen(kafka.host, Number(registryPort), 'schema.registry.port', true);
@@ -129,6 +131,7 @@ export class WebEndpoint {
       facts: this.#facts(),
       answersFor: this.#answersFor,
       logger: this.#logger,
+      heapMegabytes: this.#heapMegabytes,
       idleMs: this.#idleMs,
       onEnd: (failure) => this.#ended(failure),
     });

@@ -33,7 +33,8 @@ export class LastOutput {
 
 /** Says in a few words why a process of Node ended. */
 export function failureOf(end: string, output: string): string {
-  if (output.includes('heap out of memory')) return `${end}: it needed more memory than it may have`;
+  if (output.includes('heap out of memory'))
+    return `${end}: it needed more memory than it may have (its heap follows memory.limit.bytes, up to 512 MB)`;
   // The launcher's one line, or the line with the message of an uncaught error, which comes before its stack.
   const lines = output.split('\n').filter((line) => line.trim() !== '');
   const cause = lines.find((line) => /^(chronik: |\S*Error\b.*: )/.test(line)) ?? lines.at(-1);

@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { Channel, forkProgram, type Logger, onChildEnd } from '../../base/index.ts';
@@ -6,8 +7,6 @@ import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb, WebUser }
 import { failureOf, LastOutput } from './failure.ts';
 import { refuse } from './refusal.ts';
 
-/** Heap limit of the web process, in MB. Workers have their own limits. */
-const HEAP_MB_MAX = 512;
 /** Added to the niceness of the server: when the machine is busy, clients of Kafka go before the console. */
 const NICENESS = 5;
 /** Maximum number of connections that wait while the process starts. */
@@ -31,6 +30,8 @@ export interface WebProcessOptions {
   /** Returns the request handlers for a user; `user` is undefined for requests without an authenticated user. */
   readonly answersFor: (user: WebUser | undefined) => WebAnswers;
   readonly logger: Logger;
+  /** Heap limit of the process, which V8 applies to each of its workers too. */
+  readonly heapMegabytes: number;
   /** See the message `start`. */
   readonly idleMs: number;
   /**
@@ -58,7 +59,7 @@ export class WebProcess {
     this.#options = options;
     const child = forkProgram(['web'], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
+      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${options.heapMegabytes}`],
     });
     this.#child = child;
     const late = setTimeout(() => child.kill('SIGKILL'), READY_MS_MAX);
@@ -78,6 +79,8 @@ export class WebProcess {
     if (child.pid === undefined || child.stderr === null) return;
     this.#output.read(child.stderr);
     lowerPriority(child.pid);
+    // Its queries and its table writer inherit this.
+    killBeforeNode(child.pid);
     child.on('message', (message: FromWeb) => {
       if (message.kind === 'ready') stopTimers();
       this.#receive(message);
@@ -155,5 +158,14 @@ function lowerPriority(pid: number): void {
     setPriority(pid, Math.min(constants.priority.PRIORITY_LOW, getPriority() + NICENESS));
   } catch {
     // Some systems forbid this; the process then keeps the server's priority.
+  }
+}
+
+/** Makes Linux kill a child process rather than the node if the machine or container runs out of memory. */
+function killBeforeNode(pid: number): void {
+  try {
+    writeFileSync(`/proc/${pid}/oom_score_adj`, '1000');
+  } catch {
+    // Not Linux, or the process has ended.
   }
 }

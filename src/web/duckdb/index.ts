@@ -1,6 +1,6 @@
 export type { Vector } from './bindings.ts';
 export { missingDuckDb } from './installed.ts';
-export { isBloated, killFirst, processBytesMax, watchMemory } from './memory-watch.ts';
+export { createMemoryWatch, EndRank, isBloated, type MemoryExcess, processBytesMax } from './memory-watch.ts';
 export {
   assignString,
   chunkVector,

@@ -22,7 +22,8 @@ const PAUSE_MS_MAX = 100;
 const STALL_TIMEOUT_MS = 15_000;
 
 /** Limits the memory and the parsing time of request bodies, and disconnects clients that stop reading. */
-export function limitRequests(app: FastifyInstance, stallTimeoutMs = STALL_TIMEOUT_MS): void {
+export function limitRequests(app: FastifyInstance, { scale = 1, stallTimeoutMs = STALL_TIMEOUT_MS } = {}): void {
+  const bytesMax = Math.floor((MEMORY_BYTES_MAX * scale) / MIB) * MIB;
   let totalBytes = 0;
   const parsing = new Limiter(1);
   app.decorateRequest('reserveMemory');
@@ -36,13 +37,12 @@ export function limitRequests(app: FastifyInstance, stallTimeoutMs = STALL_TIMEO
     request.reserveMemory = (bytes) => {
       if (!isOpen) return;
       const own = ownBytes + bytes;
-      const limit = MEMORY_BYTES_MAX + (own <= SMALL_REQUEST_BYTES ? SMALL_REQUESTS_RESERVE_BYTES : 0);
-      if (own > MEMORY_BYTES_MAX)
-        throw new HttpError(413, `the request needs more than ${MEMORY_BYTES_MAX / MIB} MB of memory`);
+      const limit = bytesMax + (own <= SMALL_REQUEST_BYTES ? SMALL_REQUESTS_RESERVE_BYTES * scale : 0);
+      if (own > bytesMax) throw new HttpError(413, `the request needs more than ${bytesMax / MIB} MB of memory`);
       if (own > TINY_REQUEST_BYTES && totalBytes + bytes > limit)
         throw new HttpError(
           429,
-          `requests in progress use the limit of ${MEMORY_BYTES_MAX / MIB} MB of memory: try again in a moment`,
+          `requests in progress use the limit of ${bytesMax / MIB} MB of memory: try again in a moment`,
         );
       ownBytes = own;
       totalBytes += bytes;

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import type { Server as TlsServer } from 'node:tls';
 import { type FastifyInstance, type FastifyRequest, fastify } from 'fastify';
 import { KafkaError } from '../../client/index.ts';
+import { memoryPlan } from '../../config/index.ts';
 import {
   type MakeWebModule,
   type RouteAccess,
@@ -83,7 +84,7 @@ export class WebServer {
     });
     const users = identifyUsers(app, anonymous);
     const refusalOfChange = guard(app, host);
-    limitRequests(app);
+    limitRequests(app, { scale: memoryPlan(host.config).scale });
     convertRequests(app);
     forwardVisitors(app);
     answerErrors(app, host);

@@ -3,7 +3,10 @@ import type { ChannelMessage, LogFields } from '../../base/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
 import type { NodeFacts, NodeQuestions } from '../api/index.ts';
 
-/** Memory limit of DuckDB, which writes to disk what is more. */
+/**
+ * Memory limit of DuckDB, which writes to disk what is more. A small container lowers the size of appends instead: a
+ * record that does not fit into this limit loses its columns for good.
+ */
 export const ENGINE_BYTES = 384 * 1024 * 1024;
 
 export interface WriterStart {

@@ -4,13 +4,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Channel, type ChannelMessage, sendToChild, workerFile } from '../../base/index.ts';
+import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebHost } from '../api/index.ts';
-import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
+import { createMemoryWatch, EndRank, processBytesMax } from '../duckdb/index.ts';
 import { ENGINE_BYTES, type ToWriter, type WriterHost } from './writer-messages.ts';
 
+const HEAP = '--max-old-space-size=512';
+const SMALL_HEAP = ['--max-semi-space-size=4', '--heap-growing-percent=50'];
 /** The initial size spares the full collections of a heap that is still growing. */
-const V8_FLAGS = ['--max-old-space-size=512', '--initial-old-space-size=128'];
+const FAST_HEAP = ['--initial-old-space-size=128'];
 /** Makes glibc reuse large buffers. By default it returns each to the kernel, which must clear it for the next use. */
 const MALLOC_SETTINGS = {
   MALLOC_MMAP_THRESHOLD_: `${32 << 20}`,
@@ -30,15 +33,16 @@ export class WriterProcess {
   readonly ended: Promise<string>;
   readonly #child: ChildProcess;
 
-  constructor({ facts, ownNode, schemas, logger }: WebHost) {
+  constructor({ facts, ownNode, schemas, logger, config, shared }: WebHost) {
+    // The initial heap and the allocator's settings trade memory for speed.
+    const isSmall = memoryPlan(config).scale < 1;
     const folder = emptyFolder(facts.dataDir);
     const child = fork(fileURLToPath(workerFile('web/iceberg/writer')), [], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      execArgv: ['--disable-warning=ExperimentalWarning', ...V8_FLAGS],
-      env: { ...MALLOC_SETTINGS, ...process.env },
+      execArgv: ['--disable-warning=ExperimentalWarning', HEAP, ...(isSmall ? SMALL_HEAP : FAST_HEAP)],
+      env: isSmall ? process.env : { ...MALLOC_SETTINGS, ...process.env },
     });
     this.#child = child;
-    killFirst(child.pid);
     const send = (message: ToWriter): void => sendToChild(child, message);
     const methods: WriterHost = {
       ...schemaMethods(schemas),
@@ -53,9 +57,17 @@ export class WriterProcess {
     });
     const { promise, resolve } = Promise.withResolvers<string>();
     let excess: string | undefined;
-    const endWatch = watchMemory(child.pid, processBytesMax(ENGINE_BYTES) + RECORDS_BYTES, () => {
-      excess = 'it has needed too much memory';
-      child.kill('SIGKILL');
+    const endWatch = shared.get(createMemoryWatch).add({
+      pid: child.pid,
+      bytesMax: processBytesMax(ENGINE_BYTES) + RECORDS_BYTES,
+      rank: () => EndRank.TableWriter,
+      onExcess: ({ of, limitMegabytes }) => {
+        excess =
+          of === 'process'
+            ? `it has needed more than ${limitMegabytes} MB of memory`
+            : `the node's container has nearly reached its memory limit of ${limitMegabytes} MB: raise that limit`;
+        child.kill('SIGKILL');
+      },
     });
     child.on('error', (error) => resolve(error.message));
     child.once('close', (code, signal) =>

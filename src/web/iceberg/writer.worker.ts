@@ -3,13 +3,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Channel, type Logger, systemClock } from '../../base/index.ts';
 import { KafkaClient } from '../../client/index.ts';
-import { ServerConfig } from '../../config/index.ts';
+import { memoryPlan, ServerConfig } from '../../config/index.ts';
 import { configuredObjectStore, openObjectStore } from '../../object-store/index.ts';
 import { remoteSchemas } from '../../schemas/index.ts';
 import { type IcebergTable, type LocalNode, nodeNetwork } from '../api/index.ts';
 import { ParquetEngine } from './parquet/engine.ts';
 import { ENGINE_BYTES, type ToWriter, type WriterHost, type WriterStart } from './writer-messages.ts';
-import { TableWriter } from './writing/table-writer.ts';
+import { LIMITS, TableWriter } from './writing/table-writer.ts';
 import { LogSource } from './writing/topic-source.ts';
 
 const IDLE_MS = 250;
@@ -27,15 +27,16 @@ process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
 async function run({ facts, folder }: WriterStart): Promise<never> {
-  const store = await openObjectStore(configuredObjectStore(new ServerConfig(new Map(facts.settings)))!, {
-    exists: true,
-  });
-  const engine = await ParquetEngine.open(folder, ENGINE_BYTES);
+  const config = new ServerConfig(new Map(facts.settings));
+  const { scale } = memoryPlan(config);
+  const limits = { ...LIMITS, bytesMax: LIMITS.bytesMax * scale };
+  const store = await openObjectStore(configuredObjectStore(config)!, { exists: true });
+  const engine = await ParquetEngine.open(folder, ENGINE_BYTES, scale);
   const network =
     facts.login === undefined
       ? new KafkaClient([facts.kafka], 'chronik-iceberg')
       : nodeNetwork(facts.nodeId, (request) => ask('relay', request));
-  const shared = { store, engine, schemas: remoteSchemas(channel), clock: systemClock, logger };
+  const shared = { store, engine, schemas: remoteSchemas(channel), clock: systemClock, logger, limits };
   const writerOf = (table: IcebergTable): TableWriter =>
     new TableWriter(table, {
       ...shared,

@@ -1,9 +1,11 @@
 import { HttpError } from '../../base/index.ts';
 import { EARLIEST, existingTopics, findOffsets, KafkaError, LATEST, MAX_TIMESTAMP } from '../../client/index.ts';
+import { memoryPlan } from '../../config/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { WebHost, WebServices } from '../api/index.ts';
 import { ScanRun } from './run/scan-run.ts';
 import { ScanThreads } from './run/scan-threads.ts';
+import { usefulThreads } from './run/worker-pool.ts';
 import { topicSource } from './scan-source.ts';
 import type { ScanEvent, ScanRange, ScanRequest } from './types.ts';
 import type { ScanTask } from './work/messages.ts';
@@ -31,7 +33,8 @@ export interface ScannerOptions {
   readonly threads?: ScanThreads;
 }
 
-const createThreads = ({ schemas }: WebHost): ScanThreads => new ScanThreads(schemas);
+const createThreads = ({ schemas, config }: WebHost): ScanThreads =>
+  new ScanThreads(schemas, { threads: Math.min(usefulThreads(), memoryPlan(config).threadsMax) });
 
 /**
  * Looks for records in topics, for one user: in worker threads, and in the segment files of this machine as far as

@@ -46,7 +46,7 @@ await connection.run(`set allowed_directories=['${start.outputFolder.replaceAll(
 for (const setting of ["TimeZone='UTC'", 'enable_external_access=false', 'lock_configuration=true'])
   await connection.run(`set ${setting}`);
 
-const rows = new DuckRows(connection, tell);
+const rows = new DuckRows(connection, tell, start.memoryBytes);
 port.on('message', (message: ToDuck) => {
   if (message.kind === 'ask') void answer(connection, message);
   else if (message.kind === 'run') void rows.run(message.run);

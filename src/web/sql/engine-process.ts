@@ -4,15 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Channel, type ChannelMessage, onChildEnd, sendToChild, workerFile } from '../../base/index.ts';
+import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebServices } from '../api/index.ts';
-import { killFirst, processBytesMax, watchMemory } from '../duckdb/index.ts';
+import { createMemoryWatch, EndRank, type MemoryExcess, processBytesMax } from '../duckdb/index.ts';
 import { scanSource } from '../scan/index.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** Limit of the process's JavaScript heap. The engine's own memory is limited separately. */
-const HEAP_MB_MAX = 512;
 /** The process is killed if a cancelled query has not ended after this time. */
 const CANCEL_MS_MAX = 1_000;
 
@@ -24,24 +23,36 @@ export class EngineProcess {
   readonly services: WebServices;
   readonly #child: ChildProcess;
   readonly #folder: string;
-  readonly #bytesMax: number;
   readonly #channel: Channel<object>;
   #events: Exclude<FromEngine, ChannelMessage>[] = [];
   #onEvent = (): void => {};
   #hasEnded = false;
+  /** Why the process has ended. */
+  #failure = CRASHED;
 
   private constructor(child: ChildProcess, folder: string, services: WebServices, bytesMax: number) {
     this.#child = child;
     this.#folder = folder;
     this.services = services;
-    this.#bytesMax = bytesMax;
     const methods: EngineQuestions = {
       ...schemaMethods(services.schemas),
       source: (topic) => scanSource(services, topic),
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));
-    onChildEnd(child, () => this.#end());
+    const endWatch = services.host.shared.get(createMemoryWatch).add({
+      pid: child.pid,
+      bytesMax,
+      rank: () => (this.isBusy ? EndRank.Query : EndRank.IdleEngine),
+      onExcess: (excess) => {
+        this.#failure = outOfMemory(excess);
+        child.kill('SIGKILL');
+      },
+    });
+    onChildEnd(child, () => {
+      endWatch();
+      this.#end();
+    });
   }
 
   static async start(services: WebServices, limits: EngineLimits): Promise<EngineProcess> {
@@ -49,9 +60,11 @@ export class EngineProcess {
     const child = fork(fileURLToPath(workerFile('web/sql/engine')), [], {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${HEAP_MB_MAX}`],
+      execArgv: [
+        '--disable-warning=ExperimentalWarning',
+        `--max-old-space-size=${memoryPlan(services.config).heapMegabytes}`,
+      ],
     });
-    killFirst(child.pid);
     const engine = new EngineProcess(child, folder, services, processBytesMax(limits.memoryBytes));
     engine.#send({ kind: 'start', start: { address: services.node.facts.kafka, limits, folder } });
     return engine;
@@ -75,11 +88,6 @@ export class EngineProcess {
   async *run(query: EngineQuery, signal: AbortSignal): AsyncGenerator<EngineEvent, void> {
     this.isBusy = true;
     this.#events = [];
-    let failure = CRASHED;
-    const endWatch = watchMemory(this.pid, this.#bytesMax, () => {
-      failure = outOfMemory(this.#bytesMax);
-      this.#child.kill('SIGKILL');
-    });
     let isOver = false;
     let isReleased = false;
     const release = (): void => {
@@ -87,7 +95,6 @@ export class EngineProcess {
       isReleased = true;
       this.#onEvent();
       void (isOver ? Promise.resolve() : this.#cancel()).then(() => {
-        endWatch();
         this.isBusy = false;
         this.onFree();
       });
@@ -100,7 +107,7 @@ export class EngineProcess {
         signal.throwIfAborted();
         const event = this.#events.shift();
         if (event === undefined) {
-          if (this.#hasEnded) throw new SqlError(failure);
+          if (this.#hasEnded) throw new SqlError(this.#failure);
           await this.#nextEvent();
           continue;
         }
@@ -180,14 +187,21 @@ const CRASHED: SqlFailure = {
   status: 500,
   type: 'EngineCrashed',
   message: 'the SQL engine has ended unexpectedly, probably for lack of memory',
-  hint: 'read less of the topic, or lower sql.memory.bytes so that the engine writes to disk earlier',
+  hint: "read less of the topic, raise the container's memory limit, or lower sql.memory.bytes so that the engine writes to disk earlier",
 };
 
-function outOfMemory(bytesMax: number): SqlFailure {
+function outOfMemory({ of, limitMegabytes }: MemoryExcess): SqlFailure {
+  if (of === 'container')
+    return {
+      status: 400,
+      type: 'ResourcesExhausted',
+      message: `the query was stopped because the node's container has nearly reached its memory limit of ${limitMegabytes} MB`,
+      hint: "read less of the topic, build smaller strings and lists, or raise the container's memory limit",
+    };
   return {
     status: 400,
     type: 'ResourcesExhausted',
-    message: `the query needs more than ${Math.round(bytesMax / 1024 / 1024)} MB of memory, the limit of its process`,
+    message: `the query needs more than ${limitMegabytes} MB of memory, the limit of its process`,
     hint: 'build smaller strings and lists, read less of the topic, or raise sql.memory.bytes',
   };
 }

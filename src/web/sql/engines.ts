@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { memoryPlan } from '../../config/index.ts';
 import type { WebServices } from '../api/index.ts';
 import { isBloated } from '../duckdb/index.ts';
 import { type EngineEvent, EngineProcess } from './engine-process.ts';
@@ -76,7 +77,7 @@ export class Engines {
       if (replaced !== undefined) await this.#end(replaced);
       const engine = await EngineProcess.start(services, {
         memoryBytes: config.number('sql.memory.bytes'),
-        threads: Math.max(1, Math.floor(availableParallelism() / 2)),
+        threads: Math.max(1, Math.min(Math.floor(availableParallelism() / 2), memoryPlan(config).threadsMax)),
         niceness: config.number('sql.niceness'),
         spillBytes: config.number('sql.spill.bytes'),
       });

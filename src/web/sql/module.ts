@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { memoryPlan } from '../../config/index.ts';
 import { disconnectSignal, type MakeWebModule, type WebHost, type WebServices } from '../api/index.ts';
 import { errorBody, eventAnswer, jsonAnswer, plainAnswer } from './answers.ts';
 import type { EngineEvent } from './engine-process.ts';
@@ -104,7 +105,8 @@ class QueryRoutes {
     const { query: sql, parameters = [], limit = null } = input;
     const { config } = this.#host;
     const isKept = format === 'json' || format === 'cells';
-    const bytesMax = isKept ? KEPT_BYTES_MAX : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
+    const keptBytes = Math.floor(KEPT_BYTES_MAX * memoryPlan(config).scale);
+    const bytesMax = isKept ? keptBytes : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
     const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax };
     const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000;
     return this.#engines.run(reply.request.services, query, timeoutMs, disconnectSignal(reply));

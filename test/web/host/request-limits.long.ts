@@ -136,7 +136,7 @@ test('pages of large records end early and miss none, and a search refuses too m
 test('a client that stops reading is disconnected, and one that waits for its answer is not', async (t) => {
   const app = fastify({ forceCloseConnections: true });
   t.after(() => app.close());
-  limitRequests(app, 50);
+  limitRequests(app, { stallTimeoutMs: 50 });
   const ended = Promise.withResolvers<void>();
   function* endless(): Generator<Buffer> {
     try {

@@ -11,10 +11,10 @@ import { statisticsOf } from './statistics.ts';
 
 /** The last column of the staged rows. No column of a table has a dot in its name. */
 const GROUP = identifier('.group');
+/** DuckDB keeps a row group in memory while it writes it. */
+const ROW_GROUP_MB = 32;
 const OPTIONS = [
   'format parquet, compression zstd, compression_level 1',
-  // DuckDB keeps a row group in memory while it writes it.
-  "row_group_size_bytes '32MB'",
   // Gives up a dictionary early for columns with many different values.
   'dictionary_size_limit 2000',
   // DuckDB allocates this for each text column in advance; its default of 1 MB ends a table with 350 of them.
@@ -42,19 +42,21 @@ export class ParquetEngine {
   readonly #instance: DuckDBInstance;
   readonly #connection: DuckDBConnection;
   readonly #folder: string;
+  readonly #options: string;
   readonly #paths: string[] = [];
   #fields: readonly Field[] = [];
   #isBegun = false;
   #staging: { readonly appender: DuckDBAppender; readonly chunk: DuckDBDataChunk } | undefined;
 
-  private constructor(instance: DuckDBInstance, connection: DuckDBConnection, folder: string) {
+  private constructor(instance: DuckDBInstance, connection: DuckDBConnection, folder: string, scale: number) {
     this.#instance = instance;
     this.#connection = connection;
     this.#folder = folder;
+    this.#options = `${OPTIONS}, row_group_size_bytes '${Math.ceil(ROW_GROUP_MB * scale)}MB'`;
   }
 
-  /** `folder` takes the files, and the data that exceeds `memoryBytes`. */
-  static async open(folder: string, memoryBytes: number): Promise<ParquetEngine> {
+  /** `folder` takes the files, and the data that exceeds `memoryBytes`. `scale` is that of the memory plan. */
+  static async open(folder: string, memoryBytes: number, scale = 1): Promise<ParquetEngine> {
     const instance = await DuckDBInstance.create(':memory:', {
       memory_limit: `${Math.round(memoryBytes / 1024)}KiB`,
       threads: '1',
@@ -67,7 +69,7 @@ export class ParquetEngine {
     });
     const connection = await instance.connect();
     await connection.run(`attach ${literal(join(folder, 'staging'))} as staging (${STAGING}); use staging`);
-    return new ParquetEngine(instance, connection, folder);
+    return new ParquetEngine(instance, connection, folder, scale);
   }
 
   /** Begins work with these columns, without rows. */
@@ -129,7 +131,7 @@ export class ParquetEngine {
   async #write(query: string): Promise<LocalFile> {
     const path = this.newPath();
     await this.#connection.run(
-      `copy (${query}) to ${literal(path)} (${OPTIONS}, field_ids {${fieldIds(this.#fields)}})`,
+      `copy (${query}) to ${literal(path)} (${this.#options}, field_ids {${fieldIds(this.#fields)}})`,
     );
     await addLogicalTypes(path);
     return { path, statistics: await statisticsOf(this.#connection, query, this.#fields) };

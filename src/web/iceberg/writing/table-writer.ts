@@ -17,7 +17,7 @@ import { type Gap, offsetsOf, withProgress } from './progress.ts';
 import type { Bounds, TopicSource } from './topic-source.ts';
 import { removeUnusedFiles } from './unused-files.ts';
 
-const LIMITS: AppendLimits = { bytesMax: 96 * 1024 * 1024, filesMax: 1_000 };
+export const LIMITS: AppendLimits = { bytesMax: 96 * 1024 * 1024, filesMax: 1_000 };
 /** After each failure for lack of memory, the next one applies. With `bytesMax: 1`, an append has one record. */
 const SMALLER_LIMITS: readonly AppendLimits[] = [
   { ...LIMITS, bytesMax: 8 * 1024 * 1024 },

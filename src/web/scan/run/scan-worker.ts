@@ -4,7 +4,7 @@ import { type SchemaSource, schemaMethods } from '../../../schemas/index.ts';
 import { CallWatch } from '../work/call-watch.ts';
 import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from '../work/messages.ts';
 
-/** Limit of a worker's JavaScript heap. Buffers are limited by the sizes of slices and batches. */
+/** Limit of a worker's heap, unless the process has one. Buffers are limited by the sizes of slices and batches. */
 const HEAP_MB_MAX = 512;
 /** Time limit for matching one record after the scan was cancelled. */
 const CANCELLED_CALL_MS_MAX = 1_000;
@@ -38,7 +38,10 @@ export class ScanWorker {
     this.#worker.on('error', (error: NodeJS.ErrnoException) =>
       this.#settle(
         error.code === 'ERR_WORKER_OUT_OF_MEMORY'
-          ? new HttpError(507, `the scan needs more than ${HEAP_MB_MAX} MB of memory: look for less at once`)
+          ? new HttpError(
+              507,
+              `the scan needs more memory than a thread may have (a quarter of memory.limit.bytes, at most ${HEAP_MB_MAX} MB): look for less at once`,
+            )
           : error,
       ),
     );

@@ -9,6 +9,11 @@ const CHECK_MS = 250;
 /** Idle threads exit after this time. */
 const IDLE_MS = 60_000;
 
+/** Leaves one core to the server. */
+export function usefulThreads(): number {
+  return Math.max(1, Math.min(THREADS_MAX, availableParallelism() - 1));
+}
+
 /** Gives out slices, and takes their results. */
 export interface SliceGiver {
   readonly taskId: number;
@@ -29,11 +34,11 @@ export class WorkerPool {
   #lastUsedMs = 0;
   #isClosed = false;
 
-  /** `threads`: maximum number of threads. The default leaves one core to the server. */
+  /** `threads`: maximum number of threads. */
   constructor(schemas: SchemaSource, matchMsMax: number, threads: number | undefined) {
     this.#schemas = schemas;
     this.#matchMsMax = matchMsMax;
-    this.#sizeMax = threads ?? Math.max(1, Math.min(THREADS_MAX, availableParallelism() - 1));
+    this.#sizeMax = threads ?? usefulThreads();
   }
 
   add(scan: SliceGiver): void {

@@ -1,5 +1,6 @@
 import { workerFile } from '../../../base/index.ts';
 import { type KafkaClient, KafkaError } from '../../../client/index.ts';
+import { memoryPlan } from '../../../config/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange, Scanner, type ScanProgress, type ScanRange } from '../../scan/index.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
@@ -12,8 +13,8 @@ import { topicStatistics } from './topic-statistics.ts';
 
 /** Maximum number of topics that one search reads concurrently. */
 const TOPICS_AT_ONCE = 3;
-/** Maximum characters of the best hits of all topics, which are kept until the search ends. */
-const KEPT_LENGTH_MAX = 128 * 1024 * 1024;
+/** Maximum text of the best hits of all topics, which are kept until the search ends. */
+const KEPT_MB_MAX = 128;
 
 export interface SearchProgress {
   /** How many of `totalRecords` were scanned, or skipped because they cannot match. */
@@ -129,9 +130,10 @@ export class RunningSearch {
     }
     const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
     for (const { hits } of [...indexed, ...scanned]) for (const hit of hits) this.#keptLength += textLength(hit);
-    if (this.#keptLength <= KEPT_LENGTH_MAX) return;
+    const megabytes = Math.floor(KEPT_MB_MAX * memoryPlan(this.#services.config).scale);
+    if (this.#keptLength <= megabytes * 2 ** 20) return;
     this.#end.abort();
-    throw new SearchError('the hits of all topics have more than 128 MB: lower size, or search fewer topics');
+    throw new SearchError(`the hits of all topics have more than ${megabytes} MB: lower size, or search fewer topics`);
   }
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Channel, workerFile } from '../../../base/index.ts';
+import { memoryPlan } from '../../../config/index.ts';
 import { schemaMethods } from '../../../schemas/index.ts';
 import type { SearchablePartition, WebHost } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
@@ -21,7 +22,6 @@ import type { IndexStatus } from './status.ts';
 const FOLLOW_MS = 400;
 /** Interval for polling whether any topic has an index. */
 const POLL_INTERVAL_MS = 5_000;
-const HEAP_MB_MAX = 512;
 /** Records per index file: retention deletes whole files, but each search opens all of them. */
 const FILE_RECORDS = 1_000_000;
 /** Folder in the data folder of the server. */
@@ -160,7 +160,7 @@ export class SearchIndexes implements SearchIndex {
     const { schemas, ownNode, logger } = this.#host;
     const worker = new Worker(workerFile(program), {
       workerData: this.#setup,
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+      resourceLimits: { maxOldGenerationSizeMb: memoryPlan(this.#host.config).heapMegabytes },
     });
     const methods: HostMethods = { ...schemaMethods(schemas), relay: (request) => ownNode.ask('relay', request) };
     const channel = new Channel<LookUpMethods>((message) => worker.postMessage(message), methods);

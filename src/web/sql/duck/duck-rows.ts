@@ -4,6 +4,10 @@ import { boundValues } from './bound-values.ts';
 import { rowWriter } from './rows.ts';
 import type { DuckRun, FromDuck } from './types.ts';
 
+/** DuckDB keeps a row group of a Parquet file in memory. Its default size is used with the default memory. */
+const [FULL_GROUP_ROWS, FULL_GROUP_BYTES] = [122_880, 512 * 1024 * 1024];
+const BYTES_PER_ROW = 16 * 1024;
+
 /** Rows are sent in pieces of about this many characters. */
 const PIECE_LENGTH = 128 * 1024;
 /** Maximum number of pieces in flight. */
@@ -11,6 +15,7 @@ const PIECES_MAX = 4;
 
 /** Runs a query and sends its rows, with backpressure. */
 export class DuckRows {
+  readonly #groupRows: number;
   readonly #connection: DuckDBConnection;
   readonly #tell: (message: FromDuck, transfer?: readonly ArrayBuffer[]) => void;
   #isInterrupted = false;
@@ -20,7 +25,12 @@ export class DuckRows {
   #prefix = '';
   #result: (DuckDBResult & { closeSync?(): void }) | undefined;
 
-  constructor(connection: DuckDBConnection, tell: (message: FromDuck, transfer?: readonly ArrayBuffer[]) => void) {
+  constructor(
+    connection: DuckDBConnection,
+    tell: (message: FromDuck, transfer?: readonly ArrayBuffer[]) => void,
+    memoryBytes: number,
+  ) {
+    this.#groupRows = memoryBytes < FULL_GROUP_BYTES ? Math.floor(memoryBytes / BYTES_PER_ROW) : FULL_GROUP_ROWS;
     this.#connection = connection;
     this.#tell = tell;
   }
@@ -58,7 +68,7 @@ export class DuckRows {
 
   async #writeFile({ sql, parameters, file, rowsMax }: DuckRun): Promise<void> {
     this.#prefix = 'copy (from (';
-    const copy = `${this.#prefix}${sql})${limitClause(rowsMax)}) to '${file.replaceAll("'", "''")}' (format parquet)`;
+    const copy = `${this.#prefix}${sql})${limitClause(rowsMax)}) to '${file.replaceAll("'", "''")}' (format parquet, row_group_size ${this.#groupRows})`;
     const reader = await this.#connection.runAndReadAll(copy, ...boundValues(parameters));
     this.#tell({ kind: 'end', rowCount: Number(reader.getRows()[0]![0]), isTruncated: false });
   }

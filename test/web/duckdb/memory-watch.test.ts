@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EndRank, MemoryWatch } from '../../../src/web/duckdb/memory-watch.ts';
+import { ManualClock } from '../../log/manual-clock.ts';
+
+const MIB = 2 ** 20;
+
+/** A container of 1 GiB. Process 0 is the node; the others have these ranks. `sizes` are in MiB, and may change. */
+function container(sizes: number[], ranks: readonly number[]) {
+  const clock = new ManualClock();
+  const usedBytes = (): number => sizes.reduce((sum, size) => sum + size * MIB, 0);
+  const watch = new MemoryWatch({ limitBytes: 1024 * MIB, usedBytes }, clock, (pid) => sizes[pid!]! * MIB);
+  const ended: string[] = [];
+  const removals = ranks.map((rank, at) =>
+    watch.add({
+      pid: at + 1,
+      bytesMax: 500 * MIB,
+      rank: () => rank,
+      onExcess: ({ of, limitMegabytes }) => ended.push(`${at + 1}: ${of} ${limitMegabytes}`),
+    }),
+  );
+  return {
+    /** Sets the size of a process, and returns those that are ended for it. */
+    resize(pid: number, size: number): string[] {
+      sizes[pid] = size;
+      if (size === 0) removals[pid - 1]!();
+      for (let ms = 0; ms < 40; ms++) clock.advance(1);
+      return ended.splice(0);
+    },
+  };
+}
+
+test('a full container loses one process at a time: idle engines, the largest query, at last the table writer', () => {
+  const sizes = [0, 300, 100, 200, 50];
+  const { resize } = container(sizes, [EndRank.TableWriter, EndRank.Query, EndRank.Query, EndRank.IdleEngine]);
+  assert.deepEqual(resize(0, 246), []);
+  let growth = 1;
+  for (const pid of [4, 3, 2, 1]) {
+    assert.deepEqual(resize(0, sizes[0]! + growth), [`${pid}: container 1024`]);
+    growth = sizes[pid]!;
+    assert.deepEqual(resize(pid, 0), []);
+  }
+});
+
+test('a query that grows while another frees its memory is ended too', () => {
+  const { resize } = container([300, 400, 100], [EndRank.Query, EndRank.Query]);
+  assert.deepEqual(resize(2, 200), ['1: container 1024']);
+  assert.deepEqual(resize(2, 280), ['2: container 1024']);
+});
+
+test('a process has its own limit, also while the container has room', () => {
+  assert.deepEqual(container([100, 100], [EndRank.Query]).resize(1, 501), ['1: process 500']);
+});
