@@ -12,6 +12,18 @@ function run(program: string, ...parameters: string[]): string {
   return execFileSync(program, parameters, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
 }
 
+/** Formats and mounts the file `image`, whose space is freed with the device. Returns the device's number. */
+export function mountImage(image: string, path: string, files: number, onClose: (undo: () => void) => void): string {
+  const device = run('losetup', '--find', '--show', '--direct-io=on', image);
+  onClose(() => run('losetup', '--detach', device));
+  rmSync(image);
+  // Lazy initialisation would write during the rounds.
+  run('mkfs.ext4', '-q', '-m', '0', '-E', 'nodiscard,lazy_itable_init=0,lazy_journal_init=0', '-N', `${files}`, device);
+  run('mount', device, path);
+  onClose(() => run('umount', '--lazy', path));
+  return readFileSync(`/sys/block/${basename(device)}/dev`, 'utf8').trim();
+}
+
 /**
  * Mounts a loop device with a limited write rate in `directory`, and returns the mount point. No other device is affected.
  * `onClose` receives the steps that undo it, to be run in reverse order.
@@ -23,14 +35,7 @@ export function mountLimitedDisk(directory: string, onClose: (undo: () => void) 
   const path = join(directory, 'disk');
   mkdirSync(path);
   run('fallocate', '-l', '10G', image);
-  const device = run('losetup', '--find', '--show', '--direct-io=on', image);
-  onClose(() => run('losetup', '--detach', device));
-  rmSync(image);
-  // Lazy initialisation would write during the rounds.
-  run('mkfs.ext4', '-q', '-m', '0', '-E', 'nodiscard,lazy_itable_init=0,lazy_journal_init=0', '-N', '20000', device);
-  run('mount', device, path);
-  onClose(() => run('umount', '--lazy', path));
-  const number = readFileSync(`/sys/block/${basename(device)}/dev`, 'utf8').trim();
+  const number = mountImage(image, path, 20_000, onClose);
   writeFileSync(THROTTLE, `${number} ${LIMITED_BYTES_PER_SECOND}`);
   onClose(() => writeFileSync(THROTTLE, `${number} 0`));
   const cache = `/sys/class/bdi/${number}`;
@@ -43,13 +48,16 @@ export function mountLimitedDisk(directory: string, onClose: (undo: () => void) 
   return path;
 }
 
-/** Returns the MB/s of `dd` with direct and with buffered writes, and throws if either escapes the limit. */
-export function verifyLimit(path: string): { direct: number; buffered: number } {
+/**
+ * Returns the MB/s of `dd` with direct and with buffered writes, and throws if either escapes the limit.
+ * `enter` is a command that runs it in a cgroup.
+ */
+export function verifyLimit(path: string, enter: readonly string[] = []): { direct: number; buffered: number } {
   const file = join(path, 'probe');
   const mebibytes = 256;
   const speed = (flag: string): number => {
     const began = performance.now();
-    run('dd', 'if=/dev/zero', `of=${file}`, 'bs=4M', `count=${mebibytes / 4}`, flag);
+    run('env', ...enter, 'dd', 'if=/dev/zero', `of=${file}`, 'bs=4M', `count=${mebibytes / 4}`, flag);
     const bytesPerSecond = (mebibytes * 2 ** 20) / ((performance.now() - began) / 1000);
     rmSync(file);
     if (bytesPerSecond > 1.1 * LIMITED_BYTES_PER_SECOND)

@@ -391,6 +391,19 @@ export const STAGES: readonly Stage[] = [
     ],
   },
   {
+    name: 'large-node',
+    when: 'all',
+    seconds: 240,
+    lane: 'alone',
+    needs: CLIENTS,
+    commands: [
+      `[ -w /sys/fs/cgroup/memory ] || [ -n "\${PARENT_CGROUP:-}" ] || { echo 'WIDENED: not run without cgroup v1 or PARENT_CGROUP'; exit 0; }`,
+      'node bench/large-node.ts --small',
+      'node compat/memory-limit.ts 512',
+      'node compat/memory-limit.ts 1024 --cores 2',
+    ],
+  },
+  {
     name: 'sim-reach',
     when: 'all',
     seconds: 1_500,

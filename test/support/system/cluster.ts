@@ -20,6 +20,8 @@ const LOOP_IDS = 1_000_000;
 export interface NodePlace {
   /** The address for clients and other nodes. */
   readonly host: string;
+  /** The Kafka port; default: 9092. */
+  readonly port?: number;
   /** Program and parameters that run a command in the node's environment, such as a network namespace. */
   readonly enter?: readonly string[];
   /** Folder for the node's data, on a separate disk. */
@@ -138,15 +140,17 @@ export class Cluster {
     const { kind, directory, form = 'environment', settings = {} } = options;
     const founders = options.places?.length ?? options.nodes ?? 3;
     const count = founders + (options.joiners ?? 0);
-    const places = options.places ?? Array.from({ length: count }, () => ({ host: '127.0.0.1' }));
-    const ports = await Promise.all(places.map(() => (options.places === undefined ? freePort(2) : 9092)));
+    const places: readonly NodePlace[] = options.places ?? Array.from({ length: count }, () => ({ host: '127.0.0.1' }));
+    const ports = await Promise.all(
+      places.map(({ port = 9092 }) => (options.places === undefined ? freePort(2) : port)),
+    );
     const members = places.map(({ host }, position): NodeAddress => {
       const kafkaPort = ports[position]!;
       return { id: position + 1, host, kafkaPort, raftPort: kafkaPort + 1 };
     });
     mkdirSync(directory, { recursive: true });
     const nodes = members.map((member, position) => {
-      const place: NodePlace = places[position]!;
+      const place = places[position]!;
       const facts = {
         ...member,
         directory: place.directory ?? join(directory, `node-${member.id}`),

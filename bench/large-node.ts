@@ -1,0 +1,137 @@
+// Three nodes with much data, little memory and slow disks, through restarts, an absence, a new disk and a query.
+// See "Large nodes" in README.md.
+import { execFileSync } from 'node:child_process';
+import { rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { freePort } from '../test/support/free-port.ts';
+import { Cgroup } from '../test/support/system/cgroup.ts';
+import { Cluster, type NodePlace } from '../test/support/system/cluster.ts';
+import { expect } from '../test/support/system/expect.ts';
+import { repositoryRoot } from '../test/support/system/paths.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { WireClient } from '../test/support/wire-client.ts';
+import { verifyLimit } from './comparison/limited-disk.ts';
+import { Job, type Size } from './large-node/job.ts';
+import { Load } from './large-node/load.ts';
+import { Machine } from './large-node/machine.ts';
+import { type Figures, judge, megabytes, progress, tables } from './large-node/report.ts';
+import { createTopics } from './sizes/requests.ts';
+
+/** The run ends rather than fill the host's disk. */
+const FREE_BYTES_MIN = 2e9;
+
+const { values: flags } = parseArgs({
+  options: {
+    small: { type: 'boolean', default: false },
+    gigabytes: { type: 'string' },
+    json: { type: 'string' },
+    'megabytes-per-second': { type: 'string' },
+  },
+});
+const size: Size = {
+  bytes: 1e9 * Number(flags.gigabytes ?? (flags.small ? 0.2 : 10)),
+  bytesPerSecond: 1e6 * Number(flags['megabytes-per-second'] ?? (flags.small ? 2 : 10)),
+  busyPartitions: flags.small ? 10 : 200,
+  quietPartitions: flags.small ? 100 : 3_000,
+};
+expect(size.bytes >= 1e8, '--gigabytes must be at least 0.1');
+expect(size.bytesPerSecond > 0, '--megabytes-per-second must be above 0');
+expect(process.getuid?.() === 0, 'cgroups and loop devices need Linux and root');
+
+const logs = temporaryDirectory('large-node');
+const work = temporaryDirectory('work', logs.path).path;
+const figures: Figures = { phases: [] };
+/** In the order in which they run. */
+const undoSteps: (() => void | Promise<void>)[] = [() => rmSync(work, { recursive: true, force: true })];
+const ended = Promise.withResolvers<never>();
+let isInterrupted = false;
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  process.on(signal, () => {
+    isInterrupted = true;
+    ended.reject(new Error(`interrupted by ${signal}`));
+  });
+process.on('uncaughtException', ended.reject);
+
+function freeBytes(): number {
+  const { bavail, bsize } = statfsSync(logs.path);
+  return bavail * bsize;
+}
+
+function createMachines(): Machine[] {
+  const needed = 5 * size.bytes + FREE_BYTES_MIN;
+  expect(freeBytes() > needed, `the run needs ${megabytes(needed)} in ${logs.path}: free some space, or set TMPDIR`);
+  setInterval(() => expect(freeBytes() > FREE_BYTES_MIN, `the disk of ${logs.path} is nearly full`), 1_000);
+  const machines = [1, 2, 3].map((id) => {
+    const cgroup = new Cgroup(`${basename(logs.path)}-${id}`);
+    const machine = new Machine(cgroup, join(work, `disk-${id}`), Math.ceil((2 * size.bytes) / 2 ** 30 + 8) * 2 ** 30);
+    undoSteps.unshift(() => machine.remove());
+    machine.create();
+    return machine;
+  });
+  undoSteps.unshift(() => {
+    figures.kills = machines.reduce((sum, { cgroup }) => sum + cgroup.kills, 0);
+  });
+  const { direct, buffered } = verifyLimit(machines[0]!.disk, machines[0]!.cgroup.enter);
+  progress(`a disk writes ${direct} MB/s directly, and ${buffered} MB/s through the page cache`);
+  return machines;
+}
+
+async function run(): Promise<void> {
+  progress(`the logs of the nodes are in ${logs.path}`);
+  // Users run the bundle. The sources start more slowly, and take more memory.
+  execFileSync(process.execPath, [join(repositoryRoot, 'tools', 'bundle.mjs')]);
+  const machines = createMachines();
+  const host = '127.0.0.1';
+  const places: NodePlace[] = [];
+  for (const { disk, cgroup } of machines)
+    places.push({ host, port: await freePort(2), enter: cgroup.enter, directory: disk, environment: { TMPDIR: work } });
+  const cluster = await Cluster.plan({
+    kind: 'chronik',
+    directory: logs.path,
+    places,
+    settings: { 'bind.addr': host },
+  });
+  if (isInterrupted) return;
+  undoSteps.unshift(() => cluster.killAll());
+  for (const node of cluster.nodes)
+    node.onUnexpectedExit = ({ code, signal }) => ended.reject(new Error(`node ${node.id} ended: ${signal ?? code}`));
+  await cluster.launch();
+  const client = await WireClient.connect(cluster.node(1).address.kafkaPort);
+  await createTopics(client, [
+    { name: 'busy', partitions: size.busyPartitions, replicationFactor: 3 },
+    { name: 'quiet', partitions: size.quietPartitions, replicationFactor: 3 },
+  ]);
+  client.close();
+  const load = new Load(work, cluster.bootstrap, size.quietPartitions);
+  const job = new Job(cluster, machines, load, size, figures);
+  undoSteps.unshift(() => {
+    job.stop();
+    load.close();
+  });
+  await job.run();
+}
+
+try {
+  await Promise.race([run(), ended.promise]);
+} catch (error) {
+  figures.failure = (error as Error).message;
+}
+for (const undo of undoSteps.splice(0)) {
+  try {
+    await undo();
+  } catch (error) {
+    progress(`cannot clean up: ${(error as Error).message}`);
+  }
+}
+
+const verdicts = judge(figures, flags.small);
+const hasPassed = figures.failure === undefined && verdicts.every(({ verdict }) => verdict !== 'MISSED');
+const json = JSON.stringify({ hasPassed, size, verdicts, ...figures });
+console.log(`\n${tables(figures, verdicts)}\n`);
+if (flags.json === undefined) console.log(json);
+else writeFileSync(flags.json, `${json}\n`);
+if (figures.failure !== undefined) console.error(`The run has failed: ${figures.failure}`);
+if (hasPassed || isInterrupted) logs.remove();
+else console.error(`The logs of the nodes are in ${logs.path}`);
+process.exit(hasPassed ? 0 : 1);
