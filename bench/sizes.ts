@@ -1,6 +1,13 @@
-/** Measures the cost of a server at 1, 10 and 100 times a usual size, for every way in which an installation grows. */
+/** Measures the cost of a server at several sizes, for every way in which an installation grows. */
 import { parseArgs } from 'node:util';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import {
+  type Comparison,
+  compareSizes,
+  comparisonTable,
+  countedDimensions,
+  exceededLimits,
+} from './sizes/counted/comparison.ts';
 import { type Dimension, dimensions } from './sizes/dimensions.ts';
 import { MeasuredServer } from './sizes/measured-server.ts';
 
@@ -10,9 +17,15 @@ Starts a server for each size, brings it there, restarts it, and prints its CPU 
 Fails where a pause is longer than ${'`--pause-ms`'} or CPU time grows faster than the work. Each size is measured three times,
 and the run with the median pause counts: a virtual machine books its own stops as CPU time of the thread that was running.
 
-Dimensions: ${dimensions.map(({ name }) => name).join(', ')} (default: all)
+Timed dimensions: ${dimensions.map(({ name }) => name).join(', ')}
 
-  --factors N,N...   sizes as multiples of a usual one (default 1,10,100)
+Counted dimensions are measured once, at one and ten times a size. They fail where bytes held, read, written or sent exceed a limit.
+
+Counted dimensions: ${countedDimensions.map(({ name }) => name).join(', ')}
+
+By default all dimensions run; with --factors, the timed ones.
+
+  --factors N,N...   timed sizes as multiples of a usual one (default 1,10,100)
   --pause-ms N       the longest pause that is allowed (default 20)
   --quick            repeats only sizes whose pause is too long; biased, so only for a check, never for published figures
   --output json      results as JSON on standard output`;
@@ -20,7 +33,7 @@ Dimensions: ${dimensions.map(({ name }) => name).join(', ')} (default: all)
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    factors: { type: 'string', default: '1,10,100' },
+    factors: { type: 'string' },
     'pause-ms': { type: 'string', default: '20' },
     output: { type: 'string', default: 'text' },
     quick: { type: 'boolean', default: false },
@@ -46,10 +59,13 @@ const NOISE_SECONDS = 2;
 /** Factor by which CPU time may grow faster than the work, to allow for a busy machine. */
 const TOLERANCE = 1.5;
 
-let current: MeasuredServer | undefined;
+/** Ends the servers of the measurement that is running. */
+let interrupt = async (): Promise<void> => {};
 
 async function measure(dimension: Dimension, size: number): Promise<Result> {
   const directory = temporaryDirectory('sizes');
+  let current: MeasuredServer | undefined;
+  interrupt = async () => current?.broker.kill();
   try {
     const server = await MeasuredServer.start(directory.path, dimension.settings);
     current = server;
@@ -124,14 +140,29 @@ function row(result: Result): string {
 
 const HEADING = `${'dimension'.padEnd(12)}${['size', 'CPU s', 'MB', 'pause ms', 'restarted', 'stop ms', 'start ms'].map((cell) => cell.padStart(10)).join('')}`;
 
+async function count(asJson: boolean): Promise<Comparison[]> {
+  const runsAll = positionals.length === 0 && values.factors === undefined;
+  const all: Comparison[] = [];
+  for (const dimension of countedDimensions.filter(({ name }) => runsAll || positionals.includes(name))) {
+    const comparisons = await compareSizes(dimension, (end) => {
+      interrupt = end;
+    });
+    if (!asJson) console.log(`\n${comparisonTable(dimension, comparisons)}`);
+    all.push(...comparisons);
+  }
+  return all;
+}
+
 async function main(): Promise<void> {
-  const unknown = positionals.filter((name) => !dimensions.some((dimension) => dimension.name === name));
+  const unknown = positionals.filter(
+    (name) => ![...dimensions, ...countedDimensions].some((dimension) => dimension.name === name),
+  );
   if (unknown.length > 0) throw new Error(`no dimension ${unknown.join(', ')}; see --help`);
   const chosen = dimensions.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
-  const factors = values.factors.split(',').map(Number);
+  const factors = (values.factors ?? '1,10,100').split(',').map(Number);
   const pauseMsMax = Number(values['pause-ms']);
   const asJson = values.output === 'json';
-  if (!asJson) console.log(HEADING);
+  if (!asJson && chosen.length > 0) console.log(HEADING);
   const all: Result[] = [];
   const found: string[] = [];
   for (const dimension of chosen) {
@@ -144,7 +175,9 @@ async function main(): Promise<void> {
     all.push(...results);
     found.push(...faults(results, pauseMsMax));
   }
-  if (asJson) console.log(JSON.stringify({ results: all, faults: found }, null, 2));
+  const counts = await count(asJson);
+  found.push(...exceededLimits(counts));
+  if (asJson) console.log(JSON.stringify({ results: all, counts, faults: found }, null, 2));
   for (const fault of found) console.error(fault);
   if (found.length > 0) process.exitCode = 1;
 }
@@ -153,7 +186,7 @@ if (values.help) {
   console.log(usage);
 } else {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => void current?.broker.kill().then(() => process.exit(1)));
+    process.once(signal, () => void interrupt().then(() => process.exit(1)));
   }
   try {
     await main();

@@ -55,7 +55,8 @@ async function totals(nodes: readonly ClusterNode[], folder: string): Promise<Fi
   return sums;
 }
 
-async function probed(pid: number, folder: string): Promise<Figures> {
+/** Asks the probe in a server for its counts. */
+export async function probed(pid: number, folder: string): Promise<Figures> {
   const file = join(folder, `${pid}.json`);
   rmSync(file, { force: true });
   process.kill(pid, 'SIGUSR2');

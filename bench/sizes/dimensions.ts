@@ -11,6 +11,7 @@ import {
   listGroups,
   offsetsOfGroups,
   produce,
+  range,
   topicBytes,
 } from './requests.ts';
 
@@ -28,7 +29,6 @@ export interface Dimension {
   readonly afterRestart?: (server: MeasuredServer, size: number) => Promise<void>;
 }
 
-const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 const value = Buffer.alloc(100, 'v');
 
 /** The partitions of a topic in requests of at most 100. */

@@ -96,8 +96,9 @@ export class ClusterNode extends ServerProcess {
   }
 
   /** Starts the process without waiting for it. */
-  launch(): void {
-    this.spawn(this.#command(false, this));
+  launch(environment: ServerCommand['environment'] = {}): void {
+    const command = this.#command(false, this);
+    this.spawn({ ...command, environment: { ...command.environment, ...environment } });
   }
 
   /** Creates what a start needs. */
