@@ -356,6 +356,7 @@ export const STAGES: readonly Stage[] = [
       'node bench/partitions-simulated.ts 100',
     ],
   },
+  { name: 'sizes-counted', when: 'all', seconds: 150, commands: ['node bench/sizes.ts stored age backlog'] },
   // The benchmarks run with a small load, to show that they work; their figures are not judged.
   {
     name: 'bench',
