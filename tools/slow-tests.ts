@@ -87,6 +87,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/raft/random-schedules.test.ts',
   'test/replication/competing-snapshots.test.ts',
   'test/replication/faults.test.ts',
+  'test/replication/flow-control.test.ts',
   'test/replication/full-tiered-follower.test.ts',
   'test/replication/large-damaged-batch.test.ts',
   'test/replication/leadership.test.ts',

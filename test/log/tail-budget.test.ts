@@ -168,3 +168,17 @@ test('entries without a quorum do not count towards the limit, so that other pro
   budget.added(100);
   assert.notEqual(budget.waitForRoom(), undefined, 'all together have twice as much');
 });
+
+test('leaders wait only for committed entries beyond the share of followers, and not for a full disk', async () => {
+  const budget = new TailBudget(1_000, newLogMetrics(), new ManualClock());
+  budget.addOfFollower(800, 499);
+  budget.added(800);
+  assert.equal(budget.waitAsFollower(), undefined);
+  budget.addOfFollower(0, 1);
+  const room = budget.waitAsFollower();
+  assert.ok(room !== undefined && budget.isFull, 'the flusher must leave no rest');
+  assert.equal(budget.waitForRoom(), undefined);
+  budget.setUnlimited(true);
+  await room;
+  assert.deepEqual([budget.waitAsFollower(), budget.isFull], [undefined, false]);
+});
