@@ -48,6 +48,8 @@ export type Invariant =
   | 'a move keeps enough voters'
   | 'progress with a healthy majority'
   | 'moves finish'
+  | 'memory stays within its limit'
+  | 'missed entries are sent once'
   | 'a short absence moves nothing'
   | 'replicas placed by hand stay'
   | 'no replica moves back'

@@ -43,6 +43,7 @@ const TRIGGERED: readonly ServerFaultKind[] = [
 ];
 /** Time for the last faults of a story to have their effect. */
 const AFTERMATH_MS = 1_000;
+const BACKLOG_PERMILLE = 80;
 const SHORT_RETENTION: RetentionPlan = { defaultMs: 1_500, policy: 'delete', ownMs: null };
 
 /** Adds some stories to the plan. In some runs they replace its faults, which often interrupt them. */
@@ -66,12 +67,37 @@ export function withStories(drawn: ClusterPlan): ClusterPlan {
     const { faults = [], ...needs } = story(random, plan, random.between(500, 2_500));
     plan = { ...plan, ...needs, faults: [...plan.faults, ...faults] };
   }
+  if (drawn.nodes.replicationFactor >= 3 && random.permille(BACKLOG_PERMILLE)) plan = withBacklog(random, drawn);
   // With a raised retention, a busy partition grows beyond what the limit for moves can copy within a run.
   if (plan.retention?.isBusy === true && plan.faults.some(({ kind }) => kind === 'retention')) {
     plan = { ...plan, retention: { ...plan.retention, isBusy: false } };
   }
   const lastMs = Math.max(0, ...plan.faults.map(({ atMs }) => atMs));
   return { ...plan, chaosMs: Math.max(2_000, lastMs + AFTERMATH_MS) };
+}
+
+/** A node misses several times its memory, and has a slow disk then. Other stories would have too much to copy. */
+function withBacklog(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
+  const { 'replica.move.max.bytes.per.second': _, ...settings } = plan.settings ?? {};
+  const at = { atMs: 500, node: random.between(1, plan.nodes.nodes) };
+  const forMs = 6_000;
+  const backMs = at.atMs + forMs;
+  const faults: ClusterFault[] = [
+    random.pick<ClusterFault>([
+      { ...at, kind: 'kill', downMs: forMs },
+      { ...at, kind: 'flap', periodMs: forMs, forMs },
+      { ...at, kind: 'hang-disk', forMs },
+    ]),
+    { ...at, atMs: backMs + 50, kind: 'slow-disk', delayMs: random.pick([50, 300]), forMs: 2_000 },
+    elect(backMs + 1_500),
+  ];
+  return {
+    ...plan,
+    nodes: { ...plan.nodes, minInsyncReplicas: Math.min(2, plan.nodes.minInsyncReplicas), tailBytes: 32_768 },
+    retention: { ...SHORT_RETENTION, ownMs: -1, isBusy: true },
+    settings: { ...settings, 'log.segment.bytes': 65_536 },
+    faults,
+  };
 }
 
 /** Settings change while a node is away. It returns with outdated metadata, and perhaps finds nobody at first. */

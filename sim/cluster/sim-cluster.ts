@@ -9,6 +9,7 @@ import { Administrator } from './administrator.ts';
 import { BrokerNode, type StartServer } from './broker-node.ts';
 import { ClusterChaos } from './cluster-chaos.ts';
 import { type ClusterPlan, idOfNode, type NodesPlan } from './cluster-plan.ts';
+import { CostCheck } from './cost-check.ts';
 import { FaultTolerance } from './fault-tolerance.ts';
 import { nameOf, ReplicaWatch } from './replica-watch.ts';
 
@@ -37,6 +38,7 @@ export class SimCluster {
   readonly tolerance: FaultTolerance;
   readonly administrator: Administrator;
   readonly chaos: ClusterChaos;
+  private readonly costs: CostCheck;
   private readonly options: SimClusterOptions;
 
   constructor(options: SimClusterOptions) {
@@ -58,6 +60,7 @@ export class SimCluster {
     }
     for (const node of nodes) node.onState = (state) => this.enter(state, node.owner ?? node.id);
     this.nodes = nodes;
+    this.costs = new CostCheck(nodes, plan.nodes.tailBytes);
     this.watch = new ReplicaWatch(nodes, {
       onReplica: (replica, node) => {
         this.watchDamage(replica, node);
@@ -106,6 +109,7 @@ export class SimCluster {
       history.retention?.advance();
       this.watch.look();
       this.tolerance.look();
+      this.costs.look();
     } catch (error) {
       onFailure(error);
     }

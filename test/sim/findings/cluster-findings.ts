@@ -102,4 +102,18 @@ export const clusterFindings: readonly Finding[] = [
     firstSeed: 71,
     edits: [edit('log/checkpoint/open-checkpoint.ts', 'await findSegmentFolder(disk);', 'undefined;')],
   },
+  {
+    name: 'each partition sends without regard to the others',
+    bug: 'a node that catches up takes all that it has missed into memory',
+    layer: 'cluster',
+    firstSeed: 105,
+    edits: [edit('replication/flow/node-flow.ts', 'topic !== this.#options.exemptTopic', 'false')],
+  },
+  {
+    name: 'each heartbeat repeats the entries of a probe',
+    bug: 'a node with a slow disk is sent what it has missed many times',
+    layer: 'cluster',
+    firstSeed: 26,
+    edits: [edit('raft/progress.ts', ' && !this.#probesAreEmpty')],
+  },
 ];

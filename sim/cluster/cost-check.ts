@@ -1,0 +1,79 @@
+import { type Entry, type Index, MessageType } from '../../src/raft/index.ts';
+import type { RaftPartition, ReplicaManager } from '../../src/replication/index.ts';
+import { chargeOf } from '../../src/transport/index.ts';
+import { check } from '../violation.ts';
+import type { BrokerNode } from './broker-node.ts';
+
+/** In units of `memory.tail.bytes`: one for producers, half of one for committed entries of followers, half for budgets. */
+const TAILS_MAX = 2;
+const SENT_PER_MISSED_MAX = 1.2;
+/** For the messages that exceed a budget, and for the probes of new leaders. */
+const SPARE_BYTES = 32 * 1024;
+/** Counting memory walks all entries. */
+const LOOKS_PER_COUNT = 5;
+
+/** Bytes of the entries that have reached one process, and of those among them that its logs lacked and took. */
+interface Traffic {
+  sent: number;
+  missed: number;
+}
+
+/** Checks what replication costs each node. It looks at logs and messages, not at the counters of the flow control. */
+export class CostCheck {
+  private readonly nodes: readonly BrokerNode[];
+  private readonly tailBytes: number;
+  private readonly traffic = new WeakMap<ReplicaManager, Traffic>();
+  /** What a start has replayed is limited by the write-ahead log instead. */
+  private readonly replayedTo = new WeakMap<RaftPartition, Index>();
+  private looks = 0;
+
+  constructor(nodes: readonly BrokerNode[], tailBytes: number) {
+    this.nodes = nodes;
+    this.tailBytes = tailBytes;
+  }
+
+  /** Throws InvariantViolation. */
+  look(): void {
+    const countsMemory = this.looks++ % LOOKS_PER_COUNT === 0;
+    for (const { id, replicas } of this.nodes) {
+      if (replicas === undefined) continue;
+      const traffic = this.traffic.get(replicas) ?? { sent: 0, missed: 0 };
+      this.traffic.set(replicas, traffic);
+      let heldBytes = 0;
+      for (const replica of replicas.all()) {
+        if (!this.replayedTo.has(replica)) this.watch(replica, traffic, () => replicas.isAtReserve(id));
+        if (countsMemory) heldBytes += this.heldBytes(replica);
+      }
+      check(heldBytes <= TAILS_MAX * this.tailBytes + SPARE_BYTES, 'memory stays within its limit', () => {
+        return `n${id} holds ${heldBytes} bytes of committed entries, and memory.tail.bytes is ${this.tailBytes}`;
+      });
+      check(traffic.sent <= SENT_PER_MISSED_MAX * traffic.missed + SPARE_BYTES, 'missed entries are sent once', () => {
+        return `n${id} was sent ${traffic.sent} bytes of entries for ${traffic.missed} that it lacked`;
+      });
+    }
+  }
+
+  /** Uncommitted entries are limited by the memory of their leaders instead. */
+  private heldBytes(replica: RaftPartition): number {
+    const { log } = replica;
+    const from = Math.max(log.firstIndex, log.memoryFrom, this.replayedTo.get(replica)! + 1);
+    return chargeOf(log.entriesInMemory(from, log.commitIndex + 1, Number.POSITIVE_INFINITY) ?? []);
+  }
+
+  private watch(replica: RaftPartition, traffic: Traffic, isAtReserve: () => boolean): void {
+    const { group, log } = replica;
+    this.replayedTo.set(replica, log.lastIndex);
+    const isInLog = ({ index, term }: Entry): boolean => log.termAt(index) === term;
+    const step = group.step.bind(group);
+    group.step = (message, release) => {
+      // A node without room, or with a newer leader, drops entries through no fault of their sender.
+      const mayDrop = group.failure !== undefined || message.term < group.term;
+      const entries = message.type !== MessageType.Append || mayDrop || isAtReserve() ? [] : message.entries;
+      const lacked = entries.filter((entry) => !isInLog(entry));
+      const lackedBytes = chargeOf(lacked);
+      traffic.sent += chargeOf(entries);
+      step(message, release);
+      if (lacked.every(isInLog)) traffic.missed += lackedBytes;
+    };
+  }
+}
