@@ -20,7 +20,7 @@ export const THRESHOLDS: Readonly<Record<string, readonly number[]>> = {
   'log/checkpoint/checkpoint-writer.ts LOGS_A_TURN': [1, 2],
   'log/checkpoint/checkpoint-writer.ts APPENDED_BYTES_MIN': [0, 4_096],
   'log/checkpoint/log-changes.ts LONG_ITEMS_MIN': [0],
-  'log/maintenance/aged-logs.ts FLUSHED_LOGS_MIN': [0, 1],
+  'log/maintenance/flush-choices.ts FLUSHED_LOGS_MIN': [0, 1],
   'log/segment/entries-file.ts MOVED_BYTES_MIN': [1],
   'log/segment/index-reader.ts PAGE_ROWS': [1, 2],
   'log/segment/index-reader.ts UNINDEXED_BYTES_MAX': [0, 1_024],

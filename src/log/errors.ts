@@ -18,3 +18,12 @@ export function toLogError(error: unknown, about: string): LogError {
 export function otherVersion(found: string, known: string): LogError {
   return new LogError('damaged', `${found}; this program reads ${known} only: use the program that wrote it`);
 }
+
+/** For a write that must not keep a full disk from the more important steps behind it, such as removing segments. */
+export async function unlessFull(writing: Promise<void>): Promise<void> {
+  try {
+    await writing;
+  } catch (error) {
+    if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+  }
+}

@@ -15,6 +15,7 @@ import { KeptFolders } from './kept-folders.ts';
 import { LogFolders } from './log-folders.ts';
 import { LogRegistry } from './log-registry.ts';
 import { LogReplay } from './log-replay.ts';
+import { CHECKPOINTS_PER_WAL } from './maintenance/checkpointer.ts';
 import { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import { Flusher } from './maintenance/flusher.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
@@ -458,6 +459,7 @@ class NodeLogManager implements LogManager {
       salt,
       ...end,
       defer: this.#context.defer,
+      overdueCheckpoint: () => this.#flusher.overdueCheckpoint(),
       makeRoom: () => this.#flusher.makeRoom(),
       refusal: () => this.#flusher.refusal(),
       fillCommit: () => this.#context.writeCache.fillCommit(),
@@ -521,7 +523,7 @@ class NodeLogManager implements LogManager {
       salt,
       logs: this.#logs.byNumber,
       flushLogBytes: this.#flushLogBytes,
-      slotsPerCheckpoint: Math.max(1, Math.floor(walBytesMax / slotBytes / 4)),
+      slotsPerCheckpoint: Math.max(1, Math.floor(walBytesMax / slotBytes / CHECKPOINTS_PER_WAL)),
       slotBytes,
       walGeneration: () => this.#queue.generation,
       walSequence: () => this.#queue.nextSequence,

@@ -29,6 +29,27 @@ test('producers go on while a checkpoint syncs, and the next one syncs what they
   assert.equal((await readAll(node.log)).length, 65);
 });
 
+test('direct writes wait for a slow checkpoint at the size of the WAL, since a replay holds them in memory', async () => {
+  const node = await new CountedNode().open();
+  const stuck = Promise.withResolvers<void>();
+  node.delay = (_operation, path) => (path.startsWith('checkpoint') ? stuck.promise : undefined);
+  const filling = node.fill(200, 50_000);
+  await settle();
+  assert.ok(node.manager.metrics.directSegmentBytes > 2e6 && node.log.sizeBytes < 6e6, `${node.log.sizeBytes} bytes`);
+  stuck.resolve();
+  await filling;
+});
+
+test('other jobs get their turn after a slow checkpoint, although enough for the next was written meanwhile', async () => {
+  const node = await new CountedNode().open();
+  const stuck = Promise.withResolvers<void>();
+  node.delay = (_operation, path) => (path.startsWith('checkpoint') ? stuck.promise : undefined);
+  await node.fill(48, 50_000);
+  stuck.resolve();
+  for (let job = 0; job < 5; job++) await node.flush();
+  assert.equal(node.manager.metrics.checkpointCount, 1);
+});
+
 test("producers go on while another log's segment is being closed", async () => {
   const node = await new CountedNode({}, { tailBytesMax: 1 << 16 }).open();
   const other = await node.partition(1);

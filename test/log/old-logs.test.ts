@@ -88,11 +88,14 @@ test("skipping damaged records keeps Raft's own entries at their indexes", async
   assert.deepEqual(await kinds(), expected);
 });
 
-test('a damaged file of entries leaves the records readable, and reaches no peer', async () => {
+test('damaged entries are read from their copy; without that, records stay readable, and peers get nothing', async () => {
   const node = await new CountedNode().open();
   await age(node, 3);
-  await node.restart('stop', () => node.disk.rot(ENTRIES, 9, 1));
+  const expected = await everything(node);
+  await node.restart('stop', () => node.disk.rot(ENTRIES, 18, 2));
+  assert.deepEqual(await everything(node), expected);
+  await node.restart('stop', () => node.disk.removeFile(`${ENTRIES}-copy`));
   assert.equal((await readAll(node.log)).length, 6);
-  await assert.rejects(allEntries(node.log), /0\.entries is missing or damaged/);
+  await assert.rejects(allEntries(node.log), /both \.entries files of .*0\.log are missing or damaged/);
   assert.equal(node.log.failure?.reason, 'damaged');
 });

@@ -188,7 +188,7 @@ test('retention removes deleted segments even if it cannot write the next log st
 });
 
 test('a segment stays readable whichever of its renames finds no room', async () => {
-  for (const suffix of SEGMENT_SUFFIXES.filter((each) => each !== '.entries')) {
+  for (const suffix of SEGMENT_SUFFIXES.filter((each) => !each.startsWith('.entries'))) {
     const fixture = new Fixture();
     const mounted = fixture.disk.mount();
     const rename = async (from: string, to: string): Promise<void> => {

@@ -7,6 +7,8 @@ import type { LogError } from '../types.ts';
 import type { WalSlots } from '../wal/wal-slots.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 
+export const CHECKPOINTS_PER_WAL = 4;
+
 export interface CheckpointerOptions {
   readonly disk: Disk;
   readonly clock: Clock;
@@ -36,11 +38,13 @@ export interface CheckpointerOptions {
 export class Checkpointer {
   readonly #options: CheckpointerOptions;
   readonly #failure: () => LogError | undefined;
+  #oldestGeneration: number;
   /** Generation of the WAL file in which the last checkpoint began. */
   #lastGeneration: number;
-  #oldestGeneration: number;
   /** Written directly to segments since then. */
   #directBytes = 0;
+  /** `#uncoveredSlots` when it ended. */
+  #slotsAtEnd = 0;
 
   /** `failure`: the error that has stopped the node, if any. */
   constructor(options: CheckpointerOptions, failure: () => LogError | undefined) {
@@ -50,9 +54,21 @@ export class Checkpointer {
     this.#oldestGeneration = this.#lastGeneration;
   }
 
+  /** At least one WAL file is filled between two checkpoints, so that other jobs get their turn. */
   get isDue(): boolean {
-    const { slotsPerCheckpoint, slotBytes, walGeneration } = this.#options;
-    return walGeneration() - this.#lastGeneration + Math.floor(this.#directBytes / slotBytes) >= slotsPerCheckpoint;
+    const slots = this.#uncoveredSlots;
+    return slots >= this.#options.slotsPerCheckpoint && slots > this.#slotsAtEnd;
+  }
+
+  /** Whether as much was written since the last checkpoint as the WAL holds. A replay takes all of it into memory. */
+  get isOverdue(): boolean {
+    return this.#uncoveredSlots >= CHECKPOINTS_PER_WAL * this.#options.slotsPerCheckpoint;
+  }
+
+  /** What was written since the last checkpoint began, counted in WAL files. */
+  get #uncoveredSlots(): number {
+    const { slotBytes, walGeneration } = this.#options;
+    return walGeneration() - this.#lastGeneration + Math.floor(this.#directBytes / slotBytes);
   }
 
   /** Generation of the oldest WAL file that a replay needs. */
@@ -106,6 +122,7 @@ export class Checkpointer {
     this.#oldestGeneration = generation;
     this.#lastGeneration = started.generation;
     this.#directBytes -= started.directBytes;
+    this.#slotsAtEnd = this.#uncoveredSlots;
     metrics.checkpointCount++;
     metrics.checkpointMsTotal += clock.monotonicMs() - started.ms;
   }

@@ -2,21 +2,17 @@ import type { Logger, Timer } from '../../base/index.ts';
 import { allEnded } from '../disk/all-ended.ts';
 import { DiskError } from '../disk/disk.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
-import { toLogError } from '../errors.ts';
+import { toLogError, unlessFull } from '../errors.ts';
 import type { FlushExtent } from '../segment/segment-writer.ts';
 import type { TailBudget } from '../tail/tail-budget.ts';
 import { LogError } from '../types.ts';
-import { divideAged } from './aged-logs.ts';
 import { Checkpointer, type CheckpointerOptions } from './checkpointer.ts';
+import { awaitingSegment, divideAged, largestLogs } from './flush-choices.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 import { MaintenanceQueue } from './maintenance-queue.ts';
 
 /** Entries leave their WAL file when it is this many checkpoints old. At two, the checkpoint waits for that. */
 const AGED_CHECKPOINTS = 1.5;
-/** A flush of less than this share of the largest one would cost a file sync, and free next to no memory. */
-const FREED_SHARE_MIN = 1 / 64;
-/** After so many flushes, other logs may have become the largest. */
-const FREED_AT_ONCE = 64;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -38,23 +34,10 @@ const REPLAYED_WAL_FILES = 2;
 /** Logs with at most this many unflushed bytes in older files write them to the newest one when the node stops. */
 const CLOSING_CARRY_BYTES_MAX = 1_024;
 
-/**
- * Logs with cached entries that get a new segment at the same time. Each takes a dozen turns of the event loop, and is
- * written twice until then.
- */
-const STARTING_AT_ONCE = 16;
-/** Limits the search for them, which precedes each job. */
-const STARTING_LOOKED_AT = 256;
-
-function awaitingSegment(logs: Iterable<MaintainedLog>): readonly MaintainedLog[] {
-  const found: MaintainedLog[] = [];
-  let count = 0;
-  for (const log of logs) {
-    const { open, settings } = log.segments;
-    if (settings.writeCaching !== undefined && open?.isNameDurable !== true) found.push(log);
-    if (found.length === STARTING_AT_ONCE || ++count === STARTING_LOOKED_AT) break;
-  }
-  return found;
+interface RoomWaiter {
+  readonly isWalFull: boolean;
+  resolve(): void;
+  reject(error: LogError): void;
 }
 
 export interface FlusherOptions extends CheckpointerOptions {
@@ -100,7 +83,7 @@ export class Flusher {
   #isMemoryShort = false;
   #diskFull: LogError | undefined;
   #retryTimer: Timer | undefined;
-  #roomWaiters: { readonly resolve: () => void; readonly reject: (error: LogError) => void }[] = [];
+  readonly #roomWaiters: RoomWaiter[] = [];
 
   constructor(options: FlusherOptions) {
     this.#options = options;
@@ -207,10 +190,19 @@ export class Flusher {
    * stopped the node.
    */
   makeRoom(): Promise<void> {
+    return this.#untilCheckpoint(true);
+  }
+
+  /** Direct writes do not fill the WAL, so this limits them. Without a checkpoint, flushes stop and memory is the limit. */
+  overdueCheckpoint(): Promise<void> | undefined {
+    return this.#checkpointer.isOverdue ? this.#untilCheckpoint(false).catch(() => undefined) : undefined;
+  }
+
+  #untilCheckpoint(isWalFull: boolean): Promise<void> {
     const refusal = this.queue.failure ?? this.#diskFull;
     if (refusal !== undefined) return Promise.reject(refusal);
     return new Promise((resolve, reject) => {
-      this.#roomWaiters.push({ resolve, reject });
+      this.#roomWaiters.push({ isWalFull, resolve, reject });
       this.queue.wake();
     });
   }
@@ -268,11 +260,8 @@ export class Flusher {
   async #freeMemory(): Promise<void> {
     this.#isMemoryShort = false;
     const { budget, flushLogBytes } = this.#options;
-    const bySize = this.#flushableLogs();
-    bySize.sort((left, right) => right.entryLog.unflushedBytes - left.entryLog.unflushedBytes);
-    const largest = bySize.slice(0, FREED_AT_ONCE);
-    const bytesMin = (largest[0]?.entryLog.unflushedBytes ?? 0) * FREED_SHARE_MIN;
-    const chosen = largest.filter(({ entryLog }) => entryLog.unflushedBytes >= bytesMin);
+    const flushable = this.#flushableLogs();
+    const { largest, chosen } = largestLogs(flushable, budget.bytesMax);
     for (const log of chosen) {
       if (budget.unflushedBytes * 4 < budget.bytesMax) return;
       await this.#flushUnlessHeld(log, log.entryLog.unflushedBytes * 2 >= flushLogBytes ? 'whole-blocks' : 'all');
@@ -280,7 +269,7 @@ export class Flusher {
     // Perhaps only the ends of large batches are left, which fill no block. Nothing follows them while producers wait,
     // so flush them now.
     for (const log of largest) if (budget.isFull) await this.#flushUnlessHeld(log);
-    const isFollowed = bySize.length > largest.length && largest.some(({ entryLog }) => !entryLog.hasFlushable);
+    const isFollowed = flushable.length > largest.length && largest.some(({ entryLog }) => !entryLog.hasFlushable);
     if (isFollowed && (budget.isFull || chosen.length === largest.length)) this.#isMemoryShort = true;
   }
 
@@ -331,7 +320,7 @@ export class Flusher {
       for (const { entryLog, segments } of byGeneration) {
         if (clock.monotonicMs() - startMs >= CLOSING_FLUSH_MS_MAX) break;
         if (segments.open !== undefined && entryLog.failure === undefined)
-          await writer.sideFiles.store(segments, segments.open, 'closing');
+          await unlessFull(writer.sideFiles.store(segments, segments.open, 'closing'));
       }
       await this.#checkpointer.write(CLOSING_AT_ONCE);
     });
@@ -349,7 +338,8 @@ export class Flusher {
     const diskFull = this.#diskFull;
     const old = walGeneration() - 2 * slotsPerCheckpoint;
     // A full WAL needs only a few free files. The retry on a full disk has to show that flushes succeed.
-    const needed = this.#roomWaiters.length > 0 ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
+    const isWalFull = this.#roomWaiters.some((waiter) => waiter.isWalFull);
+    const needed = isWalFull ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
     const target = diskFull === undefined ? Math.min(walGeneration(), Math.max(old, needed)) : walGeneration();
     for (const number of this.#flushable) if (!logs.has(number)) this.#flushable.delete(number);
     for (const log of logs.values()) {
@@ -369,7 +359,8 @@ export class Flusher {
   #carryOlderThan(old: number): void {
     const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
     const recent = walGeneration() - slotsPerCheckpoint;
-    if (this.#stuck.some(({ removed, carriedGeneration }) => !removed && carriedGeneration > recent)) return;
+    const stillStuck = this.#stuck.filter((entryLog) => !entryLog.removed && entryLog.flushable(0).length === 0);
+    if (stillStuck.some(({ carriedGeneration }) => carriedGeneration > recent)) return;
     const all = [...logs.values()].map(({ entryLog }) => entryLog);
     this.#stuck = all.filter((entryLog) => (entryLog.oldestGeneration() ?? old) < old);
     for (const entryLog of this.#stuck) entryLog.carryForward();

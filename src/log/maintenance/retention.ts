@@ -1,9 +1,9 @@
 import { EntryKind } from '../../raft/index.ts';
 import { oldestUnflushedTimestamp } from '../compaction/compaction-plan.ts';
-import { type Disk, DiskError } from '../disk/disk.ts';
+import type { Disk } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
-import { isFatal } from '../errors.ts';
+import { isFatal, unlessFull } from '../errors.ts';
 import {
   draftNumber,
   isUnfinished,
@@ -142,15 +142,6 @@ interface Start {
   readonly start: Offset;
   /** The records before it must not be read from an object store either. */
   readonly isFinal: boolean;
-}
-
-/** On a full disk, segments that exist can still be removed, and freeing space is most important then. */
-async function unlessFull(writing: Promise<void>): Promise<void> {
-  try {
-    await writing;
-  } catch (error) {
-    if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
-  }
 }
 
 function mayHaveToClose(log: UnifiedLog, nowMs: TimestampMs): boolean {

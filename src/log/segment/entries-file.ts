@@ -4,7 +4,7 @@ import type { FileCache } from '../disk/file-cache.ts';
 import type { OwnEntry, StoredEntries } from '../state/segment-image.ts';
 import { LogError } from '../types.ts';
 import type { IndexCache } from './index-cache.ts';
-import type { Segment } from './segment.ts';
+import { ENTRIES_SUFFIXES, type Segment } from './segment.ts';
 
 // A segment's `.entries` file has Raft's own entries, one line of JSON each. Only followers that lag, snapshots and
 // repairs need them. The checkpoint says which bytes count, and has their CRC.
@@ -36,7 +36,8 @@ export async function appendEntries(
 ): Promise<StoredEntries> {
   const { count, from, to, crc } = segment.storedEntries ?? NONE;
   const bytes = Buffer.from(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
-  await files.use(segment.finalPath('.entries'), { create: true }, (file) => file.write(bytes, 0, bytes.length, to));
+  for (const suffix of ENTRIES_SUFFIXES)
+    await files.use(segment.finalPath(suffix), { create: true }, (file) => file.write(bytes, 0, bytes.length, to));
   return { count: count + entries.length, from, to: to + bytes.length, crc: crc32c(bytes, crc) };
 }
 
@@ -48,12 +49,16 @@ export async function readOwnEntries(
   const { id, ownEntries, storedEntries: { count, from, to, crc } = NONE } = segment;
   if (count === 0) return ownEntries;
   const stored = await indexCache.get(`entries ${id} ${to}`, DECODED_FACTOR * (to - from), async () => {
-    const path = segment.finalPath('.entries');
-    const bytes = await files.read(path, from, to - from);
-    if (bytes.length < to - from || crc32c(bytes) !== crc)
-      throw new LogError('damaged', `${path} is missing or damaged: ${count} Raft entries cannot be read`);
-    const lines = bytes.toString().trimEnd().split('\n');
-    return lines.map((line) => JSON.parse(line) as OwnEntry);
+    for (const suffix of ENTRIES_SUFFIXES) {
+      const bytes = await files.read(segment.finalPath(suffix), from, to - from);
+      if (bytes.length < to - from || crc32c(bytes) !== crc) continue;
+      const lines = bytes.toString().trimEnd().split('\n');
+      return lines.map((line) => JSON.parse(line) as OwnEntry);
+    }
+    throw new LogError(
+      'damaged',
+      `both .entries files of ${segment.path} are missing or damaged; put one back, or delete the records before offset ${segment.nextOffset}`,
+    );
   });
   return [...stored, ...ownEntries].sort((left, right) => left.index - right.index);
 }

@@ -54,10 +54,12 @@ export class IndexReader {
   }
 
   async #place(segment: Segment, isFirst: boolean, isBefore: (row: IndexRow) => boolean): Promise<IndexedPlace> {
-    const { index } = segment;
+    const { index, swapNumber } = segment;
     const found = isFirst ? startOf(segment) : await this.#search(segment, isBefore);
     if (found !== undefined) return found;
-    if (segment.index === index) await this.#rebuildOnce(segment);
+    // The file may only have changed its name.
+    if (swapNumber !== 0) await this.#segments.reads.renamed();
+    if (segment.index === index && segment.swapNumber === swapNumber) await this.#rebuildOnce(segment);
     return (await this.#search(segment, isBefore)) ?? startOf(segment);
   }
 
@@ -85,7 +87,7 @@ export class IndexReader {
     const from = number - (number % PAGE_ROWS);
     const to = Math.min(from + PAGE_ROWS, index.storedRows);
     const sizeBytes = (to - from) * ROW_BYTES;
-    const page = await indexCache.get(`rows ${index.id} ${to}`, sizeBytes, () =>
+    const page = await indexCache.get(`rows ${index.id} ${segment.swapNumber} ${to}`, sizeBytes, () =>
       files.read(segment.filePath('.raft'), from * ROW_BYTES, sizeBytes),
     );
     const at = (number - from) * ROW_BYTES;

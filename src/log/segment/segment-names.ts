@@ -1,6 +1,6 @@
 import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
-import { SEGMENT_SUFFIXES, type Segment } from './segment.ts';
+import { ENTRIES_SUFFIXES, SEGMENT_SUFFIXES, type Segment } from './segment.ts';
 import type { SegmentSet } from './segment-set.ts';
 
 const REMOVED_SUFFIX = '.deleted';
@@ -17,9 +17,11 @@ export async function finishSwaps(disk: Disk, files: FileCache, { folder, all }:
   const names = new Set(await disk.list(folder));
   try {
     for (const segment of waiting) {
-      // This file is of a replaced segment. The new one has all its entries in its image.
-      await disk.remove(segment.finalPath('.entries'));
-      await files.forget(segment.finalPath('.entries'));
+      // These files are of a replaced segment. The new one has all its entries in its image.
+      for (const suffix of ENTRIES_SUFFIXES) {
+        await disk.remove(segment.finalPath(suffix));
+        await files.forget(segment.finalPath(suffix));
+      }
       // The `.log` file last: after a failure it must be where the segment expects it. Indexes can be built again.
       for (const suffix of SEGMENT_SUFFIXES.toReversed()) {
         const from = segment.filePath(suffix);

@@ -9,7 +9,9 @@ const DIGITS = 20;
 const CLEANED = '.cleaned';
 const RECEIVED = '.received';
 
-export const SEGMENT_SUFFIXES = ['.log', '.index', '.timeindex', '.raft', '.entries'] as const;
+/** Two files with the same bytes, as for the checkpoint: their contents cannot be built again from the `.log`. */
+export const ENTRIES_SUFFIXES = ['.entries', '.entries-copy'] as const;
+export const SEGMENT_SUFFIXES = ['.log', '.index', '.timeindex', '.raft', ...ENTRIES_SUFFIXES] as const;
 /** Ends the name of the file with the batches that were in no segment when their log was given up. */
 export const UNFLUSHED_SUFFIX = '.unflushed.log';
 export type SegmentSuffix = (typeof SEGMENT_SUFFIXES)[number];

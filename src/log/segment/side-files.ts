@@ -2,7 +2,7 @@ import type { FileCache } from '../disk/file-cache.ts';
 import { appendEntries, entriesToMove } from './entries-file.ts';
 import { ROW_BYTES } from './index-rows.ts';
 import { writeKafkaIndexes } from './kafka-indexes.ts';
-import type { Segment, SegmentSuffix } from './segment.ts';
+import { ENTRIES_SUFFIXES, type Segment, type SegmentSuffix } from './segment.ts';
 import type { SegmentSet } from './segment-set.ts';
 import type { UnsyncedFiles } from './unsynced-files.ts';
 
@@ -63,7 +63,7 @@ export class SideFiles {
     const moved = new Set(movesEntries() ? entriesToMove(segment) : undefined);
     if (moved.size === 0) return;
     const stored = await appendEntries(files, segment, [...moved]);
-    noteWritten('.entries', segment.storedEntries === undefined);
+    for (const suffix of ENTRIES_SUFFIXES) noteWritten(suffix, segment.storedEntries === undefined);
     segment.storedEntries = stored;
     segment.ownEntries = segment.ownEntries.filter((entry) => !moved.has(entry));
   }

@@ -18,6 +18,11 @@ export class StableReads {
     this.#replacements++;
   }
 
+  /** Resolves when no files are being renamed. */
+  async renamed(): Promise<void> {
+    await this.#renaming?.catch(() => undefined);
+  }
+
   /** Runs `rename`, which renames segment files. Reads that fail meanwhile are repeated afterwards. */
   async whileRenaming(rename: () => Promise<void>): Promise<void> {
     this.#renaming = rename();

@@ -30,6 +30,7 @@ export class UnsyncedFiles {
 
   /** Call this when the write has ended. */
   add(path: string): void {
+    if (!this.#options.disk.persistent) return;
     const folder = folderOf(path);
     const paths = this.#paths.get(folder) ?? new Map<string, number>();
     this.#paths.set(folder, paths.set(path, ++this.#changes));

@@ -73,6 +73,8 @@ export interface WalOptions {
   readonly defer: (callback: () => void) => void;
   /** Called when no WAL file is free: resolves when one may be; rejects with the reason if none can be freed. */
   readonly makeRoom: () => Promise<void>;
+  /** What the next commit has to wait for, if anything. Never rejects. */
+  readonly overdueCheckpoint?: () => Promise<void> | undefined;
   /** Returns an error if no entries can be accepted at present. */
   readonly refusal: () => LogError | undefined;
   /** Called when a commit could begin; may push frames for it. */
@@ -287,7 +289,9 @@ export class WriteAheadLog implements FrameQueue {
 
   /** Never rejects: resolves with the error. */
   async #write(items: readonly WalItem[]): Promise<LogError | undefined> {
-    const { metrics, clock, refusal, beforeCommit } = this.#options;
+    const { metrics, clock, refusal, beforeCommit, overdueCheckpoint } = this.#options;
+    const checkpoint = overdueCheckpoint?.();
+    if (checkpoint !== undefined) await checkpoint;
     // Frames that free space (deleted records, deleted logs) are written even while entries are refused.
     const refused = this.#failure ?? (items.some((item) => item.type === FrameType.Entry) ? refusal() : undefined);
     if (refused !== undefined) return refused;
