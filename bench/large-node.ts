@@ -10,13 +10,12 @@ import { Cluster, type NodePlace } from '../test/support/system/cluster.ts';
 import { expect } from '../test/support/system/expect.ts';
 import { repositoryRoot } from '../test/support/system/paths.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
-import { WireClient } from '../test/support/wire-client.ts';
 import { verifyLimit } from './comparison/limited-disk.ts';
 import { Job, type Size } from './large-node/job.ts';
 import { Load } from './large-node/load.ts';
 import { Machine } from './large-node/machine.ts';
+import { createTopic } from './large-node/probes.ts';
 import { type Figures, judge, megabytes, progress, tables } from './large-node/report.ts';
-import { createTopics } from './sizes/requests.ts';
 
 /** The run ends rather than fill the host's disk. */
 const FREE_BYTES_MIN = 2e9;
@@ -97,12 +96,8 @@ async function run(): Promise<void> {
   for (const node of cluster.nodes)
     node.onUnexpectedExit = ({ code, signal }) => ended.reject(new Error(`node ${node.id} ended: ${signal ?? code}`));
   await cluster.launch();
-  const client = await WireClient.connect(cluster.node(1).address.kafkaPort);
-  await createTopics(client, [
-    { name: 'busy', partitions: size.busyPartitions, replicationFactor: 3 },
-    { name: 'quiet', partitions: size.quietPartitions, replicationFactor: 3 },
-  ]);
-  client.close();
+  await createTopic(cluster.node(1), 'busy', size.busyPartitions);
+  await createTopic(cluster.node(1), 'quiet', size.quietPartitions);
   const load = new Load(work, cluster.bootstrap, size.quietPartitions);
   const job = new Job(cluster, machines, load, size, figures);
   undoSteps.unshift(() => {

@@ -2,10 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
 import type { ClusterNode } from '../../test/support/system/cluster.ts';
-import { equal, expect, pause } from '../../test/support/system/expect.ts';
+import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
 import { WireClient } from '../../test/support/wire-client.ts';
+import { createTopics } from '../sizes/requests.ts';
+import { progress } from './report.ts';
 
 const ANSWER_MS = 30_000;
+const CREATION_MS = 300_000;
 const QUERY_SECONDS = 280;
 /** Time for reads that a fetch has started and not waited for. */
 const READ_AHEAD_MS = 200;
@@ -23,6 +26,19 @@ export async function isInSync(node: ClusterNode): Promise<boolean> {
   return (
     topics !== undefined && [...topics.values()].flat().every(({ leader, inSync }) => leader > 0 && inSync.length === 3)
   );
+}
+
+/** Waits until all replicas are in sync. On a busy machine, the request can time out and still take effect. */
+export async function createTopic(node: ClusterNode, name: string, partitions: number): Promise<void> {
+  progress(`creating ${partitions} ${name} partitions`);
+  const client = await WireClient.connect(node.address.kafkaPort);
+  await until(CREATION_MS, `the topic ${name}`, async () => {
+    await pause(1_000);
+    if ((await node.describe(ANSWER_MS))?.topics.has(name) === true) return isInSync(node);
+    await createTopics(client, [{ name, partitions, replicationFactor: 3 }]).catch((error) => progress(`  ${error}`));
+    return false;
+  });
+  client.close();
 }
 
 /** Bytes since the node's start, from other nodes and from producers. */
