@@ -10,7 +10,7 @@ import { Cluster, type NodePlace } from '../test/support/system/cluster.ts';
 import { expect } from '../test/support/system/expect.ts';
 import { repositoryRoot } from '../test/support/system/paths.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
-import { verifyLimit } from './comparison/limited-disk.ts';
+import { limitedSpeed } from './comparison/limited-disk.ts';
 import { Job, type Size } from './large-node/job.ts';
 import { Load } from './large-node/load.ts';
 import { Machine } from './large-node/machine.ts';
@@ -71,8 +71,7 @@ function createMachines(): Machine[] {
   undoSteps.unshift(() => {
     figures.kills = machines.reduce((sum, { cgroup }) => sum + cgroup.kills, 0);
   });
-  const { direct, buffered } = verifyLimit(machines[0]!.disk, machines[0]!.cgroup.enter);
-  progress(`a disk writes ${direct} MB/s directly, and ${buffered} MB/s through the page cache`);
+  progress(`a disk writes ${limitedSpeed(machines[0]!.disk, 'oflag=direct', machines[0]!.enter)} MB/s`);
   return machines;
 }
 
@@ -83,8 +82,8 @@ async function run(): Promise<void> {
   const machines = createMachines();
   const host = '127.0.0.1';
   const places: NodePlace[] = [];
-  for (const { disk, cgroup } of machines)
-    places.push({ host, port: await freePort(2), enter: cgroup.enter, directory: disk, environment: { TMPDIR: work } });
+  for (const { disk, enter } of machines)
+    places.push({ host, port: await freePort(2), enter, directory: disk, environment: { TMPDIR: work } });
   const cluster = await Cluster.plan({
     kind: 'chronik',
     directory: logs.path,

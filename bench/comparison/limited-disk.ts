@@ -48,21 +48,20 @@ export function mountLimitedDisk(directory: string, onClose: (undo: () => void) 
   return path;
 }
 
-/**
- * Returns the MB/s of `dd` with direct and with buffered writes, and throws if either escapes the limit.
- * `enter` is a command that runs it in a cgroup.
- */
-export function verifyLimit(path: string, enter: readonly string[] = []): { direct: number; buffered: number } {
+/** Returns the MB/s of `dd` with this flag, and throws if it escapes the limit. `enter` runs it in a cgroup. */
+export function limitedSpeed(path: string, flag: string, enter: readonly string[] = []): number {
   const file = join(path, 'probe');
   const mebibytes = 256;
-  const speed = (flag: string): number => {
-    const began = performance.now();
-    run('env', ...enter, 'dd', 'if=/dev/zero', `of=${file}`, 'bs=4M', `count=${mebibytes / 4}`, flag);
-    const bytesPerSecond = (mebibytes * 2 ** 20) / ((performance.now() - began) / 1000);
-    rmSync(file);
-    if (bytesPerSecond > 1.1 * LIMITED_BYTES_PER_SECOND)
-      throw new Error(`the disk's limit has no effect: dd with ${flag} wrote ${Math.round(bytesPerSecond / 1e6)} MB/s`);
-    return Math.round(bytesPerSecond / 1e6);
-  };
-  return { direct: speed('oflag=direct'), buffered: speed('conv=fsync') };
+  const began = performance.now();
+  run('env', ...enter, 'dd', 'if=/dev/zero', `of=${file}`, 'bs=4M', `count=${mebibytes / 4}`, flag);
+  const bytesPerSecond = (mebibytes * 2 ** 20) / ((performance.now() - began) / 1000);
+  rmSync(file);
+  if (bytesPerSecond > 1.1 * LIMITED_BYTES_PER_SECOND)
+    throw new Error(`the disk's limit has no effect: dd with ${flag} wrote ${Math.round(bytesPerSecond / 1e6)} MB/s`);
+  return Math.round(bytesPerSecond / 1e6);
+}
+
+/** Returns the MB/s with direct and with buffered writes, and throws if either escapes the limit. */
+export function verifyLimit(path: string): { direct: number; buffered: number } {
+  return { direct: limitedSpeed(path, 'oflag=direct'), buffered: limitedSpeed(path, 'conv=fsync') };
 }

@@ -18,6 +18,11 @@ export class Machine {
     this.#diskBytes = diskBytes;
   }
 
+  /** A command that runs its arguments here. Linux shares processors by session, as it does between containers. */
+  get enter(): readonly string[] {
+    return [...this.cgroup.enter, 'setsid'];
+  }
+
   create(): void {
     this.cgroup.create(MEMORY_BYTES);
     mkdirSync(this.disk);
