@@ -110,7 +110,10 @@ export class Flusher {
 
   /** Errors: DiskError, LogError. */
   checkpoint(): Promise<void> {
-    return this.queue.run(() => this.#checkpointer.write());
+    return this.queue.run(async () => {
+      await this.#checkpointer.write();
+      if (!this.#isWalFull) for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
+    });
   }
 
   async #holding<T>(entryLog: EntryLog, job: () => Promise<T>): Promise<T> {
@@ -205,6 +208,10 @@ export class Flusher {
       this.#roomWaiters.push({ isWalFull, resolve, reject });
       this.queue.wake();
     });
+  }
+
+  get #isWalFull(): boolean {
+    return this.#roomWaiters.some(({ isWalFull }) => isWalFull);
   }
 
   #nextCheckpoint(): (() => Promise<void>) | undefined {
@@ -338,8 +345,7 @@ export class Flusher {
     const diskFull = this.#diskFull;
     const old = walGeneration() - 2 * slotsPerCheckpoint;
     // A full WAL needs only a few free files. The retry on a full disk has to show that flushes succeed.
-    const isWalFull = this.#roomWaiters.some((waiter) => waiter.isWalFull);
-    const needed = isWalFull ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
+    const needed = this.#isWalFull ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
     const target = diskFull === undefined ? Math.min(walGeneration(), Math.max(old, needed)) : walGeneration();
     for (const number of this.#flushable) if (!logs.has(number)) this.#flushable.delete(number);
     for (const log of logs.values()) {
