@@ -102,9 +102,11 @@ export class Inbound implements ConnectionEvents, Grantee {
     this.#connection.setPaused?.(isOverdrawn);
   }
 
-  /** The pings of a paused connection are not read, and without a pong the peer would give it up. */
+  /** The pings of a paused connection are not read, so both sides would give it up as silent. */
   tick(): void {
-    if (this.#isPaused) this.#outbox.frame(FrameType.Pong, Buffer.alloc(8));
+    if (!this.#isPaused) return;
+    this.heardMs = this.#context.nowMs();
+    this.#outbox.frame(FrameType.Pong, Buffer.alloc(8));
   }
 
   #accept(bytes: Buffer): void {

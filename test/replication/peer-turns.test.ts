@@ -38,7 +38,7 @@ function usedUp() {
     while (deferred.length > 0) deferred.shift()!();
     return sent.splice(0).join('');
   };
-  return { live, old, grant };
+  return { turns, live, old, grant };
 }
 
 test('catching up leaves half of the budget to live entries', () => {
@@ -54,4 +54,13 @@ test('groups take turns, and catching up gets a quarter of a budget that live en
   for (const name of 'XY') old(name);
   for (const name of 'ab') live(name);
   assert.equal(Array.from({ length: 6 }, () => grant(2)).join(''), 'abaXbabYabaX');
+});
+
+test('reads that do not end leave half of the budget to live entries', () => {
+  const { turns, live, grant } = usedUp();
+  for (let group = 0; group < 9; group++) turns.awaitOld({}, () => {});
+  grant(4);
+  live('a');
+  assert.equal(grant(0), 'aa');
+  for (let round = 0; round < 9; round++) assert.equal(grant(2), 'aa');
 });

@@ -39,6 +39,8 @@ export class PeerTurns {
   readonly #old = new Map<object, OldSender>();
   /** Promised to groups, and not yet counted by the transport. */
   #reservedBytes = 0;
+  /** The part of that for entries that are being read from disk. */
+  #readingBytes = 0;
   /** What catching up may send before live entries, because it has waited for others. */
   #owedBytes = 0;
   #current: LiveSender | undefined;
@@ -105,6 +107,10 @@ export class PeerTurns {
     if (budget === undefined) return this.#giveLiveTurn() || this.#giveOldTurn(undefined, false);
     const freeBytes = budget.freeBytes - this.#reservedBytes;
     if (freeBytes <= 0) return false;
+    // Slow reads must not take up the whole budget, nor earn a long run of turns.
+    const oldBytesMax = budget.sizeBytes * (1 - LIVE_SHARE);
+    this.#owedBytes = Math.min(this.#owedBytes, oldBytesMax);
+    if (this.#readingBytes >= oldBytesMax) return this.#giveLiveTurn();
     if (this.#owedBytes >= pieceBytesOf(budget) && this.#giveOldTurn(budget, true)) return true;
     return this.#giveLiveTurn() || (freeBytes > budget.sizeBytes * LIVE_SHARE && this.#giveOldTurn(budget, false));
   }
@@ -131,9 +137,11 @@ export class PeerTurns {
 
   #reserveOld(bytesMax: number, isOwed: boolean): Reservation {
     this.#reservedBytes += bytesMax;
+    this.#readingBytes += bytesMax;
     if (isOwed) this.#owedBytes -= bytesMax;
     const end = (sentBytes: number): void => {
       if (isOwed) this.#owedBytes += bytesMax - sentBytes;
+      this.#readingBytes -= bytesMax;
       this.release(bytesMax);
     };
     return { bytesMax, end };
