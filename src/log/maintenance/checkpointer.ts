@@ -8,6 +8,11 @@ import type { WalSlots } from '../wal/wal-slots.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 
 export const CHECKPOINTS_PER_WAL = 4;
+/**
+ * Files that are synced at the same time, by the number of WAL files that were filled meanwhile. Few at first, since they
+ * occupy the I/O threads that acknowledgements wait for. But with a full WAL, these would wait for the whole checkpoint.
+ */
+const SYNCS_AT_ONCE = [2, 16, 64];
 
 export interface CheckpointerOptions {
   readonly disk: Disk;
@@ -87,8 +92,8 @@ export class Checkpointer {
     this.#directBytes += bytes;
   }
 
-  /** Call this only within the maintenance queue. Errors: DiskError, LogError. */
-  async write(syncsAtOnce?: number): Promise<void> {
+  /** Call this only within the maintenance queue. `isAwaited`: by the WAL, or a stop. Errors: DiskError, LogError. */
+  async write(isAwaited: () => boolean): Promise<void> {
     const { disk, clock, metrics, writer, slots, salt, logs, walGeneration, walSequence, nextLogNumber } =
       this.#options;
     if (!disk.persistent) return;
@@ -114,7 +119,7 @@ export class Checkpointer {
           closedAtSequence: walSequence(),
           logCount,
         };
-        return { head, ready: this.#sync(syncsAtOnce) };
+        return { head, ready: this.#sync(isAwaited) };
       },
     );
     writer.noteCheckpointed(covered);
@@ -127,7 +132,10 @@ export class Checkpointer {
     metrics.checkpointMsTotal += clock.monotonicMs() - started.ms;
   }
 
-  async #sync(atOnce: number | undefined): Promise<void> {
+  async #sync(isAwaited: () => boolean): Promise<void> {
+    const before = this.#uncoveredSlots;
+    const atOnce = (): number =>
+      (isAwaited() ? undefined : SYNCS_AT_ONCE[this.#uncoveredSlots - before]) ?? SYNCS_AT_ONCE.at(-1)!;
     await this.#options.writer.unsynced.sync(atOnce);
     // The checkpoint depends on frames written before it, such as the entry of an applied membership.
     await this.#options.slots.sync();

@@ -13,6 +13,8 @@ import { MaintenanceQueue } from './maintenance-queue.ts';
 
 /** Entries leave their WAL file when it is this many checkpoints old. At two, the checkpoint waits for that. */
 const AGED_CHECKPOINTS = 1.5;
+/** Small flushes that run together. Each takes some turns of the event loop, which are long on a busy node. */
+const FLUSHES_AT_ONCE = 32;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -68,8 +70,8 @@ export class Flusher {
   readonly #checkpointer: Checkpointer;
   /** The logs that `#flushes` is flushing. The promises do not reject. */
   readonly #flushing = new Map<EntryLog, Promise<unknown>>();
-  /** The log whose files the job in `queue` uses. `skipped` is set if a flush has left it out for that. */
-  #held: { readonly entryLog: EntryLog; skipped?: MaintainedLog } | undefined;
+  /** The logs whose files the job in `queue` uses. The value is set if a flush has left the log out for that. */
+  readonly #held = new Map<EntryLog, MaintainedLog | undefined>();
   readonly #flushSoon = new Set<MaintainedLog>();
   /** Logs with entries in a WAL file that is to be reused soon. */
   readonly #aged = new Set<MaintainedLog>();
@@ -111,20 +113,20 @@ export class Flusher {
   /** Errors: DiskError, LogError. */
   checkpoint(): Promise<void> {
     return this.queue.run(async () => {
-      await this.#checkpointer.write();
+      await this.#checkpointer.write(() => this.#roomWaiters.length > 0);
       if (!this.#isWalFull) for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
     });
   }
 
   async #holding<T>(entryLog: EntryLog, job: () => Promise<T>): Promise<T> {
-    this.#held = { entryLog };
+    this.#held.set(entryLog, undefined);
     try {
       if (this.#flushing.has(entryLog)) await this.#flushing.get(entryLog);
       if (this.queue.failure !== undefined) throw this.queue.failure;
       return await job();
     } finally {
-      const { skipped } = this.#held;
-      this.#held = undefined;
+      const skipped = this.#held.get(entryLog);
+      this.#held.delete(entryLog);
       if (skipped !== undefined) this.onFlushable(skipped);
     }
   }
@@ -226,8 +228,8 @@ export class Flusher {
     if (this.#isMemoryShort) return () => this.#freeMemory();
     const [log] = this.#flushSoon;
     if (log !== undefined) return () => this.#flushOne(log);
-    const [aged] = this.#aged;
-    return aged && (() => this.#flushUnlessHeld(aged));
+    if (this.#aged.size === 0) return undefined;
+    return () => allEnded([...this.#aged].slice(0, FLUSHES_AT_ONCE).map((aged) => this.#flushUnlessHeld(aged)));
   }
 
   // --- flushes ---
@@ -242,8 +244,8 @@ export class Flusher {
     const { entryLog } = log;
     if (extent === 'all') this.#aged.delete(log);
     if (this.#diskFull !== undefined || this.queue.failure !== undefined) return;
-    if (this.#held?.entryLog === entryLog) {
-      this.#held.skipped = log;
+    if (this.#held.has(entryLog)) {
+      this.#held.set(entryLog, log);
       return;
     }
     // Errors are noted before a job that waits for this flush goes on.
@@ -269,9 +271,12 @@ export class Flusher {
     const { budget, flushLogBytes } = this.#options;
     const flushable = this.#flushableLogs();
     const { largest, chosen } = largestLogs(flushable, budget.bytesMax);
-    for (const log of chosen) {
+    const isLarge = ({ entryLog }: MaintainedLog): boolean => entryLog.unflushedBytes * 2 >= flushLogBytes;
+    for (let at = 0; at < chosen.length; ) {
       if (budget.unflushedBytes * 4 < budget.bytesMax) return;
-      await this.#flushUnlessHeld(log, log.entryLog.unflushedBytes * 2 >= flushLogBytes ? 'whole-blocks' : 'all');
+      const some = chosen.slice(at, at + (isLarge(chosen[at]!) ? 1 : FLUSHES_AT_ONCE));
+      at += some.length;
+      await allEnded(some.map((log) => this.#flushUnlessHeld(log, isLarge(log) ? 'whole-blocks' : 'all')));
     }
     // Perhaps only the ends of large batches are left, which fill no block. Nothing follows them while producers wait,
     // so flush them now.
@@ -329,7 +334,7 @@ export class Flusher {
         if (segments.open !== undefined && entryLog.failure === undefined)
           await unlessFull(writer.sideFiles.store(segments, segments.open, 'closing'));
       }
-      await this.#checkpointer.write(CLOSING_AT_ONCE);
+      await this.#checkpointer.write(() => true);
     });
   }
 
@@ -348,12 +353,11 @@ export class Flusher {
     const needed = this.#isWalFull ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
     const target = diskFull === undefined ? Math.min(walGeneration(), Math.max(old, needed)) : walGeneration();
     for (const number of this.#flushable) if (!logs.has(number)) this.#flushable.delete(number);
-    for (const log of logs.values()) {
-      if ((log.entryLog.oldestGeneration() ?? target) < target)
-        await this.#holding(log.entryLog, () => this.#flush(log));
-    }
+    const due = [...logs.values()].filter(({ entryLog }) => (entryLog.oldestGeneration() ?? target) < target);
+    while (due.length > 0)
+      await allEnded(due.splice(0, FLUSHES_AT_ONCE).map((log) => this.#holding(log.entryLog, () => this.#flush(log))));
     if (this.#diskFull === undefined) this.#carryOlderThan(old);
-    await this.#checkpointer.write();
+    await this.#checkpointer.write(() => this.#roomWaiters.length > 0);
     if (diskFull !== undefined && diskFull === this.#diskFull) this.#endDiskFull();
     for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
   }

@@ -19,6 +19,8 @@ const STAGING_STEP_BYTES = 512 << 10;
 
 /** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
 const SMALL_BYTES = 64 << 10;
+/** The same up to twice this size, with a buffer that is used again. There is one for each concurrent flush. */
+const SPARE_BYTES = 256 << 10;
 
 /** How much of a log to flush: everything, or only whole blocks. */
 export type FlushExtent = 'all' | 'whole-blocks';
@@ -63,6 +65,7 @@ export class SegmentWriter {
   readonly #options: SegmentWriterOptions;
   #staging: Buffer | undefined;
   #stagingBytes = 0;
+  readonly #spares: Buffer[] = [];
   /** Resolves when `#staging` is free. */
   #stagingFree: Promise<unknown> = Promise.resolve();
   /** Segments to which the write-ahead log refers, and which no checkpoint covers yet. */
@@ -333,6 +336,10 @@ export class SegmentWriter {
   ): Promise<void> {
     if (!direct && to - from <= SMALL_BYTES) {
       await this.#writeThrough(Buffer.allocUnsafe(to - from), segment, entries, from, to, direct);
+    } else if (!direct && to - from <= 2 * SPARE_BYTES) {
+      const spare = this.#spares.pop() ?? Buffer.allocUnsafeSlow(SPARE_BYTES);
+      await this.#writeThrough(spare, segment, entries, from, to, direct);
+      this.#spares.push(spare);
     } else {
       this.#staging ??= this.#options.disk.allocate(STAGING_BYTES);
       this.#stagingBytes = Math.min(

@@ -3,12 +3,6 @@ import { type Disk, DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { LogMetrics } from '../metrics.ts';
 
-/**
- * Files synced at the same time. The file system commits them together; more would occupy the I/O threads that
- * acknowledgements wait for.
- */
-const SYNCS_AT_ONCE = 2;
-
 export interface UnsyncedFilesOptions {
   readonly disk: Disk;
   readonly files: FileCache;
@@ -53,18 +47,12 @@ export class UnsyncedFiles {
     this.#paths.delete(folder);
   }
 
-  /** Syncs all that have changed before the call, `atOnce` at a time. Errors: DiskError, which must stop the node. */
-  async sync(atOnce = SYNCS_AT_ONCE): Promise<void> {
-    const paths = [...this.#paths.values()].flatMap((some) => [...some.keys()]).values();
-    const folders = [...this.#folders.keys()].values();
-    const syncFiles = async (): Promise<void> => {
-      for (const path of paths) await this.#syncFile(path);
-    };
-    await allEnded(Array.from({ length: atOnce }, syncFiles));
-    const syncFolders = async (): Promise<void> => {
-      for (const folder of folders) await this.#syncName(folder);
-    };
-    await allEnded(Array.from({ length: atOnce }, syncFolders));
+  /** Syncs all that have changed before the call. `atOnce` may rise. Errors: DiskError, which must stop the node. */
+  async sync(atOnce: () => number): Promise<void> {
+    const paths = [...this.#paths.values()].flatMap((some) => [...some.keys()]);
+    const folders = [...this.#folders.keys()];
+    await syncAll(paths, (path) => this.#syncFile(path), atOnce);
+    await syncAll(folders, (folder) => this.#syncName(folder), atOnce);
   }
 
   /** Like `sync`, for one folder. */
@@ -91,6 +79,20 @@ export class UnsyncedFiles {
     const synced = this.#folders.get(folder);
     await this.#options.disk.syncFolder(folder);
     if (this.#folders.get(folder) === synced) this.#folders.delete(folder);
+  }
+}
+
+async function syncAll(
+  paths: readonly string[],
+  sync: (path: string) => Promise<void>,
+  atOnce: () => number,
+): Promise<void> {
+  for (let at = 0; at < paths.length; ) {
+    const count = atOnce();
+    const work = async (): Promise<void> => {
+      while (at < paths.length && atOnce() <= count) await sync(paths[at++]!);
+    };
+    await allEnded(Array.from({ length: count }, work));
   }
 }
 
