@@ -5,6 +5,7 @@ import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,7 +26,9 @@ public final class VerifiedLoad {
   private static final int BUSY_PRODUCERS = 2;
   private static final int CONSUMERS = 2;
   private static final long QUIET_ROUND_NANOS = 60_000_000_000L;
-  private static final long TICK_NANOS = 1_000_000;
+  private static final long TICK_NANOS = 4_000_000;
+  /** Only the fills use this, to save time. The measured phases have the default settings. */
+  private static final Map<String, Object> LARGE_BATCHES = Map.of("batch.size", 500_000, "linger.ms", 100, "send.buffer.bytes", -1);
   /** Added to a record's number, so that all have ten digits. */
   private static final int FIRST_ID = 1_000_000_000;
   private static final String PREFIX = "{\"id\":";
@@ -70,12 +73,15 @@ public final class VerifiedLoad {
     new Thread(() -> produceQuiet(quietPartitions)).start();
   }
 
-  private KafkaProducer<byte[], byte[]> producer() {
-    return new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new ByteArraySerializer());
+  private KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
+    var all = new HashMap<>(settings);
+    all.put("bootstrap.servers", bootstrap);
+    return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
   private void produceBusy() {
-    var producer = producer();
+    var producer = producer(Map.of());
+    var filler = producer(LARGE_BATCHES);
     for (;;) {
       Pace current = pace;
       for (long count = 0; pace == current; ) {
@@ -84,7 +90,7 @@ public final class VerifiedLoad {
         if (due > now || sent >= current.recordsMax) {
           LockSupport.parkNanos(TICK_NANOS);
         } else {
-          send(producer, "busy", null, due);
+          send(current.bytesPerSecond == 0 ? filler : producer, "busy", null, due);
           count++;
         }
       }
@@ -92,7 +98,7 @@ public final class VerifiedLoad {
   }
 
   private void produceQuiet(int partitions) {
-    var producer = producer();
+    var producer = producer(Map.of());
     for (int partition = 0; partition < partitions; partition++) send(producer, "quiet", partition, System.nanoTime());
     for (int partition = 0; ; partition = (partition + 1) % partitions) {
       LockSupport.parkNanos(QUIET_ROUND_NANOS / partitions);

@@ -24,7 +24,8 @@ export class Load {
     const source = join(import.meta.dirname, 'VerifiedLoad.java');
     execFileSync('javac', ['-proc:none', '-d', classes, '-cp', `${clientJars}/*`, source]);
     const classPath = `${classes}:${join(cacheRoot, 'java', 'classes')}:${clientJars}/*`;
-    const java = ['-Xms2G', '-Xmx2G', '-XX:+UseG1GC', '-cp', classPath];
+    // This collector takes the least processor time from the nodes.
+    const java = ['-Xms2G', '-Xmx2G', '-Xmn128M', '-XX:+UseSerialGC', '-cp', classPath];
     this.#process = new CommandProcess([...java, 'VerifiedLoad', bootstrap, `${quietPartitions}`]);
   }
 
