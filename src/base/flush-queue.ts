@@ -1,4 +1,5 @@
 import type { Clock } from './clock.ts';
+import { fairStepMs } from './steps.ts';
 
 /** Something with data to write, for example a connection. */
 export interface Flushable {
@@ -20,6 +21,8 @@ export class FlushQueue {
   readonly #afterTurn: (callback: () => void) => void;
   #waiting: Flushable[] = [];
   #isPlanned = false;
+  /** When the last turn left a rest; infinite if it left none. */
+  #cutMs = Number.POSITIVE_INFINITY;
 
   /** `afterTurn` runs a callback at the end of the current turn. */
   constructor(clock: Clock, afterTurn: (callback: () => void) => void) {
@@ -39,14 +42,16 @@ export class FlushQueue {
     const waiting = this.#waiting;
     this.#waiting = [];
     const beganMs = this.#clock.monotonicMs();
+    const limitMs = Math.max(FLUSH_MS_MAX, fairStepMs(beganMs - this.#cutMs));
     let flushed = 0;
     try {
-      while (flushed < waiting.length && this.#clock.monotonicMs() - beganMs < FLUSH_MS_MAX) {
+      while (flushed < waiting.length && this.#clock.monotonicMs() - beganMs < limitMs) {
         waiting[flushed++]!.flush();
       }
     } finally {
       const isCutShort = flushed < waiting.length;
       if (isCutShort) this.#waiting = [...waiting.slice(flushed), ...this.#waiting];
+      this.#cutMs = isCutShort ? this.#clock.monotonicMs() : Number.POSITIVE_INFINITY;
       this.#isPlanned = this.#waiting.length > 0;
       if (isCutShort) setImmediate(this.#run);
       else if (this.#isPlanned) this.#afterTurn(this.#run);

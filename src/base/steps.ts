@@ -6,6 +6,16 @@ import type { Clock } from './clock.ts';
  */
 const STEP_MS_MAX = 3;
 
+const FAIR_STEP_MS_MAX = 100;
+
+/**
+ * Time for the next step of work that acknowledgements wait for: as long as it has waited for its turn. Reading sockets
+ * has no time limit, so with fixed steps, an overloaded node would take in more and more, and finish almost nothing.
+ */
+export function fairStepMs(waitedMs: number): number {
+  return Math.min(FAIR_STEP_MS_MAX, waitedMs);
+}
+
 /**
  * Divides long work into steps. `if (steps.isOver) await steps.next()` between the pieces of the work lets the event
  * loop run.

@@ -134,6 +134,12 @@ export class Peer implements LinkOwner {
     }
   }
 
+  /** Sends a ping without waiting for the end of this turn of the event loop. */
+  pingNow(nowMs: number): void {
+    this.#control.ping(nowMs);
+    this.#control.outbox.flush();
+  }
+
   /** When the peer will be silent if nothing more is heard. See `tick`. */
   silentAtMs(sinceMs: number): number {
     const isWatched = this.#state === 'up' || (this.#state === 'connecting' && this.#lastHeardMs > 0);

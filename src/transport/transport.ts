@@ -24,6 +24,9 @@ import type {
 const SMALL_POOL_BYTES_MAX = 8 * 1024 * 1024;
 /** Room in a frame beyond the records of the largest request. */
 const FRAME_ROOM_BYTES = 16 * 1024 * 1024;
+/** Messages that are delivered between two looks at the clock. */
+const DELIVERIES_PER_LOOK = 64;
+
 const UNKNOWN: PeerStatus = { state: 'connecting', lastHeardMs: 0, identity: undefined, reason: 'not a peer' };
 
 /** Creates a {@link Transport}, which is inactive until `start`. */
@@ -52,6 +55,8 @@ class NodeTransport implements Transport {
   #listener: NetworkListener | undefined;
   #timer: Timer | undefined;
   #lastTickMs = 0;
+  #deliveries = 0;
+  #pingedMs = 0;
   /** End of the last time in which this node itself was suspended. */
   #awakeSinceMs = 0;
   #isStopped = false;
@@ -163,6 +168,18 @@ class NodeTransport implements Transport {
     if (this.#isStopped || this.#handler === undefined) release?.();
     else this.#handler(group, message, release);
     if (bytes > 0) this.#context.grants.received(message.from, bytes);
+    if (++this.#deliveries % DELIVERIES_PER_LOOK === 0) this.#pingIfOverdue();
+  }
+
+  /**
+   * The messages of thousands of groups can fill a turn of the event loop for longer than peers wait. They would take
+   * this node for silent, and their elections would keep the next node just as busy.
+   */
+  #pingIfOverdue(): void {
+    const nowMs = this.#context.nowMs();
+    if (nowMs - this.#pingedMs < this.#limits.pingIntervalMs) return;
+    this.#pingedMs = nowMs;
+    for (const peer of this.#peers.values()) peer.pingNow(nowMs);
   }
 
   #onHeard(id: NodeId, isNew: boolean): void {

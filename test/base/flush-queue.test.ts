@@ -42,3 +42,17 @@ test('a flush queue spreads a thousand writes over several turns of the event lo
   assert.ok(flushed.size > 0 && flushed.size <= 200, `${flushed.size} writes in the first turn`);
   while (flushed.size < 1_000) await nextTurn();
 });
+
+test('a flush queue that has waited through a long turn writes for as long', async () => {
+  const { queue, work } = queueWithClock();
+  let count = 0;
+  const flush = (): void => {
+    work(1);
+    count++;
+  };
+  for (let client = 0; client < 100; client++) queue.add({ flush });
+  await new Promise((resolve) => process.nextTick(resolve));
+  work(50);
+  await nextTurn();
+  assert.equal(count, 3 + 50);
+});

@@ -218,3 +218,56 @@ test('a failover is over when no group gets a leader any more', () => {
   assert.equal(scheduler.isFailingOver, false);
   scheduler.close();
 });
+
+/** A scheduler with active groups, on a clock that the test moves without running timers. */
+function overloaded(count: number) {
+  const node = { nowMs: 0, ticks: 0, pumps: 0, dueMs: 0, timer: () => {}, deferred: [] as (() => void)[] };
+  const setTimer = (delayMs: number, timer: () => void) => {
+    Object.assign(node, { dueMs: node.nowMs + delayMs, timer });
+    return { cancel() {} };
+  };
+  const clock = { wallMs: () => node.nowMs, monotonicMs: () => node.nowMs, setTimer };
+  const defer = (callback: () => void): void => void node.deferred.push(callback);
+  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, tickMsMax: 300, defer });
+  const newGroup = (): ScheduledGroup => ({
+    ...follower,
+    term: 1,
+    campaign() {},
+    tick: () => void node.ticks++,
+    pump() {
+      this.isScheduled = false;
+      node.pumps++;
+      node.nowMs++;
+    },
+  });
+  const groups = Array.from({ length: count }, newGroup);
+  for (const group of groups) scheduler.setQuiesced(group, false);
+  return { node, scheduler, groups };
+}
+
+test('groups that wait to be pumped do not tick, and get as much time as they have waited', () => {
+  const { node, scheduler, groups } = overloaded(500);
+  for (const group of groups) scheduler.schedule(group);
+  node.deferred.shift()!();
+  node.nowMs += 90;
+  node.timer();
+  assert.deepEqual([node.pumps, node.ticks], [16, 16]);
+  node.deferred.shift()!();
+  assert.equal(node.pumps, 16 + 96);
+});
+
+test('late ticks are further apart with thousands of active groups, but not with few', () => {
+  for (const [count, expected] of [
+    [300, [100, 100]],
+    [3_000, [640, 300]],
+  ] as const) {
+    const { node } = overloaded(count);
+    const intervals = [80, 0, 0, 0, 0].map((lateMs) => {
+      const { dueMs } = node;
+      node.nowMs = dueMs + lateMs;
+      node.timer();
+      return Math.round(node.dueMs - dueMs);
+    });
+    assert.deepEqual([intervals[0], intervals.at(-1)], expected);
+  }
+});

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
 import { MessageType } from '../../src/raft/index.ts';
 import { RpcError, type Transport } from '../../src/transport/index.ts';
 import { addresses, append, batchOf, GROUP, heartbeat, memoryLogger, startNode, untilPeer, within } from './nodes.ts';
@@ -277,4 +278,23 @@ test('round trips of appends are measured and counted by result', async () => {
   assert.equal(outcomes.get('success'), 1);
   assert.equal(durationSeconds.get('success')?.count, 1);
   await stopAll(nodes.one, nodes.two);
+});
+
+test('a node that is busy with messages pings its peers without waiting for the end of the turn', async (t) => {
+  let busyMs = 0;
+  const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + busyMs };
+  const nodes = await pair({}, { clock });
+  const { one, two } = nodes;
+  t.after(() => stopAll(one, two));
+  connectBoth(nodes);
+  await Promise.all([untilPeer(one, 2, 'up'), untilPeer(two, 1, 'up')]);
+  const writes: number[] = [];
+  await new Promise<void>((resolve) => {
+    two.onMessage(() => {
+      busyMs += 4;
+      if (writes.push(two.metrics.writes) === 300) resolve();
+    });
+    for (let at = 0; at < 300; at++) one.send(GROUP, heartbeat(2, at));
+  });
+  assert.ok(writes.at(-1)! - writes[0]! >= 3);
 });

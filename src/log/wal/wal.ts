@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../base/index.ts';
+import { type Clock, fairStepMs, type Timer } from '../../base/index.ts';
 import { BlockWriter } from '../disk/block-writer.ts';
 import { type Disk, DiskError } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -24,7 +24,7 @@ const COMMIT_FRAMES_MAX = 16_384;
 const GATHER_MS_MAX = 3;
 const GATHER_SHARE = 0.9;
 
-/** Owners notified per turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
+/** Owners notified in a short turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
 const OWNERS_PER_TURN = 32;
 /** Reserved at the end of each WAL file, at most, for frames that free space: a full disk may have no next file. */
 const RESERVED_BYTES_MAX = 64 << 10;
@@ -251,8 +251,13 @@ export class WriteAheadLog implements FrameQueue {
    */
   async #notifyInTurns(items: readonly WalItem[]): Promise<void> {
     const owned = [...Map.groupBy(items, (item) => item.owner).values()];
-    for (let at = 0; at < owned.length; at += OWNERS_PER_TURN) {
-      if (at > 0) await new Promise<void>((resolve) => this.#options.defer(resolve));
+    const { clock, defer } = this.#options;
+    for (let at = 0, endMs = 0; at < owned.length; at += OWNERS_PER_TURN) {
+      const pausedMs = clock.monotonicMs();
+      if (at > 0 && pausedMs >= endMs) {
+        await new Promise<void>((resolve) => defer(resolve));
+        endMs = clock.monotonicMs() + fairStepMs(clock.monotonicMs() - pausedMs);
+      }
       notifyDurable(owned.slice(at, at + OWNERS_PER_TURN).flat());
     }
   }

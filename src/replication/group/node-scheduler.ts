@@ -1,4 +1,4 @@
-import { assert, type Clock, Limiter, type Random, type Timer } from '../../base/index.ts';
+import { assert, type Clock, fairStepMs, Limiter, type Random, type Timer } from '../../base/index.ts';
 import { type CampaigningGroup, CampaignQueue } from './campaign-queue.ts';
 
 /** A Raft group, as far as the scheduler needs to know it. */
@@ -24,6 +24,12 @@ export interface SchedulerOptions {
  * they would leave no time for the work after which the groups can quiesce.
  */
 const TICK_MS_PER_GROUP = 0.1;
+/**
+ * A node that is short of processor time takes longer still, even beyond `tickMsMax`: this many times as long as its
+ * ticks are late, up to three times the above and four times `tickMsMax`. The followers of so many groups tick slowly too.
+ */
+const LATE_FACTOR = 8;
+const LATE_DECAY = 0.8;
 /** Time for pumping in one turn of the event loop, and the groups that are pumped between two looks at the clock. */
 const PUMP_MS_MAX = 3;
 const PUMPS_PER_LOOK = 16;
@@ -39,11 +45,15 @@ export class NodeScheduler {
   readonly #options: SchedulerOptions;
   readonly #active = new Set<ScheduledGroup>();
   #scheduled: ScheduledGroup[] = [];
+  /** When pumping left a rest for the next turn; undefined if it left none. */
+  #cutMs: number | undefined;
   readonly #campaigns: CampaignQueue;
   #tickTimer: Timer | undefined;
   #tickedMs = 0;
   /** Time from the last tick to the next. */
   #tickMs = 0;
+  /** How late the recent ticks were. */
+  #lateMs = 0;
   /** The sockets have been read since the tick was found to be late. */
   #hasReadSockets = false;
   readonly #timers = new Set<Timer>();
@@ -122,11 +132,14 @@ export class NodeScheduler {
     const { clock, defer } = this.#options;
     const groups = this.#scheduled;
     this.#scheduled = [];
-    const endMs = groups.length > PUMPS_PER_LOOK ? clock.monotonicMs() + PUMP_MS_MAX : 0;
+    const nowMs = groups.length > PUMPS_PER_LOOK ? clock.monotonicMs() : 0;
+    const endMs = nowMs + Math.max(PUMP_MS_MAX, fairStepMs(nowMs - (this.#cutMs ?? nowMs)));
+    this.#cutMs = undefined;
     for (let at = 0; at < groups.length; at++) {
       if (at > 0 && at % PUMPS_PER_LOOK === 0 && clock.monotonicMs() > endMs) {
         if (this.#scheduled.length === 0) defer(() => this.#pumpScheduled());
         this.#scheduled = groups.slice(at).concat(this.#scheduled);
+        this.#cutMs = clock.monotonicMs();
         return;
       }
       if (groups[at]!.isScheduled) groups[at]!.pump();
@@ -135,7 +148,9 @@ export class NodeScheduler {
 
   #startTicking(): void {
     const { clock, tickMs, tickMsMax = tickMs } = this.#options;
-    this.#tickMs = Math.max(tickMs, Math.min(tickMsMax, this.#active.size * TICK_MS_PER_GROUP));
+    const groupsMs = this.#active.size * TICK_MS_PER_GROUP;
+    const overloadedMs = Math.min(LATE_FACTOR * this.#lateMs, 3 * groupsMs, 4 * tickMsMax);
+    this.#tickMs = Math.max(tickMs, Math.min(tickMsMax, groupsMs), overloadedMs);
     this.#tickTimer = clock.setTimer(Math.max(0, this.#tickedMs + this.#tickMs - clock.monotonicMs()), () =>
       this.#tick(),
     );
@@ -159,7 +174,10 @@ export class NodeScheduler {
     this.#hasReadSockets = false;
     // One tick, however late it is: the node could not receive anything in the time that it missed.
     if (isDue) {
-      for (const group of this.#active) group.tick();
+      // Nor can anybody have answered a group whose messages still wait to be sent.
+      const isBehind = this.#cutMs !== undefined;
+      for (const group of this.#active) if (!(isBehind && group.isScheduled)) group.tick();
+      this.#lateMs = Math.max(LATE_DECAY * this.#lateMs, Math.min(tickMs, nowMs - this.#tickedMs - tickMs));
       this.#tickedMs = isLate ? nowMs : this.#tickedMs + tickMs;
     }
     if (this.#active.size === 0 || this.#closed) this.#tickTimer = undefined;
