@@ -202,7 +202,8 @@ describe('the members of a cluster', () => {
       const [first] = await nodes.found(THREE, { settings });
       await nodes.restart(4, { members: [...THREE, 4], owner: 3, settings });
       await nodes.createTopic('t', [holder]);
-      await nodes.write('t', 20, 500_000);
+      // The rate limit applies only to what has left the memory.
+      await nodes.write('t', 26, 500_000);
       const { members } = first!.metadata.state;
       const removal = all(first!.running.admin.removeNode(3, endless));
       await nodes.sleep(4_000);

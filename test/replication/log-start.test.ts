@@ -118,6 +118,8 @@ test('the log start holds from its commit on, and reaches a replica with a snaps
   await cluster.runFor(2_000);
   cluster.restart(3);
   await cluster.until(() => cluster.nodes.get(3)?.isReady === true && cluster.log(3).committedStart?.offset === 21);
+  // The leader counts the snapshot when the follower's report arrives.
+  await cluster.runFor(500);
   assert.equal(cluster.metrics(1).snapshotsSent, 1);
 });
 

@@ -83,7 +83,7 @@ for (const [reserveBytes, missesCall] of [
     await append(cluster, 200);
     const disk = cluster.world.disk(3);
     heal();
-    await cluster.until(() => cluster.log(3).logEndOffset > 300);
+    await cluster.until(() => cluster.log(3).logEndOffset > 320);
     // Too suddenly for the reserve to help.
     disk.capacityBytes = disk.usedBytes;
     await cluster.runFor(10_000);
