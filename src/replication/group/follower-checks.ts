@@ -1,6 +1,7 @@
 import type { PartitionLog } from '../../log/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
+  type AppendMessage,
   type Entry,
   EntryKind,
   type Index,
@@ -31,7 +32,7 @@ export class FollowerChecks {
     this.#context = context;
   }
 
-  /** Returns what the Raft node may handle: the message, the message without its entries, or nothing. */
+  /** Returns what the Raft node may handle: the message, the message with fewer entries, or nothing. */
   admit(message: Message, node: RaftNode): Message | undefined {
     if (message.term === this.#ignoredTerm && FROM_LEADER.has(message.type)) return undefined;
     if (message.type === MessageType.Heartbeat && message.commit > node.lastIndex && message.term >= node.term) {
@@ -47,7 +48,7 @@ export class FollowerChecks {
     const records = { areCommitted: message.prevIndex < message.commit, bytes };
     const isRefused = this.#refuses(node, records) && message.entries.some(hasRecords);
     this.#refused = isRefused ? records : undefined;
-    return isRefused ? { ...message, entries: [] } : message;
+    return isRefused ? { ...message, entries: [] } : withoutCommitted(message, node.commitIndex);
   }
 
   /** Whether the message must not be sent: the leader would answer each response with the refused records. */
@@ -101,4 +102,15 @@ export class FollowerChecks {
 
 function hasRecords({ kind, data }: Entry): boolean {
   return kind === EntryKind.Data && !batchHeader.isControl(data, 0);
+}
+
+/**
+ * Raft ignores a whole message that begins below the commit index, as one does after acknowledgements were lost. Its new
+ * entries would be sent a second time. The result is the message that the leader would send then.
+ */
+function withoutCommitted(message: AppendMessage, commitIndex: Index): AppendMessage {
+  const { prevIndex, entries } = message;
+  const count = commitIndex - prevIndex;
+  if (count <= 0 || count >= entries.length) return message;
+  return { ...message, prevIndex: commitIndex, prevTerm: entries[count - 1]!.term, entries: entries.slice(count) };
 }
