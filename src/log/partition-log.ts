@@ -107,7 +107,7 @@ export interface LogManager {
    */
   excludeRelease4(): Promise<void>;
   readonly excludesRelease4: boolean;
-  /** The same for release 0.5. From then on, checkpoints repeat neither unchanged segments nor Raft's own entries. */
+  /** Raises the data folder to version 4, which release 0.5 refuses. Enables `.entries` files and `LogChanges` records. */
   excludeRelease5(): Promise<void>;
   readonly excludesRelease5: boolean;
   /** Deletes the log at once, and its files after fileDeleteDelayMs. */
@@ -127,7 +127,7 @@ export interface LogManager {
    * of memory, so the limit depends on callers asking first.
    */
   waitForRoom(): Promise<void> | undefined;
-  /** The same for entries from other nodes, which together may send `budgetBytes` before it is asked again. */
+  /** Backpressure for replicated entries: all peers together may send `budgetBytes` between two checks for room. */
   readonly followerMemory: { readonly budgetBytes: number; waitForRoom(): Promise<void> | undefined };
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;

@@ -2,7 +2,7 @@ import type { MaintainedLog } from './maintained-log.ts';
 
 // Which logs are flushed next.
 
-/** So many logs are flushed for each WAL file in any case, so that the carried entries do not pile up. */
+/** Minimum number of logs flushed per WAL file; keeps carried entries from accumulating. */
 const FLUSHED_LOGS_MIN = 32;
 /** Carried entries take at most this share of a WAL file. */
 const CARRIED_SHARE = 1 / 4;
@@ -10,9 +10,9 @@ const CARRIED_SHARE = 1 / 4;
 const ENTRY_BYTES = 200;
 /** A flush of less than this share of the largest one would cost a file sync, and free next to no memory. */
 const FREED_SHARE_MIN = 1 / 64;
-/** After so many flushes, other logs may have become the largest. */
+/** Maximum number of logs flushed before they are sorted by size again. */
 const FREED_AT_ONCE = 64;
-/** Such small logs are flushed too once they hold this share of the memory together. */
+/** Share of the memory tail above which small logs are flushed despite `FREED_SHARE_MIN`. */
 const SMALL_LOGS_SHARE = 1 / 4;
 /**
  * Logs with cached entries that get a new segment at the same time. Each takes a dozen turns of the event loop, and is

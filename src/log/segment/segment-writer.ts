@@ -19,7 +19,7 @@ const STAGING_STEP_BYTES = 512 << 10;
 
 /** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
 const SMALL_BYTES = 64 << 10;
-/** The same up to twice this size, with a buffer that is used again. There is one for each concurrent flush. */
+/** Size of the reusable buffers, one per concurrent flush, for page-cache writes of up to twice this size. */
 const SPARE_BYTES = 256 << 10;
 
 /** How much of a log to flush: everything, or only whole blocks. */

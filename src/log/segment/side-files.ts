@@ -11,7 +11,7 @@ import type { UnsyncedFiles } from './unsynced-files.ts';
  * much without rows, and quiet partitions have no second file to sync.
  */
 const STORE_STEP_BYTES = 1 << 20;
-/** The same when the node stops. */
+/** Replaces `STORE_STEP_BYTES` at shutdown, so that little of a segment is unindexed after the restart. */
 const CLOSING_STEP_BYTES = 16 << 10;
 /** Limits the memory of an open segment with a dense index. */
 const PENDING_ROWS_MAX = 128;

@@ -14,7 +14,7 @@ export class UnsyncedFiles {
   readonly #options: UnsyncedFilesOptions;
   /** Paths of files by folder, each with the number of its last change. */
   readonly #paths = new Map<string, Map<string, number>>();
-  /** The same for folders with new files. */
+  /** Folders with new files, each with the number of its last change. */
   readonly #folders = new Map<string, number>();
   #changes = 0;
 
