@@ -36,6 +36,7 @@ export { KeyedQueue } from './keyed-queue.ts';
 export { Limiter } from './limiter.ts';
 export { keptItems, NO_ITEMS, withItem } from './lists.ts';
 export { isLogLevel, type LogLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
+export { LogThrottle } from './log-throttle.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export {
   HistogramCounts,

@@ -33,6 +33,7 @@ import { type PasswordCheck, ServedListeners } from './security/served-listeners
 import { type PartitionDeliveries, partitionDeliveries } from './share/partition-deliveries.ts';
 import { ShareGroups, type ShareOptions } from './share/share-groups.ts';
 import { ClientTelemetry } from './telemetry/client-telemetry.ts';
+import { TopicTraffic } from './topic-traffic.ts';
 import type { BrokerServices, HandlerServices } from './types.ts';
 
 export interface BrokerOptions {
@@ -87,6 +88,7 @@ export interface Broker {
   /** Undefined before `listen`. */
   readonly address: AddressInfo | undefined;
   readonly metrics: RequestMetrics;
+  readonly traffic: TopicTraffic;
   /** The metrics that clients send. */
   readonly telemetry: ClientTelemetry;
   /** The connections of clients. */
@@ -132,6 +134,7 @@ export function createBroker(services: BrokerServices, options: BrokerOptions): 
 
 class KafkaBroker implements Broker {
   readonly metrics = new RequestMetrics();
+  readonly traffic: TopicTraffic;
   readonly telemetry: ClientTelemetry;
   address: AddressInfo | undefined;
   readonly #services: BrokerServices;
@@ -158,6 +161,7 @@ class KafkaBroker implements Broker {
       aroundDeletion: (...given) => this.#aroundDeletion?.(...given),
     };
     this.#options = options;
+    this.traffic = new TopicTraffic(services.metadata);
     this.telemetry = new ClientTelemetry(services);
   }
 
@@ -204,6 +208,7 @@ class KafkaBroker implements Broker {
       listedBrokers: this.#listedBrokers,
       quorum: new MetadataQuorum({ directoryIdOf: () => undefined, transport: undefined, ...this.#services }),
       telemetry: this.telemetry,
+      traffic: this.traffic,
       acls: this.#acls,
       users,
       tokens,
@@ -223,6 +228,7 @@ class KafkaBroker implements Broker {
       handlers = auditedHandlers(handlers, { ...services, audit: services.audit, requests });
     const names = options.listeners?.map(({ name }) => name) ?? [];
     const limits: ConnectionLimits = { ...readLimits(config, logger, names), ...options.limits };
+    const failures = new RequestFailures(this.metrics, logger, clock, options.onFatal ?? rethrow);
     const server = new NetworkServer({
       listeners: (options.listeners?.map((each) => listeners.serve(each)) ?? [
         { name: 'PLAINTEXT', address: options.address },
@@ -233,11 +239,12 @@ class KafkaBroker implements Broker {
       buffers: services.buffers ?? new BufferPool(),
       steps: new RequestSteps(
         buildRoutes(options.replaceHandlers?.(handlers) ?? handlers, this.metrics),
+        failures,
         options.quotas ?? quotas,
         options.outOfService,
         options.isCutOff && new RepeatedLookups(options.isCutOff),
       ),
-      failures: new RequestFailures(this.metrics, logger, clock, options.onFatal ?? rethrow),
+      failures,
       metrics: this.metrics,
       authorizer: options.authorizer ?? this.#acls?.authorizer,
       claimConnection: (address) => quotas.claimConnection(address),
@@ -301,6 +308,7 @@ class KafkaBroker implements Broker {
   }
 
   #closeServices(): void {
+    this.traffic.close();
     this.#listedBrokers?.close();
     this.#acls?.close();
     this.#listeners?.close();

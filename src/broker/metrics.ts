@@ -5,6 +5,7 @@ import {
   type MetricSample,
   plainFamily,
 } from '../base/index.ts';
+import { errorInfo } from '../protocol/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { ShareMetrics } from './share/metrics.ts';
 
@@ -14,6 +15,8 @@ export class ApiMetrics {
   requests = 0;
   /** Requests that failed as a whole, or that closed their connection. */
   errors = 0;
+  /** Errors by code: of whole requests, and of each partition, topic or group in them. */
+  readonly errorsByCode = new Map<number, number>();
   bytesIn = 0;
   bytesOut = 0;
   /** Pauses that quotas asked of clients. */
@@ -23,6 +26,10 @@ export class ApiMetrics {
 
   constructor(name: string) {
     this.name = name;
+  }
+
+  countErrors(errorCodes: readonly number[]): void {
+    for (const code of errorCodes) this.errorsByCode.set(code, (this.errorsByCode.get(code) ?? 0) + 1);
   }
 }
 
@@ -70,6 +77,10 @@ export class RequestMetrics {
 
   /** The counters as metrics for an exporter. */
   families(): readonly MetricFamily[] {
+    return [...this.#apiFamilies(), ...this.#connectionFamilies(), ...(this.shareGroups?.families() ?? [])];
+  }
+
+  #apiFamilies(): readonly MetricFamily[] {
     const perApi = (
       name: string,
       help: string,
@@ -98,6 +109,16 @@ export class RequestMetrics {
         count((api) => api.errors),
       ),
       perApi(
+        'chronik_response_errors_total',
+        'Errors that clients got, by API and error; each partition, topic or group of a response counts.',
+        'counter',
+        (api) =>
+          [...api.errorsByCode].map(([code, value]) => ({
+            labels: { api: api.name, error: errorInfo.get(code)?.name ?? code },
+            value,
+          })),
+      ),
+      perApi(
         'chronik_request_bytes_total',
         'Bytes of requests received, by API.',
         'counter',
@@ -121,6 +142,11 @@ export class RequestMetrics {
         'counter',
         count((api) => api.throttledMs / 1_000),
       ),
+    ];
+  }
+
+  #connectionFamilies(): readonly MetricFamily[] {
+    return [
       plainFamily('chronik_connections', 'Open client connections.', 'gauge', () => this.connectionsOpen),
       plainFamily(
         'chronik_connections_opened_total',
@@ -192,7 +218,6 @@ export class RequestMetrics {
         'counter',
         () => this.fetchSessionsEvicted,
       ),
-      ...(this.shareGroups?.families() ?? []),
     ];
   }
 }

@@ -18,6 +18,7 @@ import type { ClusterAcls } from './security/cluster-acls.ts';
 import type { ClusterUsers } from './security/cluster-users.ts';
 import type { DelegationTokens } from './security/delegation-tokens.ts';
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts';
+import type { TopicTraffic } from './topic-traffic.ts';
 
 /** The services of the broker, with the state that belongs to the broker itself. */
 export interface HandlerServices extends BrokerServices {
@@ -26,6 +27,7 @@ export interface HandlerServices extends BrokerServices {
   readonly listedBrokers: ListedBrokers;
   readonly quorum: MetadataQuorum;
   readonly telemetry: ClientTelemetry;
+  readonly traffic: TopicTraffic;
   /** Undefined without an authorizer: everyone may do everything. */
   readonly acls?: ClusterAcls | undefined;
   readonly users: ClusterUsers;

@@ -22,15 +22,18 @@ interface Insert {
 /** An array whose items exist only in their encoded form, made before the message to which they belong. */
 export class EncodedItems<Item> extends Array<Item> {
   readonly #chunks: readonly Buffer[];
+  readonly #errorCodes: readonly number[];
 
-  /** `chunks`: the encodings of `length` items, one after the other. */
-  constructor(length: number, chunks: readonly Buffer[]) {
+  /** `chunks`: the encodings of `length` items, one after the other. `errorCodes`: the errors in them. */
+  constructor(length: number, chunks: readonly Buffer[], errorCodes: readonly number[]) {
     super(length);
     this.#chunks = chunks;
+    this.#errorCodes = errorCodes;
   }
 
   writeTo(writer: Writer): void {
     for (const chunk of this.#chunks) writer.raw(chunk);
+    for (const errorCode of this.#errorCodes) writer.onErrorCode?.(errorCode);
   }
 }
 
@@ -39,6 +42,8 @@ export interface WriterOptions {
   readonly slabBytes?: number;
   /** Byte fields of at least this size become chunks of their own instead of being copied. Default 4,096. */
   readonly passThroughBytesMin?: number;
+  /** Called for each error code other than NONE, at any depth of a message. */
+  readonly onErrorCode?: (errorCode: number) => void;
 }
 
 /**
@@ -47,6 +52,7 @@ export interface WriterOptions {
  * written modulo their width, except int64, which is clamped.
  */
 export class Writer {
+  readonly onErrorCode: WriterOptions['onErrorCode'];
   readonly #slabBytes: number;
   readonly #passThroughBytesMin: number;
   #slab: Buffer;
@@ -58,6 +64,7 @@ export class Writer {
   #insertedBytes = 0;
 
   constructor(options?: WriterOptions) {
+    this.onErrorCode = options?.onErrorCode;
     this.#slabBytes = options?.slabBytes ?? 65536;
     this.#passThroughBytesMin = options?.passThroughBytesMin ?? 4096;
     this.#slab = Buffer.allocUnsafeSlow(this.#slabBytes);
@@ -100,6 +107,11 @@ export class Writer {
   int16(value: number): void {
     const at = this.#reserve(2);
     this.#view.setInt16(at, value);
+  }
+
+  errorCode(value: number): void {
+    this.int16(value);
+    if (value !== 0) this.onErrorCode?.(value);
   }
 
   uint16(value: number): void {

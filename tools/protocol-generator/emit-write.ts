@@ -160,6 +160,7 @@ function writeValue(field: Field, struct: Struct, message: Message, compact: Con
       field.tag === undefined ? `int8(${operand} === null ? -1 : 1)` : `uvarint(${operand} === null ? 0 : 1)`;
     return [...lines, `writer.${marker};`, `if (${operand} !== null) ${write}`];
   }
+  if (type.name === 'int16' && /errorCode$/i.test(field.name)) return [...lines, `writer.errorCode(${operand});`];
   return [...lines, ...byForm(compact, (form) => `writer.${method(type.name, nullable, form)}(${operand});`)];
 }
 

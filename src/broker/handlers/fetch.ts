@@ -85,6 +85,7 @@ function respond(services: HandlerServices, context: FetchContext, terms: FetchT
   for (const fetch of set.fetches) {
     const hasChanged = fetch.session?.report(fetch) ?? true;
     if (incremental && !hasChanged) continue;
+    services.traffic.of(fetch.topic, fetch.topicId).fetched(fetch.errorCode, fetch.sizeBytes);
     const last = responses.at(-1);
     const answer = answerOf(services, fetch, hints, terms);
     if (last !== undefined && (byTopicId ? last.topicId === fetch.topicId : last.topic === fetch.topic)) {

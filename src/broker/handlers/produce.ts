@@ -2,6 +2,7 @@ import { AclOperation, type ApiHandler, type RequestContext } from '../../api/in
 import { Steps, type TransferableBuffer } from '../../base/index.ts';
 import { produceApi } from '../../protocol/generated/produce.ts';
 import {
+  batchHeader,
   ErrorCode,
   type ProduceRequest,
   type ProduceRequestPartitionProduceData,
@@ -15,13 +16,13 @@ import { findPartition, findPartitionById } from '../partitions/partition-lookup
 import { ProduceTransaction } from '../produce/produce-transaction.ts';
 import { UnacknowledgedBatches } from '../produce/unacknowledged-batches.ts';
 import { CloseConnection } from '../requests/close-connection.ts';
-import type { BrokerServices } from '../types.ts';
+import type { BrokerServices, HandlerServices } from '../types.ts';
 
 type PartitionAnswer = ProduceResponsePartitionProduceResponseInput;
 
 /** The state that the batches of one request share. */
 interface Appending {
-  readonly services: BrokerServices;
+  readonly services: HandlerServices;
   readonly context: RequestContext;
   readonly transaction: ProduceTransaction | undefined;
   /** Checks of schemas that batches wait for. */
@@ -38,7 +39,7 @@ const ADMIN_CLIENT_ID = '__admin_client';
  * batches have their position in the log, so that requests are appended in order. The response waits for the
  * acknowledgements.
  */
-export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequest, ProduceResponseInput> {
+export function produceHandler(services: HandlerServices): ApiHandler<ProduceRequest, ProduceResponseInput> {
   const connections = new WeakMap<object, UnacknowledgedBatches>();
   const unacknowledgedOf = ({ connection }: RequestContext): UnacknowledgedBatches | undefined => {
     if (connection === undefined) return undefined;
@@ -70,10 +71,13 @@ export function produceHandler(services: BrokerServices): ApiHandler<ProduceRequ
       const appending = { services, context, transaction, checks: [], unacknowledged: unacknowledgedOf(context) };
       const only = onlyPartition(request);
       if (only !== undefined && acks !== 0) {
+        const count = counterOf(services, request.topicData[0]!, only);
         const outcome = append(appending, request.topicData[0]!, only, options, context.buffer);
         letNextBegin(appending);
-        if (!(outcome instanceof Promise)) return respondOne(services, context.listener, request, outcome);
-        return outcome.then((result) => respondOne(services, context.listener, request, accepted(only.index, result)));
+        if (!(outcome instanceof Promise)) return respondOne(services, context.listener, request, count(outcome));
+        return outcome.then((result) =>
+          respondOne(services, context.listener, request, count(accepted(only.index, result))),
+        );
       }
       const answers = appendAll(appending, request, options);
       return acks === 0
@@ -98,12 +102,29 @@ async function appendAll(
         Promise.all(answers).catch(() => {});
         await steps.next();
       }
+      const count = counterOf(appending.services, topic, data);
       const outcome = append(appending, topic, data, options);
-      answers.push(outcome instanceof Promise ? outcome.then((result) => accepted(data.index, result)) : outcome);
+      answers.push(
+        outcome instanceof Promise ? outcome.then((result) => count(accepted(data.index, result))) : count(outcome),
+      );
     }
   }
   letNextBegin(appending);
   return Promise.all(answers);
+}
+
+/** Returns what counts a batch once it has its answer. The log may have reused the batch's memory by then. */
+function counterOf(
+  { traffic }: HandlerServices,
+  { name, topicId }: ProduceRequestTopicProduceData,
+  { records }: ProduceRequestPartitionProduceData,
+): (answer: PartitionAnswer) => PartitionAnswer {
+  const sizeBytes = records?.length ?? 0;
+  const recordCount = sizeBytes < batchHeader.HEADER_BYTES ? 0 : batchHeader.recordsCount(records!, 0);
+  return (answer) => {
+    traffic.of(name, topicId).produced(answer.errorCode, sizeBytes, recordCount);
+    return answer;
+  };
 }
 
 /** Batches whose schemas or transaction are being verified must have their position in the log first. */
@@ -267,10 +288,11 @@ function respond(
  * again.
  */
 function closeOnError(answers: readonly PartitionAnswer[]): undefined {
-  for (const { errorCode, errorMessage } of answers) {
-    if (errorCode !== ErrorCode.NONE) {
-      throw new CloseConnection(`a produce request with acks=0 failed with error ${errorCode}: ${errorMessage ?? ''}`);
-    }
-  }
-  return undefined;
+  const failed = answers.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  if (failed.length === 0) return undefined;
+  const { errorCode, errorMessage } = failed[0]!;
+  throw new CloseConnection(
+    `a produce request with acks=0 failed with error ${errorCode}: ${errorMessage ?? ''}`,
+    failed.map((each) => each.errorCode),
+  );
 }

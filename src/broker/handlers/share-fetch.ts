@@ -13,7 +13,7 @@ import { type ShareConsumer, shareConsumer } from '../share/request-checks.ts';
 import { CLOSING_EPOCH, OPENING_EPOCH, type SessionPartition, type ShareSession } from '../share/sessions.ts';
 import { type PartitionOutcome, ShareFetch } from '../share/share-fetch.ts';
 import type { ShareGroups } from '../share/share-groups.ts';
-import type { BrokerServices } from '../types.ts';
+import type { HandlerServices } from '../types.ts';
 
 const NO_RECORDS = Buffer.alloc(0);
 const NO_OUTCOMES: ReadonlyMap<SessionPartition, PartitionOutcome> = new Map();
@@ -25,7 +25,7 @@ const RECORD_LIMIT = 1;
  * earlier ones (KIP-932). Responds as soon as there is a record, whatever `minBytes` is: its lock has begun.
  */
 export function shareFetchHandler(
-  services: BrokerServices,
+  services: HandlerServices,
   groups: ShareGroups,
 ): ApiHandler<ShareFetchRequest, ShareFetchResponseInput> {
   return {
@@ -101,7 +101,7 @@ function updateSession(
 }
 
 function newFetch(
-  services: BrokerServices,
+  services: HandlerServices,
   groups: ShareGroups,
   context: RequestContext,
   session: ShareSession,
@@ -117,7 +117,7 @@ function newFetch(
 }
 
 async function closeSession(
-  services: BrokerServices,
+  services: HandlerServices,
   listener: string,
   groups: ShareGroups,
   session: ShareSession,
@@ -129,7 +129,7 @@ async function closeSession(
 }
 
 function respond(
-  services: BrokerServices,
+  services: HandlerServices,
   listener: string,
   groups: ShareGroups,
   session: ShareSession,
@@ -163,6 +163,7 @@ function respond(
     // An error is repeated until it has passed; a partition without news is left out.
     if (errorCode === ErrorCode.NONE && delivery === undefined && entry.reportedError === errorCode) continue;
     entry.reportedError = errorCode;
+    services.traffic.of('', entry.topicId).fetched(errorCode, delivery?.sizeBytes ?? 0);
     if (delivery !== undefined) session.moveToEnd(entry);
     answer(entry.topicId, entry.partition, outcome, {
       errorCode,
@@ -186,7 +187,7 @@ function respond(
 }
 
 /** Lets a consumer wait that would try again at once. */
-function refuseLater({ clock }: BrokerServices, delayMs: number): Promise<ShareFetchResponseInput> {
+function refuseLater({ clock }: HandlerServices, delayMs: number): Promise<ShareFetchResponseInput> {
   return sleep(clock, delayMs).then(() => refuse(ErrorCode.SHARE_SESSION_LIMIT_REACHED));
 }
 

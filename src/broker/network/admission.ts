@@ -1,6 +1,5 @@
-import type { Clock, Timer } from '../../base/index.ts';
+import type { Clock, LogThrottle, Timer } from '../../base/index.ts';
 import type { RequestMetrics } from '../metrics.ts';
-import type { LogThrottle } from '../requests/log-throttle.ts';
 import type { ClientSocket } from './client-socket.ts';
 import { ConnectionCounts } from './connection-counts.ts';
 import { ConnectionRates } from './connection-rates.ts';

@@ -5,6 +5,7 @@ import {
   type Clock,
   FlushQueue,
   type Logger,
+  LogThrottle,
   plainAddress,
   Steps,
   type Timer,
@@ -13,7 +14,6 @@ import type { RequestMetrics } from '../metrics.ts';
 import type { Authorizer } from '../requests/authorizer.ts';
 import { Client } from '../requests/client.ts';
 import type { RequestFailures } from '../requests/failures.ts';
-import { LogThrottle } from '../requests/log-throttle.ts';
 import type { RequestSteps } from '../requests/steps.ts';
 import { Admission } from './admission.ts';
 import type { ClientListener, ClientSocket, MakeClientListener } from './client-socket.ts';

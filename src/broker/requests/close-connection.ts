@@ -4,4 +4,11 @@
  */
 export class CloseConnection extends Error {
   override readonly name = 'CloseConnection';
+  /** The errors that a response would have had. */
+  readonly errorCodes: readonly number[];
+
+  constructor(message: string, errorCodes: readonly number[] = []) {
+    super(message);
+    this.errorCodes = errorCodes;
+  }
 }

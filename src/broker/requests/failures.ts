@@ -1,17 +1,19 @@
-import { AssertionError, type Clock, type Logger } from '../../base/index.ts';
-import { CodecError } from '../../protocol/index.ts';
+import { AssertionError, type Clock, type Logger, LogThrottle } from '../../base/index.ts';
+import { CodecError, ErrorCode } from '../../protocol/index.ts';
 import type { RequestMetrics } from '../metrics.ts';
 import type { Client } from './client.ts';
 import { CloseConnection } from './close-connection.ts';
 import { InvalidRequest } from './invalid-request.ts';
-import { LogThrottle } from './log-throttle.ts';
 import type { Request } from './request.ts';
+import { unknownErrorDetails } from './unknown-error.ts';
 
-/** Reports why a connection is closed. Errors of clients are throttled, so that they cannot fill the log. */
+/** Counts and logs failed requests. What clients can cause is throttled, so that they cannot fill the log. */
 export class RequestFailures {
   readonly #metrics: RequestMetrics;
   readonly #logger: Logger;
   readonly #warnings: LogThrottle;
+  /** Separate from the other warnings, so that those cannot displace the only explanation of such an error. */
+  readonly #unknownErrors: LogThrottle;
   readonly #onFatal: (error: AssertionError) => void;
 
   /** `onFatal` is called when an invariant is broken and the node must stop. */
@@ -19,7 +21,20 @@ export class RequestFailures {
     this.#metrics = metrics;
     this.#logger = logger;
     this.#warnings = new LogThrottle(logger, clock);
+    this.#unknownErrors = new LogThrottle(logger, clock);
     this.#onFatal = onFatal;
+  }
+
+  /** Called with the errors in the response to `request`. */
+  responded({ route, client, clientId, response }: Request, errorCodes: readonly number[]): void {
+    if ((response as { errorCode?: number }).errorCode) route.metrics.errors++;
+    route.metrics.countErrors(errorCodes);
+    if (!errorCodes.includes(ErrorCode.UNKNOWN_SERVER_ERROR)) return;
+    const details = unknownErrorDetails(response) ?? [];
+    this.#unknownErrors.warn(
+      { connection: client.connectionId, clientId },
+      [`${route.api.name} from ${client.host} got UNKNOWN_SERVER_ERROR`, ...details].join(', '),
+    );
   }
 
   /**
@@ -28,6 +43,7 @@ export class RequestFailures {
    */
   report(client: Client, request: Request | undefined, error: unknown, isClosed: boolean): void {
     if (request !== undefined) request.route.metrics.errors++;
+    if (error instanceof CloseConnection) request?.route.metrics.countErrors(error.errorCodes);
     if (error instanceof AssertionError) this.#onFatal(error);
     if (isClosed) return;
     const fields = { connection: client.connectionId, clientId: client.id };

@@ -1,6 +1,7 @@
 import { FORWARDED_FOR_TAG } from '../../api/index.ts';
 import { ApiKey, type ApiVersionsRequest, ErrorCode, Reader, Writer } from '../../protocol/index.ts';
 import type { Client } from './client.ts';
+import type { RequestFailures } from './failures.ts';
 import { InvalidRequest } from './invalid-request.ts';
 import type { Quotas } from './quotas.ts';
 import type { RepeatedLookups } from './repeated-lookups.ts';
@@ -19,10 +20,14 @@ export class RequestSteps {
   readonly #quotas: Quotas | undefined;
   readonly #outOfService: (() => string | undefined) | undefined;
   readonly #lookups: RepeatedLookups | undefined;
-  readonly #writer = new Writer();
+  readonly #failures: RequestFailures;
+  /** The errors in the response that is being encoded. */
+  readonly #errorCodes: number[] = [];
+  readonly #writer = new Writer({ onErrorCode: (errorCode) => this.#errorCodes.push(errorCode) });
 
   constructor(
     routes: Routes,
+    failures: RequestFailures,
     quotas: Quotas | undefined,
     outOfService?: () => string | undefined,
     lookups?: RepeatedLookups,
@@ -30,6 +35,7 @@ export class RequestSteps {
     this.#lookups = lookups;
     this.#outOfService = outOfService;
     this.#routes = routes;
+    this.#failures = failures;
     this.#quotas = quotas;
   }
 
@@ -124,9 +130,10 @@ export class RequestSteps {
       api.writeResponse(writer, response, version);
     } catch (error) {
       writer.discard();
+      this.#errorCodes.length = 0;
       throw error;
     }
-    if ((response as { errorCode?: number }).errorCode) metrics.errors++;
+    if (this.#errorCodes.length > 0) this.#failures.responded(request, this.#errorCodes.splice(0));
     const { sizeBytes } = writer;
     metrics.bytesOut += sizeBytes;
     for (const chunk of writer.takeFrame()) chunks.push(chunk);

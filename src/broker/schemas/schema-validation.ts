@@ -1,8 +1,7 @@
 import type { CheckSchemas, RecordSide, SchemaAnswer, SchemaRule, SchemaRules } from '../../api/index.ts';
-import type { Clock, Logger } from '../../base/index.ts';
+import { type Clock, type Logger, LogThrottle } from '../../base/index.ts';
 import { batchHeader, decompress, ErrorCode, RecordsError, UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
 import type { Partition, RecordsVerdict } from '../../replication/index.ts';
-import { LogThrottle } from '../requests/log-throttle.ts';
 import { KnownMarks } from './known-marks.ts';
 
 /** Accepted marks are forgotten at this interval, so that the deletion of a schema takes effect. */

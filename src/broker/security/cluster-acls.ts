@@ -1,5 +1,5 @@
 import { AclOperation, AclResource } from '../../api/index.ts';
-import type { Clock, Logger, LogLevels } from '../../base/index.ts';
+import { type Clock, type Logger, type LogLevels, LogThrottle } from '../../base/index.ts';
 import { type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import {
   AclAuthorizer,
@@ -15,7 +15,6 @@ import {
   readAcls,
 } from '../../security/index.ts';
 import type { Authorizer } from '../requests/authorizer.ts';
-import { LogThrottle } from '../requests/log-throttle.ts';
 
 /** Lines of the audit log in ten seconds; the next one then says how many are missing. */
 const AUDIT_LINES_MAX = 1_000;

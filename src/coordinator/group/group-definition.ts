@@ -35,6 +35,7 @@ export function groupDefinition(
       encode: (record, writer) => encodeRecord(record, writer, node.metadata.featureLevel >= SAFETY_LEVEL),
       decode: decodeRecord,
     },
+    subjectOf: ({ groupId }) => `the group ${groupId}`,
     newTopic: () => consumerOffsetsTopic(config),
     appendTimeoutMs: () => settings.commitTimeoutMs,
     newCore: (context) => new GroupCore({ ...context, ...effects, settings, compileRegex }),

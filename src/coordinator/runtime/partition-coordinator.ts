@@ -1,4 +1,4 @@
-import { type Clock, type Limiter, type Logger, runInSteps } from '../../base/index.ts';
+import { type Clock, type Limiter, type Logger, LogThrottle, runInSteps } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { PartitionLoader } from './loader.ts';
@@ -50,6 +50,8 @@ export class PartitionCoordinator<Core, Rec> {
     const writer = new RecordWriter({
       partition,
       codec: definition.codec,
+      subjectOf: definition.subjectOf,
+      warnings: new LogThrottle(options.logger, clock),
       clock,
       defer,
       timeoutMs: () => definition.appendTimeoutMs(),

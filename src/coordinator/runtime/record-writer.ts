@@ -1,4 +1,4 @@
-import { assert, type Clock } from '../../base/index.ts';
+import { assert, type Clock, type LogThrottle } from '../../base/index.ts';
 import { buildBatch, buildTransactionMarker, ErrorCode, type RecordInput, Writer } from '../../protocol/index.ts';
 import type { Partition, TransactionGuard, TransactionVersion } from '../../replication/index.ts';
 import { clientErrorOf, isProducerError } from './append-errors.ts';
@@ -39,6 +39,8 @@ interface TransactionalBatch {
 interface RecordWriterOptions<Rec> {
   readonly partition: Partition;
   readonly codec: RecordCodec<Rec>;
+  readonly subjectOf: (record: Rec) => string;
+  readonly warnings: LogThrottle;
   readonly clock: Clock;
   readonly defer: (callback: () => void) => void;
   readonly timeoutMs: () => number;
@@ -86,9 +88,10 @@ export class RecordWriter<Rec> {
       return;
     }
     const inputs = this.#encode(records);
-    if (inputs.some((input) => sizeOf(input) + BATCH_OVERHEAD_BYTES > this.#bytesMax)) {
+    const large = inputs.findIndex((input) => sizeOf(input) + BATCH_OVERHEAD_BYTES > this.#bytesMax);
+    if (large !== -1) {
       if (isApplied) this.#fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-      refuseTooLarge(done);
+      this.#refuseTooLarge(records[large]!, sizeOf(inputs[large]!), done);
       return;
     }
     this.#enqueue(inputs, done);
@@ -105,7 +108,7 @@ export class RecordWriter<Rec> {
     const sizeBytes = inputs.reduce((sum, input) => sum + sizeOf(input), 0);
     // A part of the records could be committed without the rest if there were several batches.
     if (sizeBytes + BATCH_OVERHEAD_BYTES > this.#bytesMax) {
-      refuseTooLarge(done);
+      this.#refuseTooLarge(records[0]!, sizeBytes, done);
       return;
     }
     this.#writeAlone({ batch: buildBatch(inputs, { producerId, producerEpoch, transactional: true }), guard }, done);
@@ -247,19 +250,25 @@ export class RecordWriter<Rec> {
     this.#flush();
   }
 
+  /**
+   * Tells the caller that its records do not fit into the log, so that it does not retry. The writes of other callers
+   * may fail at the same time with an error after which they retry; they are told first.
+   */
+  #refuseTooLarge(record: Rec, sizeBytes: number, done: (errorCode: number) => void): void {
+    const { partition, subjectOf, warnings } = this.#options;
+    const { topic } = partition;
+    warnings.warn(
+      { topic, partition: partition.partition },
+      `cannot store the state of ${subjectOf(record)}: it takes ${sizeBytes + BATCH_OVERHEAD_BYTES} bytes, and ${topic} allows ${this.#bytesMax}. Raise the limit: chronik config set topic:${topic} max.message.bytes=BYTES`,
+    );
+    queueMicrotask(() => done(ErrorCode.UNKNOWN_SERVER_ERROR));
+  }
+
   #fail(errorCode: number): void {
     this.#options.metrics.writeFailures += 1;
     this.close(errorCode);
     this.#options.onFailed(errorCode);
   }
-}
-
-/**
- * Tells the caller that its records do not fit into the log, so that it does not retry. The writes of other callers may
- * fail at the same time with an error after which they retry; they are told first.
- */
-function refuseTooLarge(done: (errorCode: number) => void): void {
-  queueMicrotask(() => done(ErrorCode.UNKNOWN_SERVER_ERROR));
 }
 
 function sizeOf(input: RecordInput): number {

@@ -16,6 +16,8 @@ export interface CoordinatorDefinition<Core, Rec> {
   /** The topic's contents, for log messages and metrics, such as "groups and offsets". */
   readonly contents: string;
   readonly codec: RecordCodec<Rec>;
+  /** Whose state a record holds, for log messages, such as "the group billing". */
+  subjectOf(record: Rec): string;
   /** The topic with its settings, for its creation. */
   newTopic(): NewTopic;
   /** How long to wait until an append is committed, milliseconds. */

@@ -25,6 +25,7 @@ function definition(
     topic: SHARE_GROUP_STATE,
     contents: 'states of share groups',
     codec: { encode: encodeRecord, decode: decodeRecord },
+    subjectOf: ({ key }) => `the share group ${key.groupId}`,
     newTopic: () => shareGroupStateTopic(config),
     appendTimeoutMs: () => config.number('share.coordinator.write.timeout.ms'),
     newCore: (context) =>

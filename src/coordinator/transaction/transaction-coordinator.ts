@@ -88,6 +88,7 @@ function transactionDefinition(
     topic: transactionStateTopic(config).name,
     contents: 'transactions',
     codec: transactionCodec,
+    subjectOf: ({ transactionalId }) => `the transactional id ${transactionalId}`,
     newTopic: () => transactionStateTopic(config),
     appendTimeoutMs: () => config.number('request.timeout.ms'),
     newCore: (context) => new TransactionCore(context, environment),

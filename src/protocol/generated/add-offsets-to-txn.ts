@@ -62,7 +62,7 @@ export function readAddOffsetsToTxnResponse(reader: Reader, version: number): Ad
 export function writeAddOffsetsToTxnResponse(writer: Writer, value: AddOffsetsToTxnResponseInput, version: number): void {
   const flexible = version >= 3;
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 

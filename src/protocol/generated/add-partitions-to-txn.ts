@@ -231,7 +231,7 @@ export function readAddPartitionsToTxnResponse(reader: Reader, version: number):
 function writeAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(writer: Writer, value: AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResultInput, version: number): void {
   const flexible = version >= 3;
   writer.int32(value.partitionIndex);
-  writer.int16(value.partitionErrorCode);
+  writer.errorCode(value.partitionErrorCode);
   if (flexible) writer.uvarint(0);
 }
 
@@ -258,7 +258,7 @@ export function writeAddPartitionsToTxnResponse(writer: Writer, value: AddPartit
   const flexible = version >= 3;
   writer.int32(value.throttleTimeMs ?? 0);
   if (version >= 4) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   if (version >= 4) {
     const resultsByTransaction = value.resultsByTransaction ?? [];

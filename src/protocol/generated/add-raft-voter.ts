@@ -102,7 +102,7 @@ export function readAddRaftVoterResponse(reader: Reader, _version: number): AddR
 
 export function writeAddRaftVoterResponse(writer: Writer, value: AddRaftVoterResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }

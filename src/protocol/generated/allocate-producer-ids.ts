@@ -54,7 +54,7 @@ export function readAllocateProducerIdsResponse(reader: Reader, _version: number
 
 export function writeAllocateProducerIdsResponse(writer: Writer, value: AllocateProducerIdsResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.producerIdStart);
   writer.int32(value.producerIdLen);
   writer.uvarint(0);

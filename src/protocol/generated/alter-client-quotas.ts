@@ -200,7 +200,7 @@ function writeAlterClientQuotasResponseEntityData(writer: Writer, value: AlterCl
 
 function writeAlterClientQuotasResponseEntryData(writer: Writer, value: AlterClientQuotasResponseEntryDataInput, version: number): void {
   const flexible = version === 1;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   const entity = value.entity;

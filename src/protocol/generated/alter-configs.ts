@@ -144,7 +144,7 @@ export function readAlterConfigsResponse(reader: Reader, version: number): Alter
 
 function writeAlterConfigsResponseAlterConfigsResourceResponse(writer: Writer, value: AlterConfigsResponseAlterConfigsResourceResponseInput, version: number): void {
   const flexible = version === 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   writer.int8(value.resourceType);

@@ -127,7 +127,7 @@ export function readAlterLinkResponse(reader: Reader, _version: number): AlterLi
 
 export function writeAlterLinkResponse(writer: Writer, value: AlterLinkResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const topics = value.topics;
   writer.compactArrayLength(topics.length);

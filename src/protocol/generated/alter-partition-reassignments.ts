@@ -165,7 +165,7 @@ export function readAlterPartitionReassignmentsResponse(reader: Reader, version:
 
 function writeAlterPartitionReassignmentsResponseReassignablePartitionResponse(writer: Writer, value: AlterPartitionReassignmentsResponseReassignablePartitionResponseInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }
@@ -183,7 +183,7 @@ export function writeAlterPartitionReassignmentsResponse(writer: Writer, value: 
   if (version === 1) {
     writer.bool(value.allowReplicationFactorChange ?? true);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   const responses = value.responses;
   writer.compactArrayLength(responses.length);

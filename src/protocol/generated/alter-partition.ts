@@ -218,7 +218,7 @@ export function readAlterPartitionResponse(reader: Reader, version: number): Alt
 
 function writeAlterPartitionResponsePartitionData(writer: Writer, value: AlterPartitionResponsePartitionDataInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.leaderId);
   writer.int32(value.leaderEpoch);
   const isr = value.isr;
@@ -239,7 +239,7 @@ function writeAlterPartitionResponseTopicData(writer: Writer, value: AlterPartit
 
 export function writeAlterPartitionResponse(writer: Writer, value: AlterPartitionResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const topics = value.topics;
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeAlterPartitionResponseTopicData(writer, element, version);

@@ -155,7 +155,7 @@ export function readAlterReplicaLogDirsResponse(reader: Reader, version: number)
 function writeAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(writer: Writer, value: AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResultInput, version: number): void {
   const flexible = version === 2;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 

@@ -152,7 +152,7 @@ export function readAlterShareGroupOffsetsResponse(reader: Reader, version: numb
 
 function writeAlterShareGroupOffsetsResponsePartition(writer: Writer, value: AlterShareGroupOffsetsResponsePartitionInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }
@@ -168,7 +168,7 @@ function writeAlterShareGroupOffsetsResponseTopic(writer: Writer, value: AlterSh
 
 export function writeAlterShareGroupOffsetsResponse(writer: Writer, value: AlterShareGroupOffsetsResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const responses = value.responses;
   writer.compactArrayLength(responses.length);

@@ -136,7 +136,7 @@ export function readAlterUserScramCredentialsResponse(reader: Reader, version: n
 
 function writeAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(writer: Writer, value: AlterUserScramCredentialsResponseAlterUserScramCredentialsResultInput, _version: number): void {
   writer.compactString(value.user);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }

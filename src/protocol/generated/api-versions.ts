@@ -206,7 +206,7 @@ function writeApiVersionsResponseFinalizedFeatureKey(writer: Writer, value: ApiV
 
 export function writeApiVersionsResponse(writer: Writer, value: ApiVersionsResponseInput, version: number): void {
   const flexible = version >= 3;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const apiKeys = value.apiKeys;
   if (flexible) writer.compactArrayLength(apiKeys.length);
   else writer.arrayLength(apiKeys.length);

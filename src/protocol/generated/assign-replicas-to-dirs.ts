@@ -189,7 +189,7 @@ export function readAssignReplicasToDirsResponse(reader: Reader, version: number
 
 function writeAssignReplicasToDirsResponsePartitionData(writer: Writer, value: AssignReplicasToDirsResponsePartitionDataInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.uvarint(0);
 }
 
@@ -211,7 +211,7 @@ function writeAssignReplicasToDirsResponseDirectoryData(writer: Writer, value: A
 
 export function writeAssignReplicasToDirsResponse(writer: Writer, value: AssignReplicasToDirsResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const directories = value.directories;
   writer.compactArrayLength(directories.length);
   for (const element of directories) writeAssignReplicasToDirsResponseDirectoryData(writer, element, version);

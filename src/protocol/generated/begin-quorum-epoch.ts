@@ -258,7 +258,7 @@ export function readBeginQuorumEpochResponse(reader: Reader, version: number): B
 function writeBeginQuorumEpochResponsePartitionData(writer: Writer, value: BeginQuorumEpochResponsePartitionDataInput, version: number): void {
   const flexible = version === 1;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.leaderId);
   writer.int32(value.leaderEpoch);
   if (flexible) writer.uvarint(0);
@@ -284,7 +284,7 @@ function writeBeginQuorumEpochResponseNodeEndpoint(writer: Writer, value: BeginQ
 
 export function writeBeginQuorumEpochResponse(writer: Writer, value: BeginQuorumEpochResponseInput, version: number): void {
   const flexible = version === 1;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const topics = value.topics;
   if (flexible) writer.compactArrayLength(topics.length);
   else writer.arrayLength(topics.length);

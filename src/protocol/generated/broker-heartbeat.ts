@@ -124,7 +124,7 @@ export function readBrokerHeartbeatResponse(reader: Reader, _version: number): B
 
 export function writeBrokerHeartbeatResponse(writer: Writer, value: BrokerHeartbeatResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.bool(value.isCaughtUp ?? false);
   writer.bool(value.isFenced ?? true);
   writer.bool(value.shouldShutDown);

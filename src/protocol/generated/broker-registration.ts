@@ -159,7 +159,7 @@ export function readBrokerRegistrationResponse(reader: Reader, _version: number)
 
 export function writeBrokerRegistrationResponse(writer: Writer, value: BrokerRegistrationResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.brokerEpoch ?? -1);
   writer.uvarint(0);
 }

@@ -215,7 +215,7 @@ function writeConsumerGroupDescribeResponseMember(writer: Writer, value: Consume
 }
 
 function writeConsumerGroupDescribeResponseDescribedGroup(writer: Writer, value: ConsumerGroupDescribeResponseDescribedGroupInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactString(value.groupId);
   writer.compactString(value.groupState);

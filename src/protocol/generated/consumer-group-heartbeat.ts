@@ -184,7 +184,7 @@ function writeConsumerGroupHeartbeatResponseAssignment(writer: Writer, value: Co
 
 export function writeConsumerGroupHeartbeatResponse(writer: Writer, value: ConsumerGroupHeartbeatResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactNullableString(value.memberId ?? null);
   writer.int32(value.memberEpoch);

@@ -129,7 +129,7 @@ export function readControllerRegistrationResponse(reader: Reader, _version: num
 
 export function writeControllerRegistrationResponse(writer: Writer, value: ControllerRegistrationResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }

@@ -120,7 +120,7 @@ export function readCreateAclsResponse(reader: Reader, version: number): CreateA
 
 function writeCreateAclsResponseAclCreationResult(writer: Writer, value: CreateAclsResponseAclCreationResultInput, version: number): void {
   const flexible = version >= 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   if (flexible) writer.uvarint(0);

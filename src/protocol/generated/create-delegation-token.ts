@@ -127,7 +127,7 @@ export function readCreateDelegationTokenResponse(reader: Reader, version: numbe
 
 export function writeCreateDelegationTokenResponse(writer: Writer, value: CreateDelegationTokenResponseInput, version: number): void {
   const flexible = version >= 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactString(value.principalType);
   else writer.string(value.principalType);
   if (flexible) writer.compactString(value.principalName);

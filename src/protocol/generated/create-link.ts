@@ -113,7 +113,7 @@ export function readCreateLinkResponse(reader: Reader, _version: number): Create
 
 export function writeCreateLinkResponse(writer: Writer, value: CreateLinkResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactNullableString(value.sourceClusterId ?? null);
   writer.uvarint(0);

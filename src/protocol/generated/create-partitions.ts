@@ -146,7 +146,7 @@ function writeCreatePartitionsResponseCreatePartitionsTopicResult(writer: Writer
   const flexible = version >= 2;
   if (flexible) writer.compactString(value.name);
   else writer.string(value.name);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const errorMessage = value.errorMessage ?? null;
   if (flexible) writer.compactNullableString(errorMessage);
   else writer.nullableString(errorMessage);

@@ -265,7 +265,7 @@ function writeCreateTopicsResponseCreatableTopicResult(writer: Writer, value: Cr
   if (version === 7) {
     writer.uuid(value.topicId ?? ZERO_UUID);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   if (version >= 5) {
@@ -284,7 +284,7 @@ function writeCreateTopicsResponseCreatableTopicResult(writer: Writer, value: Cr
     writer.uvarint(topicConfigErrorCodeSet ? 1 : 0);
     if (topicConfigErrorCodeSet) {
       const mark = writer.beginTag(0);
-      writer.int16(value.topicConfigErrorCode ?? 0);
+      writer.errorCode(value.topicConfigErrorCode ?? 0);
       writer.endTag(mark);
     }
   }

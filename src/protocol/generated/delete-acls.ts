@@ -164,7 +164,7 @@ export function readDeleteAclsResponse(reader: Reader, version: number): DeleteA
 
 function writeDeleteAclsResponseDeleteAclsMatchingAcl(writer: Writer, value: DeleteAclsResponseDeleteAclsMatchingAclInput, version: number): void {
   const flexible = version >= 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   writer.int8(value.resourceType);
@@ -182,7 +182,7 @@ function writeDeleteAclsResponseDeleteAclsMatchingAcl(writer: Writer, value: Del
 
 function writeDeleteAclsResponseDeleteAclsFilterResult(writer: Writer, value: DeleteAclsResponseDeleteAclsFilterResultInput, version: number): void {
   const flexible = version >= 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   const matchingAcls = value.matchingAcls;

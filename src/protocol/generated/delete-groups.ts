@@ -81,7 +81,7 @@ function writeDeleteGroupsResponseDeletableGroupResult(writer: Writer, value: De
   const flexible = version >= 2;
   if (flexible) writer.compactString(value.groupId);
   else writer.string(value.groupId);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version === 3) {
     writer.compactNullableString(value.errorMessage ?? null);
   }

@@ -56,7 +56,7 @@ export function readDeleteLinkResponse(reader: Reader, _version: number): Delete
 
 export function writeDeleteLinkResponse(writer: Writer, value: DeleteLinkResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const deletedTopics = value.deletedTopics;
   writer.compactArrayLength(deletedTopics.length);

@@ -157,7 +157,7 @@ function writeDeleteRecordsResponseDeleteRecordsPartitionResult(writer: Writer, 
   const flexible = version === 2;
   writer.int32(value.partitionIndex);
   writer.int64(value.lowWatermark);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 

@@ -103,14 +103,14 @@ export function readDeleteShareGroupOffsetsResponse(reader: Reader, version: num
 function writeDeleteShareGroupOffsetsResponseTopic(writer: Writer, value: DeleteShareGroupOffsetsResponseTopicInput, _version: number): void {
   writer.compactString(value.topicName);
   writer.uuid(value.topicId);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }
 
 export function writeDeleteShareGroupOffsetsResponse(writer: Writer, value: DeleteShareGroupOffsetsResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const responses = value.responses;
   writer.compactArrayLength(responses.length);

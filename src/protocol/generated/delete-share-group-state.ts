@@ -136,7 +136,7 @@ export function readDeleteShareGroupStateResponse(reader: Reader, version: numbe
 
 function writeDeleteShareGroupStateResponsePartitionResult(writer: Writer, value: DeleteShareGroupStateResponsePartitionResultInput, _version: number): void {
   writer.int32(value.partition);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }

@@ -132,7 +132,7 @@ function writeDeleteTopicsResponseDeletableTopicResult(writer: Writer, value: De
   if (version === 6) {
     writer.uuid(value.topicId ?? ZERO_UUID);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version >= 5) {
     writer.compactNullableString(value.errorMessage ?? null);
   }

@@ -157,7 +157,7 @@ function writeDescribeAclsResponseDescribeAclsResource(writer: Writer, value: De
 export function writeDescribeAclsResponse(writer: Writer, value: DescribeAclsResponseInput, version: number): void {
   const flexible = version >= 2;
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   const resources = value.resources;

@@ -63,7 +63,7 @@ export function readDescribeAuditResponse(reader: Reader, _version: number): Des
 
 export function writeDescribeAuditResponse(writer: Writer, value: DescribeAuditResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactBytes(value.json);
   writer.uvarint(0);
 }

@@ -184,7 +184,7 @@ function writeDescribeClientQuotasResponseEntryData(writer: Writer, value: Descr
 export function writeDescribeClientQuotasResponse(writer: Writer, value: DescribeClientQuotasResponseInput, version: number): void {
   const flexible = version === 1;
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   const entries = value.entries;

@@ -118,7 +118,7 @@ function writeDescribeClusterResponseDescribeClusterBroker(writer: Writer, value
 
 export function writeDescribeClusterResponse(writer: Writer, value: DescribeClusterResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   if (version >= 1) {
     writer.int8(value.endpointType ?? 1);

@@ -228,7 +228,7 @@ function writeDescribeConfigsResponseDescribeConfigsResourceResult(writer: Write
 
 function writeDescribeConfigsResponseDescribeConfigsResult(writer: Writer, value: DescribeConfigsResponseDescribeConfigsResultInput, version: number): void {
   const flexible = version === 4;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   writer.int8(value.resourceType);

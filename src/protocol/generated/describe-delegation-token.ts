@@ -183,7 +183,7 @@ function writeDescribeDelegationTokenResponseDescribedDelegationToken(writer: Wr
 
 export function writeDescribeDelegationTokenResponse(writer: Writer, value: DescribeDelegationTokenResponseInput, version: number): void {
   const flexible = version >= 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const tokens = value.tokens;
   if (flexible) writer.compactArrayLength(tokens.length);
   else writer.arrayLength(tokens.length);

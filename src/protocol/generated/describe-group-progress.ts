@@ -261,7 +261,7 @@ function writeDescribeGroupProgressResponseMemberJoin(writer: Writer, value: Des
 
 export function writeDescribeGroupProgressResponse(writer: Writer, value: DescribeGroupProgressResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.timeMs ?? -1);
   const commitTimes = value.commitTimes;
   writer.compactArrayLength(commitTimes.length);

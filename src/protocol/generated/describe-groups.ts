@@ -157,7 +157,7 @@ function writeDescribeGroupsResponseDescribedGroupMember(writer: Writer, value: 
 
 function writeDescribeGroupsResponseDescribedGroup(writer: Writer, value: DescribeGroupsResponseDescribedGroupInput, version: number): void {
   const flexible = version >= 5;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version === 6) {
     writer.compactNullableString(value.errorMessage ?? null);
   }

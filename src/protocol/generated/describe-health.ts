@@ -47,7 +47,7 @@ export function readDescribeHealthResponse(reader: Reader, _version: number): De
 
 export function writeDescribeHealthResponse(writer: Writer, value: DescribeHealthResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactBytes(value.json);
   writer.uvarint(0);
 }

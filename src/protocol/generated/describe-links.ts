@@ -307,7 +307,7 @@ function writeDescribeLinksResponseLink(writer: Writer, value: DescribeLinksResp
 
 export function writeDescribeLinksResponse(writer: Writer, value: DescribeLinksResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const links = value.links;
   writer.compactArrayLength(links.length);

@@ -228,7 +228,7 @@ function writeDescribeLogDirsResponseDescribeLogDirsTopic(writer: Writer, value:
 
 function writeDescribeLogDirsResponseDescribeLogDirsResult(writer: Writer, value: DescribeLogDirsResponseDescribeLogDirsResultInput, version: number): void {
   const flexible = version >= 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactString(value.logDir);
   else writer.string(value.logDir);
   const topics = value.topics;
@@ -251,7 +251,7 @@ export function writeDescribeLogDirsResponse(writer: Writer, value: DescribeLogD
   const flexible = version >= 2;
   writer.int32(value.throttleTimeMs ?? 0);
   if (version >= 3) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   const results = value.results;
   if (flexible) writer.compactArrayLength(results.length);

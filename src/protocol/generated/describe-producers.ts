@@ -160,7 +160,7 @@ function writeDescribeProducersResponseProducerState(writer: Writer, value: Desc
 
 function writeDescribeProducersResponsePartitionResponse(writer: Writer, value: DescribeProducersResponsePartitionResponseInput, version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const activeProducers = value.activeProducers;
   writer.compactArrayLength(activeProducers.length);

@@ -249,7 +249,7 @@ function writeDescribeQuorumResponseReplicaState(writer: Writer, value: Describe
 
 function writeDescribeQuorumResponsePartitionData(writer: Writer, value: DescribeQuorumResponsePartitionDataInput, version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version === 2) {
     writer.compactNullableString(value.errorMessage === undefined ? '' : value.errorMessage);
   }
@@ -289,7 +289,7 @@ function writeDescribeQuorumResponseNode(writer: Writer, value: DescribeQuorumRe
 }
 
 export function writeDescribeQuorumResponse(writer: Writer, value: DescribeQuorumResponseInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version === 2) {
     writer.compactNullableString(value.errorMessage === undefined ? '' : value.errorMessage);
   }

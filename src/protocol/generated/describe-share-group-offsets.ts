@@ -186,7 +186,7 @@ function writeDescribeShareGroupOffsetsResponsePartition(writer: Writer, value: 
   if (version === 1) {
     writer.int64(value.lag ?? -1);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }
@@ -205,7 +205,7 @@ function writeDescribeShareGroupOffsetsResponseGroup(writer: Writer, value: Desc
   const topics = value.topics;
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeDescribeShareGroupOffsetsResponseTopic(writer, element, version);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }

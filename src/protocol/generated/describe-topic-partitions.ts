@@ -200,7 +200,7 @@ export function readDescribeTopicPartitionsResponse(reader: Reader, version: num
 }
 
 function writeDescribeTopicPartitionsResponsePartition(writer: Writer, value: DescribeTopicPartitionsResponsePartitionInput, _version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.partitionIndex);
   writer.int32(value.leaderId);
   writer.int32(value.leaderEpoch ?? -1);
@@ -223,7 +223,7 @@ function writeDescribeTopicPartitionsResponsePartition(writer: Writer, value: De
 }
 
 function writeDescribeTopicPartitionsResponseTopic(writer: Writer, value: DescribeTopicPartitionsResponseTopicInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.name);
   writer.uuid(value.topicId);
   writer.bool(value.isInternal ?? false);

@@ -113,7 +113,7 @@ function writeDescribeTransactionsResponseTopicData(writer: Writer, value: Descr
 }
 
 function writeDescribeTransactionsResponseTransactionState(writer: Writer, value: DescribeTransactionsResponseTransactionStateInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactString(value.transactionalId);
   writer.compactString(value.transactionState);
   writer.int32(value.transactionTimeoutMs);

@@ -123,7 +123,7 @@ function writeDescribeUserScramCredentialsResponseCredentialInfo(writer: Writer,
 
 function writeDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(writer: Writer, value: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResultInput, version: number): void {
   writer.compactString(value.user);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   const credentialInfos = value.credentialInfos;
   writer.compactArrayLength(credentialInfos.length);
@@ -133,7 +133,7 @@ function writeDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRe
 
 export function writeDescribeUserScramCredentialsResponse(writer: Writer, value: DescribeUserScramCredentialsResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   const results = value.results;
   writer.compactArrayLength(results.length);

@@ -143,7 +143,7 @@ export function readElectLeadersResponse(reader: Reader, version: number): Elect
 function writeElectLeadersResponsePartitionResult(writer: Writer, value: ElectLeadersResponsePartitionResultInput, version: number): void {
   const flexible = version === 2;
   writer.int32(value.partitionId);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   if (flexible) writer.uvarint(0);
@@ -164,7 +164,7 @@ export function writeElectLeadersResponse(writer: Writer, value: ElectLeadersRes
   const flexible = version === 2;
   writer.int32(value.throttleTimeMs ?? 0);
   if (version >= 1) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   const replicaElectionResults = value.replicaElectionResults;
   if (flexible) writer.compactArrayLength(replicaElectionResults.length);

@@ -288,7 +288,7 @@ export function readEndQuorumEpochResponse(reader: Reader, version: number): End
 function writeEndQuorumEpochResponsePartitionData(writer: Writer, value: EndQuorumEpochResponsePartitionDataInput, version: number): void {
   const flexible = version === 1;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.leaderId);
   writer.int32(value.leaderEpoch);
   if (flexible) writer.uvarint(0);
@@ -314,7 +314,7 @@ function writeEndQuorumEpochResponseNodeEndpoint(writer: Writer, value: EndQuoru
 
 export function writeEndQuorumEpochResponse(writer: Writer, value: EndQuorumEpochResponseInput, version: number): void {
   const flexible = version === 1;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const topics = value.topics;
   if (flexible) writer.compactArrayLength(topics.length);
   else writer.arrayLength(topics.length);

@@ -69,7 +69,7 @@ export function readEndTxnResponse(reader: Reader, version: number): EndTxnRespo
 export function writeEndTxnResponse(writer: Writer, value: EndTxnResponseInput, version: number): void {
   const flexible = version >= 3;
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version === 5) {
     writer.int64(value.producerId ?? -1);
   }

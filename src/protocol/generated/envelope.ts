@@ -52,7 +52,7 @@ export function readEnvelopeResponse(reader: Reader, _version: number): Envelope
 
 export function writeEnvelopeResponse(writer: Writer, value: EnvelopeResponseInput, _version: number): void {
   writer.compactNullableBytes(value.responseData ?? null);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.uvarint(0);
 }
 

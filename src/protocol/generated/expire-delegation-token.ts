@@ -55,7 +55,7 @@ export function readExpireDelegationTokenResponse(reader: Reader, version: numbe
 
 export function writeExpireDelegationTokenResponse(writer: Writer, value: ExpireDelegationTokenResponseInput, version: number): void {
   const flexible = version === 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.expiryTimestampMs);
   writer.int32(value.throttleTimeMs ?? 0);
   if (flexible) writer.uvarint(0);

@@ -343,7 +343,7 @@ function writeFetchSnapshotResponseLeaderIdAndEpoch(writer: Writer, value: Fetch
 
 function writeFetchSnapshotResponsePartitionSnapshot(writer: Writer, value: FetchSnapshotResponsePartitionSnapshotInput, version: number): void {
   writer.int32(value.index);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const snapshotId = value.snapshotId;
   writeFetchSnapshotResponseSnapshotId(writer, snapshotId, version);
   writer.int64(value.size);
@@ -376,7 +376,7 @@ function writeFetchSnapshotResponseNodeEndpoint(writer: Writer, value: FetchSnap
 
 export function writeFetchSnapshotResponse(writer: Writer, value: FetchSnapshotResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const topics = value.topics;
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeFetchSnapshotResponseTopicSnapshot(writer, element, version);

@@ -632,7 +632,7 @@ function writeFetchResponseAbortedTransaction(writer: Writer, value: FetchRespon
 function writeFetchResponsePartitionData(writer: Writer, value: FetchResponsePartitionDataInput, version: number): void {
   const flexible = version >= 12;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.highWatermark);
   writer.int64(value.lastStableOffset ?? -1);
   if (version >= 5) {
@@ -702,7 +702,7 @@ export function writeFetchResponse(writer: Writer, value: FetchResponseInput, ve
   const flexible = version >= 12;
   writer.int32(value.throttleTimeMs ?? 0);
   if (version >= 7) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   if (version >= 7) {
     writer.int32(value.sessionId ?? 0);

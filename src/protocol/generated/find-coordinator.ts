@@ -127,7 +127,7 @@ function writeFindCoordinatorResponseCoordinator(writer: Writer, value: FindCoor
   writer.int32(value.nodeId);
   writer.compactString(value.host);
   writer.int32(value.port);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }
@@ -138,7 +138,7 @@ export function writeFindCoordinatorResponse(writer: Writer, value: FindCoordina
     writer.int32(value.throttleTimeMs ?? 0);
   }
   if (version <= 3) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   if (version >= 1 && version <= 3) {
     const errorMessage = value.errorMessage === undefined ? '' : value.errorMessage;

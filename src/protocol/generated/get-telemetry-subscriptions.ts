@@ -69,7 +69,7 @@ export function readGetTelemetrySubscriptionsResponse(reader: Reader, _version: 
 
 export function writeGetTelemetrySubscriptionsResponse(writer: Writer, value: GetTelemetrySubscriptionsResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.uuid(value.clientInstanceId);
   writer.int32(value.subscriptionId);
   const acceptedCompressionTypes = value.acceptedCompressionTypes;

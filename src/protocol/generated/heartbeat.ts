@@ -71,7 +71,7 @@ export function writeHeartbeatResponse(writer: Writer, value: HeartbeatResponseI
   if (version >= 1) {
     writer.int32(value.throttleTimeMs ?? 0);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 

@@ -148,7 +148,7 @@ export function readIncrementalAlterConfigsResponse(reader: Reader, version: num
 
 function writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse(writer: Writer, value: IncrementalAlterConfigsResponseAlterConfigsResourceResponseInput, version: number): void {
   const flexible = version === 1;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   writer.int8(value.resourceType);

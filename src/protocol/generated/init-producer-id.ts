@@ -96,7 +96,7 @@ export function readInitProducerIdResponse(reader: Reader, version: number): Ini
 export function writeInitProducerIdResponse(writer: Writer, value: InitProducerIdResponseInput, version: number): void {
   const flexible = version >= 2;
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.producerId ?? -1);
   writer.int16(value.producerEpoch);
   if (version === 6) {

@@ -144,7 +144,7 @@ export function readInitializeShareGroupStateResponse(reader: Reader, version: n
 
 function writeInitializeShareGroupStateResponsePartitionResult(writer: Writer, value: InitializeShareGroupStateResponsePartitionResultInput, _version: number): void {
   writer.int32(value.partition);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }

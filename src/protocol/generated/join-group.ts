@@ -187,7 +187,7 @@ export function writeJoinGroupResponse(writer: Writer, value: JoinGroupResponseI
   if (version >= 2) {
     writer.int32(value.throttleTimeMs ?? 0);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.generationId ?? -1);
   if (version >= 7) {
     writer.compactNullableString(value.protocolType ?? null);

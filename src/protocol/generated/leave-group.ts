@@ -135,7 +135,7 @@ function writeLeaveGroupResponseMemberResponse(writer: Writer, value: LeaveGroup
   else writer.string(value.memberId);
   if (flexible) writer.compactNullableString(value.groupInstanceId);
   else writer.nullableString(value.groupInstanceId);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 
@@ -144,7 +144,7 @@ export function writeLeaveGroupResponse(writer: Writer, value: LeaveGroupRespons
   if (version >= 1) {
     writer.int32(value.throttleTimeMs ?? 0);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version >= 3) {
     const members = value.members ?? [];
     if (flexible) writer.compactArrayLength(members.length);

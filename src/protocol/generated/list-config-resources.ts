@@ -83,7 +83,7 @@ function writeListConfigResourcesResponseConfigResource(writer: Writer, value: L
 
 export function writeListConfigResourcesResponse(writer: Writer, value: ListConfigResourcesResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const configResources = value.configResources;
   writer.compactArrayLength(configResources.length);
   for (const element of configResources) writeListConfigResourcesResponseConfigResource(writer, element, version);

@@ -116,7 +116,7 @@ export function writeListGroupsResponse(writer: Writer, value: ListGroupsRespons
   if (version >= 1) {
     writer.int32(value.throttleTimeMs ?? 0);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const groups = value.groups;
   if (flexible) writer.compactArrayLength(groups.length);
   else writer.arrayLength(groups.length);

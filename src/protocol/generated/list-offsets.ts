@@ -186,7 +186,7 @@ export function readListOffsetsResponse(reader: Reader, version: number): ListOf
 function writeListOffsetsResponseListOffsetsPartitionResponse(writer: Writer, value: ListOffsetsResponseListOffsetsPartitionResponseInput, version: number): void {
   const flexible = version >= 6;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.timestamp ?? -1);
   writer.int64(value.offset ?? -1);
   if (version >= 4) {

@@ -157,7 +157,7 @@ function writeListPartitionReassignmentsResponseOngoingTopicReassignment(writer:
 
 export function writeListPartitionReassignmentsResponse(writer: Writer, value: ListPartitionReassignmentsResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   const topics = value.topics;
   writer.compactArrayLength(topics.length);

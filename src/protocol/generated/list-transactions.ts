@@ -108,7 +108,7 @@ function writeListTransactionsResponseTransactionState(writer: Writer, value: Li
 
 export function writeListTransactionsResponse(writer: Writer, value: ListTransactionsResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const unknownStateFilters = value.unknownStateFilters;
   writer.compactArrayLength(unknownStateFilters.length);
   for (const element of unknownStateFilters) writer.compactString(element);

@@ -244,7 +244,7 @@ function writeMetadataResponseBroker(writer: Writer, value: MetadataResponseBrok
 
 function writeMetadataResponsePartition(writer: Writer, value: MetadataResponsePartitionInput, version: number): void {
   const flexible = version >= 9;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.partitionIndex);
   writer.int32(value.leaderId);
   if (version >= 7) {
@@ -269,7 +269,7 @@ function writeMetadataResponsePartition(writer: Writer, value: MetadataResponseP
 
 function writeMetadataResponseTopic(writer: Writer, value: MetadataResponseTopicInput, version: number): void {
   const flexible = version >= 9;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const name = version >= 12 ? value.name : (value.name ?? '');
   if (flexible) writer.compactNullableString(name);
   else writer.nullableString(name);
@@ -314,7 +314,7 @@ export function writeMetadataResponse(writer: Writer, value: MetadataResponseInp
     writer.int32(value.clusterAuthorizedOperations ?? -2147483648);
   }
   if (version === 13) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   if (flexible) writer.uvarint(0);
 }

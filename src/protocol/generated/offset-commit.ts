@@ -210,7 +210,7 @@ export function readOffsetCommitResponse(reader: Reader, version: number): Offse
 function writeOffsetCommitResponsePartition(writer: Writer, value: OffsetCommitResponsePartitionInput, version: number): void {
   const flexible = version >= 8;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 

@@ -130,7 +130,7 @@ export function readOffsetDeleteResponse(reader: Reader, version: number): Offse
 
 function writeOffsetDeleteResponsePartition(writer: Writer, value: OffsetDeleteResponsePartitionInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
 }
 
 function writeOffsetDeleteResponseTopic(writer: Writer, value: OffsetDeleteResponseTopicInput, version: number): void {
@@ -141,7 +141,7 @@ function writeOffsetDeleteResponseTopic(writer: Writer, value: OffsetDeleteRespo
 }
 
 export function writeOffsetDeleteResponse(writer: Writer, value: OffsetDeleteResponseInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.throttleTimeMs ?? 0);
   const topics = value.topics;
   writer.arrayLength(topics.length);

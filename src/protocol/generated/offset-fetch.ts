@@ -334,7 +334,7 @@ function writeOffsetFetchResponsePartition(writer: Writer, value: OffsetFetchRes
   }
   if (flexible) writer.compactNullableString(value.metadata);
   else writer.nullableString(value.metadata);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 
@@ -354,7 +354,7 @@ function writeOffsetFetchResponsePartitions(writer: Writer, value: OffsetFetchRe
   writer.int64(value.committedOffset);
   writer.int32(value.committedLeaderEpoch ?? -1);
   writer.compactNullableString(value.metadata);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.uvarint(0);
 }
 
@@ -376,7 +376,7 @@ export function writeOffsetFetchResponseGroup(writer: Writer, value: OffsetFetch
   const topics = value.topics;
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeOffsetFetchResponseTopics(writer, element, version);
-  writer.int16(value.errorCode ?? 0);
+  writer.errorCode(value.errorCode ?? 0);
   writer.uvarint(0);
 }
 
@@ -392,7 +392,7 @@ export function writeOffsetFetchResponse(writer: Writer, value: OffsetFetchRespo
     for (const element of topics) writeOffsetFetchResponseTopic(writer, element, version);
   }
   if (version >= 2 && version <= 7) {
-    writer.int16(value.errorCode ?? 0);
+    writer.errorCode(value.errorCode ?? 0);
   }
   if (version >= 8) {
     const groups = value.groups ?? [];

@@ -165,7 +165,7 @@ export function readOffsetForLeaderEpochResponse(reader: Reader, version: number
 
 function writeOffsetForLeaderEpochResponseEpochEndOffset(writer: Writer, value: OffsetForLeaderEpochResponseEpochEndOffsetInput, version: number): void {
   const flexible = version === 4;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.partition);
   writer.int32(value.leaderEpoch ?? -1);
   writer.int64(value.endOffset ?? -1);

@@ -321,7 +321,7 @@ function writeProduceResponseLeaderIdAndEpoch(writer: Writer, value: ProduceResp
 function writeProduceResponsePartitionProduceResponse(writer: Writer, value: ProduceResponsePartitionProduceResponseInput, version: number): void {
   const flexible = version >= 9;
   writer.int32(value.index);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.baseOffset);
   writer.int64(value.logAppendTimeMs ?? -1);
   if (version >= 5) {

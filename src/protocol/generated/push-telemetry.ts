@@ -60,7 +60,7 @@ export function readPushTelemetryResponse(reader: Reader, _version: number): Pus
 
 export function writePushTelemetryResponse(writer: Writer, value: PushTelemetryResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.uvarint(0);
 }
 

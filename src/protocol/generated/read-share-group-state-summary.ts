@@ -153,7 +153,7 @@ export function readReadShareGroupStateSummaryResponse(reader: Reader, version: 
 
 function writeReadShareGroupStateSummaryResponsePartitionResult(writer: Writer, value: ReadShareGroupStateSummaryResponsePartitionResultInput, version: number): void {
   writer.int32(value.partition);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.int32(value.stateEpoch);
   writer.int32(value.leaderEpoch);

@@ -182,7 +182,7 @@ function writeReadShareGroupStateResponseStateBatch(writer: Writer, value: ReadS
 
 function writeReadShareGroupStateResponsePartitionResult(writer: Writer, value: ReadShareGroupStateResponsePartitionResultInput, version: number): void {
   writer.int32(value.partition);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.int32(value.stateEpoch);
   writer.int64(value.startOffset);

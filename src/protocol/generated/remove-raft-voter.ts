@@ -55,7 +55,7 @@ export function readRemoveRaftVoterResponse(reader: Reader, _version: number): R
 
 export function writeRemoveRaftVoterResponse(writer: Writer, value: RemoveRaftVoterResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }

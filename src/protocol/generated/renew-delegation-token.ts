@@ -55,7 +55,7 @@ export function readRenewDelegationTokenResponse(reader: Reader, version: number
 
 export function writeRenewDelegationTokenResponse(writer: Writer, value: RenewDelegationTokenResponseInput, version: number): void {
   const flexible = version === 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int64(value.expiryTimestampMs);
   writer.int32(value.throttleTimeMs ?? 0);
   if (flexible) writer.uvarint(0);

@@ -70,7 +70,7 @@ export function readRestoreRecordsResponse(reader: Reader, _version: number): Re
 
 export function writeRestoreRecordsResponse(writer: Writer, value: RestoreRecordsResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.int64(value.logEndOffset ?? -1);
   writer.uvarint(0);

@@ -55,7 +55,7 @@ export function readSaslAuthenticateResponse(reader: Reader, version: number): S
 
 export function writeSaslAuthenticateResponse(writer: Writer, value: SaslAuthenticateResponseInput, version: number): void {
   const flexible = version === 2;
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.compactNullableString(value.errorMessage);
   else writer.nullableString(value.errorMessage);
   if (flexible) writer.compactBytes(value.authBytes);

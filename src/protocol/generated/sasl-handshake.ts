@@ -42,7 +42,7 @@ export function readSaslHandshakeResponse(reader: Reader, _version: number): Sas
 }
 
 export function writeSaslHandshakeResponse(writer: Writer, value: SaslHandshakeResponseInput, _version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const mechanisms = value.mechanisms;
   writer.arrayLength(mechanisms.length);
   for (const element of mechanisms) writer.string(element);

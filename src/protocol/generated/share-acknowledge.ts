@@ -258,7 +258,7 @@ function writeShareAcknowledgeResponseLeaderIdAndEpoch(writer: Writer, value: Sh
 
 function writeShareAcknowledgeResponsePartitionData(writer: Writer, value: ShareAcknowledgeResponsePartitionDataInput, version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   const currentLeader = value.currentLeader;
   writeShareAcknowledgeResponseLeaderIdAndEpoch(writer, currentLeader, version);
@@ -283,7 +283,7 @@ function writeShareAcknowledgeResponseNodeEndpoint(writer: Writer, value: ShareA
 
 export function writeShareAcknowledgeResponse(writer: Writer, value: ShareAcknowledgeResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   if (version === 2) {
     writer.int32(value.acquisitionLockTimeoutMs ?? 0);

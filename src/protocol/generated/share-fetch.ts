@@ -360,9 +360,9 @@ function writeShareFetchResponseAcquiredRecords(writer: Writer, value: ShareFetc
 
 function writeShareFetchResponsePartitionData(writer: Writer, value: ShareFetchResponsePartitionDataInput, version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
-  writer.int16(value.acknowledgeErrorCode);
+  writer.errorCode(value.acknowledgeErrorCode);
   writer.compactNullableString(value.acknowledgeErrorMessage ?? null);
   const currentLeader = value.currentLeader;
   writeShareFetchResponseLeaderIdAndEpoch(writer, currentLeader, version);
@@ -391,7 +391,7 @@ function writeShareFetchResponseNodeEndpoint(writer: Writer, value: ShareFetchRe
 
 export function writeShareFetchResponse(writer: Writer, value: ShareFetchResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.int32(value.acquisitionLockTimeoutMs);
   const responses = value.responses;

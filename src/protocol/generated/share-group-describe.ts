@@ -195,7 +195,7 @@ function writeShareGroupDescribeResponseMember(writer: Writer, value: ShareGroup
 }
 
 function writeShareGroupDescribeResponseDescribedGroup(writer: Writer, value: ShareGroupDescribeResponseDescribedGroupInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactString(value.groupId);
   writer.compactString(value.groupState);

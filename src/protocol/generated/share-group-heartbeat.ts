@@ -129,7 +129,7 @@ function writeShareGroupHeartbeatResponseAssignment(writer: Writer, value: Share
 
 export function writeShareGroupHeartbeatResponse(writer: Writer, value: ShareGroupHeartbeatResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactNullableString(value.memberId ?? null);
   writer.int32(value.memberEpoch);

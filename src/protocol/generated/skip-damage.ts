@@ -86,7 +86,7 @@ function writeSkipDamageResponseLostRange(writer: Writer, value: SkipDamageRespo
 
 export function writeSkipDamageResponse(writer: Writer, value: SkipDamageResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.bool(value.isCompacted ?? false);
   const ranges = value.ranges;

@@ -590,7 +590,7 @@ function writeStreamsGroupDescribeResponseTopologyDescription(writer: Writer, va
 }
 
 function writeStreamsGroupDescribeResponseDescribedGroup(writer: Writer, value: StreamsGroupDescribeResponseDescribedGroupInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactString(value.groupId);
   writer.compactString(value.groupState);

@@ -595,7 +595,7 @@ function writeStreamsGroupHeartbeatResponseEndpointToPartitions(writer: Writer, 
 
 export function writeStreamsGroupHeartbeatResponse(writer: Writer, value: StreamsGroupHeartbeatResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.compactString(value.memberId);
   writer.int32(value.memberEpoch);

@@ -194,7 +194,7 @@ export function readStreamsGroupTopologyDescriptionUpdateResponse(reader: Reader
 
 export function writeStreamsGroupTopologyDescriptionUpdateResponse(writer: Writer, value: StreamsGroupTopologyDescriptionUpdateResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }

@@ -132,7 +132,7 @@ export function writeSyncGroupResponse(writer: Writer, value: SyncGroupResponseI
   if (version >= 1) {
     writer.int32(value.throttleTimeMs ?? 0);
   }
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (version === 5) {
     writer.compactNullableString(value.protocolType ?? null);
   }

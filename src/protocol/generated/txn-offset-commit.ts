@@ -218,7 +218,7 @@ export function readTxnOffsetCommitResponse(reader: Reader, version: number): Tx
 function writeTxnOffsetCommitResponsePartition(writer: Writer, value: TxnOffsetCommitResponsePartitionInput, version: number): void {
   const flexible = version >= 3;
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   if (flexible) writer.uvarint(0);
 }
 

@@ -47,7 +47,7 @@ export function readUnregisterBrokerResponse(reader: Reader, _version: number): 
 
 export function writeUnregisterBrokerResponse(writer: Writer, value: UnregisterBrokerResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }

@@ -47,7 +47,7 @@ export function readUnregisterControllerResponse(reader: Reader, _version: numbe
 
 export function writeUnregisterControllerResponse(writer: Writer, value: UnregisterControllerResponseInput, _version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }

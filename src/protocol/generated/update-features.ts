@@ -126,14 +126,14 @@ export function readUpdateFeaturesResponse(reader: Reader, version: number): Upd
 
 function writeUpdateFeaturesResponseUpdatableFeatureResult(writer: Writer, value: UpdateFeaturesResponseUpdatableFeatureResultInput, _version: number): void {
   writer.compactString(value.feature);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   writer.uvarint(0);
 }
 
 export function writeUpdateFeaturesResponse(writer: Writer, value: UpdateFeaturesResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage);
   if (version <= 1) {
     const results = value.results ?? [];

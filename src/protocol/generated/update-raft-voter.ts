@@ -172,7 +172,7 @@ function writeUpdateRaftVoterResponseCurrentLeader(writer: Writer, value: Update
 
 export function writeUpdateRaftVoterResponse(writer: Writer, value: UpdateRaftVoterResponseInput, version: number): void {
   writer.int32(value.throttleTimeMs ?? 0);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const currentLeaderSet = value.currentLeader !== undefined && !isDefaultUpdateRaftVoterResponseCurrentLeader(value.currentLeader);
   writer.uvarint(currentLeaderSet ? 1 : 0);
   if (currentLeaderSet) {

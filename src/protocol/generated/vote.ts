@@ -231,7 +231,7 @@ export function readVoteResponse(reader: Reader, version: number): VoteResponse 
 
 function writeVoteResponsePartitionData(writer: Writer, value: VoteResponsePartitionDataInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.int32(value.leaderId);
   writer.int32(value.leaderEpoch);
   writer.bool(value.voteGranted);
@@ -254,7 +254,7 @@ function writeVoteResponseNodeEndpoint(writer: Writer, value: VoteResponseNodeEn
 }
 
 export function writeVoteResponse(writer: Writer, value: VoteResponseInput, version: number): void {
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   const topics = value.topics;
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeVoteResponseTopicData(writer, element, version);

@@ -194,7 +194,7 @@ export function readWriteShareGroupStateResponse(reader: Reader, version: number
 
 function writeWriteShareGroupStateResponsePartitionResult(writer: Writer, value: WriteShareGroupStateResponsePartitionResultInput, _version: number): void {
   writer.int32(value.partition);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.compactNullableString(value.errorMessage ?? null);
   writer.uvarint(0);
 }

@@ -175,7 +175,7 @@ export function readWriteTxnMarkersResponse(reader: Reader, version: number): Wr
 
 function writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(writer: Writer, value: WriteTxnMarkersResponseWritableTxnMarkerPartitionResultInput, _version: number): void {
   writer.int32(value.partitionIndex);
-  writer.int16(value.errorCode);
+  writer.errorCode(value.errorCode);
   writer.uvarint(0);
 }
 

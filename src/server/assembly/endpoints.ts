@@ -37,6 +37,7 @@ export function serveMetrics(
   const { local, scrape } = metricsText({
     node: link.node,
     broker: broker.metrics,
+    traffic: broker.traffic,
     telemetry: broker.telemetry,
     logs,
     partitions: replicas,

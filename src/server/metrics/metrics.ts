@@ -1,6 +1,6 @@
 import type { Clock, MetricFamily } from '../../base/index.ts';
 import { familyText } from '../../base/index.ts';
-import type { ClientTelemetry, RequestMetrics } from '../../broker/index.ts';
+import type { ClientTelemetry, RequestMetrics, TopicTraffic } from '../../broker/index.ts';
 import { type ClusterNode, clusterFamilies, type NodeState } from '../../cluster/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
@@ -17,11 +17,13 @@ import { type Transport, transportFamilies } from '../../transport/index.ts';
 import { clientMetricsText } from './client-metrics.ts';
 import { type EndOffsets, endOffsetsFor, groupText } from './group-metrics.ts';
 import { PartitionPage } from './partition-page.ts';
+import { topicText } from './topic-metrics.ts';
 
 /** The components whose metrics are shown. */
 export interface MetricSources {
   readonly node: NodeState;
   readonly broker: RequestMetrics;
+  readonly traffic: TopicTraffic;
   readonly telemetry: ClientTelemetry;
   readonly logs: LogManager;
   readonly partitions: ReplicaManager;
@@ -89,6 +91,7 @@ export function metricsText(sources: MetricSources): {
   function* text(query: MetricsQuery, endOffsets: EndOffsets): Iterable<string> {
     const { names, topics } = query;
     yield* partitionPage.text(query);
+    yield* topicText(sources.traffic, query);
     yield* groupText(groups, endOffsets, query);
     yield* clientMetricsText(sources.telemetry, query);
     // A scrape for certain topics gets only the metrics of partitions and groups; another scrape has the rest.

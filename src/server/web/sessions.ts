@@ -1,6 +1,5 @@
-import type { Clock, Logger } from '../../base/index.ts';
-import { HttpError } from '../../base/index.ts';
-import { type Broker, LogThrottle } from '../../broker/index.ts';
+import { type Clock, HttpError, type Logger, LogThrottle } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { aclPolicy, oidcSettings } from '../../security/index.ts';

@@ -9,6 +9,7 @@ import { ClientQuotas } from '../../../src/broker/security/client-quotas.ts';
 import { ClusterUsers } from '../../../src/broker/security/cluster-users.ts';
 import { DelegationTokens } from '../../../src/broker/security/delegation-tokens.ts';
 import { ClientTelemetry } from '../../../src/broker/telemetry/client-telemetry.ts';
+import { TopicTraffic } from '../../../src/broker/topic-traffic.ts';
 import type { BrokerServices, HandlerServices } from '../../../src/broker/types.ts';
 import type { Controller, PartitionOutcome, Reassignment, TopicPartition } from '../../../src/metadata/index.ts';
 import { type Api, Reader, Writer } from '../../../src/protocol/index.ts';
@@ -55,6 +56,7 @@ export class AdminServices {
       leaderContact: new LeaderContact(),
       listedBrokers: new ListedBrokers(services),
       telemetry: new ClientTelemetry(services),
+      traffic: new TopicTraffic(services.metadata),
       users: new ClusterUsers(services),
       tokens: new DelegationTokens(services),
       clientQuotas: new ClientQuotas(services),

@@ -92,6 +92,7 @@ export class RegistryNode extends FakeNode {
       name: 'registry',
       topic: TOPIC,
       contents: 'entries',
+      subjectOf: ({ key }) => `the key ${key}`,
       codec: {
         encode: ({ key, value }) => ({ key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }),
         decode: (key, value) => {

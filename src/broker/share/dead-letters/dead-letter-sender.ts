@@ -1,12 +1,11 @@
 import { NodeRequestError, type NodeRequests } from '../../../api/index.ts';
-import { backoffMs, type Clock, type Logger, sleep } from '../../../base/index.ts';
+import { backoffMs, type Clock, type Logger, LogThrottle, sleep } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
 import type { ShareGroupSettings } from '../../../coordinator/index.ts';
 import type { Controller, MetadataView, TopicImage } from '../../../metadata/index.ts';
 import { produceApi } from '../../../protocol/generated/produce.ts';
 import { ErrorCode, errorInfo } from '../../../protocol/index.ts';
 import type { Partition } from '../../../replication/index.ts';
-import { LogThrottle } from '../../requests/log-throttle.ts';
 import type { ShareMetrics } from '../metrics.ts';
 import type { DeadLetters } from '../state/deliveries.ts';
 import type { DeadLetterQueue } from '../types.ts';

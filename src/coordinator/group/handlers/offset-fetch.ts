@@ -116,7 +116,8 @@ async function encode(
   apiVersion: number,
 ): Promise<readonly OffsetFetchResponseGroupInput[]> {
   const steps = new Steps(clock);
-  const writer = new Writer();
+  const errorCodes: number[] = [];
+  const writer = new Writer({ onErrorCode: (errorCode) => errorCodes.push(errorCode) });
   const chunks: Buffer[] = [];
   for (const group of groups) {
     writeOffsetFetchResponseGroup(writer, group, apiVersion);
@@ -124,7 +125,7 @@ async function encode(
     chunks.push(...writer.take());
     await steps.next();
   }
-  return new EncodedItems(groups.length, [...chunks, ...writer.take()]);
+  return new EncodedItems(groups.length, [...chunks, ...writer.take()], errorCodes);
 }
 
 function fetchGroup(

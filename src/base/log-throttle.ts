@@ -1,4 +1,5 @@
-import type { Clock, LogFields, Logger } from '../../base/index.ts';
+import type { Clock } from './clock.ts';
+import type { LogFields, Logger } from './logger.ts';
 
 /**
  * Logs a few warnings in each interval and counts the rest, so that a client that sends garbage cannot fill the disk
