@@ -30,7 +30,6 @@ export {
   SCALE_LEVEL,
   unsupportedLevel,
 } from './feature-level.ts';
-export { factorToRegain, rememberFactors } from './former-factors.ts';
 export { changeFolder, forgetFolder, isFolderAwaited } from './former-folders.ts';
 export {
   consumerOffsetsTopic,
@@ -85,3 +84,4 @@ export {
   type TopicImage,
   type TopicPartition,
 } from './types.ts';
+export { factorToRegain, rememberFactors, wantedFactor } from './wanted-factors.ts';

@@ -23,8 +23,8 @@ export const PrivateResource = {
   Audit: 1020,
   /** By topic id; a key for each partition whose replicas a user has chosen. */
   PlacedByHand: 1021,
-  /** By topic id; for each partition, its replication factor before a recovery. */
-  FormerFactor: 1022,
+  /** By topic id; for each partition, the replication factor that it should get back. */
+  WantedFactor: 1022,
   /** By table id; the pointer to the table's current metadata. */
   IcebergTable: 1023,
   /** By topic id; marks a restored topic that was deleted, so that no restore uses its id again. */

@@ -237,7 +237,7 @@ export class MetadataState {
         return [this.#topics.create(event)];
       case 'topic-deleted':
         this.#configs.delete(configKey(PrivateResource.PlacedByHand, event.id));
-        this.#configs.delete(configKey(PrivateResource.FormerFactor, event.id));
+        this.#configs.delete(configKey(PrivateResource.WantedFactor, event.id));
         return [this.#topics.delete(event.id)];
       case 'topic-objects-left':
         this.#topicsWithObjects.set(event.id, event.name);

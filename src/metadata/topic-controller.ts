@@ -4,13 +4,12 @@ import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
 import type { MetadataEvent } from './events.ts';
 import { checkSettingsSupported } from './feature-level.ts';
-import { forgetFactor } from './former-factors.ts';
 import type { Metadata } from './metadata.ts';
 import { isPlacedByHand, placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
 import { deletedRestore, isDeletedRestore, RESTORING } from './restoring.ts';
 import { METADATA_TOPIC } from './topic-names.ts';
-import { planPartitions, planTopic } from './topic-plan.ts';
+import { factorToReach, planPartitions, planTopic } from './topic-plan.ts';
 import {
   type AlterConfigsOptions,
   ApiError,
@@ -21,6 +20,7 @@ import {
   type ReassignOptions,
   type TopicImage,
 } from './types.ts';
+import { forgetFactor, keepFactor, wantedFactor, wantFactor } from './wanted-factors.ts';
 
 /** Producer ids that are reserved in the log at a time. Those not allocated before a restart are lost, as in Kafka. */
 const PRODUCER_ID_BLOCK = 1_000;
@@ -119,6 +119,7 @@ export class TopicController implements TopicChanges {
       try {
         await this.#metadata.propose([
           ...placedByHand(state, id, 0, topic.assignments.size),
+          ...wantFactor(id, 0, plan.replicas, factorToReach(topic, state, this.#config)),
           { kind: 'topic-created', id, name, ...plan, ...(firstHeads && { firstHeads }) },
         ]);
       } finally {
@@ -159,6 +160,7 @@ export class TopicController implements TopicChanges {
       if (options.validateOnly) return;
       await this.#metadata.propose([
         ...placedByHand(this.#metadata.state, topic.id, topic.partitions.length, assignments?.length ?? 0),
+        ...wantFactor(topic.id, topic.partitions.length, replicas, wantedFactor(this.#metadata.state, topic.id, 0)),
         { kind: 'partitions-added', id: topic.id, replicas },
       ]);
       await this.#ready(name);
@@ -232,11 +234,15 @@ export class TopicController implements TopicChanges {
       if (onlyIf?.(move) === false) throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has changed.`);
       const { state } = this.#metadata;
       const event = planReassignment(move, state, allowReplicationFactorChange);
-      const { id } = state.topic(topic)!;
+      const image = state.topic(topic)!;
+      const { id } = image;
       if (keepsPlacements === true && isPlacedByHand(state, id, partition))
         throw new ApiError(ErrorCode.INVALID_REQUEST, 'It was reassigned meanwhile. Repeat the command.');
       const events: MetadataEvent[] = isPlanned ? [] : placedByHand(state, id, partition, 1);
-      if (!isPlanned && move.replicas !== null) events.push(...forgetFactor(state, id, partition));
+      if (move.replicas !== null) {
+        const { length } = move.replicas;
+        events.push(...(isPlanned ? keepFactor(state, image, partition, length) : forgetFactor(state, id, partition)));
+      }
       if (event !== undefined) events.push(event);
       if (events.length > 0) await this.#metadata.propose(events);
       return { topic, partition, errorCode: ErrorCode.NONE, errorMessage: null };

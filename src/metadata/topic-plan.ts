@@ -42,8 +42,7 @@ export function planTopic(
   checkNewName(topic.name, internal && coordinatorTopic !== undefined, state);
   const configs = checkConfigs(topic, config);
   const partitionsDefault = config.number(coordinatorTopic?.partitions ?? 'num.partitions');
-  const factorDefault = config.number(coordinatorTopic?.replicationFactor ?? 'default.replication.factor');
-  const defaults = { partitions: partitionsDefault, replicationFactor: factorDefault };
+  const defaults = { partitions: partitionsDefault, replicationFactor: defaultFactor(topic, config) };
   const replicas =
     topic.assignments.size > 0
       ? checkAssignments(topic, state.members)
@@ -56,6 +55,19 @@ export function planTopic(
     );
   }
   return { replicas, configs, internal: internal || coordinatorTopic !== undefined };
+}
+
+/**
+ * The replication factor that a new topic gets once there are enough nodes, if its plan has fewer replicas. The topics
+ * of a single server keep one: a second node alone would make them depend on both.
+ */
+export function factorToReach(topic: NewTopic, state: MetadataState, config: LiveConfig): number {
+  if (topic.assignments.size > 0 || countNodes([...state.members.values()]) < 2) return 1;
+  return topic.replicationFactor === -1 ? defaultFactor(topic, config) : topic.replicationFactor;
+}
+
+function defaultFactor({ name }: NewTopic, config: LiveConfig): number {
+  return config.number(coordinatorTopics.get(name)?.replicationFactor ?? 'default.replication.factor');
 }
 
 /** Validates added partitions and places them. Throws ApiError. */

@@ -103,6 +103,28 @@ describe('the balancer', () => {
     assert.ok(layout().every((replicas) => replicas.length === 3));
   });
 
+  it('restores every replication factor when a removed node is replaced, except one that a user has lowered', async () => {
+    await threeWith(topic({ numPartitions: 3 }));
+    await write(0, 2);
+    const dead = await killFollower();
+    const { controller, running, metadata } = nodes.controller();
+    let outcome = '';
+    for await (const { message } of running.admin.removeNode(dead, new AbortController().signal)) outcome = message;
+    assert.match(outcome, /too few replicas in 3 partitions/);
+    await controller.createPartitions('t', 4, null, now);
+    await controller.createTopic(topic({ name: 'u', numPartitions: 1, replicationFactor: -1 }), now);
+    await controller.createTopic(topic({ name: 'v', numPartitions: 1, replicationFactor: 2 }), now);
+    await controller.reassign([{ topic: 't', partition: 1, replicas: layout()[1]! }]);
+    const factors = (): string =>
+      metadata.state
+        .topics()
+        .map(({ partitions }) => partitions.map(({ replicas }) => replicas.length))
+        .join(' ');
+    assert.equal(factors(), '2,2,2,2 2 2');
+    await join();
+    await nodes.until(() => factors() === '3,2,3,3 3 2' && isSettled(), 'the replicas are back');
+  });
+
   it('a replaced node does not count towards majorities, until it returns', async () => {
     await nodes.found(FOUR, { settings });
     await nodes.controller().controller.createTopic(topic(), now);

@@ -12,6 +12,7 @@ import {
   PrivateStore,
   sameOrder,
   type TopicPartition,
+  wantedFactor,
 } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { NodeId } from '../../raft/index.ts';
@@ -95,7 +96,8 @@ export class Administration implements ClusterAdmin {
     yield* this.#watch(
       () => {
         const member = metadata.state.members.get(nodeId);
-        if (isGone || member === undefined) return { message: `node ${nodeId} is removed`, done: total, total };
+        if (isGone || member === undefined)
+          return { message: `node ${nodeId} is removed${this.#shortage()}`, done: total, total };
         const left = Math.min(this.#replicasOn(nodeId), total - 1);
         const message =
           left > 0
@@ -284,6 +286,18 @@ export class Administration implements ClusterAdmin {
   async #drain(nodeId: NodeId, draining: boolean): Promise<void> {
     const options = { timeoutMs: CONTROLLER_TIMEOUT_MS, idempotent: true };
     await this.#options.channel.call('controller.drain', { nodeId, draining }, options);
+  }
+
+  /** The warning after a removal, if partitions have fewer replicas than they should. */
+  #shortage(): string {
+    const { state } = this.#options.metadata;
+    const short = state
+      .topics()
+      .flatMap(({ id, partitions }) =>
+        partitions.filter(({ partition, replicas }) => replicas.length < wantedFactor(state, id, partition)),
+      );
+    if (short.length === 0) return '';
+    return `; too few replicas in ${counted(short.length, 'partition')} until you add a node`;
   }
 
   #replicasOn(nodeId: NodeId): number {

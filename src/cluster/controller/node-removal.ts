@@ -181,7 +181,7 @@ export class NodeRemoval implements ControllerTask {
       // If the partition fits nowhere, its move waits for room.
       const substitute =
         nodeForReplica(roomy, kept, counts, ownerOf) ?? nodeForReplica(candidates, kept, counts, ownerOf);
-      // With fewer nodes than replicas left, the partition continues with fewer replicas.
+      // With fewer nodes than replicas left, the partition continues with fewer until a node joins.
       const others = replicas.flatMap((node) => (node === nodeId ? (substitute ?? []) : node));
       if (substitute !== undefined) {
         count(counts, substitute);

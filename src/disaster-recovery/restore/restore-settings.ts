@@ -49,7 +49,7 @@ export async function restoreSettings(
 
 const PLACEMENTS: ReadonlySet<number> = new Set([
   PrivateResource.PlacedByHand,
-  PrivateResource.FormerFactor,
+  PrivateResource.WantedFactor,
   PrivateResource.FormerFolder,
 ]);
 
