@@ -1,30 +1,28 @@
-// Not zstd by name: an old Node.js would fail before base/node-version.ts can give the reason.
-import zlib, { gunzipSync, gzipSync } from 'node:zlib';
+import { freeMemory } from '../../base/index.ts';
+import { CodecOutput, type Decoding } from './codec-output.ts';
 import { Compression } from './header.ts';
-import { compressLz4, decompressLz4 } from './lz4.ts';
+import { compressLz4, decodeLz4 } from './lz4.ts';
 import { RecordsError } from './records-error.ts';
-import { compressSnappy, decompressSnappy } from './snappy.ts';
+import { compressSnappy, decodeSnappy } from './snappy.ts';
+import { ZlibContext } from './zlib-context.ts';
+import { decodeZstd } from './zstd.ts';
 
-/** Chunk size of zlib; four times as much for larger inputs. */
-const CHUNK_BYTES = 16384;
-const LARGE_BYTES = 4096;
-/** Clients write one frame. Starting each frame is so expensive that a megabyte of empty ones must be rejected. */
-const ZSTD_FRAMES_MAX = 64;
+/** A thread keeps one output of up to this size: fresh memory costs more in page faults and collections than decoding. */
+const KEPT_BYTES_MAX = 8 << 20;
+let kept: CodecOutput | undefined;
 
 /** Compresses the records of a batch. */
 export function compress(codec: Compression, bytes: Buffer): Buffer {
-  switch (codec) {
-    case Compression.None:
-      return bytes;
-    case Compression.Gzip:
-      return gzipSync(bytes);
-    case Compression.Snappy:
-      return compressSnappy(bytes);
-    case Compression.Lz4:
-      return compressLz4(bytes);
-    case Compression.Zstd:
-      return zlib.zstdCompressSync(bytes);
-  }
+  if (codec === Compression.None) return bytes;
+  if (codec === Compression.Snappy) return compressSnappy(bytes);
+  if (codec === Compression.Lz4) return compressLz4(bytes);
+  const output = takeOutput(Number.POSITIVE_INFINITY);
+  zlibCompressor(codec).compress(bytes, output, true);
+  return resultOf(output);
+}
+
+export function zlibCompressor(codec: typeof Compression.Gzip | typeof Compression.Zstd): ZlibContext {
+  return ZlibContext.take(codec === Compression.Gzip ? 'gzip' : 'zstdCompress');
 }
 
 /**
@@ -33,74 +31,86 @@ export function compress(codec: Compression, bytes: Buffer): Buffer {
  * codec, and 'undecodable' if the bytes cannot be decompressed.
  */
 export function decompress(codec: number, bytes: Buffer, bytesMax: number): Buffer {
+  return codec === Compression.None ? bytes : resultOf(decodeAll(codec, bytes, bytesMax));
+}
+
+/** Like {@link decompress}, without allocating: `records` is valid only until `use` returns. */
+export function withDecompressed<Result>(
+  codec: number,
+  bytes: Buffer,
+  bytesMax: number,
+  use: (records: Buffer) => Result,
+): Result {
+  if (codec === Compression.None) return use(bytes);
+  const output = decodeAll(codec, bytes, bytesMax);
+  try {
+    return use(output.bytes.subarray(0, output.size));
+  } finally {
+    release(output);
+  }
+}
+
+/**
+ * Like {@link decompress}, but in pieces, so that the caller can pause and need not hold all records. A piece is valid
+ * until the next one is requested. Does not verify LZ4's checksum of a content that has several pieces.
+ */
+export function* decompressChunks(codec: number, bytes: Buffer, bytesMax: number): Generator<Buffer, void> {
+  if (codec === Compression.None) return yield bytes;
+  const output = takeOutput(bytesMax);
+  try {
+    let from = 0;
+    for (const neededBytes of decode(codec, bytes, output)) {
+      yield output.bytes.subarray(from, output.size);
+      if (output.size > 2 * neededBytes) output.keepLast(neededBytes);
+      from = output.size;
+    }
+  } finally {
+    release(output);
+  }
+}
+
+function decode(codec: number, bytes: Buffer, output: CodecOutput): Decoding {
   switch (codec) {
-    case Compression.None:
-      return bytes;
     case Compression.Gzip:
-      return inflate('gzip', gunzipSync, bytes, bytesMax).buffer;
+      return ZlibContext.take('gunzip').decompress(bytes, output);
     case Compression.Snappy:
-      return decompressSnappy(bytes, bytesMax);
+      return decodeSnappy(bytes, output);
     case Compression.Lz4:
-      return decompressLz4(bytes, bytesMax);
+      return decodeLz4(bytes, output);
     case Compression.Zstd:
-      return decompressZstd(bytes, bytesMax);
+      return decodeZstd(bytes, output);
     default:
       throw new RecordsError('unknown-codec', `compression codec ${codec} is not known`);
   }
 }
 
-/** Decompresses frame by frame, because Node's function stops after the first. */
-function decompressZstd(bytes: Buffer, bytesMax: number): Buffer {
-  const frames: Buffer[] = [];
-  let left = bytesMax;
-  for (let at = 0; at < bytes.length || frames.length === 0; ) {
-    if (frames.length === ZSTD_FRAMES_MAX) throw new RecordsError('undecodable', 'zstd data in too many frames');
-    const frame = inflate('zstd', zlib.zstdDecompressSync, bytes.subarray(at), left);
-    if (frame.inputBytes === 0) throw new RecordsError('undecodable', `zstd data that stops at ${at}`);
-    frames.push(frame.buffer);
-    left -= frame.buffer.length;
-    at += frame.inputBytes;
-  }
-  return frames.length === 1 ? frames[0]! : Buffer.concat(frames);
-}
-
-interface InflateOptions {
-  readonly maxOutputLength: number;
-  readonly chunkSize: number;
-  readonly info: true;
-}
-
-interface Inflated {
-  readonly buffer: Buffer;
-  /** Number of input bytes that were used. */
-  readonly inputBytes: number;
-}
-
-function inflate(
-  name: string,
-  run: (bytes: Buffer, options: InflateOptions) => unknown,
-  bytes: Buffer,
-  bytesMax: number,
-): Inflated {
+function decodeAll(codec: number, bytes: Buffer, bytesMax: number): CodecOutput {
+  const output = takeOutput(bytesMax);
   try {
-    const options: InflateOptions = {
-      // Node's minimum is 1. A result that is larger than `bytesMax` is rejected below.
-      maxOutputLength: Math.max(1, bytesMax),
-      chunkSize: bytes.length < LARGE_BYTES ? CHUNK_BYTES : 4 * CHUNK_BYTES,
-      info: true,
-    };
-    const { buffer, engine } = run(bytes, options) as { buffer: Buffer; engine: { bytesWritten: number } };
-    if (buffer.length > bytesMax) throw tooLarge(name, bytesMax);
-    return { buffer, inputBytes: engine.bytesWritten };
+    for (const _ of decode(codec, bytes, output));
+    return output;
   } catch (error) {
-    if (error instanceof RecordsError) throw error;
-    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') throw tooLarge(name, bytesMax);
-    throw new RecordsError('undecodable', `${name} data cannot be decompressed: ${(error as Error).message}`, {
-      cause: error,
-    });
+    release(output);
+    throw error;
   }
 }
 
-function tooLarge(name: string, bytesMax: number): RecordsError {
-  return new RecordsError('too-large', `${name} data of more than ${bytesMax} bytes`);
+function takeOutput(bytesMax: number): CodecOutput {
+  const output = kept ?? new CodecOutput();
+  kept = undefined;
+  return output.begin(bytesMax);
+}
+
+function release(output: CodecOutput): void {
+  if (output.bytes.length <= KEPT_BYTES_MAX) kept = output;
+  else freeMemory(output.bytes);
+}
+
+/** Ends the use of an output, and returns its content in memory that belongs to the caller. */
+function resultOf(output: CodecOutput): Buffer {
+  const content = output.bytes.subarray(0, output.size);
+  if (content.length > KEPT_BYTES_MAX) return content;
+  const copy = Buffer.from(content);
+  release(output);
+  return copy;
 }

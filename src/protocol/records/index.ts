@@ -1,6 +1,6 @@
 export { type BatchOptions, buildBatch, RecordBatchBuilder, type RecordInput } from './build.ts';
 export { ChunkCompressor } from './chunks.ts';
-export { compress, decompress } from './compression.ts';
+export { compress, decompress, withDecompressed } from './compression.ts';
 export {
   buildLeaderChange,
   buildTransactionMarker,

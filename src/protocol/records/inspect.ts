@@ -1,4 +1,4 @@
-import { decompress } from './compression.ts';
+import { withDecompressed } from './compression.ts';
 import * as header from './header.ts';
 import { RecordsError } from './records-error.ts';
 import { VarintCursor } from './varint.ts';
@@ -36,7 +36,7 @@ export interface InspectOptions {
 /**
  * Checks every record of the batch at `at`, which must have passed `validateBatch`: sizes must match to the byte,
  * offset deltas must ascend, and the count and last delta must match the header. Compressed records are decompressed
- * for this, up to the limit. Uncompressed ones cost no allocation per record. Throws RecordsError.
+ * for this, up to the limit. Nothing is allocated per record. Throws RecordsError.
  */
 export function inspectRecords(buffer: Buffer, at: number, options: InspectOptions): RecordsSummary {
   return inspectDecompressed(buffer, at, options, undefined);
@@ -57,13 +57,15 @@ export function inspectDecompressed(
   const end = at + header.sizeBytes(buffer, at);
   const codec = header.compression(buffer, at);
   const from = at + header.HEADER_BYTES;
-  let cursor = new VarintCursor(buffer, from, end);
-  if (codec !== header.Compression.None) {
-    const records = uncompressed ?? decompress(codec, buffer.subarray(from, end), options.uncompressedBytesMax);
-    cursor = new VarintCursor(records, 0, records.length);
-  }
-  const summary = walk(cursor, count, header.baseTimestamp(buffer, at), options.gapsAllowed ?? false);
-  if (summary.lastDelta > lastOffsetDelta || (options.gapsAllowed !== true && summary.lastDelta !== lastOffsetDelta)) {
+  const baseTimestamp = header.baseTimestamp(buffer, at);
+  const { uncompressedBytesMax, gapsAllowed = false } = options;
+  const check = (bytes: Buffer, start = 0, to = bytes.length) =>
+    walk(new VarintCursor(bytes, start, to), count, baseTimestamp, gapsAllowed);
+  let summary: ReturnType<typeof walk>;
+  if (codec === header.Compression.None) summary = check(buffer, from, end);
+  else if (uncompressed !== undefined) summary = check(uncompressed);
+  else summary = withDecompressed(codec, buffer.subarray(from, end), uncompressedBytesMax, check);
+  if (summary.lastDelta > lastOffsetDelta || (!gapsAllowed && summary.lastDelta !== lastOffsetDelta)) {
     throw new RecordsError(
       'invalid',
       `last offset delta is ${lastOffsetDelta}, but that of the last record is ${summary.lastDelta}`,

@@ -1,5 +1,5 @@
 import { EMPTY_BYTES } from '../reader.ts';
-import { decompressChunks } from './chunks.ts';
+import { decompressChunks } from './compression.ts';
 import * as header from './header.ts';
 import { RecordsError } from './records-error.ts';
 import { VarintCursor } from './varint.ts';
@@ -39,10 +39,15 @@ export interface ScanPace {
 export async function scanRecords(
   buffer: Buffer,
   at: number,
-  options: { readonly uncompressedBytesMax: number; readonly pace: ScanPace },
+  options: {
+    readonly uncompressedBytesMax: number;
+    readonly pace: ScanPace;
+    /** The records of the batch, if the caller has decompressed them. */
+    readonly uncompressed?: Buffer | undefined;
+  },
   visit: (record: ScannedRecord) => Promise<void> | undefined | void,
 ): Promise<void> {
-  const { pace, uncompressedBytesMax } = options;
+  const { pace, uncompressedBytesMax, uncompressed } = options;
   const end = at + header.sizeBytes(buffer, at);
   const stored = buffer.subarray(at + header.HEADER_BYTES, end);
   const record = new Scanned(header.baseOffset(buffer, at), header.baseTimestamp(buffer, at));
@@ -50,12 +55,19 @@ export async function scanRecords(
   let heldBytes = 0;
   let neededBytes = 0;
   let count = 0;
-  for await (const chunk of decompressChunks(header.compression(buffer, at), stored, uncompressedBytesMax)) {
+  const chunks =
+    uncompressed === undefined
+      ? decompressChunks(header.compression(buffer, at), stored, uncompressedBytesMax)
+      : [uncompressed];
+  for (const chunk of chunks) {
     let bytes = chunk;
     if (heldBytes > 0) {
       held.push(Buffer.from(chunk));
       heldBytes += chunk.length;
-      if (heldBytes < neededBytes) continue;
+      if (heldBytes < neededBytes) {
+        if (pace.isDue(chunk.length)) await pace.turn();
+        continue;
+      }
       bytes = Buffer.concat(held);
     }
     let position = 0;

@@ -2,6 +2,8 @@
  * Reads and writes Snappy in both formats that producers use: raw, and in the framing of xerial's snappy-java, which
  * Java's consumer requires: a header of 16 bytes, then blocks, each with its compressed length as int32.
  */
+import { freeOwnMemory } from '../../base/index.ts';
+import type { CodecOutput, Decoding } from './codec-output.ts';
 import { native } from './native.ts';
 import { RecordsError } from './records-error.ts';
 
@@ -26,37 +28,15 @@ export function compressSnappy(bytes: Buffer): Buffer {
   return Buffer.concat(parts);
 }
 
-/**
- * Decompresses either format. Data that would exceed `bytesMax` is rejected before memory is allocated for it. Throws
- * RecordsError.
- */
-export function decompressSnappy(bytes: Buffer, bytesMax: number): Buffer {
-  if (bytes.length < XERIAL_MAGIC.length || XERIAL_MAGIC.compare(bytes, 0, XERIAL_MAGIC.length) !== 0) {
-    const size = uncompressedBytes(bytes, 0, bytes.length);
-    if (size > bytesMax) throw tooLarge(bytesMax);
-    return uncompress(bytes);
-  }
-  const blocks = xerialBlocks(bytes);
-  let total = 0;
-  for (const block of blocks) total += uncompressedBytes(bytes, block.from, block.to);
-  if (total > bytesMax) throw tooLarge(bytesMax);
-  if (blocks.length === 1) return uncompress(bytes.subarray(blocks[0]!.from, blocks[0]!.to));
-  const out = Buffer.allocUnsafeSlow(total);
-  let at = 0;
-  for (const block of blocks) at += uncompress(bytes.subarray(block.from, block.to)).copy(out, at);
-  return out;
-}
-
-/** Like {@link decompressSnappy}, but block by block. Blocks of more than 64 KiB are decompressed on another thread. */
-export async function* snappyChunks(bytes: Buffer, bytesMax: number): AsyncGenerator<Buffer, void> {
+/** Decodes either format. A block that would exceed the limit is rejected before memory is allocated for it. */
+export function* decodeSnappy(bytes: Buffer, output: CodecOutput): Decoding {
   const isFramed = bytes.length >= XERIAL_MAGIC.length && XERIAL_MAGIC.compare(bytes, 0, XERIAL_MAGIC.length) === 0;
-  const blocks = isFramed ? xerialBlocks(bytes) : [{ from: 0, to: bytes.length }];
-  let total = 0;
-  for (const { from, to } of blocks) {
-    total += uncompressedBytes(bytes, from, to);
-    if (total > bytesMax) throw tooLarge(bytesMax);
-    const block = bytes.subarray(from, to);
-    yield to - from <= XERIAL_BLOCK_BYTES * 2 ? uncompress(block) : await uncompressAside(block);
+  for (const { from, to } of isFramed ? xerialBlocks(bytes) : [{ from: 0, to: bytes.length }]) {
+    if (uncompressedBytes(bytes, from, to) > output.room) throw output.tooLarge();
+    const block = uncompress(bytes.subarray(from, to));
+    output.append(block);
+    freeOwnMemory(block);
+    yield 0;
   }
 }
 
@@ -101,14 +81,6 @@ function uncompress(block: Buffer): Buffer {
   }
 }
 
-async function uncompressAside(block: Buffer): Promise<Buffer> {
-  try {
-    return (await native.snappy().uncompress(block, { asBuffer: true, ...copied })) as Buffer;
-  } catch (error) {
-    throw undecodable(error);
-  }
-}
-
 function undecodable(error: unknown): RecordsError {
   return new RecordsError('undecodable', `snappy data cannot be decompressed: ${(error as Error).message}`, {
     cause: error,
@@ -117,8 +89,4 @@ function undecodable(error: unknown): RecordsError {
 
 function corrupt(what: string): RecordsError {
   return new RecordsError('undecodable', `snappy data with ${what}`);
-}
-
-function tooLarge(bytesMax: number): RecordsError {
-  return new RecordsError('too-large', `snappy data of more than ${bytesMax} bytes`);
 }

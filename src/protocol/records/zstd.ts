@@ -1,0 +1,49 @@
+/**
+ * Finds the frames of zstd data (RFC 8878, section 3.1). Versions of Node differ in whether they read more than one
+ * frame, and in whether they notice one that is cut off.
+ */
+import type { CodecOutput, Decoding } from './codec-output.ts';
+import { RecordsError } from './records-error.ts';
+import { ZlibContext } from './zlib-context.ts';
+
+const MAGIC = 0xfd2fb528;
+const SKIPPABLE_MAGIC = 0x184d2a50;
+const FRAME_BYTES_MIN = 8;
+const BLOCK_HEADER_BYTES = 3;
+const RUN_LENGTH_BLOCK = 1;
+/** Clients write one frame. Each can make the decoder allocate a window, so a megabyte of empty ones must be rejected. */
+const FRAMES_MAX = 64;
+
+export function* decodeZstd(input: Buffer, output: CodecOutput): Decoding {
+  for (let at = 0, frames = 0; at < input.length || frames === 0; frames++) {
+    if (frames === FRAMES_MAX) throw corrupt('too many frames');
+    if (input.length - at < FRAME_BYTES_MIN) throw corrupt('an end in the middle of a frame');
+    const magic = input.readUInt32LE(at);
+    const isSkippable = magic >>> 4 === SKIPPABLE_MAGIC >>> 4;
+    if (magic !== MAGIC && !isSkippable) throw corrupt(`magic ${magic.toString(16)} at ${at}`);
+    const end = isSkippable ? at + 8 + input.readUInt32LE(at + 4) : frameEnd(input, at + 4);
+    if (end > input.length) throw corrupt('an end in the middle of a frame');
+    if (!isSkippable) yield* ZlibContext.take('zstdDecompress').decompress(input.subarray(at, end), output);
+    at = end;
+  }
+}
+
+/** Behind the input if the frame is cut off. */
+function frameEnd(input: Buffer, descriptorAt: number): number {
+  const descriptor = input[descriptorAt]!;
+  const windowBytes = (descriptor & 0x20) === 0 ? 1 : 0;
+  const dictionaryIdBytes = (1 << (descriptor & 3)) >> 1;
+  const contentSizeBytes = descriptor >> 6 === 0 ? 1 - windowBytes : 1 << (descriptor >> 6);
+  const checksumBytes = (descriptor & 0x04) === 0 ? 0 : 4;
+  let at = descriptorAt + 1 + windowBytes + dictionaryIdBytes + contentSizeBytes;
+  while (at + BLOCK_HEADER_BYTES <= input.length) {
+    const block = input.readUIntLE(at, BLOCK_HEADER_BYTES);
+    at += BLOCK_HEADER_BYTES + (((block >> 1) & 3) === RUN_LENGTH_BLOCK ? 1 : block >> 3);
+    if ((block & 1) !== 0) return at + checksumBytes;
+  }
+  return input.length + 1;
+}
+
+function corrupt(what: string): RecordsError {
+  return new RecordsError('undecodable', `zstd data with ${what}`);
+}
