@@ -10,7 +10,7 @@ const layers = [
   ['log', 'transport'],
   ['security', 'object-store'],
   ['config'],
-  ['api'],
+  ['api', 'codecs'],
   ['raft', 'protocol'],
   ['base'],
 ];

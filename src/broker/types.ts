@@ -1,6 +1,7 @@
 import type { HealthFacts } from '../api/index.ts';
 import type { AuditLog } from '../audit/index.ts';
 import type { BufferPool, Clock, Logger, LogLevels, Random, Uuid } from '../base/index.ts';
+import type { Codecs } from '../codecs/index.ts';
 import type { LiveConfig } from '../config/index.ts';
 import type { TransactionParticipant } from '../coordinator/index.ts';
 import type { Controller, MetadataView, NewTopic } from '../metadata/index.ts';
@@ -61,6 +62,7 @@ export interface BrokerServices {
   readonly aroundDeletion?: (topicId: string, waitMs: number, remove: () => Promise<void>) => Promise<void> | undefined;
   /** Loads the code of links at its first call. */
   readonly links?: (() => Promise<LinkRequests>) | undefined;
+  readonly codecs: Codecs;
   /** For topics that validate schemas. */
   readonly schemas: SchemaValidation;
   readonly partitions: PartitionDirectory;

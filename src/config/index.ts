@@ -14,7 +14,7 @@ export { type PartitionTerm, type PartitionTransform, parsePartitionBy } from '.
 export { jaasFileOf } from './java-options.ts';
 export { type ListenerOptions, protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listeners.ts';
 export { ServerConfig, withListenerSettings } from './live.ts';
-export { memoryPlan } from './memory-plan.ts';
+export { codecThreadsMax, memoryPlan } from './memory-plan.ts';
 export { ConfigError, canonicalName, isSecretSetting, listenerSettingName, nearestName } from './names.ts';
 export { type OffsetReset, parseOffsetReset } from './offset-reset.ts';
 export { type ParsedCommand, parseServerOptions, type ServerOptions } from './options.ts';

@@ -11,6 +11,9 @@ const PROCESS_BYTES = 128 * MIB;
 const SQL_BYTES_MIN = 64 * MIB;
 /** A thread of a scan or a query needs this much of the limit, since a container often sees all cores of its host. */
 const THREAD_BYTES = 512 * MIB;
+/** A thread for compression needs this much of the limit, since it may hold a batch of 128 MiB twice. */
+const CODEC_THREAD_BYTES = 1024 * MIB;
+const CODEC_THREADS_MAX = 4;
 
 /** How a node's processes divide a memory limit. See docs/sizing.md. */
 export interface MemoryPlan {
@@ -61,6 +64,13 @@ export function memoryPlan(config: Pick<LiveConfig, 'number'>): MemoryPlan {
     heapMegabytes: Math.max(128, Math.floor(512 * scale)),
     threadsMax: limitBytes < 2 * FULL_BYTES ? Math.max(1, Math.floor(limitBytes / THREAD_BYTES)) : Infinity,
   };
+}
+
+/** The threads for compression of each event loop: at least one, and more if there are processors and memory for them. */
+export function codecThreadsMax(config: Pick<LiveConfig, 'number'>, processors: number): number {
+  const cores = config.number('cores');
+  const ofNode = Math.min(processors - cores, limitOf(config) / CODEC_THREAD_BYTES);
+  return Math.max(1, Math.min(CODEC_THREADS_MAX, Math.floor(ofNode / cores)));
 }
 
 /** Adds the defaults that the memory limit lowers, and a warning if the given settings do not fit into it. */

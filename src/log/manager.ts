@@ -543,6 +543,7 @@ class NodeLogManager implements LogManager {
     const removals = this.#removals;
     const { space } = this;
     const settings = (): MaintenanceSettings => this.#maintenanceSettings();
+    const { codecs } = this.#options;
     const tasks = new PeriodicTasks({
       disk,
       clock,
@@ -551,7 +552,8 @@ class NodeLogManager implements LogManager {
       removals,
       kept: this.#kept,
       space,
-      newCompactor: (guard) => new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard }),
+      newCompactor: (guard) =>
+        new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard, codecs }),
       logs: this.#logs.byNumber,
       isOpened: (log) => this.#opened.get(logKey(log.id)) === log,
       currentSettings: () => this.#currentSettings(),

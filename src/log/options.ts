@@ -1,4 +1,5 @@
 import type { BufferPool, Clock, Logger, Random } from '../base/index.ts';
+import type { Codecs } from '../codecs/index.ts';
 import type { Disk } from './disk/disk.ts';
 import type { RemoteHead } from './remote-head.ts';
 import type { RemoteSegments } from './remote-segments.ts';
@@ -58,6 +59,8 @@ export interface LogManagerOptions {
   readonly walSlotBytes?: number;
   /** Pool for the memory of entries, which may be shared with other modules. Default: a pool of its own. */
   readonly buffers?: BufferPool;
+  /** Decompresses and compresses for compaction. Default: the event loop does. */
+  readonly codecs?: Codecs;
   /**
    * Raft's own entries in a segment, all of which are in memory and in checkpoints. At this number, the next batch begins
    * a new segment, and a log without records forgets them. Default 1,000.

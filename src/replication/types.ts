@@ -1,4 +1,5 @@
 import type { TransferableBuffer } from '../base/index.ts';
+import type { BatchCheck } from '../codecs/index.ts';
 import type { TopicSettings as PartitionSettings } from '../config/index.ts';
 import type {
   AbortedTransaction,
@@ -41,8 +42,8 @@ export type Acks = 0 | 1 | -1;
 
 /** The result of the broker's validation of the records in a client's batch. */
 export interface RecordsVerdict {
-  /** The records of the batch, so that they are decompressed only once. */
-  readonly uncompressed?: Buffer;
+  /** The result of `checkBatch`. Without it, the partition checks the records itself, on the event loop. */
+  readonly check?: BatchCheck | undefined;
   /** Applies if the partition finds no other fault, and the batch is no duplicate. */
   readonly refusal?: Pick<AppendResult, 'errorCode' | 'recordErrors'> & { readonly errorMessage: string };
 }
@@ -69,7 +70,7 @@ export interface AppendOptions {
    * stored twice.
    */
   readonly followsUnacknowledged?: boolean | undefined;
-  /** Set if the topic has schema validation. */
+  /** Set if the batch needs a codec, or the topic has schema validation. */
   readonly recordsVerdict?: RecordsVerdict | undefined;
   /** Applies to markers; see TransactionVersion. Default: 1. */
   readonly transactionVersion?: TransactionVersion | undefined;

@@ -1,12 +1,23 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { Codecs } from '../../src/codecs/index.ts';
 import { LogError } from '../../src/log/index.ts';
-import { ApiKey, ErrorCode, type ProduceRequestInput, type ProduceResponse } from '../../src/protocol/index.ts';
+import {
+  ApiKey,
+  buildBatch,
+  Compression,
+  ErrorCode,
+  type ProduceRequestInput,
+  type ProduceResponse,
+} from '../../src/protocol/index.ts';
+import { HeldThreads } from '../codecs/held-threads.ts';
+import { eventually } from '../support/patience.ts';
 import { requestFrame, type WireClient } from '../support/wire-client.ts';
 import { batchOf } from './support/batches.ts';
 import { TestBroker } from './support/test-broker.ts';
 
 let broker: TestBroker;
+let threads: HeldThreads;
 let client: WireClient;
 
 interface Target {
@@ -36,7 +47,8 @@ async function produce(targets: readonly Target[], more: Partial<ProduceRequestI
 }
 
 beforeEach(async () => {
-  broker = await TestBroker.start();
+  threads = new HeldThreads();
+  broker = await TestBroker.start({ codecs: new Codecs(threads) });
   broker.topic('t', 2);
   client = await broker.client();
 });
@@ -160,5 +172,31 @@ describe('a produce request', () => {
     const [data] = answer.responses[0]!.partitionResponses;
     assert.deepEqual(data!.recordErrors, [{ batchIndex: 3, batchIndexErrorMessage: 'no key' }]);
     assert.equal(data!.errorMessage, 'a record has no key');
+  });
+});
+
+describe('a batch that another thread checks', () => {
+  const records = buildBatch([{ value: Buffer.alloc(600_000) }], { compression: Compression.Zstd });
+
+  test('later batches of its partition or connection do not overtake it, and other connections go on', async () => {
+    const answers = [produce([{ records }, { records, index: 1 }, {}]), produce([{}])];
+    await eventually(() => threads.jobs.length === 2, 'both batches are being checked');
+    client = await broker.client();
+    assert.deepEqual(await produce([{}]), [['t', 0, ErrorCode.NONE, 0]]);
+    threads.jobs[1]!();
+    await new Promise(setImmediate);
+    threads.jobs[0]!();
+    const offsets = (await Promise.all(answers)).map((answer) => answer.map((each) => each[3]));
+    assert.deepEqual(offsets, [[1, 0, 2], [3]]);
+  });
+
+  test('it is refused if leadership is lost meanwhile, and a follower checks nothing', async () => {
+    const [partition] = broker.topic('moving');
+    const answer = produce([{ topic: 'moving', records }]);
+    await eventually(() => threads.jobs.length === 1, 'the batch is being checked');
+    partition!.isLeader = false;
+    threads.jobs[0]!();
+    const refused = [['moving', 0, ErrorCode.NOT_LEADER_OR_FOLLOWER, -1]];
+    assert.deepEqual([await answer, await produce([{ topic: 'moving', records }])], [refused, refused]);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeBroker, memoryPlan, ServerConfig } from '../../src/config/index.ts';
+import { codecThreadsMax, describeBroker, memoryPlan, ServerConfig } from '../../src/config/index.ts';
 import { options } from './support.ts';
 
 const MIB = 2 ** 20;
@@ -46,4 +46,11 @@ test('a given setting wins, with a warning if it does not fit', () => {
 test('the largest request holds the largest message', () => {
   const { settings } = limited(512, `--message-max-bytes ${50 * MIB}`);
   assert.equal(settings.get('socket.request.max.bytes'), `${51 * MIB}`);
+});
+
+test('an event loop has one thread for compression, and more if processors and memory are left', () => {
+  const threads = (mebibytes: number, processors: number, flags = '') =>
+    codecThreadsMax(new ServerConfig(limited(mebibytes, flags).settings), processors);
+  assert.deepEqual([threads(512, 64), threads(2048, 64), threads(65_536, 64)], [1, 2, 4]);
+  assert.deepEqual([threads(65_536, 1), threads(65_536, 4), threads(65_536, 6, '--cores 2')], [1, 3, 2]);
 });

@@ -3,11 +3,13 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { silentLogger } from '../../src/base/index.ts';
+import { Codecs } from '../../src/codecs/index.ts';
 import { BatchCompactor } from '../../src/log/compaction/batch-compactor.ts';
 import { OffsetMap } from '../../src/log/compaction/offset-map.ts';
 import type { Disk, LogManager, LogManagerOptions, LogSettings, PartitionLog } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { batchHeader, buildBatch, Compression, type KafkaRecord, readRecords } from '../../src/protocol/index.ts';
+import { HeldThreads } from '../codecs/held-threads.ts';
 import { WorkPerTurn } from '../support/work-per-turn.ts';
 import { batch, marker, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -94,6 +96,34 @@ function describe(records: readonly KafkaRecord[]): string[] {
 function lastOf(records: readonly KafkaRecord[]): Map<string, string | null> {
   return new Map(records.map(({ key, value }) => [key!.toString(), value === null ? null : value.toString()]));
 }
+
+test('other threads do the codec work for a large batch, unless its records are too large to hold', async () => {
+  for (const [valueBytes, jobs] of [
+    [100_000, ['decompress', 'compress']],
+    [1_000_000, ['decompress']],
+  ] as const) {
+    const threads = new HeldThreads();
+    threads.isHolding = false;
+    const records = Array.from({ length: 20 }, (_, at) => ({ key: Buffer.of(1), value: Buffer.alloc(valueBytes, at) }));
+    const compactor = new BatchCompactor({
+      latestOffsetOf: () => 19,
+      endOffset: 20,
+      isAborted: () => false,
+      beginsInStore: false,
+      nowMs: 0,
+      deleteRetentionMs: 0,
+      pace: { isDue: () => false, turn: async () => {} },
+      codecs: new Codecs(threads),
+    });
+    const { bytes } = (await compactor.compact(buildBatch(records, { compression: Compression.Zstd })))!;
+    const kept = readRecords(bytes, 0, { uncompressedBytesMax: 1 << 20 });
+    assert.deepEqual(
+      kept.map(({ offset, value }) => [offset, value!.equals(records[19]!.value)]),
+      [[19, true]],
+    );
+    assert.deepEqual(threads.names, jobs);
+  }
+});
 
 for (const [name, compression] of Object.entries(Compression)) {
   test(`compaction keeps the last value of each key at its offset, compressed with ${name}`, async () => {
@@ -366,6 +396,7 @@ test('compaction keeps the marker of an aborted transaction as long as readers n
     beginsInStore: false,
     deleteRetentionMs: 10,
     pace,
+    codecs: new Codecs(),
   };
   const abort = marker({ baseOffset: 5, producerId: 7, producerEpoch: 0 }, false);
   const { bytes } = (await new BatchCompactor({ ...rules, nowMs: 2_000 }).compact(abort))!;

@@ -95,7 +95,8 @@ test('a server continues to work after the files of its package were deleted', a
       const topic = { name: codec, numPartitions: 1, replicationFactor: 1, assignments: [], configs };
       const created = { topics: [topic], timeoutMs: 30_000, validateOnly: false };
       await client.request(ApiKey.CreateTopics, 4, created);
-      const partitionData = [{ index: 0, records: batchOf('a', 'b') }];
+      // Large enough for a thread, which can no longer start.
+      const partitionData = [{ index: 0, records: batchOf('a', 'b'.repeat(100_000)) }];
       const produced = {
         transactionalId: null,
         acks: -1,
@@ -143,6 +144,7 @@ test('a server continues to work after the files of its package were deleted', a
 
     child.kill('SIGTERM');
     assert.deepEqual(await within(closed, 'the server ends'), [0, null], log);
+    assert.match(log, /a thread for compression has failed/);
     assert.doesNotMatch(log, /Cannot find|ERR_MODULE/);
   });
 });

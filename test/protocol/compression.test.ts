@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { constants, crc32, createZstdCompress, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
+import zlib, { constants, crc32, createZstdCompress, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { compressSync as snappyBlock } from 'snappy';
+import { SeededRandom } from '../../sim/random.ts';
 import { Compression, compress, decompress, RecordsError, type RecordsFault } from '../../src/protocol/index.ts';
 
 const MIB = 1 << 20;
@@ -143,4 +144,69 @@ test('zstd streams without a stated size, and frames in a row, are read', async 
   );
   const many = Buffer.concat(new Array(65).fill(zstdCompressSync(Buffer.alloc(0))));
   assert.throws(() => decompress(Compression.Zstd, many, MIB), fault('undecodable'));
+});
+
+/** Literals and matches of all lengths and distances, also matches that overlap themselves. */
+function repetitive(random: SeededRandom, sizeBytes: number): Buffer {
+  const bytes = random.bytes(sizeBytes);
+  for (let at = 1; at < sizeBytes; at += random.below(2 ** random.below(10))) {
+    const distance = 1 + random.below(Math.min(at, 2 ** random.below(17)));
+    for (let left = 4 + random.below(2 ** random.below(11)); left > 0 && at < sizeBytes; left--, at++)
+      bytes[at] = bytes[at - distance]!;
+  }
+  return bytes;
+}
+
+test('no result depends on the data before it, however that has ended', () => {
+  const random = new SeededRandom(7);
+  for (let round = 0; round < 60; round++) {
+    // Some end exactly with a piece of output.
+    const input = repetitive(random, round % 20 === 0 ? 128 << 10 : 20 + random.below(2 ** random.below(18)));
+    for (const codec of codecs) {
+      const packed = compress(codec, input);
+      const first = decompress(codec, packed, MIB);
+      const damaged = Buffer.from(packed);
+      damaged[random.below(damaged.length)]! ^= 1 << random.below(8);
+      for (const [other, bytesMax] of [
+        [damaged, MIB],
+        [packed.subarray(0, random.below(packed.length)), MIB],
+        [packed, random.below(input.length)],
+      ] as const) {
+        try {
+          decompress(codec, other, bytesMax);
+        } catch (error) {
+          assert.ok(error instanceof RecordsError, String(error));
+        }
+        assertSame(first, input);
+        assertSame(decompress(codec, packed, input.length), input);
+      }
+    }
+    assertSame(compress(Compression.Gzip, input), gzipSync(input));
+  }
+});
+
+test('an LZ4 match cannot reach the output of an earlier batch or frame', () => {
+  // One literal, then a match two bytes back.
+  const frame = Buffer.from('04224d1860408205000000' + '1061020000' + '00000000', 'hex');
+  for (const bytes of [Buffer.concat([compress(Compression.Lz4, text), frame]), frame]) {
+    assert.throws(() => decompress(Compression.Lz4, bytes, MIB), /a match before the start/);
+  }
+});
+
+test('gzip and zstd use their contexts again, and work if Node hides the handles of its streams', (t) => {
+  for (const [codec, name] of [
+    [Compression.Gzip, 'createGunzip'],
+    [Compression.Zstd, 'createZstdDecompress'],
+  ] as const) {
+    const packed = compress(codec, text);
+    decompress(codec, packed, MIB);
+    const { mock } = t.mock.method(zlib, name, () => ({ close() {}, reset() {} }));
+    decompress(codec, packed, MIB);
+    assert.equal(mock.callCount(), 0);
+    // A context is dropped after a failure.
+    assert.throws(() => decompress(codec, packed, 10), fault('too-large'));
+    assertSame(decompress(codec, packed, MIB), text);
+    assert.throws(() => decompress(codec, packed, 10), fault('too-large'));
+    assert.equal(mock.callCount(), 1);
+  }
 });

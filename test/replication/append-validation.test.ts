@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { checkBatch } from '../../src/codecs/index.ts';
 import type { PartitionLog, SequenceCheck } from '../../src/log/index.ts';
 import {
   type BatchOptions,
@@ -9,7 +10,7 @@ import {
   ErrorCode,
   readRecords,
 } from '../../src/protocol/index.ts';
-import { stamp, validateAppend } from '../../src/replication/append/append-validation.ts';
+import { checkTerms, stamp, validateAppend } from '../../src/replication/append/append-validation.ts';
 import type { AppendVerdict } from '../../src/replication/append/append-verdict.ts';
 import { TransactionGuards } from '../../src/replication/append/transaction-guards.ts';
 import type { AppendOptions, PartitionSettings } from '../../src/replication/index.ts';
@@ -219,6 +220,25 @@ describe('a topic with a compression of its own', () => {
     assert.equal(batchHeader.producerId(verdict.batch, 0), 9);
     assert.equal(batchHeader.producerEpoch(verdict.batch, 0), 2);
     assert.equal(batchHeader.baseSequence(verdict.batch, 0), 4);
+  });
+
+  test('the settings at the append apply, whatever they were when the records were checked', () => {
+    const sent = buildBatch([{ value: Buffer.alloc(10_000), timestamp: NOW - 5 }], { compression: Compression.Gzip });
+    const variants: Partial<PartitionSettings>[] = [
+      {},
+      { compressionType: 'lz4' },
+      { compressionType: 'lz4', timestampType: 'LogAppendTime' },
+      { compressionType: 'uncompressed' },
+      { compressionType: 'uncompressed', maxMessageBytes: 5_000 },
+      { cleanupCompact: true },
+      { timestampBeforeMsMax: 1 },
+    ];
+    for (const before of variants) {
+      for (const now of variants) {
+        const check = checkBatch(sent, checkTerms(sent, { ...settings, ...before }));
+        assert.deepEqual(judge(Buffer.from(sent), now, { recordsVerdict: { check } }), judge(Buffer.from(sent), now));
+      }
+    }
   });
 
   test('a batch that becomes too large with the compression of the topic is refused', () => {

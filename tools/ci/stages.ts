@@ -29,7 +29,7 @@ const src = (...modules: string[]): string[] => modules.map((module) => `src/${m
 
 const STORAGE = src('raft', 'log', 'replication', 'transport', 'base');
 const CLUSTER = src('cluster', 'metadata', 'server', 'admin');
-const KAFKA = src('broker', 'coordinator', 'protocol', 'api');
+const KAFKA = src('broker', 'coordinator', 'protocol', 'api', 'codecs');
 const SECURITY = src('security', 'config', 'broker/security');
 const STORE = src('tiering', 'object-store', 'copies', 'disaster-recovery');
 const LINKS = src('links', 'client', 'cli/commands/link');

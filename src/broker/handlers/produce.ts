@@ -13,6 +13,7 @@ import {
 import type { AppendOptions, AppendResult, Partition } from '../../replication/index.ts';
 import { LeaderHints } from '../partitions/leader-hint.ts';
 import { findPartition, findPartitionById } from '../partitions/partition-lookup.ts';
+import { BatchChecks } from '../produce/batch-checks.ts';
 import { ProduceTransaction } from '../produce/produce-transaction.ts';
 import { UnacknowledgedBatches } from '../produce/unacknowledged-batches.ts';
 import { CloseConnection } from '../requests/close-connection.ts';
@@ -25,8 +26,7 @@ interface Appending {
   readonly services: HandlerServices;
   readonly context: RequestContext;
   readonly transaction: ProduceTransaction | undefined;
-  /** Checks of schemas that batches wait for. */
-  readonly checks: Promise<unknown>[];
+  readonly checks: BatchChecks;
   readonly unacknowledged: UnacknowledgedBatches | undefined;
 }
 
@@ -68,7 +68,8 @@ export function produceHandler(services: HandlerServices): ApiHandler<ProduceReq
         timeoutMs: Math.max(0, request.timeoutMs),
         apiVersion: context.apiVersion,
       };
-      const appending = { services, context, transaction, checks: [], unacknowledged: unacknowledgedOf(context) };
+      const checks = new BatchChecks(services, context);
+      const appending = { services, context, transaction, checks, unacknowledged: unacknowledgedOf(context) };
       const only = onlyPartition(request);
       if (only !== undefined && acks !== 0) {
         const count = counterOf(services, request.topicData[0]!, only);
@@ -110,7 +111,9 @@ async function appendAll(
     }
   }
   letNextBegin(appending);
-  return Promise.all(answers);
+  const { done } = appending.checks;
+  // The request's buffer is reused when the request ends, so even a failure must wait for the batches that need it.
+  return done === undefined ? Promise.all(answers) : Promise.all(answers).finally(() => done);
 }
 
 /** Returns what counts a batch once it has its answer. The log may have reused the batch's memory by then. */
@@ -127,10 +130,9 @@ function counterOf(
   };
 }
 
-/** Batches whose schemas or transaction are being verified must have their position in the log first. */
+/** Batches whose records or transaction are being verified must have their position in the log first. */
 function letNextBegin({ context, transaction, checks }: Appending): void {
-  const appending =
-    checks.length === 0 ? transaction?.appending : Promise.all(checks).then(() => transaction?.appending);
+  const appending = checks.done?.then(() => transaction?.appending) ?? transaction?.appending;
   if (appending === undefined) {
     context.letNextBegin();
     return;
@@ -189,31 +191,12 @@ function checkAndWrite(
     );
   }
   const { records } = data;
-  const { schemaRules } = partition.settings;
-  // A follower refuses the batch anyway. Without a listener it has dead letters, which a refusal would lose.
-  if (schemaRules === undefined || context.listener === '' || !partition.leadership.isLeader)
-    return write(partition, records, options, transaction, memory);
-  const checked = services.schemas.check(partition, schemaRules, records);
-  if (!(checked instanceof Promise))
-    return write(partition, records, { ...options, recordsVerdict: checked }, transaction, memory);
-  // Wrapped, so that the next request does not wait for the acknowledgement.
-  const written = checked.then((recordsVerdict) => ({
-    result: write(partition, records, { ...options, recordsVerdict }, transaction, memory),
-  }));
-  checks.push(written);
-  return written.then(({ result }) => result);
-}
-
-function write(
-  partition: Partition,
-  records: Buffer,
-  options: AppendOptions,
-  transaction: ProduceTransaction | undefined,
-  memory: TransferableBuffer | undefined,
-): Promise<AppendResult> {
-  return transaction === undefined
-    ? partition.append(records, options, memory)
-    : transaction.append(partition, records, options, memory);
+  return checks.pass(partition, records, (recordsVerdict) => {
+    const checked = recordsVerdict === undefined ? options : { recordsVerdict, ...options };
+    return transaction === undefined
+      ? partition.append(records, checked, memory)
+      : transaction.append(partition, records, checked, memory);
+  });
 }
 
 /** The names of internal topics begin with two underscores; this check avoids the lookup for all others. */

@@ -61,7 +61,7 @@ async function restore(
 ): Promise<RestoreRecordsResponseInput> {
   const { segmentBytesMax } = partition.settings;
   const bytes = records ?? Buffer.alloc(0);
-  const batches = await prepareRestored(services.clock, bytes, logEndOffset, segmentBytesMax);
+  const batches = await prepareRestored(services, bytes, logEndOffset, segmentBytesMax);
   if ('errorCode' in batches) return batches;
   await services.partitions.waitForRoom();
   const endOffset = partition.status.logEndOffset;

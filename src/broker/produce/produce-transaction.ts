@@ -45,10 +45,7 @@ export class ProduceTransaction {
       baseSequence: batchHeader.baseSequence(records, 0),
       transactionVersion: options.apiVersion >= FIRST_VERSION_ADDING ? 2 : 1,
     });
-    // Batches that wait must not keep their decompressed records.
-    const recordsVerdict =
-      guard.needsVerification && options.recordsVerdict?.uncompressed !== undefined ? {} : options.recordsVerdict;
-    const guarded = { ...options, guard, recordsVerdict };
+    const guarded = { ...options, guard };
     const append = (): Promise<AppendResult> => {
       const appended = partition.append(records, guarded, memory);
       guard.release();

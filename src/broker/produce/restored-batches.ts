@@ -1,15 +1,15 @@
-import { type Clock, Steps } from '../../base/index.ts';
+import { Steps } from '../../base/index.ts';
 import { adoptBatch } from '../../copies/index.ts';
 import {
   batchHeader,
   ErrorCode,
-  inspectRecords,
   iterateBatches,
   RecordsError,
   readControlRecord,
   STORED_UNCOMPRESSED_BYTES_MAX,
   validateBatch,
 } from '../../protocol/index.ts';
+import type { BrokerServices } from '../types.ts';
 
 const decompression = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, gapsAllowed: true };
 
@@ -23,7 +23,7 @@ export interface BatchRefusal {
  * adopts them. `from`: their first offset is not below it.
  */
 export async function prepareRestored(
-  clock: Clock,
+  { clock, codecs }: Pick<BrokerServices, 'clock' | 'codecs'>,
   records: Buffer,
   from: number,
   batchBytesMax: number,
@@ -45,11 +45,15 @@ export async function prepareRestored(
           `${named} has ${sizeBytes} bytes, more than segment.bytes, which is ${batchBytesMax}; raise it for the topic`,
         );
       const lastOffsetDelta = batchHeader.lastOffsetDelta(records, at);
+      const batch = records.subarray(at, at + sizeBytes);
       if (batchHeader.recordsCount(records, at) > 0) {
         if (batchHeader.isControl(records, at)) readControlRecord(records, at);
-        else inspectRecords(records, at, decompression);
+        else {
+          const check = await codecs.check(records, batch, decompression);
+          if ('fault' in check) throw new RecordsError(check.fault, check.message);
+        }
       }
-      batches.push(adoptBatch(records.subarray(at, at + sizeBytes)));
+      batches.push(adoptBatch(batch));
       next = baseOffset + lastOffsetDelta + 1;
     }
   } catch (error) {

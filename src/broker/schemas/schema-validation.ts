@@ -1,6 +1,7 @@
 import type { CheckSchemas, RecordSide, SchemaAnswer, SchemaRule, SchemaRules } from '../../api/index.ts';
 import { type Clock, type Logger, LogThrottle } from '../../base/index.ts';
-import { batchHeader, decompress, ErrorCode, RecordsError, UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
+import { DECOMPRESSED_AT_ONCE_BYTES } from '../../codecs/index.ts';
+import { batchHeader, ErrorCode, RecordsError, withDecompressed } from '../../protocol/index.ts';
 import type { Partition, RecordsVerdict } from '../../replication/index.ts';
 import { KnownMarks } from './known-marks.ts';
 
@@ -17,7 +18,10 @@ const UNCHECKED: RecordsVerdict = {
   },
 };
 
-/** Checks batches against the schema rules of their topics: at once if all their marks are known, otherwise in another thread. */
+/**
+ * Checks batches against the schema rules of their topics: at once if all their marks are known and little must be
+ * decompressed, otherwise in another thread.
+ */
 export class SchemaValidation {
   readonly #ask: CheckSchemas;
   readonly #clock: Clock;
@@ -48,12 +52,13 @@ export class SchemaValidation {
     if (rules.key?.checksPayload !== true && rules.value?.checksPayload !== true) {
       try {
         const codec = batchHeader.compression(batch, 0);
-        const uncompressed = decompress(codec, batch.subarray(batchHeader.HEADER_BYTES), UNCOMPRESSED_BYTES_MAX);
         const count = batchHeader.recordsCount(batch, 0);
-        if (SIDES.every((side) => known[side]?.cover(uncompressed, count) ?? true)) return { uncompressed };
+        const areKnown = (records: Buffer) => SIDES.every((side) => known[side]?.cover(records, count) ?? true);
+        if (withDecompressed(codec, batch.subarray(batchHeader.HEADER_BYTES), DECOMPRESSED_AT_ONCE_BYTES, areKnown))
+          return {};
       } catch (error) {
         if (!(error instanceof RecordsError)) throw error;
-        return UNCHECKED;
+        if (error.fault !== 'too-large') return UNCHECKED;
       }
     }
     return this.#ask({ topic, rules, batch }).then(

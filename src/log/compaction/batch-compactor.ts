@@ -1,11 +1,7 @@
-import {
-  batchHeader,
-  type ScannedRecord,
-  type ScanPace,
-  STORED_UNCOMPRESSED_BYTES_MAX,
-  scanRecords,
-} from '../../protocol/index.ts';
+import type { Codecs } from '../../codecs/index.ts';
+import { batchHeader, type ScannedRecord, type ScanPace } from '../../protocol/index.ts';
 import type { Offset, ProducerId, TimestampMs } from '../types.ts';
+import { BatchRecords } from './batch-records.ts';
 import { RebuiltBatch } from './rebuilt-batch.ts';
 
 /** Over 100,000 years from now. The timestamps of records are relative to the horizon, so it must be an exact number. */
@@ -33,6 +29,7 @@ export interface CompactionRules {
   readonly nowMs: TimestampMs;
   readonly deleteRetentionMs: number;
   readonly pace: ScanPace;
+  readonly codecs: Codecs;
 }
 
 export interface CompactedBatch {
@@ -75,7 +72,8 @@ export class BatchCompactor {
     // Only markers of transactions can be removed, not other control batches.
     if (!batchHeader.isTransactional(batch, 0) || this.#withRecords.delete(producerId)) return asIs(batch);
     if (this.#rules.beginsInStore) return asIs(batch);
-    if (!batchHeader.hasDeleteHorizon(batch, 0)) return this.#rebuilt(batch, () => true, this.#newHorizonMs());
+    if (!batchHeader.hasDeleteHorizon(batch, 0))
+      return this.#rebuilt(this.#recordsOf(batch), () => true, this.#newHorizonMs());
     // Readers that know of an aborted transaction skip the producer's batches up to its marker, so they need it.
     const isNeeded = this.#rules.isAborted(producerId, batchHeader.baseOffset(batch, 0));
     return this.#isPastHorizon(batch) && !isNeeded ? undefined : asIs(batch);
@@ -89,7 +87,8 @@ export class BatchCompactor {
     let at = 0;
     let keptCount = 0;
     let hasTombstone = false;
-    await this.#scan(batch, (record) => {
+    const records = this.#recordsOf(batch);
+    await records.scan((record) => {
       if (this.#isKept(record, keepsTombstones)) {
         kept[at >> 3]! |= 1 << (at & 7);
         keptCount++;
@@ -104,7 +103,7 @@ export class BatchCompactor {
     const needsHorizon = hasTombstone && isWhole && !beginsInStore && !batchHeader.hasDeleteHorizon(batch, 0);
     if (keptCount === count && !needsHorizon) return asIs(batch);
     const isKeptAt = (index: number): boolean => (kept[index >> 3]! & (1 << (index & 7))) !== 0;
-    return this.#rebuilt(batch, isKeptAt, needsHorizon ? this.#newHorizonMs() : undefined);
+    return this.#rebuilt(records, isKeptAt, needsHorizon ? this.#newHorizonMs() : undefined);
   }
 
   #isKept(record: ScannedRecord, keepsTombstones: boolean): boolean {
@@ -124,19 +123,18 @@ export class BatchCompactor {
 
   /** Rebuilds the batch with those of its records that are kept, by their number within it. */
   async #rebuilt(
-    batch: Buffer,
+    records: BatchRecords,
     isKeptAt: (index: number) => boolean,
     newHorizonMs: TimestampMs | undefined,
   ): Promise<CompactedBatch> {
-    const rebuilt = new RebuiltBatch(batch, newHorizonMs);
+    const rebuilt = new RebuiltBatch(records.batch, records.compressor(), newHorizonMs);
     let at = 0;
-    await this.#scan(batch, (record) => (isKeptAt(at++) ? rebuilt.add(record) : undefined));
+    await records.scan((record) => (isKeptAt(at++) ? rebuilt.add(record) : undefined));
     return asIs(await rebuilt.build());
   }
 
-  #scan(batch: Buffer, visit: (record: ScannedRecord) => Promise<void> | undefined | void): Promise<void> {
-    const options = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, pace: this.#rules.pace };
-    return scanRecords(batch, 0, options, visit);
+  #recordsOf(batch: Buffer): BatchRecords {
+    return new BatchRecords(batch, this.#rules.codecs, this.#rules.pace);
   }
 }
 

@@ -1,5 +1,6 @@
 import { type Clock, type Random, Steps, withTimeout } from '../../base/index.ts';
-import { batchHeader, STORED_UNCOMPRESSED_BYTES_MAX, scanRecords } from '../../protocol/index.ts';
+import { Codecs } from '../../codecs/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
@@ -11,6 +12,7 @@ import type { SegmentWriter } from '../segment/segment-writer.ts';
 import { LogError, type Offset } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
 import { asIs, BatchCompactor } from './batch-compactor.ts';
+import { BatchRecords } from './batch-records.ts';
 import { dirtiness, groupsToMerge, isDue, type Plan, planOf } from './compaction-plan.ts';
 import { OffsetMap } from './offset-map.ts';
 import { SegmentOutput } from './segment-output.ts';
@@ -38,6 +40,7 @@ export interface CompactorOptions {
   readonly writer: SegmentWriter;
   readonly flusher: Flusher;
   readonly space: DiskSpace;
+  readonly codecs: Codecs | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly settings: () => MaintenanceSettings;
@@ -56,12 +59,14 @@ export interface CompactorOptions {
 export class Compactor {
   readonly #options: CompactorOptions;
   readonly #pace: StepPace;
+  readonly #codecs: Codecs;
   #isStopped = false;
   /** The log that is being rewritten. */
   #current: UnifiedLog | undefined;
 
   constructor(options: CompactorOptions) {
     this.#options = options;
+    this.#codecs = options.codecs ?? new Codecs();
     this.#pace = new StepPace(options.clock, options.defer, () => this.#throwIfStopped());
   }
 
@@ -154,6 +159,7 @@ export class Compactor {
       latestOffsetOf: (bytes, from, to) => latest.get(bytes, from, to),
       endOffset,
       pace: this.#pace,
+      codecs: this.#codecs,
       isAborted: (producerId, offset) => log.entryLog.state.transactions.isAborted(producerId, offset),
       beginsInStore,
       nowMs,
@@ -207,7 +213,6 @@ export class Compactor {
     // The offsets may jump further than the map can express.
     const from = Math.max(cleanOffset, segments.find(({ nextOffset }) => nextOffset > cleanOffset)!.baseOffset);
     const latest = new OffsetMap(from, segments.at(-1)!.nextOffset - from, settings().cleanerKeysBytesMax, random);
-    const options = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, pace: this.#pace };
     const { transactions } = log.entryLog.state;
     let fullAt: Offset | undefined;
     const mapBatch = (batch: Buffer): Promise<void> | undefined => {
@@ -216,7 +221,7 @@ export class Compactor {
       const isTransactional = batchHeader.isTransactional(batch, 0);
       const [producerId, baseOffset] = [batchHeader.exactProducerId(batch, 0), batchHeader.baseOffset(batch, 0)];
       if (isTransactional && transactions.isAborted(producerId, baseOffset)) return undefined;
-      return scanRecords(batch, 0, options, ({ bytes, keyFrom, keyTo, offset }) => {
+      return new BatchRecords(batch, this.#codecs, this.#pace).scan(({ bytes, keyFrom, keyTo, offset }) => {
         if (keyFrom === -1 || offset < cleanOffset || fullAt !== undefined) return undefined;
         const { usedRegions } = latest;
         if (!latest.put(bytes, keyFrom, keyTo, offset)) fullAt = offset;

@@ -1,6 +1,5 @@
 import {
   batchHeader,
-  ChunkCompressor,
   type Compression,
   type ScannedRecord,
   varintBytes,
@@ -9,6 +8,7 @@ import {
   writeVarlong,
 } from '../../protocol/index.ts';
 import type { TimestampMs } from '../types.ts';
+import type { Compressor } from './batch-records.ts';
 
 const PIECE_BYTES = 65_536;
 /** Largest size of the length, the attributes and the timestamp of a record. */
@@ -17,7 +17,7 @@ const HEAD_BYTES_MAX = 16;
 /** Builds a batch with some of the records of another one, at the same offsets and with the same header otherwise. */
 export class RebuiltBatch {
   readonly #source: Buffer;
-  readonly #compressor: ChunkCompressor;
+  readonly #compressor: Compressor;
   /** The new base timestamp, if it changes: the timestamps of the records are relative to it. */
   readonly #newHorizonMs: TimestampMs | undefined;
   #piece: Buffer;
@@ -29,10 +29,10 @@ export class RebuiltBatch {
    * `source` must not change before `build`. `newHorizonMs`: the delete horizon of its tombstones, if it has
    * none yet (KIP-534).
    */
-  constructor(source: Buffer, newHorizonMs: TimestampMs | undefined) {
+  constructor(source: Buffer, compressor: Compressor, newHorizonMs: TimestampMs | undefined) {
     this.#source = source;
     this.#newHorizonMs = newHorizonMs;
-    this.#compressor = new ChunkCompressor(batchHeader.compression(source, 0) as Compression);
+    this.#compressor = compressor;
     this.#piece = Buffer.allocUnsafeSlow(Math.min(PIECE_BYTES, source.length + HEAD_BYTES_MAX));
   }
 

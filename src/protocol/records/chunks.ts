@@ -1,12 +1,11 @@
 import { CodecOutput } from './codec-output.ts';
 import { compress, zlibCompressor } from './compression.ts';
 import { Compression } from './header.ts';
+import { LZ4_END_BYTES, LZ4_HEAD_BYTES } from './lz4.ts';
 import type { ZlibContext } from './zlib-context.ts';
 
 /** The most that is compressed in one step. */
 const AT_ONCE_BYTES = 65_536;
-const LZ4_HEAD_BYTES = 7;
-const LZ4_END_BYTES = 4;
 const XERIAL_HEAD_BYTES = 16;
 
 /**

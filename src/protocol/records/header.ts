@@ -89,6 +89,13 @@ export function compression(buffer: Buffer, at: number): number {
   return buffer[at + 22]! & COMPRESSION_MASK;
 }
 
+/** For a header that was copied in front of recompressed records, which fill `batch`: sets codec, length and CRC. */
+export function setCompression(batch: Buffer, codec: Compression): void {
+  batch[22] = (batch[22]! & ~COMPRESSION_MASK) | codec;
+  batch.writeInt32BE(batch.length - LOG_OVERHEAD_BYTES, 8);
+  updateCrc(batch, 0);
+}
+
 export function isLogAppendTime(buffer: Buffer, at: number): boolean {
   return (buffer[at + 22]! & LOG_APPEND_TIME_BIT) !== 0;
 }

@@ -16,9 +16,21 @@ const GROWTH_MAX = 255;
 /** Largest distance of a match. */
 const WINDOW_BYTES = 65536;
 
-/** Compresses to one frame with independent blocks, which Java's reader requires. */
+/** The parts before and behind the blocks of a frame that `compressLz4` writes. */
+export const LZ4_HEAD_BYTES = 7;
+export const LZ4_END_BYTES = 4;
+
+/**
+ * Compresses to one frame with independent blocks, which Java's reader requires. The library would choose blocks of up to
+ * 4 MiB for a larger input, and every reader would allocate that much.
+ */
 export function compressLz4(bytes: Buffer): Buffer {
-  return native.lz4().compressFrameSync(bytes);
+  const parts: Buffer[] = [];
+  for (let at = 0; at === 0 || at < bytes.length; at += WINDOW_BYTES) {
+    const frame = native.lz4().compressFrameSync(bytes.subarray(at, at + WINDOW_BYTES));
+    parts.push(frame.subarray(at === 0 ? 0 : LZ4_HEAD_BYTES, -LZ4_END_BYTES));
+  }
+  return Buffer.concat([...parts, Buffer.alloc(LZ4_END_BYTES)]);
 }
 
 export function decodeLz4(input: Buffer, output: CodecOutput): Decoding {

@@ -1,13 +1,11 @@
+import { type BatchCheck, type CheckedBatch, type CheckTerms, checkBatch } from '../../codecs/index.ts';
 import type { Offset, PartitionLog, TimestampMs } from '../../log/index.ts';
 import {
   batchHeader,
   batchSizeBytes,
-  buildBatch,
   Compression,
   ErrorCode,
-  inspectDecompressed,
   RecordsError,
-  type RecordsSummary,
   readRecords,
   UNCOMPRESSED_BYTES_MAX,
 } from '../../protocol/index.ts';
@@ -55,14 +53,9 @@ export function validateAppend(
   const refusal = checkClientHeader(records, options);
   if (refusal !== undefined) return refusal;
 
-  let summary: RecordsSummary;
-  try {
-    summary = inspectDecompressed(records, 0, decompression, options.recordsVerdict?.uncompressed);
-  } catch (error) {
-    if (!(error instanceof RecordsError)) throw error;
-    return refuse(error.errorCode, error.message);
-  }
-  if (hasFaultyRecord(summary, settings, nowMs)) {
+  const check = currentCheck(records, options.recordsVerdict?.check, settings);
+  if ('fault' in check) return refuse(check.errorCode, check.message);
+  if (hasFaultyRecord(check.summary, settings, nowMs)) {
     const faults = faultyRecords(
       readRecords(records, 0, { ...decompression, ownTimestamps: true }),
       settings,
@@ -77,7 +70,28 @@ export function validateAppend(
   // Last, so that the repetition of a stored batch is confirmed even if its schema has been deleted since.
   const invalid = options.recordsVerdict?.refusal;
   if (invalid !== undefined) return refuse(invalid.errorCode, invalid.errorMessage, invalid.recordErrors);
-  return finish(records, summary, settings, nowMs);
+  return checkSize(check.sizeBytes, settings) ?? finish(check.bytes ?? records, check, settings, nowMs);
+}
+
+/** How the records of a client's batch are checked for a topic, whose `compression.type` may ask for another codec. */
+export function checkTerms(batch: Buffer, settings: PartitionSettings): CheckTerms {
+  const codec = codecs[settings.compressionType];
+  if (codec === undefined || codec === batchHeader.compression(batch, 0)) return decompression;
+  return { ...decompression, recompression: { codec, sizeBytesMax: settings.maxMessageBytes } };
+}
+
+/** Repeats an earlier check if the topic's settings have changed since, in a way that changes its result. */
+function currentCheck(batch: Buffer, earlier: BatchCheck | undefined, settings: PartitionSettings): BatchCheck {
+  const terms = checkTerms(batch, settings);
+  if (earlier === undefined) return checkBatch(batch, terms);
+  if ('fault' in earlier) return earlier;
+  const { recompression } = terms;
+  const isCurrent =
+    recompression === undefined
+      ? earlier.codec === batchHeader.compression(batch, 0)
+      : earlier.codec === recompression.codec &&
+        (earlier.bytes !== undefined || earlier.sizeBytes > recompression.sizeBytesMax);
+  return isCurrent ? earlier : checkBatch(batch, terms);
 }
 
 /** Checks that there is exactly one whole batch, of a supported format, codec and size, with a valid checksum. */
@@ -165,17 +179,12 @@ function accept(batch: Buffer, appendTimeMs: TimestampMs): AppendVerdict {
 
 function finish(
   records: Buffer,
-  summary: RecordsSummary,
+  { summary }: CheckedBatch,
   settings: PartitionSettings,
   nowMs: TimestampMs,
 ): AppendVerdict {
   const logAppendTime = settings.timestampType === 'LogAppendTime';
   const appendTimeMs = logAppendTime ? nowMs : -1;
-  const codec = codecs[settings.compressionType];
-  if (codec !== undefined && codec !== batchHeader.compression(records, 0)) {
-    const batch = recompress(records, codec, appendTimeMs);
-    return checkSize(batch.length, settings) ?? accept(batch, appendTimeMs);
-  }
   // Only compaction may set a horizon: with one that has passed, its first pass would remove the tombstones.
   if (batchHeader.hasDeleteHorizon(records, 0)) batchHeader.clearDeleteHorizon(records, 0);
   if (logAppendTime) batchHeader.setMaxTimestamp(records, 0, nowMs, true);
@@ -183,20 +192,6 @@ function finish(
     batchHeader.setMaxTimestamp(records, 0, summary.maxTimestamp, false);
   }
   return accept(records, appendTimeMs);
-}
-
-/** Compresses the records with the topic's codec (`compression.type` other than `producer`). */
-function recompress(records: Buffer, compression: Compression, appendTimeMs: TimestampMs): Buffer {
-  const batch = buildBatch(readRecords(records, 0, decompression), {
-    compression,
-    logAppendTimeMs: appendTimeMs >= 0 ? appendTimeMs : undefined,
-    producerEpoch: batchHeader.producerEpoch(records, 0),
-    baseSequence: batchHeader.baseSequence(records, 0),
-    transactional: batchHeader.isTransactional(records, 0),
-    baseTimestamp: batchHeader.baseTimestamp(records, 0),
-  });
-  batchHeader.copyProducerId(records, batch);
-  return batch;
 }
 
 /** Sets base offset and leader epoch, which the checksum does not cover. Returns the last offset of the batch. */

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import type { AnyApiHandler } from '../../api/index.ts';
 import {
   BufferPool,
@@ -11,7 +12,8 @@ import {
   systemRandom,
 } from '../../base/index.ts';
 import type { MakeClientListener } from '../../broker/index.ts';
-import { memoryPlan, ServerConfig, type ServerOptions } from '../../config/index.ts';
+import { Codecs, CodecThreads } from '../../codecs/index.ts';
+import { codecThreadsMax, memoryPlan, ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import type { LinkServices } from '../../links/index.ts';
 import type { Disk, LogManagerOptions } from '../../log/index.ts';
@@ -96,6 +98,7 @@ export interface NodeContext {
    * followers, so memory that one component frees serves the others.
    */
   readonly buffers: BufferPool;
+  readonly codecs: Codecs;
   readonly logLevels: LogLevels;
   readonly loggerOf: (module: string) => Logger;
   /** Stops the components in the reverse order of their start. */
@@ -110,6 +113,13 @@ export function nodeContext(options: ServerOptions, dependencies: ServerDependen
     buffers = new BufferPool(memoryPlan(config).poolBytes),
   } = dependencies;
   const logLevels = new LogLevels(dependencies.logger, config.string('log.level'));
+  const loggerOf = (module: string): Logger => logLevels.logger(`chronik.${module}`);
+  const disposers = new AsyncDisposableStack();
+  const threadsMax = codecThreadsMax(config, availableParallelism());
+  // Threads work in real time, so a run on a simulated clock could not be repeated with them.
+  const threads =
+    clock === systemClock ? new CodecThreads({ threadsMax, buffers, clock, logger: loggerOf('server') }) : undefined;
+  disposers.defer(() => threads?.close());
   return {
     options,
     dependencies,
@@ -118,8 +128,9 @@ export function nodeContext(options: ServerOptions, dependencies: ServerDependen
     clock,
     random,
     buffers,
+    codecs: new Codecs(threads),
     logLevels,
-    loggerOf: (module) => logLevels.logger(`chronik.${module}`),
-    disposers: new AsyncDisposableStack(),
+    loggerOf,
+    disposers,
   };
 }

@@ -58,7 +58,19 @@ export async function serveKafka(
 }
 
 function brokerOf(
-  { options, dependencies, nodeId, config, clock, random, buffers, logLevels, loggerOf, disposers }: NodeContext,
+  {
+    options,
+    dependencies,
+    nodeId,
+    config,
+    clock,
+    random,
+    buffers,
+    codecs,
+    logLevels,
+    loggerOf,
+    disposers,
+  }: NodeContext,
   { dataDir }: StoragePart,
   { link: { transport }, cluster, replicas, node: { metadata }, controller, audit }: ClusterPart,
   { nodeRequests, coordinators, recovery, links }: ServicesPart,
@@ -83,6 +95,7 @@ function brokerOf(
       otherLoops: () => otherLoops(metadata, nodeId),
       directoryIdOf: (id) => metadata.state.members.get(id)?.directoryId,
       buffers,
+      codecs,
       clock,
       random,
       logger: loggerOf('broker'),

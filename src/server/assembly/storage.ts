@@ -19,7 +19,7 @@ export interface StoragePart {
 
 /** Opens the data folder and the object store, and recovers the logs. */
 export async function openStorage(context: NodeContext): Promise<StoragePart> {
-  const { options, dependencies, config, clock, random, buffers, loggerOf, disposers } = context;
+  const { options, dependencies, config, clock, random, buffers, codecs, loggerOf, disposers } = context;
   const { onFatal, defer } = dependencies;
   const disk =
     dependencies.disk ?? (await openDisk(options.dataDir, dependencies.inMemory === true, dependencies.logger));
@@ -40,6 +40,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     clock,
     random,
     buffers,
+    codecs,
     onFatal,
     walDisk: walDisk ?? disk,
     ...dependencies.walFolders,

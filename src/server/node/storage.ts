@@ -1,4 +1,5 @@
 import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
+import type { Codecs } from '../../codecs/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import {
   type Disk,
@@ -25,6 +26,7 @@ export interface LogDependencies {
   readonly random: Random;
   readonly logger: Logger;
   readonly buffers: BufferPool;
+  readonly codecs?: Codecs;
   readonly onFatal: (error: Error) => void;
   /** See LogManagerOptions. */
   readonly defer?: (callback: () => void) => void;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { CheckSchemas, SchemaRules } from '../../../src/api/index.ts';
 import { silentLogger, systemClock } from '../../../src/base/index.ts';
 import { SchemaValidation } from '../../../src/broker/index.ts';
-import { buildBatch, ErrorCode, errorInfo } from '../../../src/protocol/index.ts';
+import { buildBatch, Compression, ErrorCode, errorInfo } from '../../../src/protocol/index.ts';
 import type { Partition } from '../../../src/replication/index.ts';
 
 const RULES: SchemaRules = { key: undefined, value: { strategy: 'topic', checksPayload: false } };
@@ -32,6 +32,14 @@ test('a known mark needs no question, until it expires; other topics and strateg
   assert.equal(await asks('a', MARK, { key: undefined, value: { strategy: 'topic', checksPayload: true } }), true);
   nowMs = 2_000;
   assert.equal(await asks('a', MARK), true);
+});
+
+test('a batch with much to decompress is left to the validator', async () => {
+  const validation = new SchemaValidation(async () => ({ faults: [], accepted: [] }), systemClock, silentLogger);
+  const large = buildBatch([{ key: Buffer.alloc(600_000) }], { compression: Compression.Zstd });
+  const verdict = validation.check(partition('a'), RULES, large);
+  assert.ok(verdict instanceof Promise);
+  assert.deepEqual(await verdict, {});
 });
 
 test('while schemas cannot be read, the error is one that producers retry', async () => {

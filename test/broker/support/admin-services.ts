@@ -11,6 +11,7 @@ import { DelegationTokens } from '../../../src/broker/security/delegation-tokens
 import { ClientTelemetry } from '../../../src/broker/telemetry/client-telemetry.ts';
 import { TopicTraffic } from '../../../src/broker/topic-traffic.ts';
 import type { BrokerServices, HandlerServices } from '../../../src/broker/types.ts';
+import { Codecs } from '../../../src/codecs/index.ts';
 import type { Controller, PartitionOutcome, Reassignment, TopicPartition } from '../../../src/metadata/index.ts';
 import { type Api, Reader, Writer } from '../../../src/protocol/index.ts';
 import { requestContext } from '../../api/request-context.ts';
@@ -45,6 +46,7 @@ export class AdminServices {
       clock: systemClock,
       random: countingRandom(),
       logger: { ...silentLogger, warn: (_fields, message) => this.warnings.push(message) },
+      codecs: new Codecs(),
       schemas: {} as BrokerServices['schemas'],
       logLevels: new LogLevels(silentLogger, cluster.config.string('log.level')),
     };

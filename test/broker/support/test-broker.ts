@@ -8,6 +8,7 @@ import {
   systemRandom,
 } from '../../../src/base/index.ts';
 import { type Broker, type BrokerOptions, type BrokerServices, createBroker } from '../../../src/broker/index.ts';
+import { Codecs } from '../../../src/codecs/index.ts';
 import type { LiveConfig } from '../../../src/config/index.ts';
 import type { BrokerImage, MetadataView, TopicImage } from '../../../src/metadata/index.ts';
 import { WireClient } from '../../support/wire-client.ts';
@@ -34,6 +35,7 @@ const DEFAULTS: Readonly<Record<string, number | string>> = {
 
 export interface TestBrokerOptions extends Partial<BrokerOptions> {
   readonly settings?: Readonly<Record<string, number | string>>;
+  readonly codecs?: Codecs;
   readonly clock?: Clock;
   /** Default: every partition belongs to every transaction. */
   readonly transactionParticipant?: BrokerServices['transactionParticipant'];
@@ -71,6 +73,7 @@ export class TestBroker {
       } as unknown as LiveConfig,
       metadata: this.#metadata(),
       controller: { catchUp: async () => {} } as unknown as BrokerServices['controller'],
+      codecs: options.codecs ?? new Codecs(),
       schemas: {} as BrokerServices['schemas'],
       partitions: this.directory,
       transactionParticipant: options.transactionParticipant ?? { addPartitions: async () => 0 },

@@ -1,0 +1,65 @@
+import type { RequestContext } from '../../api/index.ts';
+import type { BatchCheck } from '../../codecs/index.ts';
+import { batchHeader, Compression } from '../../protocol/index.ts';
+import { type AppendResult, checkTerms, type Partition, type RecordsVerdict } from '../../replication/index.ts';
+import type { BrokerServices } from '../types.ts';
+
+type Verdict = RecordsVerdict | undefined;
+
+/**
+ * The checks of one Produce request that may need another thread: of compressed records, and of schemas. They only
+ * establish facts about a batch. The partition decides afterwards, by the leadership, settings and producers of that time.
+ */
+export class BatchChecks {
+  readonly #services: BrokerServices;
+  readonly #context: RequestContext;
+  /** The last batch of each partition that has had to wait. */
+  #waiting: Map<Partition, Promise<unknown>> | undefined;
+
+  constructor(services: BrokerServices, context: RequestContext) {
+    this.#services = services;
+    this.#context = context;
+  }
+
+  /** Resolves when all batches so far were passed on; undefined if none has had to wait. */
+  get done(): Promise<unknown> | undefined {
+    return this.#waiting && Promise.allSettled(this.#waiting.values());
+  }
+
+  /** Calls `write` after the checks, and after it was called for earlier batches of the partition. */
+  pass(partition: Partition, batch: Buffer, write: (verdict: Verdict) => Promise<AppendResult>): Promise<AppendResult> {
+    const earlier = this.#waiting?.get(partition);
+    const verdict = earlier?.then(() => this.#check(partition, batch)) ?? this.#check(partition, batch);
+    if (!(verdict instanceof Promise)) return write(verdict);
+    // Wrapped, so that `done` does not wait for the acknowledgement.
+    const written = verdict.then((found) => ({ result: write(found) }));
+    this.#waiting ??= new Map();
+    this.#waiting.set(partition, written);
+    return written.then(({ result }) => result);
+  }
+
+  #check(partition: Partition, batch: Buffer): Verdict | Promise<Verdict> {
+    const check = this.#checkRecords(partition, batch);
+    if (!(check instanceof Promise)) return this.#checkSchemas(partition, batch, check);
+    return check.then((found) => this.#checkSchemas(partition, batch, found));
+  }
+
+  /** Undefined if the batch needs no codec, or the partition will refuse it before it looks at the records. */
+  #checkRecords(partition: Partition, batch: Buffer): BatchCheck | Promise<BatchCheck> | undefined {
+    const { settings } = partition;
+    if (batch.length < batchHeader.HEADER_BYTES || batch.length > settings.maxMessageBytes) return undefined;
+    const terms = checkTerms(batch, settings);
+    if (terms.recompression === undefined && batchHeader.compression(batch, 0) === Compression.None) return undefined;
+    if (batchHeader.sizeBytes(batch, 0) !== batch.length || !partition.leadership.isLeader) return undefined;
+    return this.#services.codecs.check(this.#context.connection ?? this, batch, terms);
+  }
+
+  #checkSchemas(partition: Partition, batch: Buffer, check: BatchCheck | undefined): Verdict | Promise<Verdict> {
+    const { schemaRules } = partition.settings;
+    // A follower refuses the batch anyway. Without a listener it has dead letters, which a refusal would lose.
+    const isExempt = schemaRules === undefined || this.#context.listener === '' || !partition.leadership.isLeader;
+    if (isExempt || (check !== undefined && 'fault' in check)) return check && { check };
+    const verdict = this.#services.schemas.check(partition, schemaRules, batch);
+    return verdict instanceof Promise ? verdict.then((found) => ({ ...found, check })) : { ...verdict, check };
+  }
+}
