@@ -266,6 +266,17 @@ describe('a waiting Fetch', () => {
     );
   });
 
+  test('Fetch does not wait for minBytes while a partition has a backlog', async () => {
+    const one = batchOf('x'.repeat(100));
+    for (let i = 0; i < 3; i++) await partitions[0]!.append(one, APPEND);
+    const targets = [
+      { fetchOffset: 0, partitionMaxBytes: one.length },
+      { partition: 1, fetchOffset: 0 },
+    ];
+    const [behind] = await fetchAll(targets, { maxWaitMs: 2 ** 30, minBytes: 1_000_000 });
+    assert.equal(written(behind!.records).length, 1);
+  });
+
   test('Fetch returns nothing when maxWaitMs is over', async () => {
     const data = await fetchOne({ fetchOffset: 0 }, { maxWaitMs: 5 });
     assert.deepEqual([data.errorCode, data.records?.length, data.highWatermark], [0, 0, 0]);

@@ -32,14 +32,11 @@ export class FetchReader {
     const { maxWaitMs, minBytes, maxBytes } = this.terms;
     const { waitsForStore } = this;
     if (this.set.empty || (maxWaitMs <= 0 && !waitsForStore)) return true;
-    const wantedBytes = Math.min(minBytes, maxBytes);
-    let availableBytes = 0;
     for (const fetch of this.set.fetches) {
-      if (fetch.urgent) return true;
-      availableBytes += fetch.availableBytes;
+      // Waiting for `minBytes` would limit a consumer that is behind to one read in each `maxWaitMs`.
+      if (fetch.urgent || (fetch.hasBacklog && this.#sizeBytes > 0)) return true;
     }
-    if (waitsForStore) return false;
-    return this.#sizeBytes >= wantedBytes || (this.#sizeBytes > 0 && availableBytes >= wantedBytes);
+    return !waitsForStore && this.#sizeBytes >= Math.min(minBytes, maxBytes);
   }
 
   /**

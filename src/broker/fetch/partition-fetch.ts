@@ -69,13 +69,9 @@ export class PartitionFetch implements PartitionOutcome {
     return this.#hasRecords ? this.sizeBytes : 0;
   }
 
-  /**
-   * The bytes that were read, or the partition's limit if there is more to read: waiting would not help then. Kafka's
-   * DelayedFetch counts in the same way.
-   */
-  get availableBytes(): number {
-    const hasMore = this.#nextOffset < this.#endOffset;
-    return hasMore ? Math.max(this.sizeBytes, this.request.partitionMaxBytes) : this.sizeBytes;
+  /** The partition has more records than this fetch has read. */
+  get hasBacklog(): boolean {
+    return this.#nextOffset < this.#endOffset;
   }
 
   /** There is no news until the partition advances. False for a follower without a leader, which may never advance. */
