@@ -54,7 +54,7 @@ export { ProtobufError, ProtobufReader } from './protobuf-reader.ts';
 export { type Random, randomBelow, systemRandom } from './random.ts';
 export { Rates } from './rates.ts';
 export { SmallCopies } from './small-copies.ts';
-export { fairStepMs, runInSteps, Steps } from './steps.ts';
+export { FairSteps, fairStepMs, runInSteps, Steps } from './steps.ts';
 export { lowerThreadPriority } from './thread-priority.ts';
 export { TokenBucket } from './token-bucket.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';

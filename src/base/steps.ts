@@ -21,9 +21,9 @@ export function fairStepMs(waitedMs: number): number {
  * loop run.
  */
 export class Steps {
-  readonly #clock: Clock;
+  protected readonly clock: Clock;
   readonly #defer: (callback: () => void) => void;
-  readonly #stepMs: number;
+  protected stepMs: number;
   #startMs = 0;
 
   /** `defer`: runs a callback in a later turn of the event loop. `sharedBy`: the number of tasks that share a turn. */
@@ -32,19 +32,19 @@ export class Steps {
     defer: (callback: () => void) => void = (callback) => void clock.setTimer(0, callback),
     sharedBy = 1,
   ) {
-    this.#stepMs = STEP_MS_MAX / sharedBy;
-    this.#clock = clock;
+    this.stepMs = STEP_MS_MAX / sharedBy;
+    this.clock = clock;
     this.#defer = defer;
     this.begin();
   }
 
   /** To be called after the work has waited for something else, because the event loop has run meanwhile. */
   begin(): void {
-    this.#startMs = this.#clock.monotonicMs();
+    this.#startMs = this.clock.monotonicMs();
   }
 
   get isOver(): boolean {
-    return this.#clock.monotonicMs() - this.#startMs >= this.#stepMs;
+    return this.clock.monotonicMs() - this.#startMs >= this.stepMs;
   }
 
   /** Resolves in a later turn of the event loop, and begins the next step. */
@@ -55,6 +55,22 @@ export class Steps {
         resolve();
       });
     });
+  }
+}
+
+/**
+ * Steps of a request that a client waits for. Together, such requests get about as much of a long turn of the event loop
+ * as everything else; see `fairStepMs`.
+ */
+export class FairSteps extends Steps {
+  static #waiting = 0;
+
+  override async next(): Promise<void> {
+    const cutMs = this.clock.monotonicMs();
+    const queued = ++FairSteps.#waiting;
+    await super.next();
+    const sharers = Math.max(queued, FairSteps.#waiting--);
+    this.stepMs = Math.max(STEP_MS_MAX, fairStepMs(this.clock.monotonicMs() - cutMs) / (2 * sharers - 1));
   }
 }
 

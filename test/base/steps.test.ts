@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { type Clock, runInSteps } from '../../src/base/index.ts';
+import { type Clock, FairSteps, runInSteps } from '../../src/base/index.ts';
 
 it('Long work leaves room for other work between its pieces, and can be cancelled there', async () => {
   let nowMs = 0;
@@ -32,4 +32,31 @@ it('Long work leaves room for other work between its pieces, and can be cancelle
   turns.shift()!();
   await finished;
   assert.equal(done.length, last);
+});
+
+it('requests together get as much time as other work takes of a turn, and do not lengthen it by themselves', async () => {
+  for (const [requests, otherMs, expectedMs] of [
+    [1, 80, 80],
+    [4, 40, 40],
+    [4, 0, 12],
+  ] as const) {
+    let [nowMs, turnMs] = [0, 0];
+    let isOver = false;
+    const deferred: (() => void)[] = [];
+    const clock = { wallMs: () => 0, monotonicMs: () => nowMs, setTimer: assert.fail as never };
+    const work = async (): Promise<void> => {
+      for (const steps = new FairSteps(clock, (next) => void deferred.push(next)); !isOver; nowMs += 0.125)
+        if (steps.isOver) await steps.next();
+    };
+    const working = Array.from({ length: requests }, work);
+    for (let turn = 0; !isOver; turn++) {
+      isOver = turn === 20;
+      nowMs += otherMs;
+      const beganMs = nowMs;
+      for (const next of deferred.splice(0)) await new Promise((resolve) => setImmediate(resolve, next()));
+      if (!isOver) turnMs = nowMs - beganMs;
+    }
+    await Promise.all(working);
+    assert.ok(Math.abs(turnMs - expectedMs) <= 2, `${turnMs} ms`);
+  }
 });

@@ -1,4 +1,4 @@
-import { Steps } from '../../base/index.ts';
+import { FairSteps } from '../../base/index.ts';
 import type { HandlerServices } from '../types.ts';
 import type { FetchSet } from './fetch-set.ts';
 import type { FetchTerms } from './fetch-terms.ts';
@@ -58,7 +58,7 @@ export class FetchReader {
     reading: undefined | Promise<void>,
   ): Promise<void> {
     await reading;
-    const steps = new Steps(this.services.clock);
+    const steps = new FairSteps(this.services.clock);
     for (let index = start; index < fetches.length; index++) {
       if (steps.isOver) await steps.next();
       await this.#readOne(fetches[index]!);

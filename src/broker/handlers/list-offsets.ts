@@ -1,5 +1,5 @@
 import { AclOperation, type ApiHandler, type RequestContext } from '../../api/index.ts';
-import { Limiter, Steps, type Timer } from '../../base/index.ts';
+import { FairSteps, Limiter, type Timer } from '../../base/index.ts';
 import type { Offset, TimestampOffset } from '../../log/index.ts';
 import { LogError } from '../../log/index.ts';
 import { listOffsetsApi } from '../../protocol/generated/list-offsets.ts';
@@ -55,7 +55,7 @@ export function listOffsetsHandler(services: BrokerServices): ApiHandler<ListOff
     maxVersion: 11,
     access: 'each',
     async handle(context, request) {
-      const steps = new Steps(services.clock);
+      const steps = new FairSteps(services.clock);
       const remote = new RemoteLookUps(services, request.timeoutMs);
       const topics = [];
       for (const topic of request.topics) {

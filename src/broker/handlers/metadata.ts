@@ -6,7 +6,7 @@ import {
   OPERATIONS_NOT_ASKED,
   type RequestContext,
 } from '../../api/index.ts';
-import { Steps, ZERO_UUID } from '../../base/index.ts';
+import { FairSteps, ZERO_UUID } from '../../base/index.ts';
 import {
   ApiError,
   brokersFor,
@@ -95,7 +95,7 @@ function knownTopics(metadata: MetadataView, asked: readonly MetadataRequestTopi
  * partitions.
  */
 async function describeAll(services: HandlerServices, context: RequestContext): Promise<MetadataResponseTopicInput[]> {
-  const steps = new Steps(services.clock);
+  const steps = new FairSteps(services.clock);
   const described: MetadataResponseTopicInput[] = [];
   for (const topic of services.metadata.topics()) {
     if (!context.permits(AclOperation.Describe, AclResource.Topic, topic.name)) continue;
@@ -113,7 +113,7 @@ async function describeAsked(
   const distinct = new Map(asked.map((topic) => [topic.topicId === ZERO_UUID ? topic.name : topic.topicId, topic]));
   const create = request.allowAutoTopicCreation && services.config.boolean('auto.create.topics.enable');
   // Large topics are described one after the other, so that they share the steps.
-  const steps = new Steps(services.clock);
+  const steps = new FairSteps(services.clock);
   let latest: Promise<unknown> = Promise.resolve();
   const describe = (topic: TopicImage): MetadataResponseTopicInput | Promise<MetadataResponseTopicInput> => {
     if (topic.partitions.length <= PARTITIONS_PER_LOOK && !steps.isOver) return present(services, topic);
@@ -194,7 +194,7 @@ function present(
 async function presentInSteps(
   services: HandlerServices,
   topic: TopicImage,
-  steps: Steps,
+  steps: FairSteps,
 ): Promise<MetadataResponseTopicInput> {
   const partitions: PartitionState[] = [];
   for (const image of topic.partitions) {

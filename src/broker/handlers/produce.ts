@@ -1,5 +1,5 @@
 import { AclOperation, type ApiHandler, type RequestContext } from '../../api/index.ts';
-import { Steps, type TransferableBuffer } from '../../base/index.ts';
+import { FairSteps, type TransferableBuffer } from '../../base/index.ts';
 import { produceApi } from '../../protocol/generated/produce.ts';
 import {
   batchHeader,
@@ -94,7 +94,7 @@ async function appendAll(
   request: ProduceRequest,
   options: AppendOptions,
 ): Promise<PartitionAnswer[]> {
-  const steps = new Steps(appending.services.clock);
+  const steps = new FairSteps(appending.services.clock);
   const answers: (PartitionAnswer | Promise<PartitionAnswer>)[] = [];
   for (const topic of request.topicData) {
     for (const data of topic.partitionData) {

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { type Clock, fairStepMs } from '../../base/index.ts';
 
 /** How long requests may occupy one turn of the event loop, before timers, disk and other nodes are served. */
 const TURN_MS_MAX = 3;
@@ -17,6 +17,8 @@ export class Turns {
   readonly #clock: Clock;
   #waiting: TurnTaker[] = [];
   #beganMs = 0;
+  /** When the last turn left connections waiting. */
+  #cutMs: number | undefined;
   #isCounting = false;
 
   constructor(clock: Clock) {
@@ -40,12 +42,14 @@ export class Turns {
 
   readonly #next = (): void => {
     this.#beganMs = this.#clock.monotonicMs();
+    const turnMs = Math.max(TURN_MS_MAX, fairStepMs(this.#beganMs - (this.#cutMs ?? this.#beganMs)) / 2);
     let taken = 0;
-    while (taken < this.#waiting.length && this.#clock.monotonicMs() - this.#beganMs < TURN_MS_MAX) {
+    while (taken < this.#waiting.length && this.#clock.monotonicMs() - this.#beganMs < turnMs) {
       this.#waiting[taken++]!.takeTurn();
     }
     this.#waiting = taken === this.#waiting.length ? [] : this.#waiting.slice(taken);
     this.#isCounting = this.#waiting.length > 0;
+    this.#cutMs = this.#isCounting ? this.#clock.monotonicMs() : undefined;
     if (this.#isCounting) setImmediate(this.#next);
   };
 }

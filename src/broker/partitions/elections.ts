@@ -1,4 +1,4 @@
-import { holdsWithin, Steps } from '../../base/index.ts';
+import { FairSteps, holdsWithin } from '../../base/index.ts';
 import type { PartitionImage, TopicImage } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -39,7 +39,7 @@ export async function waitForElections(services: HandlerServices, topics: readon
   );
   await Promise.allSettled(checks);
   const beganMs = clock.monotonicMs();
-  const steps = new Steps(clock);
+  const steps = new FairSteps(clock);
   let isLate = false;
   // One partition after the other, so that each is looked at once while a failover changes thousands of them.
   for (const { id, partitions } of topics) {

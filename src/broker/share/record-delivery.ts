@@ -1,4 +1,4 @@
-import { Steps } from '../../base/index.ts';
+import { FairSteps } from '../../base/index.ts';
 import type { ShareGroupSettings } from '../../coordinator/index.ts';
 import { type AbortedTransaction, LogError, type LogRead, type Offset } from '../../log/index.ts';
 import type { Partition } from '../../replication/index.ts';
@@ -93,7 +93,7 @@ export class RecordDelivery {
   ): Promise<Delivery | undefined> {
     this.#isReading = true;
     const { context, partition } = this.#options;
-    const steps = new Steps(context.clock);
+    const steps = new FairSteps(context.clock);
     const untilMs = context.clock.monotonicMs() + READ_ON_MS;
     let from: Offset | undefined = offset;
     let reading = started;

@@ -1,5 +1,5 @@
 import { AclOperation, type RequestContext } from '../../api/index.ts';
-import { Steps } from '../../base/index.ts';
+import { FairSteps } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { findPartitionById, leaderError } from '../partitions/partition-lookup.ts';
@@ -137,7 +137,7 @@ export class ShareFetch implements ShareWaiter {
     const { clock } = this.#services;
     const beganMs = clock.monotonicMs();
     await reading;
-    const steps = new Steps(clock);
+    const steps = new FairSteps(clock);
     for (let at = start; at < entries.length; at++) {
       const limitMs = Math.max(READ_ON_MS, this.#isDone ? 0 : this.#terms.maxWaitMs);
       if (clock.monotonicMs() - beganMs >= limitMs) {

@@ -1,4 +1,4 @@
-import { Steps } from '../../base/index.ts';
+import { FairSteps } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { PartitionCoordinator } from './partition-coordinator.ts';
 import type { CoordinatorRuntime, Located } from './runtime.ts';
@@ -53,7 +53,7 @@ export async function askEach<Core, Rec, Item, Result>(
   items: readonly Item[],
   operation: (item: Item) => Promise<Result>,
 ): Promise<Result[]> {
-  const steps = new Steps(runtime.clock);
+  const steps = new FairSteps(runtime.clock);
   const results: Promise<Result>[] = [];
   for (const item of items) {
     if (results.length > 0 && results.length % ASKED_AT_ONCE === 0) await steps.next();
@@ -93,7 +93,7 @@ export async function readEach<Core, Rec, Item, Result>(
     read(core: Core, item: Item): Result;
   },
 ): Promise<Result[]> {
-  const steps = new Steps(runtime.clock);
+  const steps = new FairSteps(runtime.clock);
   const partitionOf = items.map((item) => runtime.partitionFor(how.keyOf(item)));
   const partitionIds = [...new Set(partitionOf)];
   const coordinators = new Map<number, Located<Core, Rec>>();

@@ -1,5 +1,5 @@
 import { AclOperation, AclResource, type ApiHandler, type RequestContext } from '../../../api/index.ts';
-import { type Clock, Steps, type Uuid, ZERO_UUID } from '../../../base/index.ts';
+import { type Clock, FairSteps, type Uuid, ZERO_UUID } from '../../../base/index.ts';
 import { offsetFetchApi, writeOffsetFetchResponseGroup } from '../../../protocol/generated/offset-fetch.ts';
 import {
   EncodedItems,
@@ -57,7 +57,7 @@ export function offsetFetchHandler(
       const groupOf = ({ groupId }: AskedGroup) => groupId;
       const fail = ({ groupId }: AskedGroup, errorCode: number) => ({ groupId, errorCode, topics: [] });
       const fetchAll = async (groups: readonly AskedGroup[]): Promise<readonly OffsetFetchResponseGroupInput[]> => {
-        const steps = new Steps(runtime.clock);
+        const steps = new FairSteps(runtime.clock);
         const { allowed, refused } = divideByAccess(context, AclOperation.Describe, groups, { groupOf, refuse: fail });
         if (steps.isOver) await steps.next();
         const read = (core: GroupCore, group: AskedGroup): OffsetFetchResponseGroupInput =>
@@ -115,7 +115,7 @@ async function encode(
   groups: readonly OffsetFetchResponseGroupInput[],
   apiVersion: number,
 ): Promise<readonly OffsetFetchResponseGroupInput[]> {
-  const steps = new Steps(clock);
+  const steps = new FairSteps(clock);
   const errorCodes: number[] = [];
   const writer = new Writer({ onErrorCode: (errorCode) => errorCodes.push(errorCode) });
   const chunks: Buffer[] = [];

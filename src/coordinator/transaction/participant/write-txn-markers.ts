@@ -1,5 +1,5 @@
 import { AclOperation, AclResource, type ApiHandler, CLUSTER_RESOURCE } from '../../../api/index.ts';
-import { type Clock, Limiter, Steps } from '../../../base/index.ts';
+import { type Clock, FairSteps, Limiter } from '../../../base/index.ts';
 import type { LiveConfig } from '../../../config/index.ts';
 import { CONSUMER_OFFSETS } from '../../../metadata/index.ts';
 import { writeTxnMarkersApi } from '../../../protocol/generated/write-txn-markers.ts';
@@ -50,7 +50,7 @@ export function writeTxnMarkersHandler(
 /** Returns the error codes in the order of the partitions in the request. */
 async function writeAll(services: MarkerServices, { markers }: WriteTxnMarkersRequest): Promise<readonly number[]> {
   const limiter = new Limiter(WRITES_AT_ONCE);
-  const steps = new Steps(services.clock);
+  const steps = new FairSteps(services.clock);
   const writes: Promise<number>[] = [];
   for (const marker of markers) {
     const end = endOf(marker);
