@@ -330,6 +330,10 @@ class NodeLogManager implements LogManager {
     return { budgetBytes: budget.grantedBytes, waitForRoom: () => this.#flushFor(budget.waitAsFollower()) };
   }
 
+  get isFollowerMemoryFull(): boolean {
+    return this.#context.budget.mustLeadersWait;
+  }
+
   #flushFor(waiting: Promise<void> | undefined): Promise<void> | undefined {
     if (waiting !== undefined) this.#flusher.onProducerWaits();
     return waiting;

@@ -129,6 +129,8 @@ export interface LogManager {
   waitForRoom(): Promise<void> | undefined;
   /** Backpressure for replicated entries: all peers together may send `budgetBytes` between two checks for room. */
   readonly followerMemory: { readonly budgetBytes: number; waitForRoom(): Promise<void> | undefined };
+  /** Leaders are granted nothing, because a flush must make room first. */
+  readonly isFollowerMemoryFull: boolean;
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;
   /** Undefined unless the write-ahead log has a folder of its own. */

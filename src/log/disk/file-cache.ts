@@ -27,6 +27,7 @@ export class FileCache {
   readonly #filesMax: number;
   /** Cached files in order of use, oldest first. */
   readonly #files = new Map<string, CachedFile>();
+  readonly #closing = new Set<Promise<unknown>>();
 
   constructor(disk: Disk, filesMax: number) {
     this.#disk = disk;
@@ -64,7 +65,7 @@ export class FileCache {
     } finally {
       cached.users--;
       if (cached.isForgotten && cached.users === 0) await closeQuietly(cached);
-      if (this.#files.size > this.#filesMax) await this.#closeOldest();
+      if (this.#files.size > this.#filesMax) this.#closeOldest();
     }
   }
 
@@ -110,12 +111,15 @@ export class FileCache {
 
   async close(): Promise<void> {
     for (const key of [...this.#files.keys()]) await this.#forget(key);
+    await Promise.all(this.#closing);
   }
 
-  async #closeOldest(): Promise<void> {
+  /** Nobody waits for it: on a busy node, each turn of the event loop would delay a flush or a read. */
+  #closeOldest(): void {
     for (const [key, cached] of this.#files) {
       if (cached.users > 0) continue;
-      await this.#forget(key);
+      const closing: Promise<unknown> = this.#forget(key).then(() => this.#closing.delete(closing));
+      this.#closing.add(closing);
       return;
     }
   }

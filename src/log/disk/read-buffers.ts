@@ -32,8 +32,8 @@ export class ReadBuffers {
   }
 
   take(sizeBytes: number): Buffer {
-    if (sizeBytes > this.bufferBytes) return Buffer.allocUnsafeSlow(sizeBytes);
-    return this.takeAligned() ?? Buffer.allocUnsafeSlow(this.bufferBytes);
+    // No larger than needed: V8 counts even untouched pages, and would collect its whole heap for each wide fetch.
+    return (sizeBytes > this.bufferBytes ? undefined : this.takeAligned()) ?? Buffer.allocUnsafeSlow(sizeBytes);
   }
 
   /** Takes back a buffer from `take` or `takeAligned` that nobody uses any more. */

@@ -12,7 +12,7 @@ export const CHECKPOINTS_PER_WAL = 4;
  * Files that are synced at the same time, by the number of WAL files that were filled meanwhile. Few at first, since they
  * occupy the I/O threads that acknowledgements wait for. But with a full WAL, these would wait for the whole checkpoint.
  */
-const SYNCS_AT_ONCE = [2, 16, 64];
+const SYNCS_AT_ONCE = [2, 16, 16, 16, 64];
 
 export interface CheckpointerOptions {
   readonly disk: Disk;

@@ -11,7 +11,7 @@ const ENTRY_BYTES = 200;
 /** A flush of less than this share of the largest one would cost a file sync, and free next to no memory. */
 const FREED_SHARE_MIN = 1 / 64;
 /** Maximum number of logs flushed before they are sorted by size again. */
-const FREED_AT_ONCE = 64;
+const FREED_AT_ONCE = 256;
 /** Share of the memory tail above which small logs are flushed despite `FREED_SHARE_MIN`. */
 const SMALL_LOGS_SHARE = 1 / 4;
 /**

@@ -272,12 +272,15 @@ export class Flusher {
     const flushable = this.#flushableLogs();
     const { largest, chosen } = largestLogs(flushable, budget.bytesMax);
     const isLarge = ({ entryLog }: MaintainedLog): boolean => entryLog.unflushedBytes * 2 >= flushLogBytes;
-    for (let at = 0; at < chosen.length; ) {
-      if (budget.unflushedBytes * 4 < budget.bytesMax) return;
-      const some = chosen.slice(at, at + (isLarge(chosen[at]!) ? 1 : FLUSHES_AT_ONCE));
-      at += some.length;
-      await allEnded(some.map((log) => this.#flushUnlessHeld(log, isLarge(log) ? 'whole-blocks' : 'all')));
-    }
+    const isShort = (): boolean => budget.unflushedBytes * 4 >= budget.bytesMax;
+    let at = 0;
+    while (at < chosen.length && isShort() && isLarge(chosen[at]!))
+      await this.#flushUnlessHeld(chosen[at++]!, 'whole-blocks');
+    const flushSmall = async (): Promise<void> => {
+      while (at < chosen.length && isShort()) await this.#flushUnlessHeld(chosen[at++]!);
+    };
+    await allEnded(Array.from({ length: Math.min(FLUSHES_AT_ONCE, chosen.length - at) }, flushSmall));
+    if (!isShort()) return;
     // Perhaps only the ends of large batches are left, which fill no block. Nothing follows them while producers wait,
     // so flush them now.
     for (const log of largest) if (budget.isFull) await this.#flushUnlessHeld(log);

@@ -19,7 +19,7 @@ const STAGING_STEP_BYTES = 512 << 10;
 
 /** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
 const SMALL_BYTES = 64 << 10;
-/** Size of the reusable buffers, one per concurrent flush, for page-cache writes of up to twice this size. */
+/** Size of the reusable buffers, one per concurrent flush, for page-cache writes of up to four times this size. */
 const SPARE_BYTES = 256 << 10;
 
 /** How much of a log to flush: everything, or only whole blocks. */
@@ -336,7 +336,7 @@ export class SegmentWriter {
   ): Promise<void> {
     if (!direct && to - from <= SMALL_BYTES) {
       await this.#writeThrough(Buffer.allocUnsafe(to - from), segment, entries, from, to, direct);
-    } else if (!direct && to - from <= 2 * SPARE_BYTES) {
+    } else if (!direct && to - from <= 4 * SPARE_BYTES) {
       const spare = this.#spares.pop() ?? Buffer.allocUnsafeSlow(SPARE_BYTES);
       await this.#writeThrough(spare, segment, entries, from, to, direct);
       this.#spares.push(spare);

@@ -80,7 +80,7 @@ export class TailBudget {
 
   /** Whether producers or leaders depend on a flush. */
   get isFull(): boolean {
-    return this.unflushedBytes >= this.bytesMax || this.#mustLeadersWait;
+    return this.unflushedBytes >= this.bytesMax || this.mustLeadersWait;
   }
 
   get grantedBytes(): number {
@@ -89,7 +89,7 @@ export class TailBudget {
 
   /** Undefined if there is room for entries from other nodes now. */
   waitAsFollower(): Promise<void> | undefined {
-    return this.#mustLeadersWait ? new Promise((resolve) => this.#waitingLeaders.push(resolve)) : undefined;
+    return this.mustLeadersWait ? new Promise((resolve) => this.#waitingLeaders.push(resolve)) : undefined;
   }
 
   /** More of the unflushed bytes (fewer if negative) belong to followers. Admits nobody: see `update`. */
@@ -158,7 +158,7 @@ export class TailBudget {
     return this.unflushedBytes < this.bytesMax || ownBytes < this.bytesMax * PRODUCER_SHARE;
   }
 
-  get #mustLeadersWait(): boolean {
+  get mustLeadersWait(): boolean {
     if (this.#isUnlimited || this.#followerCommittedBytes < this.bytesMax * FOLLOWER_SHARE) return false;
     return this.unflushedBytes >= this.bytesMax * LEADERS_WAIT_SHARE;
   }
@@ -168,7 +168,7 @@ export class TailBudget {
     assert(this.#metrics.unflushedBytes >= 0, 'unflushed bytes are never negative');
     this.#evict();
     if (this.#hasRoom) admit(this.#waiting);
-    if (!this.#mustLeadersWait) admit(this.#waitingLeaders);
+    if (!this.mustLeadersWait) admit(this.#waitingLeaders);
   }
 
   get #isOver(): boolean {

@@ -1,5 +1,6 @@
 import type { Disk, LogManager } from '../../log/index.ts';
 import { type Metadata, SAFETY_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
+import { openFilesMax } from '../node/open-files.ts';
 import { openDisk, openLogs } from '../node/storage.ts';
 import type { Tiering } from '../node/tiering.ts';
 import { openTiering } from '../node/tiering.ts';
@@ -44,6 +45,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     onFatal,
     walDisk: walDisk ?? disk,
     ...dependencies.walFolders,
+    ...(dataDir === undefined ? {} : { openFilesMax: openFilesMax() }),
     openRemote: tiering?.openRemote,
     commitsLogStart: () => features.featureLevel >= SAFETY_LEVEL,
     ...(defer === undefined ? {} : { defer }),

@@ -35,6 +35,7 @@ export interface LogDependencies {
   readonly findFolder?: NonNullable<LogManagerOptions['findFolder']>;
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly commitsLogStart?: () => boolean;
+  readonly openFilesMax?: number;
 }
 
 /** Opens the logs with the settings of the server. Throws StartError. */

@@ -1,0 +1,16 @@
+import { readFileSync } from 'node:fs';
+
+/** The log's share of the limit. The rest is for connections, and for the program that embeds a server. */
+const SHARE = 1 / 16;
+const FILES_MIN = 512;
+const FILES_MAX = 4_096;
+
+/** How many segment files the log keeps open. A busy partition uses up to three. Only Linux tells the limit. */
+export function openFilesMax(limitsPath = '/proc/self/limits'): number {
+  try {
+    const limit = Number(/^Max open files +(\d+)/m.exec(readFileSync(limitsPath, 'utf8'))?.[1] ?? 0);
+    return Math.min(FILES_MAX, Math.max(FILES_MIN, Math.floor(limit * SHARE)));
+  } catch {
+    return FILES_MIN;
+  }
+}
