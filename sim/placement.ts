@@ -17,6 +17,7 @@ import {
 import { type NodeId, type RaftNode, replicaIdOf, type Term } from '../src/raft/index.ts';
 import { IsrTracker } from '../src/replication/members/isr-tracker.ts';
 import { nextMembershipStep } from '../src/replication/members/membership-plan.ts';
+import { DEFAULT_REPLICATION_SETTINGS } from '../src/replication/settings.ts';
 import type { MovesPlan } from './plan.ts';
 import type { SeededRandom } from './random.ts';
 import type { Replica, ReplicaWorld } from './replica.ts';
@@ -155,8 +156,8 @@ export class Placement {
     const { tracker } = view.leadership;
     const isAlive = (id: NodeId): boolean => id === self || this.world.hears(id, self);
     const members = node.peers.map(({ id, received }) => ({ id, match: received, isAlive: isAlive(id) }));
-    tracker.check(members, lastIndex, nowMs);
-    const isCaughtUp = (id: NodeId): boolean => tracker.keepingUpMs(id, nowMs) > 0;
+    tracker.check(members, lastIndex, nowMs, DEFAULT_REPLICATION_SETTINGS.replicaLagMsMax);
+    const isCaughtUp = (id: NodeId): boolean => tracker.progress(id, nowMs).isFollowing;
     const target = targetOf(view.assignment)!;
     const step = nextMembershipStep(membership, target, self, isCaughtUp);
     if (step?.kind === 'change') replica.change(step.change);

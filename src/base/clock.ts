@@ -9,6 +9,8 @@ export interface Clock {
   wallMs(): number;
   /** Monotonic milliseconds since an arbitrary start; never goes back. For timeouts, leases, latencies. */
   monotonicMs(): number;
+  /** Processor time that the process has used, in milliseconds. Simulated work takes none. */
+  cpuMs?(): number;
   /** Runs `callback` once after at least `delayMs`; a negative delay counts as 0. */
   setTimer(delayMs: number, callback: () => void): Timer;
 }
@@ -23,6 +25,10 @@ const timing = performance;
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   monotonicMs: () => timing.now(),
+  cpuMs() {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  },
   setTimer(delayMs, callback) {
     if (delayMs > DELAY_MS_MAX) return setLongTimer(delayMs, callback);
     const handle = setTimeout(callback, Math.max(0, delayMs)).unref();

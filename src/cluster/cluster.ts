@@ -61,6 +61,7 @@ export class Cluster {
   #components: ClusterComponents | undefined;
   #waitingFor = STARTING;
   #isStarted = false;
+  #isServing = false;
   /** Rejects when the metadata contains something that this release does not know. */
   readonly #unreadable = Promise.withResolvers<never>();
 
@@ -72,6 +73,7 @@ export class Cluster {
     this.#calls = calls;
     this.#hasMetadata = hasMetadata;
     if (transport === undefined) return;
+    options.replicas.leadWhile(() => this.#isServing && this.outOfService === undefined);
     // Peers connect before the metadata is read.
     node.clusterLevel = () =>
       Math.max(
@@ -167,6 +169,7 @@ export class Cluster {
     disposers.defer(() => metadata.close());
     disposers.defer(followDynamicConfigs(metadata, config, owner ?? node.record.nodeId));
     this.#options.replicas.throttle(replicationThrottles(this.#options, metadata));
+    this.#options.replicas.inheritIsr((id) => metadata.state.topicById(id.topicId)?.partitions[id.partition]?.isr);
     const components = createComponents(this.#options, this.#calls, opened, disposers);
     this.#components = components;
     disposers.defer(saveClusterId(metadata, node, onFatal));
@@ -222,6 +225,7 @@ export class Cluster {
     };
     try {
       await this.#components.registrar.register(registration);
+      this.#isServing = true;
     } catch (error) {
       if (error instanceof ApiError) throw new ClusterError(error.message, { cause: error });
       throw error;

@@ -113,6 +113,9 @@ export class CoreRaftNode implements RaftNode {
     return this.core.quiesced;
   }
 
+  get isTransferring(): boolean {
+    return this.core.leadTransferee !== NO_NODE;
+  }
   get isSoleVoter(): boolean {
     const { self, tracker, id } = this.core;
     return self !== undefined && tracker.isOnlyVoter(id) && tracker.votersOutgoing.length === 0;
@@ -156,9 +159,9 @@ export class CoreRaftNode implements RaftNode {
     return requestRead(this.core);
   }
 
-  transferLeader(transferee: NodeId): void {
+  transferLeader(transferee: NodeId, isForced = false): void {
     this.#wakeLeader();
-    requestTransfer(this.core, transferee);
+    requestTransfer(this.core, transferee, isForced);
   }
 
   campaign(): void {

@@ -120,6 +120,8 @@ export interface RaftNode {
   readonly quiesced: boolean;
   /** This replica is the only voter, so it needs nobody to be elected or to commit. */
   readonly isSoleVoter: boolean;
+  /** This leader is handing over, and accepts no proposals. */
+  readonly isTransferring: boolean;
 
   /** False for a message to an earlier or later replica on this node, which `step` ignores. */
   accepts(message: Message): boolean;
@@ -155,8 +157,11 @@ export interface RaftNode {
   /**
    * Asks the leader (this node or another one) to transfer leadership to `transferee`. Cancelled after electionTicks
    * (dissertation, 3.10).
+   *
+   * `isForced`: this leader's entries reach nobody, so the transferee campaigns with the log that it has. It needs the
+   * votes of the others then, and uncommitted entries may be lost, as after a crash.
    */
-  transferLeader(transferee: NodeId): void;
+  transferLeader(transferee: NodeId, isForced?: boolean): void;
   /** Starts a pre-vote now, unless this node leads or must not campaign. */
   campaign(): void;
   /**

@@ -8,8 +8,8 @@ import { NO_NODE, type NodeId } from './types.ts';
 // tells it to campaign at once.
 
 /** Requests a transfer for the caller or a peer. The leader starts it, a follower forwards the request. */
-export function requestTransfer(core: Core, transferee: NodeId): void {
-  if (core.role === 'leader') startTransfer(core, transferee);
+export function requestTransfer(core: Core, transferee: NodeId, isForced = false): void {
+  if (core.role === 'leader') startTransfer(core, transferee, isForced);
   else if (core.role === 'follower' && core.leader !== NO_NODE) {
     core.send({ type: MessageType.TransferLeader, from: core.id, to: core.leader, term: core.term, transferee });
   }
@@ -20,7 +20,7 @@ export function onTransferLeader(core: Core, message: TransferLeaderMessage): vo
   if (message.from !== core.leader) requestTransfer(core, message.transferee);
 }
 
-function startTransfer(core: Core, transferee: NodeId): void {
+function startTransfer(core: Core, transferee: NodeId, isForced: boolean): void {
   const peer = core.tracker.get(transferee);
   if (peer === undefined || peer.isLearner) return;
   if (core.leadTransferee === transferee) return;
@@ -31,7 +31,7 @@ function startTransfer(core: Core, transferee: NodeId): void {
   core.electionElapsed = 0;
   core.leadTransferee = transferee;
   core.idleTicks = 0;
-  if (peer.match === core.log.lastIndex) sendTimeoutNow(core, transferee);
+  if (isForced || peer.match === core.log.lastIndex) sendTimeoutNow(core, transferee);
   else sendAppend(core, peer, true);
 }
 

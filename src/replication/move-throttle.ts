@@ -3,8 +3,13 @@ import type { NodeId } from '../raft/index.ts';
 import type { ReplicationMetrics } from './metrics.ts';
 import { Pace, type PaceOptions } from './pace.ts';
 
-/** Each read is sent before it is counted, so this number limits the burst at the start of a move. */
-const READS_AT_ONCE = 2;
+/**
+ * Concurrent reads for a follower. Each is sent before it is counted, so their number limits the burst at the start of a
+ * move. But on a busy node, one after the other reaches only a few MB a second.
+ */
+const READS_MIN = 2;
+const READS_MAX = 8;
+const READ_BYTES_PER_SECOND = 6 << 20;
 /** Share of a second's bytes in one piece of a throttled copy. Leaders give up on followers that pause for long. */
 const PIECE_SECONDS = 0.5;
 
@@ -65,7 +70,7 @@ export class MoveThrottle {
   /** Runs `send` when the limit allows it. `send` returns the bytes that count. */
   send(copy: ReplicaCopy, send: () => Promise<number>): Promise<void> {
     const byFollower = this.#reads[this.isThrottled(copy) ? 'throttled' : 'others'];
-    const reads = byFollower.get(copy.follower) ?? new Limiter(READS_AT_ONCE);
+    const reads = byFollower.get(copy.follower) ?? new Limiter(this.#readsAtOnce(copy));
     byFollower.set(copy.follower, reads);
     return reads.run(async () => this.#take(copy, await send(), this.#sending));
   }
@@ -73,6 +78,11 @@ export class MoveThrottle {
   /** Resolves when the limit allows the request of another piece of a snapshot. */
   fetch(copy: ReplicaCopy, sizeBytes: number): Promise<void> {
     return this.#take(copy, sizeBytes, this.#fetching);
+  }
+
+  #readsAtOnce(copy: ReplicaCopy): number {
+    const wanted = this.isThrottled(copy) ? 0 : this.#options.bytesPerSecondMax() / READ_BYTES_PER_SECOND;
+    return Math.max(READS_MIN, Math.min(READS_MAX, Math.floor(wanted)));
   }
 
   async #take(copy: ReplicaCopy, sizeBytes: number, unthrottled: Pace): Promise<void> {

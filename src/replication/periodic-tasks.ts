@@ -1,23 +1,23 @@
-import type { Clock, Logger } from '../base/index.ts';
+import type { Clock } from '../base/index.ts';
 import { type Index, NO_NODE, type NodeId } from '../raft/index.ts';
 import type { Appends } from './append/appends.ts';
+import type { Fitness } from './fitness.ts';
 import type { StateListener } from './group/group-types.ts';
 import type { RaftGroup } from './group/raft-group.ts';
 import type { LeadershipTransfers } from './members/leadership-transfers.ts';
 import type { ReplicaSet } from './members/replica-set.ts';
 
-/**
- * Limit for all partitions together in one run of the periodic tasks, so that a node that returns does not get all its
- * leaderships back at once.
- */
-export interface TransferBudget {
+/** Limits for all partitions together, so that a node that returns or is replaced does not stop the producers. */
+export interface TaskBudget {
+  /** Transfers of leadership that are under way. Each refuses producers for longer, the more there are. */
   transfers: number;
+  transfersMax: number;
+  /** Membership changes that may still begin in this run. */
+  changes: number;
 }
 
 /** A group without a leader for this long lacks a majority: an election would be over by then. */
 const QUORUM_LOST_AFTER_MS = 3_000;
-/** A leader whose disk takes longer than this for an entry that the others have committed counts as stuck. */
-const DISK_STUCK_AFTER_MS = 5_000;
 
 export interface PeriodicTasksOptions {
   readonly group: RaftGroup;
@@ -25,7 +25,7 @@ export interface PeriodicTasksOptions {
   readonly appends: Appends;
   readonly transfers: LeadershipTransfers;
   readonly clock: Clock;
-  readonly logger: Logger;
+  readonly fitness: Fitness;
   /** The tasks of the node that have something to do or to watch. These add and remove themselves. */
   readonly active: Set<PeriodicTasks>;
 }
@@ -38,10 +38,8 @@ export class PeriodicTasks implements StateListener {
   readonly #options: PeriodicTasksOptions;
   /** When a leader was last known. */
   #leaderSeenMs: number;
-  /** Set while the disk of this leader lacks a committed entry: its durable index, and since when. */
-  #behind: { readonly index: Index; readonly sinceMs: number } | undefined;
-  /** The last hand-over may have failed because the disk of that successor hangs too. */
-  #lastSuccessor: NodeId | undefined;
+  /** Set while this leader has entries that well replicas do not acknowledge: the last that they did, and since when. */
+  #stall: { readonly index: Index; readonly sinceMs: number } | undefined;
   /** `idle`: the last run found nothing to do or to watch, and nothing has happened since. */
   #state: 'active' | 'idle' | 'closed' = 'active';
 
@@ -73,6 +71,7 @@ export class PeriodicTasks implements StateListener {
   }
 
   onRole(): void {
+    this.#stall = undefined;
     this.markActive();
   }
 
@@ -89,22 +88,20 @@ export class PeriodicTasks implements StateListener {
     this.#options.active.delete(this);
   }
 
-  run(nowMs: number, budget: TransferBudget, isDiskHung: boolean): void {
+  run(nowMs: number, budget: TaskBudget): void {
     if (this.#state !== 'active') return;
-    const { group, replicas, appends, transfers, active } = this.#options;
+    const { group, replicas, appends, transfers, fitness, active } = this.#options;
     appends.expire(nowMs);
     transfers.settle(nowMs);
     if (group.leaderId !== NO_NODE) this.#leaderSeenMs = nowMs;
     group.log.lacksQuorum = nowMs - this.#leaderSeenMs >= QUORUM_LOST_AFTER_MS;
-    const isDiskStuck = this.#isDiskStuck(nowMs);
-    if (group.isLeader && (group.membership.voters.length > 1 || !replicas.isAsWanted)) {
+    const leadsOthers = group.isLeader && (group.membership.voters.length > 1 || !replicas.isAsWanted);
+    if (leadsOthers) {
       replicas.checkIsr(nowMs);
-      const isHeldUp = isDiskStuck && (!replicas.isAsWanted || group.log.isMemoryFull);
-      // A node whose disk hangs cannot vote, so the others must be a majority.
-      if (isHeldUp || (isDiskHung && replicas.isr.length > replicas.quorum)) this.#leaveStuckDisk();
-      else this.#changeMembersOrLeader(nowMs, budget);
+      this.#watchCommits();
+      if (!this.#handOver(budget)) this.#changeMembersOrLeader(nowMs, budget);
     }
-    const isWaiting = appends.waiting > 0 || transfers.isUnderWay || this.#behind !== undefined;
+    const isWaiting = appends.waiting > 0 || transfers.isUnderWay || (leadsOthers && fitness.trouble !== undefined);
     if (!group.isQuiesced || group.leaderId === NO_NODE || isWaiting || !replicas.isSettled) return;
     this.#state = 'idle';
     replicas.beginIdle();
@@ -115,46 +112,47 @@ export class PeriodicTasks implements StateListener {
    * Takes the next step towards the members that the metadata wants, and after the last one towards the preferred
    * leader.
    */
-  #changeMembersOrLeader(nowMs: number, budget: TransferBudget): void {
+  #changeMembersOrLeader(nowMs: number, budget: TaskBudget): void {
     const { group, replicas, transfers } = this.#options;
     if (!replicas.isAsWanted) {
       const step = replicas.nextStep(nowMs);
-      if (step?.kind === 'change') group.changeMembership(step.change);
-      else if (step?.kind === 'transfer-leadership' && !transfers.isUnderWay) {
+      if (step?.kind === 'change') {
+        if (budget.changes > 0 && group.changeMembership(step.change)) budget.changes--;
+      } else if (step?.kind === 'transfer-leadership' && !transfers.isUnderWay) {
         const successor = replicas.successor();
         if (successor !== undefined) void transfers.transferTo(successor);
       }
       // With a full disk, this node takes no records, and may be unable to make the snapshot that the move waits for.
       if (step !== undefined || !replicas.isOwnDiskFull) return;
     }
-    const preferred = budget.transfers === 0 ? undefined : replicas.preferredLeader(nowMs);
-    if (preferred === undefined || transfers.isUnderWay) return;
+    const preferred = budget.transfers < budget.transfersMax ? replicas.preferredLeader(nowMs) : undefined;
+    if (preferred !== undefined) void this.#transfer(preferred, budget);
+  }
+
+  /** Heartbeats keep a leader in office even if its entries reach nobody, as behind a wrong MTU. */
+  #watchCommits(): void {
+    const { group, replicas, fitness } = this.#options;
+    const index = group.acknowledgedIndex;
+    if (index >= group.lastIndex || replicas.standIn() === undefined) this.#stall = undefined;
+    else if (this.#stall?.index === index) fitness.noteUncommitted(fitness.runningMs - this.#stall.sinceMs);
+    else this.#stall = { index, sinceMs: fitness.runningMs };
+  }
+
+  /** Returns true if this node is in trouble, and others can go on without it. See Fitness. */
+  #handOver(budget: TaskBudget): boolean {
+    const { replicas, fitness } = this.#options;
+    const standIn = fitness.trouble === undefined ? undefined : replicas.standIn();
+    if (standIn === undefined) return false;
+    const isStalled = fitness.trouble === 'commits' && (this.#stall?.sinceMs ?? Infinity) < fitness.runningMs;
+    void this.#transfer(standIn, budget, isStalled);
+    return true;
+  }
+
+  async #transfer(to: NodeId, budget: TaskBudget, isForced = false): Promise<void> {
+    const { transfers } = this.#options;
+    if (transfers.isUnderWay || budget.transfers >= budget.transfersMax) return;
+    budget.transfers++;
+    await transfers.transferTo(to, isForced);
     budget.transfers--;
-    void transfers.transferTo(preferred);
-  }
-
-  /**
-   * The followers commit without their leader's disk, so nobody would replace it. But it applies no membership change,
-   * and its memory fills up. Only then does it hand over early, so that a disk that is merely slow causes no elections.
-   */
-  #isDiskStuck(nowMs: number): boolean {
-    const { isLeader, commitIndex, log } = this.#options.group;
-    const index = log.durableIndex;
-    if (!isLeader || index >= commitIndex) this.#behind = undefined;
-    else if (this.#behind?.index !== index) this.#behind = { index, sinceMs: nowMs };
-    return this.#behind !== undefined && nowMs - this.#behind.sinceMs >= DISK_STUCK_AFTER_MS;
-  }
-
-  #leaveStuckDisk(): void {
-    const { group, replicas, transfers, logger } = this.#options;
-    const successor = transfers.isUnderWay ? undefined : replicas.successor(group.commitIndex, this.#lastSuccessor);
-    if (successor === undefined) return;
-    this.#lastSuccessor = successor;
-    const { topic, partition } = group.log.id;
-    logger.warn(
-      { topic, partition },
-      `the disk of this node hangs, so node ${successor} is to lead ${topic}-${partition}. Check the disk`,
-    );
-    void transfers.transferTo(successor);
   }
 }

@@ -133,7 +133,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
       appends,
       transfers,
       clock,
-      logger: context.logger,
+      fitness: context.fitness,
       active: activeTasks,
     });
     const ownEntries = new OwnEntries(group);

@@ -1,12 +1,13 @@
-import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, Steps, systemRandom } from '../base/index.ts';
+import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, systemRandom } from '../base/index.ts';
 import type { LogId, LogManager } from '../log/index.ts';
 import type { Message, NodeId, ReplicaId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
 import { DamagedReplicas } from './damaged-replicas.ts';
-import { DiskWatch } from './disk-watch.ts';
+import { Fitness } from './fitness.ts';
 import { NodeFlow } from './flow/node-flow.ts';
 import { DiskPressure } from './group/disk-pressure.ts';
 import type { GroupContext } from './group/group-types.ts';
+import { HeartbeatPace } from './group/heartbeat-pace.ts';
 import { HeldMessages } from './group/held-messages.ts';
 import { NodeScheduler } from './group/node-scheduler.ts';
 import { groupNodeFactory } from './group/open-node.ts';
@@ -14,7 +15,6 @@ import { StoppingPeers } from './group/stopping-peers.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import { MoveThrottle, type ReplicaCopy, type Throttle } from './move-throttle.ts';
-import type { PeriodicTasks, TransferBudget } from './periodic-tasks.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
@@ -22,7 +22,7 @@ import { type OpenDetails, ReplicaOpener } from './replica-opener.ts';
 import { Scrubber } from './scrubber.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from './settings.ts';
 import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
-import { TaskTimer } from './task-timer.ts';
+import { TaskRunner } from './task-runner.ts';
 import { transferAllLeaderships } from './transfer-all.ts';
 import type { Partition, PartitionDirectory, PartitionSettings } from './types.ts';
 
@@ -64,16 +64,16 @@ export class ReplicaManager implements PartitionDirectory {
   readonly #stopping: StoppingPeers | undefined;
   readonly #deletions: RecordDeletions | undefined;
   readonly #snapshots: SnapshotExchange | undefined;
-  readonly #activeTasks = new Set<PeriodicTasks>();
-  readonly #defer: (callback: () => void) => void;
-  readonly #taskTimer: TaskTimer;
+  readonly #tasks: TaskRunner;
   readonly #stopPeerEvents: (() => void) | undefined;
   /** The data folder with which each peer was last connected. Another one lacks what that has acknowledged. */
   readonly #folders = new Map<NodeId, string | undefined>();
   readonly #metadataTopic: string | undefined;
   #isIgnored: (peer: NodeId) => boolean = () => false;
   #throttlesOf: (copy: ReplicaCopy) => readonly Throttle[] = () => [];
-  readonly #diskWatch = new DiskWatch();
+  #reportedIsr: GroupContext['reportedIsr'] = () => undefined;
+  #isServing: () => boolean = () => true;
+  #settings: ReplicationSettings | undefined;
   #closed = false;
 
   constructor(options: ReplicaManagerOptions) {
@@ -82,11 +82,18 @@ export class ReplicaManager implements PartitionDirectory {
     const { metrics } = this;
     const random = options.random ?? systemRandom;
     const defer = options.defer ?? ((callback: () => void) => void setImmediate(callback));
-    this.#defer = defer;
     const settings = this.#replication();
     // Followers on a node that ticks at the usual rate must get two heartbeats within their election timeout.
     const tickMsMax = settings.electionTimeoutMs / 2;
-    const scheduler = new NodeScheduler({ clock, random, tickMs: settings.heartbeatIntervalMs, tickMsMax, defer });
+    const pace = new HeartbeatPace(nodeId, clock, transport);
+    const scheduler = new NodeScheduler({
+      clock,
+      random,
+      tickMs: settings.heartbeatIntervalMs,
+      tickMsMax,
+      pace,
+      defer,
+    });
     this.#scheduler = scheduler;
     const pool = options.buffers ?? new BufferPool();
     const stopping = transport && new StoppingPeers(transport);
@@ -108,6 +115,13 @@ export class ReplicaManager implements PartitionDirectory {
       throttlesOf: (copy) => this.#throttlesOf(copy),
       bytesPerSecondMax: () => this.#replication().moveBytesPerSecondMax,
     });
+    const fitness = new Fitness({
+      clock,
+      logger,
+      logs,
+      isServing: () => this.#isServing(),
+      calmMs: () => this.#replication().preferredLeaderDelayMs,
+    });
     this.#context = {
       nodeId,
       clock,
@@ -121,6 +135,10 @@ export class ReplicaManager implements PartitionDirectory {
       settings,
       newNode,
       scheduler,
+      pace,
+      fitness,
+      catchingUpMs: new Map(),
+      reportedIsr: (group) => this.#reportedIsr(group),
       flow: new NodeFlow({ budgets: transport?.budgets, logs, exemptTopic: options.metadataTopic, defer }),
       moves,
       pool,
@@ -157,12 +175,21 @@ export class ReplicaManager implements PartitionDirectory {
     }).start();
     const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, logger, after });
     scrubber.start(transport === undefined ? 'alone' : 'member');
+    this.#tasks = new TaskRunner({
+      context: this.#context,
+      partitions: () => this.all(),
+      defer,
+      onRun: () => {
+        this.#deletions?.retry();
+        this.#snapshots?.expire();
+      },
+    });
     this.#opener = new ReplicaOpener({
       logs,
       directory: this.#directory,
       context: this.#context,
       held: this.#held,
-      activeTasks: this.#activeTasks,
+      activeTasks: this.#tasks.active,
       snapshots: this.#snapshots,
       deletions: this.#deletions,
       replication: () => this.#replication(),
@@ -170,14 +197,10 @@ export class ReplicaManager implements PartitionDirectory {
     });
     transport?.onMessage((group, message, release) => this.#receive(group, message, release));
     this.#stopPeerEvents = transport?.onPeer((event) => this.#peerChanged(event));
+    transport?.announce(() => ({ heartbeatMs: pace.intervalMs, isWell: fitness.isWell }));
     transport?.onMute((peer) => {
       for (const { group } of this.all()) if (group.leaderId === peer) group.wake();
     });
-    this.#taskTimer = new TaskTimer(
-      clock,
-      () => this.#replication().preferredLeaderDelayMs,
-      (budget) => this.#runPeriodicTasks(budget),
-    );
   }
 
   /** Groups that are not quiesced; the others cost nothing. */
@@ -306,11 +329,21 @@ export class ReplicaManager implements PartitionDirectory {
     this.#throttlesOf = throttlesOf;
   }
 
+  /** Sets where a new leader finds the ISR of the previous one. */
+  inheritIsr(reportedIsr: GroupContext['reportedIsr']): void {
+    this.#reportedIsr = reportedIsr;
+  }
+
+  /** Sets how to tell whether clients can use this node. */
+  leadWhile(isServing: () => boolean): void {
+    this.#isServing = isServing;
+  }
+
   /** Leaves all groups. The logs stay open: their owner closes them. */
   close(): void {
     this.#closed = true;
     this.#opener.close();
-    this.#taskTimer.close();
+    this.#tasks.close();
     this.#stopPeerEvents?.();
     this.#scheduler.close();
     for (const partition of this.all()) partition.group.close();
@@ -345,29 +378,17 @@ export class ReplicaManager implements PartitionDirectory {
     }
   }
 
-  async #runPeriodicTasks(budget: TransferBudget): Promise<void> {
-    const { clock } = this.#options;
-    // After the loss of a peer, thousands of partitions are active.
-    const steps = new Steps(clock, this.#defer);
-    // Their ISRs shrink, which is logged and reported. Partitions without a leader need the time more.
-    const { isFailingOver } = this.#scheduler;
-    this.#diskWatch.look(this.#options.logs.awaitedCommit, clock.monotonicMs());
-    const { isDiskHung } = this;
-    if (isDiskHung) for (const { group, tasks } of this.all()) if (group.isLeader) tasks.markActive();
-    for (const tasks of [...this.#activeTasks]) {
-      if (steps.isOver) await steps.next();
-      if (this.#closed) return;
-      if (!isFailingOver || !tasks.canWait) tasks.run(clock.monotonicMs(), budget, isDiskHung);
-    }
-    this.#deletions?.retry();
-    this.#snapshots?.expire();
-  }
-
   get isDiskHung(): boolean {
-    return this.#diskWatch.isHung;
+    return this.#context.fitness.isDiskHung;
   }
 
   #replication(): ReplicationSettings {
-    return { ...DEFAULT_REPLICATION_SETTINGS, ...this.#options.settings?.() };
+    // Thousands of partitions ask in one step.
+    if (this.#settings === undefined)
+      queueMicrotask(() => {
+        this.#settings = undefined;
+      });
+    this.#settings ??= { ...DEFAULT_REPLICATION_SETTINGS, ...this.#options.settings?.() };
+    return this.#settings;
   }
 }

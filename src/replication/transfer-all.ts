@@ -1,4 +1,5 @@
-import type { Logger } from '../base/index.ts';
+import { Limiter, type Logger } from '../base/index.ts';
+import type { NodeId } from '../raft/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import type { RaftPartition } from './raft-partition.ts';
 
@@ -7,31 +8,42 @@ import type { RaftPartition } from './raft-partition.ts';
  * election.
  */
 const ATTEMPTS_MAX = 2;
+/** A partition takes no records during its transfer, and each takes longer the more there are. */
+const TRANSFERS_AT_ONCE = 384;
 
 /** See ReplicaManager.transferAllLeaderships. `isClosed`: the node does not wait any longer. */
 export async function transferAllLeaderships(
   partitions: () => Iterable<RaftPartition>,
-  { clock, nodeId, logger, scheduler, stopping }: GroupContext,
+  { nodeId, logger, scheduler, stopping }: GroupContext,
   timeoutMs: number,
   isClosed: () => boolean,
 ): Promise<void> {
-  const untilMs = clock.monotonicMs() + timeoutMs;
-  const overdue = new Promise<void>((resolve) => scheduler.after(timeoutMs, resolve));
+  let isOverdue = timeoutMs === 0;
+  const overdue = new Promise<void>((resolve) => scheduler.after(timeoutMs, resolve)).then(() => {
+    isOverdue = true;
+  });
   const peers = new Set([...partitions()].flatMap(({ replicas }) => replicas));
   peers.delete(nodeId);
   await Promise.race([stopping?.announce(peers), overdue]);
   const attempts = new Map<RaftPartition, number>();
-  while (clock.monotonicMs() < untilMs && !isClosed()) {
-    const transfers: Promise<boolean>[] = [];
-    for (const partition of partitions()) {
-      const attempt = attempts.get(partition) ?? 0;
-      const successor = partition.isLeader && attempt < ATTEMPTS_MAX ? partition.successor() : undefined;
-      if (successor === undefined) continue;
-      attempts.set(partition, attempt + 1);
-      transfers.push(partition.transferLeadership(successor));
-    }
-    if (transfers.length === 0) break;
-    await Promise.race([Promise.all(transfers), overdue]);
+  const turns = new Limiter(TRANSFERS_AT_ONCE);
+  const successorOf = (partition: RaftPartition): NodeId | undefined => {
+    const isOver = isOverdue || isClosed() || attempts.get(partition) === ATTEMPTS_MAX;
+    return partition.isLeader && !isOver ? partition.successor() : undefined;
+  };
+  const transfer = async (partition: RaftPartition): Promise<void> => {
+    const successor = successorOf(partition);
+    if (successor === undefined) return;
+    attempts.set(partition, attempts.get(partition)! + 1);
+    await partition.transferLeadership(successor);
+  };
+  for (;;) {
+    const led = [...partitions()].filter((partition) => successorOf(partition) !== undefined);
+    if (led.length === 0) break;
+    for (const partition of led) attempts.set(partition, attempts.get(partition) ?? 0);
+    // Partitions in use go first, in case the time does not suffice for all.
+    led.sort((a, b) => Number(a.group.isQuiesced) - Number(b.group.isQuiesced));
+    await Promise.race([Promise.all(led.map((partition) => turns.run(() => transfer(partition)))), overdue]);
   }
   warnOfKept([...attempts.keys()].filter(({ isLeader }) => isLeader).length, timeoutMs, logger);
 }

@@ -7,6 +7,7 @@ import type { TransportLimits } from './limits.ts';
 import type { Deliver } from './message-reader.ts';
 import type { TransportMetrics } from './metrics.ts';
 import type { OutboxShared } from './outbox.ts';
+import type { NodeCondition } from './ping.ts';
 import type { CallHandler, TransportOptions } from './types.ts';
 import { WireError } from './wire.ts';
 
@@ -30,6 +31,10 @@ export class TransportContext implements OutboxShared {
   readonly grants = new Grants();
   /** See Budgets.onChange. */
   onBudget: (peer: NodeId) => void = () => {};
+  /** See Transport.announce. */
+  condition: (() => NodeCondition) | undefined;
+  /** Called for each ping on a peer's control connection. */
+  onCondition: (peer: NodeId, condition: NodeCondition | undefined) => void = () => {};
   #sequence = 0;
   readonly #warnings = new Map<string, number>();
 

@@ -8,6 +8,7 @@ import type { Grantee } from './grants.ts';
 import { decodeHello, decodeRefusal, encodeRefusal, type Hello } from './handshake.ts';
 import { MessageReader } from './message-reader.ts';
 import { Outbox } from './outbox.ts';
+import { conditionOf } from './ping.ts';
 import {
   checkFrame,
   FRAME_HEADER_BYTES,
@@ -152,9 +153,12 @@ export class Inbound implements ConnectionEvents, Grantee {
       case FrameType.Payload:
         this.#reading().payload(frame, headEnd, own, this.#context.deliver);
         break;
-      case FrameType.Ping:
-        this.#outbox.frame(FrameType.Pong, Buffer.from(frame.subarray(FRAME_HEADER_BYTES, headEnd)));
+      case FrameType.Ping: {
+        const head = Buffer.from(frame.subarray(FRAME_HEADER_BYTES, headEnd));
+        if (this.hello.class === 'control') this.#context.onCondition(this.hello.identity.nodeId, conditionOf(head));
+        this.#outbox.frame(FrameType.Pong, head);
         break;
+      }
       case FrameType.Call:
         if (this.#calls === undefined) throw new WireError('protocol', 'a call on a connection for messages');
         this.#calls.accept(frame, headEnd, own);

@@ -12,6 +12,7 @@ import {
   identityProblem,
 } from './handshake.ts';
 import { Outbox } from './outbox.ts';
+import { encodePing } from './ping.ts';
 import {
   checkFrame,
   FrameType,
@@ -118,9 +119,8 @@ export class Link {
 
   ping(nowMs: number): void {
     if (!this.isOpen) return;
-    const head = Buffer.allocUnsafe(8);
-    head.writeDoubleLE(nowMs);
-    this.outbox.frame(FrameType.Ping, head);
+    const condition = this.class === 'control' ? this.#context.condition?.() : undefined;
+    this.outbox.frame(FrameType.Ping, encodePing(nowMs, condition));
   }
 
   /**

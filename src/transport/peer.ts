@@ -8,6 +8,7 @@ import type { Hello } from './handshake.ts';
 import { Link, type LinkOwner } from './link.ts';
 import { rpcTypeOf } from './metrics.ts';
 import type { PeerAddresses } from './peer-addresses.ts';
+import type { NodeCondition } from './ping.ts';
 import { RoundTrips } from './round-trips.ts';
 import { RpcError } from './rpc-error.ts';
 import type { GroupId, NodeIdentity, PeerAddress, PeerState, PeerStatus } from './types.ts';
@@ -15,11 +16,13 @@ import { FrameType, frameType, WireError } from './wire.ts';
 
 /** Data and call connections are pinged only in every n-th tick, which is enough to notice that they broke. */
 const SLOW_PING_TICKS = 5;
+const SILENT_HEARTBEATS = 2;
 
 /** Another node: the three connections to it, and its state. */
 export class Peer implements LinkOwner {
   readonly id: NodeId;
   readonly roundTrips: RoundTrips;
+  condition: NodeCondition | undefined;
   readonly #context: TransportContext;
   readonly #addresses: PeerAddresses;
   readonly #onState: (peer: Peer) => void;
@@ -54,7 +57,13 @@ export class Peer implements LinkOwner {
   }
 
   get status(): PeerStatus {
-    return { state: this.#state, lastHeardMs: this.#lastHeardMs, identity: this.#identity, reason: this.#reason };
+    return {
+      state: this.#state,
+      lastHeardMs: this.#lastHeardMs,
+      identity: this.#identity,
+      reason: this.#reason,
+      condition: this.condition,
+    };
   }
 
   get budget(): SendBudget | undefined {
@@ -128,9 +137,8 @@ export class Peer implements LinkOwner {
       this.#callsLink.ping(nowMs);
     }
     for (const link of this.#links()) link.check(nowMs, sinceMs);
-    const { silentAfterMs } = this.#context.limits;
     if (this.silentAtMs(sinceMs) <= nowMs) {
-      this.#setState('silent', this.#reason ?? `no data was received for ${silentAfterMs} ms`);
+      this.#setState('silent', this.#reason ?? `no data was received for ${this.#silentAfterMs} ms`);
     }
   }
 
@@ -143,7 +151,12 @@ export class Peer implements LinkOwner {
   /** When the peer will be silent if nothing more is heard. See `tick`. */
   silentAtMs(sinceMs: number): number {
     const isWatched = this.#state === 'up' || (this.#state === 'connecting' && this.#lastHeardMs > 0);
-    return isWatched ? Math.max(this.#lastHeardMs, sinceMs) + this.#context.limits.silentAfterMs : Infinity;
+    return isWatched ? Math.max(this.#lastHeardMs, sinceMs) + this.#silentAfterMs : Infinity;
+  }
+
+  /** A peer that leads hundreds of active groups has longer pauses, and a false alarm would wake all that it leads. */
+  get #silentAfterMs(): number {
+    return Math.max(this.#context.limits.silentAfterMs, SILENT_HEARTBEATS * (this.condition?.heartbeatMs ?? 0));
   }
 
   heard(): void {
@@ -161,6 +174,7 @@ export class Peer implements LinkOwner {
     if (this.#sentMs === undefined) return false;
     if (nowMs - Math.max(this.#sentMs, sinceMs) <= this.#context.limits.abandonAfterMs) return false;
     this.#sentMs = undefined;
+    this.condition &&= { heartbeatMs: 0, isWell: false };
     return this.#state === 'up';
   }
 

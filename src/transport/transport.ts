@@ -8,6 +8,7 @@ import { defaultLimits, type TransportLimits } from './limits.ts';
 import { rpcTypeOf, TransportMetrics } from './metrics.ts';
 import { Peer } from './peer.ts';
 import { PeerAddresses } from './peer-addresses.ts';
+import type { NodeCondition } from './ping.ts';
 import { RpcError } from './rpc-error.ts';
 import type {
   CallHandler,
@@ -75,6 +76,10 @@ class NodeTransport implements Transport {
       life: newUuid(options.random),
       deliver: (group, message, release) => this.#deliver(group, message, release),
     });
+    this.#context.onCondition = (id, condition) => {
+      const peer = this.#peers.get(id);
+      if (peer !== undefined) peer.condition = condition;
+    };
     this.#inbounds = new InboundRegistry(this.#context, (peer, isNew) => this.#onHeard(peer, isNew));
   }
 
@@ -150,6 +155,10 @@ class NodeTransport implements Transport {
 
   peer(id: NodeId): PeerStatus {
     return this.#peers.get(id)?.status ?? UNKNOWN;
+  }
+
+  announce(condition: () => NodeCondition): void {
+    this.#context.condition = condition;
   }
 
   onPeer(listener: (event: PeerEvent) => void): () => void {

@@ -3,6 +3,7 @@ import type { Message, NodeId } from '../raft/index.ts';
 import type { Budgets } from './budget.ts';
 import type { TransportLimits } from './limits.ts';
 import type { TransportMetrics } from './metrics.ts';
+import type { NodeCondition } from './ping.ts';
 
 /** The Raft group of one partition. */
 export interface GroupId {
@@ -46,6 +47,8 @@ export interface PeerStatus {
   readonly identity: NodeIdentity | undefined;
   /** Why the peer is refused, or why the latest connection failed. */
   readonly reason: string | undefined;
+  /** From the latest ping. Undefined for release 0.5. */
+  readonly condition?: NodeCondition | undefined;
 }
 
 export interface PeerEvent {
@@ -98,6 +101,8 @@ export interface Transport {
   /** Registers the handler of `method`; each method can have only one. */
   serve(method: string, handler: CallHandler): void;
   peer(id: NodeId): PeerStatus;
+  /** Sets where each ping gets the condition of this node. */
+  announce(condition: () => NodeCondition): void;
   /** Reports every change of a peer's state. Returns a function that unsubscribes. */
   onPeer(listener: (event: PeerEvent) => void): () => void;
   /** Sets the handler for a peer that stays `up`, but whose own connections, which carry its messages, have stopped. */

@@ -28,7 +28,7 @@ export const FrameType = {
   Hello: 1,
   /** Head: the reason as text. The sender then closes the connection. */
   Refusal: 2,
-  /** Head: the sender's clock as f64. The response is a Pong with the same head. */
+  /** Head: see ping.ts. The response is a Pong with the same head. */
   Ping: 3,
   Pong: 4,
   /** Any number of Raft messages without payloads, such as the heartbeats of all groups. */

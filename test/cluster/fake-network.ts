@@ -203,6 +203,8 @@ export class FakeTransport implements Transport {
     return { state, lastHeardMs: this.#heardMs.get(id) ?? 0, identity: node?.identified.identity(), reason };
   }
 
+  announce(): void {}
+
   onMute(): void {}
 
   onPeer(listener: (event: PeerEvent) => void): () => void {

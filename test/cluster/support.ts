@@ -46,6 +46,10 @@ export class FakeOpener implements ReplicaOpener {
     return partition;
   }
 
+  inheritIsr(): void {}
+
+  leadWhile(): void {}
+
   async delete(id: LogId): Promise<void> {
     this.deleted.push(`${id.topic}-${id.partition}`);
     this.deletedIds.push(id.topicId);

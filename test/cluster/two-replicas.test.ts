@@ -104,7 +104,7 @@ it('a learner that is damaged as it becomes one of two voters says that it stays
   const change = group.changeMembership.bind(group);
   group.changeMembership = (next) => {
     if (group.membership.learners.length > 0) replica(3).log.distrust('the disk has failed');
-    change(next);
+    return change(next);
   };
   const { controller, metadata } = nodes.controller();
   await controller.reassign([{ topic: 't', partition: 0, replicas: [1, 3] }]);

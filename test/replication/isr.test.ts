@@ -8,7 +8,7 @@ import { batchOf, NONE, TestCluster } from './support/cluster.ts';
 test('a member is in sync while it reaches an end that the log had recently', () => {
   const tracker = new IsrTracker([1, 2], 10, 0);
   const look = (match: number, end: number, nowMs: number): void => {
-    tracker.check([{ id: 2, match, isAlive: true }], end, nowMs);
+    tracker.check([{ id: 2, match, isAlive: true }], end, nowMs, 1_000);
   };
   look(10, 20, 500);
   look(20, 30, 1_000);
@@ -23,21 +23,21 @@ test('a member is in sync while it reaches an end that the log had recently', ()
 
 test('a member that returns soon is in sync again only when it has caught up', () => {
   const tracker = new IsrTracker([1, 2], 10, 0);
-  tracker.check([{ id: 2, match: 10, isAlive: false }], 20, 2_000);
+  tracker.check([{ id: 2, match: 10, isAlive: false }], 20, 2_000, 1_000);
   assert.equal(tracker.isInSync(2, 2_000, 1_000), false);
-  tracker.check([{ id: 2, match: 10, isAlive: true }], 20, 3_000);
+  tracker.check([{ id: 2, match: 10, isAlive: true }], 20, 3_000, 1_000);
   assert.equal(tracker.isInSync(2, 3_000, 30_000), false);
-  tracker.check([{ id: 2, match: 20, isAlive: true }], 25, 3_250);
+  tracker.check([{ id: 2, match: 20, isAlive: true }], 25, 3_250, 1_000);
   assert.equal(tracker.isInSync(2, 3_250, 30_000), true);
 });
 
 test('a member that is removed and added again counts as new', () => {
   const tracker = new IsrTracker([], 10, 0);
   const member = { id: 2, match: 10, isAlive: true };
-  for (const nowMs of [250, 500]) tracker.check([member], 10, nowMs);
+  for (const nowMs of [250, 500]) tracker.check([member], 10, nowMs, 1_000);
   assert.equal(tracker.keepingUpMs(2, 500), 250);
-  tracker.check([], 10, 750);
-  tracker.check([member], 10, 1_000);
+  tracker.check([], 10, 750, 1_000);
+  tracker.check([member], 10, 1_000, 1_000);
   assert.equal(tracker.keepingUpMs(2, 1_000), 0);
 });
 
@@ -187,4 +187,28 @@ test('a repeated batch is acknowledged in a quiesced group once the last replica
   await cluster.runFor(10_000);
   const again = await cluster.append(['a'], { producer, timeoutMs: 500 });
   assert.deepEqual([again.errorCode, again.baseOffset], [NONE, 0]);
+});
+
+test('a member that stays a second behind is in sync, and one that joins that late follows', () => {
+  const tracker = new IsrTracker([2], 0, 0);
+  for (let nowMs = 250; nowMs <= 30_000; nowMs += 250) {
+    const members = [2, 3].map((id) => ({ id, match: nowMs - 1_000, isAlive: true }));
+    tracker.check([...members, { id: 4, match: nowMs - 6_000, isAlive: true }], nowMs, nowMs, 10_000);
+    const inSync = [2, 3, 4].filter((id) => tracker.isInSync(id, nowMs, 10_000));
+    assert.deepEqual(inSync, nowMs < 1_000 ? [2] : [2, 3]);
+  }
+  assert.equal(tracker.keepingUpMs(2, 30_000), 0, 'a transfer to it would time out');
+});
+
+test('a new leader counts a replica as in sync only if the previous one did, or once it has caught up', async () => {
+  const cluster = new TestCluster(20, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  cluster.world.slowDisk(3, 2_000_000);
+  assert.equal((await cluster.append(['a'])).errorCode, NONE);
+  cluster.nodes.get(2)!.replicas.inheritIsr(() => [1, 2]);
+  void cluster.partition(1)!.transferLeadership(2);
+  await cluster.runFor(1_000);
+  assert.deepEqual([cluster.leader(), cluster.partition(2)!.status.isr], [2, [1, 2]]);
+  await cluster.until(() => cluster.partition(2)!.status.isr.length === 3, 20_000);
+  assert.equal(cluster.metrics(2).isrShrinks, 0);
 });

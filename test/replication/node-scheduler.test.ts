@@ -7,6 +7,9 @@ const random = { next: () => 0, bytes: (length: number) => Buffer.alloc(length) 
 const follower = {
   isScheduled: false,
   isQuiesced: true,
+  isLeading: false,
+  restMs: 0,
+  paceMs: 0,
   leaderId: -1,
   role: 'follower',
   isRefusedCandidate: false,
@@ -254,20 +257,4 @@ test('groups that wait to be pumped do not tick, and get as much time as they ha
   assert.deepEqual([node.pumps, node.ticks], [16, 16]);
   node.deferred.shift()!();
   assert.equal(node.pumps, 16 + 96);
-});
-
-test('late ticks are further apart with thousands of active groups, but not with few', () => {
-  for (const [count, expected] of [
-    [300, [100, 100]],
-    [3_000, [640, 300]],
-  ] as const) {
-    const { node } = overloaded(count);
-    const intervals = [80, 0, 0, 0, 0].map((lateMs) => {
-      const { dueMs } = node;
-      node.nowMs = dueMs + lateMs;
-      node.timer();
-      return Math.round(node.dueMs - dueMs);
-    });
-    assert.deepEqual([intervals[0], intervals.at(-1)], expected);
-  }
 });

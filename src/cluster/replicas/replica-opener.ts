@@ -26,7 +26,11 @@ export interface ReplicaOpener {
   ignore(isIgnored: (peer: NodeId) => boolean): void;
   /** Sets where the throttles of copies for new replicas are looked up. */
   throttle(throttlesOf: (copy: ReplicaCopy) => readonly Throttle[]): void;
-  /** See DiskWatch. */
+  /** Sets where a new leader finds the ISR of the previous one. */
+  inheritIsr(reportedIsr: (id: Omit<LogId, 'topic'>) => readonly NodeId[] | undefined): void;
+  /** Sets how to tell whether clients can use this node. */
+  leadWhile(isServing: () => boolean): void;
+  /** See Fitness. */
   readonly isDiskHung: boolean;
   /** Whether a node has only the reserve of its disk left. The controller knows this of every node that is up. */
   isAtReserve(node: NodeId): boolean;

@@ -26,6 +26,8 @@ interface PlannedCampaign {
 
 /** Interval in which due campaigns are started, in milliseconds. */
 const INTERVAL_MS = 10;
+/** A longer interval counts as this much. */
+const INTERVAL_MS_MAX = 30;
 /** Campaigns started per interval. A node that lost a peer has other work as well, such as sending heartbeats. */
 const STARTS_PER_INTERVAL = 50;
 /**
@@ -65,6 +67,7 @@ export class CampaignQueue {
   #progressMs: number | undefined;
   /** When the election timeouts of the waiting groups are postponed again. */
   #postponeAtMs = 0;
+  #lostMs = 0;
 
   constructor(clock: Clock, random: Random) {
     this.#clock = clock;
@@ -73,7 +76,7 @@ export class CampaignQueue {
 
   /** There are more campaigns than can start at once, and groups keep getting their leaders. */
   get isProgressing(): boolean {
-    return this.#progressMs !== undefined && this.#clock.monotonicMs() - this.#progressMs < RETRY_MS;
+    return this.#progressMs !== undefined && this.#nowMs - this.#progressMs < RETRY_MS;
   }
 
   /**
@@ -81,7 +84,7 @@ export class CampaignQueue {
    * group has no leader, up to `ATTEMPTS` times. `isBackup`: another replica has a lower rank.
    */
   add(group: CampaigningGroup, rank: number, isBackup: boolean): void {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.#nowMs;
     const dueMs = nowMs + Math.min(rank, RANK_MAX) * RANK_DELAY_MS + this.#random.next() * 30;
     const queue = this.#planned.length < PLANNED_MAX ? this.#planned : this.#later;
     queue.push({ group, isBackup, dueMs, attemptsLeft: ATTEMPTS, lookMs: nowMs, term: group.term });
@@ -100,8 +103,15 @@ export class CampaignQueue {
     this.#later = [];
   }
 
+  /** The time of the queue. It runs slower on a busy node, where an election takes as many turns, but longer ones. */
+  get #nowMs(): number {
+    return this.#clock.monotonicMs() - this.#lostMs;
+  }
+
   #startTimer(): void {
+    const latestMs = this.#nowMs + INTERVAL_MS_MAX;
     this.#timer ??= this.#clock.setTimer(INTERVAL_MS, () => {
+      this.#lostMs += Math.max(0, this.#nowMs - latestMs);
       this.#timer = undefined;
       this.#startDue();
       if (this.#planned.length > 0) this.#startTimer();
@@ -110,13 +120,13 @@ export class CampaignQueue {
   }
 
   #startDue(): void {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.#nowMs;
     const count = this.#planned.length;
     const planned = this.#planned.filter((campaign) => !this.#isSeenLed(campaign, nowMs));
     if (planned.length < count && this.#progressMs !== undefined) this.#progressMs = nowMs;
     const { isProgressing } = this;
     const waiting = planned.filter(({ attemptsLeft }) => attemptsLeft === ATTEMPTS);
-    if (isProgressing) this.#postponeTimeouts(waiting, nowMs);
+    if (isProgressing) this.#postponeTimeouts(waiting, this.#clock.monotonicMs());
     const running = planned.filter(({ attemptsLeft, dueMs }) => attemptsLeft < ATTEMPTS && dueMs > nowMs).length;
     let room = Math.min(STARTS_PER_INTERVAL, RUNNING_MAX - running);
     for (const campaign of planned) {

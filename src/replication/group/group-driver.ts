@@ -243,6 +243,8 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
 
   #noteRole(ready: Ready): void {
     const { term } = this.#node;
+    this.#group.isLeading = ready.role === 'leader';
+    this.#group.restMs = this.#group.paceMs;
     this.#times.roleChanged(ready, term, this.#node.isSoleVoter);
     this.memory.detach();
     if (ready.role === 'leader' && !this.#node.isSoleVoter)

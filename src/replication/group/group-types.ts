@@ -2,12 +2,14 @@ import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
 import type { LogError, PartitionLog } from '../../log/index.ts';
 import type { Index, NodeId, RaftNodeFactory } from '../../raft/index.ts';
 import type { GroupId, Transport } from '../../transport/index.ts';
+import type { Fitness } from '../fitness.ts';
 import type { NodeFlow } from '../flow/node-flow.ts';
 import type { GroupMetrics, ReplicationMetrics } from '../metrics.ts';
 import type { MoveThrottle } from '../move-throttle.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import type { SnapshotSource } from '../snapshots/snapshot-types.ts';
 import type { DiskPressure } from './disk-pressure.ts';
+import type { HeartbeatPace } from './heartbeat-pace.ts';
 import type { NodeScheduler } from './node-scheduler.ts';
 import type { StoppingPeers } from './stopping-peers.ts';
 
@@ -27,6 +29,12 @@ export interface GroupContext {
   readonly settings: ReplicationSettings;
   readonly newNode: RaftNodeFactory;
   readonly scheduler: NodeScheduler;
+  readonly pace: HeartbeatPace;
+  /** The ISR that the metadata has of a partition, if any. */
+  readonly reportedIsr: (group: GroupId) => readonly NodeId[] | undefined;
+  readonly fitness: Fitness;
+  /** When each peer was last found catching up in a partition that this node leads. */
+  readonly catchingUpMs: Map<NodeId, number>;
   readonly flow: NodeFlow;
   readonly moves: MoveThrottle;
   readonly pool: BufferPool;

@@ -1,10 +1,17 @@
 import { assert, type Clock, fairStepMs, Limiter, type Random, type Timer } from '../../base/index.ts';
 import { type CampaigningGroup, CampaignQueue } from './campaign-queue.ts';
+import type { HeartbeatPace } from './heartbeat-pace.ts';
 
 /** A Raft group, as far as the scheduler needs to know it. */
 export interface ScheduledGroup extends CampaigningGroup {
   isScheduled: boolean;
   isQuiesced: boolean;
+  /** Whether this node leads; a field, since every tick reads it of all active groups. */
+  isLeading: boolean;
+  /** Time until the group's next tick. Set it to 0 when `paceMs` may have fallen. */
+  restMs: number;
+  /** See HeartbeatPace. Anything below the scheduler's interval means every tick. */
+  readonly paceMs: number;
   tick(): void;
   pump(): void;
 }
@@ -15,6 +22,7 @@ export interface SchedulerOptions {
   readonly tickMs: number;
   /** Ticks are up to this far apart while thousands of groups are active. Default: `tickMs`. */
   readonly tickMsMax?: number;
+  readonly pace?: Pick<HeartbeatPace, 'noteActiveLeaders'>;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -24,12 +32,6 @@ export interface SchedulerOptions {
  * they would leave no time for the work after which the groups can quiesce.
  */
 const TICK_MS_PER_GROUP = 0.1;
-/**
- * A node that is short of processor time takes longer still, even beyond `tickMsMax`: this many times as long as its
- * ticks are late, up to three times the above and four times `tickMsMax`. The followers of so many groups tick slowly too.
- */
-const LATE_FACTOR = 8;
-const LATE_DECAY = 0.8;
 /** Time for pumping in one turn of the event loop, and the groups that are pumped between two looks at the clock. */
 const PUMP_MS_MAX = 3;
 const PUMPS_PER_LOOK = 16;
@@ -52,8 +54,6 @@ export class NodeScheduler {
   #tickedMs = 0;
   /** Time from the last tick to the next. */
   #tickMs = 0;
-  /** How late the recent ticks were. */
-  #lateMs = 0;
   /** The sockets have been read since the tick was found to be late. */
   #hasReadSockets = false;
   readonly #timers = new Set<Timer>();
@@ -91,6 +91,7 @@ export class NodeScheduler {
       return;
     }
     this.#active.add(group);
+    group.restMs = group.paceMs;
     if (this.#tickTimer !== undefined) return;
     this.#tickedMs = this.#options.clock.monotonicMs();
     this.#startTicking();
@@ -149,8 +150,7 @@ export class NodeScheduler {
   #startTicking(): void {
     const { clock, tickMs, tickMsMax = tickMs } = this.#options;
     const groupsMs = this.#active.size * TICK_MS_PER_GROUP;
-    const overloadedMs = Math.min(LATE_FACTOR * this.#lateMs, 3 * groupsMs, 4 * tickMsMax);
-    this.#tickMs = Math.max(tickMs, Math.min(tickMsMax, groupsMs), overloadedMs);
+    this.#tickMs = Math.max(tickMs, Math.min(tickMsMax, groupsMs));
     this.#tickTimer = clock.setTimer(Math.max(0, this.#tickedMs + this.#tickMs - clock.monotonicMs()), () =>
       this.#tick(),
     );
@@ -174,13 +174,25 @@ export class NodeScheduler {
     this.#hasReadSockets = false;
     // One tick, however late it is: the node could not receive anything in the time that it missed.
     if (isDue) {
-      // Nor can anybody have answered a group whose messages still wait to be sent.
-      const isBehind = this.#cutMs !== undefined;
-      for (const group of this.#active) if (!(isBehind && group.isScheduled)) group.tick();
-      this.#lateMs = Math.max(LATE_DECAY * this.#lateMs, Math.min(tickMs, nowMs - this.#tickedMs - tickMs));
-      this.#tickedMs = isLate ? nowMs : this.#tickedMs + tickMs;
+      const tickedMs = isLate ? nowMs : this.#tickedMs + tickMs;
+      this.#tickGroups(tickedMs - this.#tickedMs);
+      this.#tickedMs = tickedMs;
     }
     if (this.#active.size === 0 || this.#closed) this.#tickTimer = undefined;
     else this.#startTicking();
+  }
+
+  #tickGroups(elapsedMs: number): void {
+    // Nobody can have answered a group whose messages still wait to be sent.
+    const isBehind = this.#cutMs !== undefined;
+    let leaders = 0;
+    for (const group of this.#active) if (group.isLeading) leaders++;
+    this.#options.pace?.noteActiveLeaders(leaders);
+    for (const group of this.#active) {
+      group.restMs -= elapsedMs;
+      if (group.restMs > this.#tickMs / 2 || (isBehind && group.isScheduled)) continue;
+      group.tick();
+      group.restMs = group.paceMs;
+    }
   }
 }

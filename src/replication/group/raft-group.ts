@@ -40,6 +40,8 @@ export class RaftGroup {
   isScheduled = false;
   /** Whether the scheduler omits its ticks. */
   isQuiesced = true;
+  isLeading = false;
+  restMs = 0;
 
   readonly #context: GroupContext;
   readonly #snapshots: SnapshotSource | undefined;
@@ -156,16 +158,18 @@ export class RaftGroup {
     return result.outcome === 'appended' ? result.index : undefined;
   }
 
-  changeMembership(change: ConfChange): void {
-    if (!this.isLeader) return;
+  /** Returns whether the change was appended. */
+  changeMembership(change: ConfChange): boolean {
+    if (!this.isLeader) return false;
     this.writeAppended();
-    this.#node.proposeConfChange(change);
     this.#schedule();
+    return this.#node.proposeConfChange(change).outcome === 'appended';
   }
 
-  transferTo(to: NodeId): void {
+  transferTo(to: NodeId, isForced = false): void {
     if (!this.#driver.takesPart) return;
-    this.#node.transferLeader(to);
+    this.#node.transferLeader(to, isForced);
+    this.restMs = 0;
     this.#schedule();
   }
 
@@ -278,6 +282,14 @@ export class RaftGroup {
   }
 
   // --- calls of the scheduler ---
+
+  get paceMs(): number {
+    const { pace } = this.#context;
+    const node = this.#node;
+    if (node.role !== 'leader') return pace.ofFollower(node.leader);
+    // Producers are refused until a transfer has succeeded or timed out.
+    return node.isTransferring ? 0 : pace.ofLeader(node.peers);
+  }
 
   tick(): void {
     const roleBefore = this.#node.role;

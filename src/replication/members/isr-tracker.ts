@@ -1,19 +1,32 @@
 import { keptItems, withItem } from '../../base/index.ts';
 import type { Index, NodeId } from '../../raft/index.ts';
 
+/** Remembered ends of the log. Beyond this number, every second one is dropped, which makes ages less exact. */
+const MARKS_MAX = 64;
+
 /** Progress of one member. Times are on the monotonic clock. */
 export interface MemberProgress {
   readonly id: NodeId;
   /**
    * The latest time at which the leader's log ended where the member's log ends now, or before (Kafka's
-   * lastCaughtUpTimeMs).
+   * lastCaughtUpTimeMs). Its oldest missing entry is from just after that.
    */
   caughtUpMs: number;
-  /** The time since which the replica has kept up at every check; -1 if it does not. */
+  /** The end of its log at the last check, and whether that had grown without the replica following yet. */
+  match: Index;
+  isAdvancing: boolean;
+  /** The last check at which the member's node was not alive. */
+  awayMs: number;
+  /** The time since which the replica has been at most one check behind; -1 if it is further behind. */
   keepingUpSinceMs: number;
   /** The replica has caught up at least once since this node became leader. */
   hasKeptUp: boolean;
-  /** It was found out of sync, and has not kept up since. */
+  /**
+   * The replica has what it missed while it was away, and lags by at most half of the limit. Only then does it join the
+   * ISR, so that one near the limit does not come and go.
+   */
+  isFollowing: boolean;
+  /** It was found out of sync, and has not followed since. */
   isOut: boolean;
 }
 
@@ -25,56 +38,64 @@ export interface MemberView {
   readonly isAlive: boolean;
 }
 
+/** An end of the leader's log, and the last check that found it. */
+interface Mark {
+  readonly index: Index;
+  ms: number;
+}
+
 /**
- * Tracks which members are in sync, by Kafka's rule: a member is in sync if it has reached the end that the leader's
- * log had at some moment within the last `lagMsMax`. Checked periodically, so times are exact to the interval between
- * checks.
+ * Tracks which members are in sync, by Kafka's rule: a member is in sync if its oldest missing entry is younger than
+ * `lagMsMax`. Checked periodically, so times are exact to the interval between checks.
  */
 export class IsrTracker {
   #members: readonly MemberProgress[];
-  /** Time of the last check, and the end of the log at that time. */
-  #checkedMs: number;
-  #checkedIndex: Index;
+  /** Oldest first. Holds the last check, and earlier ones that a living member has yet to reach. */
+  #marks: readonly Mark[];
   /** See `beginIdle`. */
   #isIdle = false;
 
-  /** A new leader assumes that all members are in sync until it has checked them. */
-  constructor(ids: readonly NodeId[], lastIndex: Index, nowMs: number) {
-    this.#checkedMs = nowMs;
-    this.#checkedIndex = lastIndex;
-    this.#members = ids.map((id) => ({ id, caughtUpMs: nowMs, keepingUpSinceMs: -1, hasKeptUp: false, isOut: false }));
+  /** `inSync`: the ISR of the previous leader. Other members must catch up first. */
+  constructor(inSync: readonly NodeId[], lastIndex: Index, nowMs: number) {
+    this.#marks = [{ index: lastIndex, ms: nowMs }];
+    this.#members = inSync.map((id) => newMember(id, nowMs));
   }
 
   /** Checks all members. `members` is complete: a member that is missing and returns later counts as new. */
-  check(members: readonly MemberView[], lastIndex: Index, nowMs: number): void {
+  check(members: readonly MemberView[], lastIndex: Index, nowMs: number, lagMsMax: number): void {
     this.#members = keptItems(this.#members, ({ id }) => members.some((member) => member.id === id));
+    const previous = this.#checked;
+    if (previous.index === lastIndex) previous.ms = nowMs;
+    else this.#marks = withItem(this.#marks, { index: lastIndex, ms: nowMs });
+    let lowest = lastIndex;
     for (const { id, match, isAlive } of members) {
       const member = this.#member(id, nowMs);
-      if (!isAlive) {
-        member.keepingUpSinceMs = -1;
-        continue;
-      }
-      const keepsUp = match >= this.#checkedIndex;
-      if (match >= lastIndex) member.caughtUpMs = nowMs;
-      else if (keepsUp) member.caughtUpMs = Math.max(member.caughtUpMs, this.#checkedMs);
-      member.hasKeptUp ||= keepsUp;
-      member.isOut &&= !keepsUp;
+      if (isAlive) {
+        lowest = Math.min(lowest, match);
+        this.#noteMatch(member, match);
+      } else member.awayMs = nowMs;
+      const isRecent = member.caughtUpMs >= Math.max(member.awayMs, nowMs - lagMsMax / 2);
+      const keepsUp = isAlive && match >= previous.index;
+      member.isFollowing = keepsUp || (isAlive && member.hasKeptUp && isRecent);
+      member.isAdvancing = match > member.match && !member.isFollowing;
+      member.match = match;
+      member.isOut &&= !member.isFollowing;
       if (!keepsUp) member.keepingUpSinceMs = -1;
       else if (member.keepingUpSinceMs === -1) member.keepingUpSinceMs = nowMs;
     }
-    this.#checkedMs = nowMs;
-    this.#checkedIndex = lastIndex;
+    this.#marks = keptItems(this.#marks, ({ index, ms }) => index >= lowest && nowMs - ms <= lagMsMax);
+    if (this.#marks.length > MARKS_MAX) this.#marks = this.#marks.filter((_, at) => at % 2 === 0);
   }
 
   /** At the last check, all members had the whole log. */
   get isComplete(): boolean {
-    for (const { caughtUpMs } of this.#members) if (caughtUpMs !== this.#checkedMs) return false;
+    for (const { caughtUpMs } of this.#members) if (caughtUpMs !== this.#checked.ms) return false;
     return true;
   }
 
   /** The members that did not have the whole log at the last check, or were not alive. */
   get lagging(): readonly NodeId[] {
-    return this.#members.filter(({ caughtUpMs }) => caughtUpMs !== this.#checkedMs).map(({ id }) => id);
+    return this.#members.filter(({ caughtUpMs }) => caughtUpMs !== this.#checked.ms).map(({ id }) => id);
   }
 
   /** Nothing happens until `endIdle`, so there are no checks: members that have the whole log stay caught up. */
@@ -104,12 +125,23 @@ export class IsrTracker {
     return this.#member(id, nowMs);
   }
 
+  get #checked(): Mark {
+    return this.#marks.at(-1)!;
+  }
+
+  #noteMatch(member: MemberProgress, match: Index): void {
+    const reached = this.#marks.findLast(({ index }) => index <= match);
+    if (reached === undefined) return;
+    member.caughtUpMs = Math.max(member.caughtUpMs, reached.ms);
+    member.hasKeptUp = true;
+  }
+
   /** Adds an unknown member: it has not caught up yet. */
   #member(id: NodeId, nowMs: number): MemberProgress {
     this.#applyIdleTime(nowMs);
     let member = this.#members.find((each) => each.id === id);
     if (member === undefined) {
-      member = { id, caughtUpMs: Number.NEGATIVE_INFINITY, keepingUpSinceMs: -1, hasKeptUp: false, isOut: false };
+      member = newMember(id, Number.NEGATIVE_INFINITY);
       this.#members = withItem(this.#members, member);
     }
     return member;
@@ -117,7 +149,23 @@ export class IsrTracker {
 
   #applyIdleTime(nowMs: number): void {
     if (!this.#isIdle) return;
-    for (const member of this.#members) if (member.caughtUpMs === this.#checkedMs) member.caughtUpMs = nowMs;
-    this.#checkedMs = nowMs;
+    const checked = this.#checked;
+    for (const member of this.#members) if (member.caughtUpMs === checked.ms) member.caughtUpMs = nowMs;
+    checked.ms = nowMs;
   }
+}
+
+function newMember(id: NodeId, caughtUpMs: number): MemberProgress {
+  const awayMs = Number.NEGATIVE_INFINITY;
+  return {
+    id,
+    caughtUpMs,
+    match: 0,
+    isAdvancing: false,
+    awayMs,
+    keepingUpSinceMs: -1,
+    hasKeptUp: false,
+    isFollowing: false,
+    isOut: false,
+  };
 }

@@ -26,8 +26,8 @@ export class LeadershipTransfers implements StateListener {
     return this.#waiting.length > 0;
   }
 
-  /** See Partition.transferLeadership. */
-  transferTo(to: NodeId): Promise<boolean> {
+  /** See Partition.transferLeadership, and RaftNode.transferLeader for `isForced`. */
+  transferTo(to: NodeId, isForced = false): Promise<boolean> {
     const { leaderId, membership } = this.#group;
     if (leaderId === to) return Promise.resolve(true);
     if (leaderId === NO_NODE || !membership.voters.includes(to)) return Promise.resolve(false);
@@ -35,7 +35,7 @@ export class LeadershipTransfers implements StateListener {
     metrics.leadershipTransfers++;
     const untilMs = clock.monotonicMs() + 2 * settings.electionTimeoutMs;
     const result = new Promise<boolean>((settle) => this.#waiting.push({ to, untilMs, settle }));
-    this.#group.transferTo(to);
+    this.#group.transferTo(to, isForced);
     return result;
   }
 

@@ -90,8 +90,12 @@ export class ReplicaSet implements StateListener {
       match: id === nodeId ? lastIndex : received,
       isAlive: this.#isAlive(id),
     }));
-    this.#tracker?.check(views, lastIndex, nowMs);
+    this.#tracker?.check(views, lastIndex, nowMs, this.#replication().replicaLagMsMax);
     this.#refreshIsr();
+    for (const id of this.#voters) {
+      if (!this.#isr.includes(id) && this.#tracker?.progress(id, nowMs).isAdvancing === true)
+        this.#context.catchingUpMs.set(id, nowMs);
+    }
   }
 
   /**
@@ -135,7 +139,7 @@ export class ReplicaSet implements StateListener {
 
   /** The leader's next step towards the members that the metadata wants; undefined: nothing to do, or nothing yet. */
   nextStep(nowMs: number): MembershipStep | undefined {
-    const isCaughtUp = (id: NodeId): boolean => this.#keepingUpMs(id, nowMs) > 0;
+    const isCaughtUp = (id: NodeId): boolean => this.#tracker?.progress(id, nowMs).isFollowing === true;
     return nextMembershipStep(this.#group.membership, this.#target, this.#context.nodeId, isCaughtUp);
   }
 
@@ -168,21 +172,34 @@ export class ReplicaSet implements StateListener {
     if (!autoLeaderRebalance || preferred === undefined || preferred === this.#context.nodeId) return undefined;
     if (!this.#mayLead(preferred) || this.#keepingUpMs(preferred, nowMs) < preferredLeaderDelayMs) return undefined;
     const isDamaged = nowMs < (this.#damagedUntilMs?.get(preferred) ?? Number.NEGATIVE_INFINITY);
-    return isDamaged || isFull(preferred) ? undefined : preferred;
+    const isCatchingUp = nowMs - (this.#context.catchingUpMs.get(preferred) ?? -Infinity) < preferredLeaderDelayMs / 2;
+    return isDamaged || isCatchingUp || isFull(preferred) || !this.#isWell(preferred) ? undefined : preferred;
   }
 
   /**
    * The replica that should lead when this node no longer does: the first in order that is in sync, can be reached and
-   * is not about to stop. `storedTo`: its disk must have the log up to this index. `tried`: the search begins behind it.
+   * is not about to stop. One that lags goes last, since a transfer waits for it.
    */
-  successor(storedTo: Index = 0, tried?: NodeId): NodeId | undefined {
-    const { nodeId } = this.#context;
-    const isBehind = (id: NodeId): boolean =>
-      this.#group.members.some((peer) => peer.id === id && peer.match < storedTo);
-    const able = this.#voters.filter(
-      (id) => id !== nodeId && this.#isr.includes(id) && this.#mayLead(id) && !isBehind(id),
-    );
-    return able[able.indexOf(tried ?? nodeId) + 1] ?? able[0];
+  successor(): NodeId | undefined {
+    const { nodeId, clock } = this.#context;
+    const able = this.#isr.filter((id) => id !== nodeId && this.#mayLead(id));
+    const close = able.filter((id) => this.#tracker?.progress(id, clock.monotonicMs()).keepingUpSinceMs !== -1);
+    return close[0] ?? able[0];
+  }
+
+  /**
+   * The replica that can lead without the help of this node, which may be unable even to vote: the one with the longest
+   * log, if those that are well and have room are a majority.
+   */
+  standIn(): NodeId | undefined {
+    const { nodeId, disks } = this.#context;
+    const { members, log } = this.#group;
+    const isAble = (id: NodeId): boolean =>
+      id !== nodeId && this.#mayLead(id) && this.#isWell(id) && !disks.isFull(id, log.id.topic);
+    const able = this.#isr.filter(isAble);
+    if (able.length < this.quorum) return undefined;
+    const endOf = (id: NodeId): Index => members.find((peer) => peer.id === id)!.received;
+    return able.reduce((best, id) => (endOf(id) > endOf(best) ? id : best));
   }
 
   /**
@@ -227,8 +244,12 @@ export class ReplicaSet implements StateListener {
   onRole(): void {
     const { isLeader, membership, lastIndex } = this.#group;
     if (!isLeader) this.#tracker = undefined;
-    else this.#tracker ??= new IsrTracker(membership.voters, lastIndex, this.#context.clock.monotonicMs());
-    this.#refreshIsr();
+    const isElected = isLeader && this.#tracker === undefined;
+    if (isElected) {
+      const { reportedIsr, clock } = this.#context;
+      this.#tracker = new IsrTracker(reportedIsr(this.#group.id) ?? membership.voters, lastIndex, clock.monotonicMs());
+    }
+    this.#refreshIsr(isElected);
   }
 
   onMembership(): void {
@@ -253,14 +274,14 @@ export class ReplicaSet implements StateListener {
     return wanted.length === voters.length ? wanted : wanted.concat(voters.filter((id) => !wanted.includes(id)));
   }
 
-  #refreshIsr(): void {
+  #refreshIsr(isInherited = false): void {
     const before = this.#isr;
     const tracker = this.#group.isLeader ? this.#tracker : undefined;
     const isr = tracker === undefined ? this.#voters : keptItems(this.#voters, (id) => this.#isInSync(id, tracker));
     if (isSame(before, isr)) return;
     this.#isr = isr;
     const hasShrunk = tracker !== undefined && isr.length < before.length;
-    if (tracker !== undefined) this.#report(before);
+    if (tracker !== undefined && !isInherited) this.#report(before);
     for (const listener of this.#listeners) listener.onIsr(hasShrunk);
   }
 
@@ -294,6 +315,10 @@ export class ReplicaSet implements StateListener {
   #isAlive(id: NodeId): boolean {
     const { nodeId, transport } = this.#context;
     return id === nodeId || transport?.peer(id).state === 'up';
+  }
+
+  #isWell(id: NodeId): boolean {
+    return this.#context.transport?.peer(id).condition?.isWell !== false;
   }
 
   #mayLead(id: NodeId): boolean {

@@ -1,0 +1,56 @@
+import type { Clock } from '../../base/index.ts';
+import type { NodeId } from '../../raft/index.ts';
+import type { Transport } from '../../transport/index.ts';
+
+/** Time between two heartbeats for each active group that the node leads. Keeps them at about 3 % of a core. */
+const MS_PER_GROUP = 4;
+const INTERVAL_MS_MAX = 1_000;
+/** The interval shrinks by this part of the time that passes, so that it still covers the ticks that were put off. */
+const DECAY = 0.25;
+
+/**
+ * Spaces the ticks of groups that have a leader, when a node leads many active ones. Otherwise overload feeds itself:
+ * slow acknowledgements keep more groups awake, and their heartbeats slow the acknowledgements further.
+ *
+ * A node announces its interval in its pings, and its followers tick as slowly. A failover does not wait for these
+ * ticks, because the transport reports a dead or silent node for all groups at once.
+ */
+export class HeartbeatPace {
+  readonly #nodeId: NodeId;
+  readonly #clock: Clock;
+  readonly #transport: Pick<Transport, 'peer'> | undefined;
+  #peakMs = 0;
+  #peakedMs = 0;
+
+  constructor(nodeId: NodeId, clock: Clock, transport: Pick<Transport, 'peer'> | undefined) {
+    this.#nodeId = nodeId;
+    this.#clock = clock;
+    this.#transport = transport;
+  }
+
+  /** See NodeCondition.heartbeatMs. */
+  get intervalMs(): number {
+    return Math.max(0, this.#peakMs - DECAY * (this.#clock.monotonicMs() - this.#peakedMs));
+  }
+
+  noteActiveLeaders(count: number): void {
+    this.#peakMs = Math.max(this.intervalMs, Math.min(INTERVAL_MS_MAX, count * MS_PER_GROUP));
+    this.#peakedMs = this.#clock.monotonicMs();
+  }
+
+  /** 0 if a member is of release 0.5, which would campaign, or if the leader must find out that it has no majority. */
+  ofLeader(members: readonly { readonly id: NodeId; readonly isLearner: boolean }[]): number {
+    if (this.#transport === undefined) return 0;
+    let margin = 0;
+    for (const { id, isLearner } of members) {
+      const { state, condition } = this.#transport.peer(id);
+      if (state === 'up' && condition === undefined) return 0;
+      if (!isLearner) margin += state === 'up' || id === this.#nodeId ? 1 : -1;
+    }
+    return margin > 0 ? this.intervalMs : 0;
+  }
+
+  ofFollower(leader: NodeId): number {
+    return this.#transport?.peer(leader).condition?.heartbeatMs ?? 0;
+  }
+}

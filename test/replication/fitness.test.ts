@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger } from '../../src/base/index.ts';
+import { MessageType } from '../../src/raft/index.ts';
+import { Fitness } from '../../src/replication/fitness.ts';
+import { NONE, ORDERS, TestCluster } from './support/cluster.ts';
+
+const IDLE = { ...ORDERS, partition: 1 };
+
+async function ledByNode1(seed: number, nodes = [1, 2, 3]): Promise<TestCluster> {
+  const replication = { preferredLeaderDelayMs: 5_000 };
+  const cluster = new TestCluster(seed, { nodes, partitions: [ORDERS, IDLE], replication });
+  await cluster.runFor(2_000);
+  assert.deepEqual(leaders(cluster), [1, 1]);
+  return cluster;
+}
+
+const leaders = (cluster: TestCluster) => [cluster.leader(), cluster.leader(IDLE)];
+const hasLeft = (cluster: TestCluster) => leaders(cluster).every((leader) => leader !== undefined && leader !== 1);
+
+async function stutter(cluster: TestCluster, nodes: readonly number[], ms: number): Promise<void> {
+  for (let passedMs = 0; passedMs < ms; passedMs += 500) {
+    for (const node of nodes) cluster.world.machine(node).pause();
+    await cluster.runFor(400);
+    for (const node of nodes) cluster.world.machine(node).resume();
+    await cluster.runFor(100);
+  }
+}
+
+test('a process that is paused again and again hands over, and leads again later after each relapse', async () => {
+  const cluster = await ledByNode1(1);
+  const returnedMs: number[] = [];
+  for (let round = 0; round < 3; round++) {
+    await stutter(cluster, [1], 5_000);
+    assert.ok(hasLeft(cluster));
+    const { leaderEpoch } = cluster.partition(2)!.status;
+    await stutter(cluster, [1], 20_000);
+    assert.equal(cluster.partition(2)!.status.leaderEpoch, leaderEpoch);
+    returnedMs.push(await cluster.until(() => leaders(cluster).every((leader) => leader === 1), 30_000));
+  }
+  assert.deepEqual(
+    returnedMs.map((ms) => Math.floor(ms / 5_000)),
+    [1, 2, 4],
+  );
+});
+
+for (const [name, fault] of [
+  ['all nodes are paused again and again', (cluster: TestCluster) => stutter(cluster, [1, 2, 3], 30_000)],
+  ['a node is paused once', (cluster: TestCluster) => stutter(cluster, [1], 500)],
+  ['all disks take 6 s for a write', (cluster: TestCluster) => slowWrites(cluster, [1, 2, 3], 6_000)],
+  ["the followers' disks take 6 s for a write", (cluster: TestCluster) => slowWrites(cluster, [2, 3], 6_000)],
+  ["the leader's disk takes a second for a write", (cluster: TestCluster) => slowWrites(cluster, [1], 1_000)],
+] as const) {
+  test(`leadership stays if ${name}`, async () => {
+    const cluster = await ledByNode1(2);
+    await fault(cluster);
+    await cluster.runFor(20_000);
+    assert.equal(cluster.nodes.get(1)!.replicas.metrics.leadershipTransfers, 0);
+    assert.deepEqual(leaders(cluster), [1, 1]);
+  });
+}
+
+async function slowWrites(cluster: TestCluster, nodes: readonly number[], ms: number): Promise<void> {
+  for (const node of nodes) cluster.world.slowDisk(node, ms * 1_000);
+  for (let count = 0; count < 5; count++)
+    assert.equal((await cluster.append(['a'], { timeoutMs: 50_000 })).errorCode, NONE);
+}
+
+test('a leader whose entries reach nobody gives way to the follower with the longest log', async (t) => {
+  const cluster = await ledByNode1(3);
+  const { transport } = cluster.nodes.get(1)!;
+  const send = transport.send.bind(transport);
+  const unreached = [2];
+  t.mock.method(transport, 'send', (...[group, message, done]: Parameters<typeof send>) => {
+    if (message.type !== MessageType.Append || !unreached.includes(message.to)) return send(group, message, done);
+    done?.();
+    return true;
+  });
+  assert.equal((await cluster.append(['kept'])).errorCode, NONE);
+  unreached.push(3);
+  assert.notEqual((await cluster.append(['lost'], { timeoutMs: 3_000 })).errorCode, NONE);
+  await cluster.until(() => hasLeft(cluster), 3_000);
+  assert.equal((await cluster.append(['next'])).errorCode, NONE);
+  assert.deepEqual(await cluster.values(3), ['kept', 'next']);
+});
+
+test('a node leads only while it serves clients', async () => {
+  const cluster = await ledByNode1(4);
+  let isServing = false;
+  cluster.nodes.get(1)!.replicas.leadWhile(() => isServing);
+  await cluster.until(() => hasLeft(cluster), 1_000);
+  await cluster.runFor(20_000);
+  assert.equal(cluster.nodes.get(2)!.replicas.metrics.leadershipTransfers, 0);
+  isServing = true;
+  await cluster.until(() => cluster.leader() === 1, 6_000);
+});
+
+for (const [nodes, hung, successor] of [
+  [[1, 2, 3], [1], 2],
+  [[1, 2], [1], 1],
+  [[1, 2, 3, 4, 5], [1, 2], 3],
+] as const) {
+  test(`node ${successor} leads ${nodes.length} replicas after the disks of nodes ${hung} have hung for 4 s`, async () => {
+    const cluster = await ledByNode1(5, [...nodes]);
+    for (const node of hung) cluster.world.slowDisk(node, Number.POSITIVE_INFINITY);
+    await cluster.append(['a'], { timeoutMs: 100 });
+    await cluster.runFor(3_000);
+    assert.deepEqual(leaders(cluster), [1, 1]);
+    for (const ms of [2_500, 30_000]) {
+      await cluster.runFor(ms);
+      assert.deepEqual(leaders(cluster), [successor, successor]);
+    }
+  });
+}
+
+function watched() {
+  const node = { nowMs: 0, cpuMs: 0, awaitedCommit: undefined as number | undefined, isFollowerMemoryFull: false };
+  const clock = {
+    wallMs: () => 0,
+    monotonicMs: () => node.nowMs,
+    cpuMs: () => node.cpuMs,
+    setTimer: assert.fail as never,
+  };
+  const fitness = new Fitness({ clock, logger: silentLogger, logs: node, isServing: () => true, calmMs: () => 5_000 });
+  const look = (afterMs: number, cpuMs = 0): void => {
+    node.nowMs += afterMs;
+    node.cpuMs += cpuMs;
+    fitness.look();
+  };
+  return { node, fitness, look };
+}
+
+test('an overloaded node takes no leadership, and gives none away', () => {
+  const { fitness, look } = watched();
+  for (let count = 0; count < 100; count++) look(800, 300);
+  assert.deepEqual([fitness.isWell, fitness.trouble], [false, undefined]);
+});
+
+test('a disk hangs when one commit has waited for 20 s in which the process ran', () => {
+  const { node, fitness, look } = watched();
+  node.awaitedCommit = 7;
+  for (const ms of [250, 25_000]) look(ms);
+  assert.deepEqual([fitness.isDiskHung, fitness.trouble], [false, undefined]);
+  for (let count = 0; count < 76; count++) look(250);
+  assert.equal(fitness.isDiskHung, true);
+  node.awaitedCommit = 8;
+  look(250);
+  assert.equal(fitness.isDiskHung, false);
+});
