@@ -8,7 +8,7 @@ import { type Figures, megabytes, progress } from './report.ts';
 const SAMPLE_MS = 100;
 const POLL_MS = 500;
 const PROGRESS_MS = 20_000;
-const PATIENCE_MS = 600_000;
+const PATIENCE_MS = 1_800_000;
 /** A record counts as lost when the group has read nothing for this long. Longer than a session's timeout. */
 const UNREAD_MS = 60_000;
 /** After a node is in sync, repeated messages may still be on their way to it. */
@@ -45,12 +45,13 @@ export class Job {
     await this.#phase('first records', false, () => this.#fill(quietPartitions * RECORD_BYTES));
     const small = await this.#memoryAt(bytes / 10);
     this.#figures.memoryBytes = { small, large: await this.#memoryAt(bytes) };
+    // First, since the logs grow in each phase, and a refill takes the longer the more they hold.
+    await this.#phase('replaced disk', true, () => this.#replaceDisk(this.#cluster.node(3)));
     await this.#phase('rolling restart', true, async () => {
       for (const node of this.#cluster.nodes) await this.#restart(node);
     });
     await this.#phase('first fetch', false, () => this.#firstFetch(this.#cluster.node(1)));
     await this.#keepAway(this.#cluster.node(2));
-    await this.#phase('replaced disk', true, () => this.#replaceDisk(this.#cluster.node(3)));
     try {
       await this.#phase('SQL query', true, async () => {
         const node = this.#cluster.node(1);
