@@ -1,5 +1,5 @@
 import type { Clock } from '../base/index.ts';
-import { type Index, NO_NODE, type NodeId } from '../raft/index.ts';
+import { NO_NODE, type NodeId } from '../raft/index.ts';
 import type { Appends } from './append/appends.ts';
 import type { Fitness } from './fitness.ts';
 import type { StateListener } from './group/group-types.ts';
@@ -18,6 +18,8 @@ export interface TaskBudget {
 
 /** A group without a leader for this long lacks a majority: an election would be over by then. */
 const QUORUM_LOST_AFTER_MS = 3_000;
+/** A forced transfer loses records that only the leader has (acks=1), so the partition itself must have stalled. */
+const FORCED_AFTER_MS = 2_000;
 
 export interface PeriodicTasksOptions {
   readonly group: RaftGroup;
@@ -38,8 +40,8 @@ export class PeriodicTasks implements StateListener {
   readonly #options: PeriodicTasksOptions;
   /** When a leader was last known. */
   #leaderSeenMs: number;
-  /** Set while this leader has entries that well replicas do not acknowledge: the last that they did, and since when. */
-  #stall: { readonly index: Index; readonly sinceMs: number } | undefined;
+  /** Set while this leader has entries that well replicas do not acknowledge. */
+  #stall: { readonly received: number; readonly sinceMs: number } | undefined;
   /** `idle`: the last run found nothing to do or to watch, and nothing has happened since. */
   #state: 'active' | 'idle' | 'closed' = 'active';
 
@@ -132,10 +134,13 @@ export class PeriodicTasks implements StateListener {
   /** Heartbeats keep a leader in office even if its entries reach nobody, as behind a wrong MTU. */
   #watchCommits(): void {
     const { group, replicas, fitness } = this.#options;
-    const index = group.acknowledgedIndex;
-    if (index >= group.lastIndex || replicas.standIn() === undefined) this.#stall = undefined;
-    else if (this.#stall?.index === index) fitness.noteUncommitted(fitness.runningMs - this.#stall.sinceMs);
-    else this.#stall = { index, sinceMs: fitness.runningMs };
+    if (group.acknowledgedIndex >= group.lastIndex || !replicas.areFollowersWell) this.#stall = undefined;
+    else if (this.#stall?.received === replicas.receivedTotal) fitness.noteUncommitted(this.#stalledMs);
+    else this.#stall = { received: replicas.receivedTotal, sinceMs: fitness.runningMs };
+  }
+
+  get #stalledMs(): number {
+    return this.#stall === undefined ? 0 : this.#options.fitness.runningMs - this.#stall.sinceMs;
   }
 
   /** Returns true if this node is in trouble, and others can go on without it. See Fitness. */
@@ -143,7 +148,7 @@ export class PeriodicTasks implements StateListener {
     const { replicas, fitness } = this.#options;
     const standIn = fitness.trouble === undefined ? undefined : replicas.standIn();
     if (standIn === undefined) return false;
-    const isStalled = fitness.trouble === 'commits' && (this.#stall?.sinceMs ?? Infinity) < fitness.runningMs;
+    const isStalled = fitness.trouble === 'commits' && this.#stalledMs >= FORCED_AFTER_MS;
     void this.#transfer(standIn, budget, isStalled);
     return true;
   }

@@ -197,7 +197,11 @@ export class ReplicaManager implements PartitionDirectory {
     });
     transport?.onMessage((group, message, release) => this.#receive(group, message, release));
     this.#stopPeerEvents = transport?.onPeer((event) => this.#peerChanged(event));
-    transport?.announce(() => ({ heartbeatMs: pace.intervalMs, isWell: fitness.isWell }));
+    transport?.announce(() => ({
+      heartbeatMs: pace.intervalMs,
+      isWell: fitness.isWell,
+      isInTrouble: fitness.trouble !== undefined,
+    }));
     transport?.onMute((peer) => {
       for (const { group } of this.all()) if (group.leaderId === peer) group.wake();
     });

@@ -174,7 +174,7 @@ export class Peer implements LinkOwner {
     if (this.#sentMs === undefined) return false;
     if (nowMs - Math.max(this.#sentMs, sinceMs) <= this.#context.limits.abandonAfterMs) return false;
     this.#sentMs = undefined;
-    this.condition &&= { heartbeatMs: 0, isWell: false };
+    this.condition &&= { heartbeatMs: 0, isWell: false, isInTrouble: true };
     return this.#state === 'up';
   }
 

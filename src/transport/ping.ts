@@ -5,6 +5,7 @@
 const CLOCK_BYTES = 8;
 const CONDITION_END = 13;
 const WELL = 1;
+const IN_TROUBLE = 2;
 
 /** What a node tells its peers about itself in every ping. */
 export interface NodeCondition {
@@ -12,6 +13,8 @@ export interface NodeCondition {
   readonly heartbeatMs: number;
   /** Whether the node is fit to take over leaderships. */
   readonly isWell: boolean;
+  /** Whether it is giving its own away. A node that is merely busy is neither. */
+  readonly isInTrouble: boolean;
 }
 
 export function encodePing(nowMs: number, condition: NodeCondition | undefined): Buffer {
@@ -19,11 +22,15 @@ export function encodePing(nowMs: number, condition: NodeCondition | undefined):
   head.writeDoubleLE(nowMs);
   if (condition === undefined) return head;
   head.writeUInt32LE(Math.ceil(condition.heartbeatMs), 8);
-  head[12] = condition.isWell ? WELL : 0;
+  head[12] = (condition.isWell ? WELL : 0) | (condition.isInTrouble ? IN_TROUBLE : 0);
   return head;
 }
 
 export function conditionOf(head: Buffer): NodeCondition | undefined {
   if (head.length < CONDITION_END) return undefined;
-  return { heartbeatMs: head.readUInt32LE(8), isWell: (head[12]! & WELL) !== 0 };
+  return {
+    heartbeatMs: head.readUInt32LE(8),
+    isWell: (head[12]! & WELL) !== 0,
+    isInTrouble: (head[12]! & IN_TROUBLE) !== 0,
+  };
 }

@@ -113,6 +113,32 @@ for (const [nodes, hung, successor] of [
   });
 }
 
+const BUSY = { heartbeatMs: 0, isWell: false, isInTrouble: false };
+
+test('a leader whose disk has hung for 20 s hands over to peers that are busy', async () => {
+  const cluster = await ledByNode1(6);
+  cluster.nodes.get(2)!.transport.announce(() => BUSY);
+  cluster.world.slowDisk(1, Number.POSITIVE_INFINITY);
+  await cluster.append(['a']);
+  assert.ok((await cluster.until(() => hasLeft(cluster), 22_000)) > 19_000);
+});
+
+test('a node that stops passes over a peer in trouble, but not over a busy one', async () => {
+  const cluster = await ledByNode1(7);
+  for (const isInTrouble of [false, true]) {
+    cluster.nodes.get(2)!.transport.announce(() => ({ ...BUSY, isInTrouble }));
+    await cluster.runFor(500);
+    assert.equal(cluster.nodes.get(1)!.replicas.get('orders', 1)!.successor(), isInTrouble ? 3 : 2);
+  }
+});
+
+test('a leader does not blame itself for slow followers of release 0.5', async () => {
+  const cluster = await ledByNode1(8);
+  for (const node of [2, 3]) cluster.nodes.get(node)!.transport.announce(() => undefined as never);
+  await slowWrites(cluster, [2, 3], 6_000);
+  assert.equal(cluster.nodes.get(1)!.replicas.metrics.leadershipTransfers, 0);
+});
+
 function watched() {
   const node = { nowMs: 0, cpuMs: 0, awaitedCommit: undefined as number | undefined, isFollowerMemoryFull: false };
   const clock = {

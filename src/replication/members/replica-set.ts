@@ -1,5 +1,6 @@
 import { keptItems, NO_ITEMS } from '../../base/index.ts';
 import type { Index, NodeId } from '../../raft/index.ts';
+import type { PeerStatus } from '../../transport/index.ts';
 import type { GroupContext, StateListener } from '../group/group-types.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import type { ReplicationSettings } from '../settings.ts';
@@ -178,7 +179,7 @@ export class ReplicaSet implements StateListener {
 
   /**
    * The replica that should lead when this node no longer does: the first in order that is in sync, can be reached and
-   * is not about to stop. One that lags goes last, since a transfer waits for it.
+   * is neither in trouble nor about to stop. One that lags goes last, since a transfer waits for it.
    */
   successor(): NodeId | undefined {
     const { nodeId, clock } = this.#context;
@@ -189,17 +190,28 @@ export class ReplicaSet implements StateListener {
 
   /**
    * The replica that can lead without the help of this node, which may be unable even to vote: the one with the longest
-   * log, if those that are well and have room are a majority.
+   * log, if those that are well and have room are a majority. Busy ones count too, once the disk of this node hangs for good.
    */
   standIn(): NodeId | undefined {
-    const { nodeId, disks } = this.#context;
+    const { nodeId, disks, fitness } = this.#context;
     const { members, log } = this.#group;
     const isAble = (id: NodeId): boolean =>
-      id !== nodeId && this.#mayLead(id) && this.#isWell(id) && !disks.isFull(id, log.id.topic);
+      id !== nodeId && this.#mayLead(id) && (this.#isWell(id) || fitness.isDiskHung) && !disks.isFull(id, log.id.topic);
     const able = this.#isr.filter(isAble);
     if (able.length < this.quorum) return undefined;
     const endOf = (id: NodeId): Index => members.find((peer) => peer.id === id)!.received;
     return able.reduce((best, id) => (endOf(id) > endOf(best) ? id : best));
+  }
+
+  /** Whether entries that nobody acknowledges can only be the fault of this leader. Release 0.5 does not say how it is. */
+  get areFollowersWell(): boolean {
+    if (this.#group.membership.votersOutgoing.length > 0 || this.standIn() === undefined) return false;
+    return this.#isr.every((id) => id === this.#context.nodeId || this.#conditionOf(id) !== undefined);
+  }
+
+  /** Grows whenever a follower acknowledges entries. */
+  get receivedTotal(): number {
+    return this.#group.members.reduce((sum, { id, received }) => sum + (id === this.#context.nodeId ? 0 : received), 0);
   }
 
   /**
@@ -318,11 +330,15 @@ export class ReplicaSet implements StateListener {
   }
 
   #isWell(id: NodeId): boolean {
-    return this.#context.transport?.peer(id).condition?.isWell !== false;
+    return this.#conditionOf(id)?.isWell !== false;
+  }
+
+  #conditionOf(id: NodeId): PeerStatus['condition'] {
+    return this.#context.transport?.peer(id).condition;
   }
 
   #mayLead(id: NodeId): boolean {
-    return this.#isAlive(id) && !this.#context.stopping?.has(id);
+    return this.#isAlive(id) && !this.#context.stopping?.has(id) && this.#conditionOf(id)?.isInTrouble !== true;
   }
 }
 
