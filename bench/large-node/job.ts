@@ -14,6 +14,8 @@ const UNREAD_MS = 60_000;
 /** After a node is in sync, repeated messages may still be on their way to it. */
 const SETTLE_MS = 3_000;
 const FIRST_FETCHES = 20;
+/** Of the size after the fill. A query gets only the processor time that the nodes leave, a few MB a second on two cores. */
+const SORTED_SHARE = 1 / 20;
 
 export interface Size {
   readonly bytes: number;
@@ -56,7 +58,8 @@ export class Job {
       await this.#phase('SQL query', true, async () => {
         const node = this.#cluster.node(1);
         await this.#until('the web process', () => servesSql(node));
-        this.#figures.sortedRecords = await sortRecords(node, Math.ceil(busyPartitions / 5));
+        const partitions = Math.ceil((busyPartitions * bytes * SORTED_SHARE) / this.#load.storedBytes);
+        this.#figures.sortedRecords = await sortRecords(node, partitions);
       });
     } finally {
       await this.#phase('verification', false, () => this.#drain());
