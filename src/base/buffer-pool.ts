@@ -1,15 +1,22 @@
 import { freeMemory } from './free-memory.ts';
-import { Slabs } from './slabs.ts';
 
 /** Sizes are rounded up to a multiple of this, so that a buffer can be reused for requests of similar size. */
 const GRAIN_BYTES = 64 * 1024;
-/** Buffers up to this size are not pooled: the garbage collector frees them at little cost. */
+/** Buffers up to this size are pooled only by `copy`: if they are short-lived, the garbage collector frees them at little cost. */
 const UNPOOLED_BYTES_MAX = 32 * 1024;
 /** Buffers above this size are rare, and freed when they are released. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 /** A free buffer may exceed the requested size by this share of it, plus one grain. */
 const SPARE_SHARE_MAX = 1 / 8;
 const FREE_BYTES_MAX = 64 * 1024 * 1024;
+/** Smaller copies are not worth a buffer each. See `SmallCopies` for those. */
+const COPY_BYTES_MIN = 1024;
+
+export interface PooledCopy {
+  readonly bytes: Buffer;
+  /** Release it exactly once, or leave it to the garbage collector. */
+  readonly lease: { release(): void };
+}
 
 /**
  * Pool of large buffers. When memory outside the JavaScript heap is allocated and dropped at hundreds of MB a second,
@@ -19,7 +26,6 @@ const FREE_BYTES_MAX = 64 * 1024 * 1024;
  * garbage-collected like any other.
  */
 export class BufferPool {
-  readonly slabs: Slabs = new Slabs(this);
   readonly #freeBytesMax: number;
   /** Free buffers by size; the least recently used size comes first. */
   readonly #free = new Map<number, Buffer[]>();
@@ -56,6 +62,30 @@ export class BufferPool {
     return Buffer.allocUnsafeSlow(capacity);
   }
 
+  /**
+   * Copies a batch that stays for a while; undefined if it is too small. Each copy has a buffer of its own: in a shared
+   * one, the batch of a quiet partition would keep the memory of its neighbours for minutes.
+   */
+  copy(data: Buffer): PooledCopy | undefined {
+    const isLarge = this.holds(data.length);
+    if (!isLarge && data.length < COPY_BYTES_MIN) return undefined;
+    const buffer = isLarge ? this.acquire(data.length) : this.#acquireSmall(data.length);
+    data.copy(buffer);
+    const release = (): void => (isLarge ? this.release(buffer) : this.#keep(buffer));
+    return { bytes: buffer.subarray(0, data.length), lease: { release } };
+  }
+
+  /** Rounds the size up by at most an eighth. */
+  #acquireSmall(sizeBytes: number): Buffer {
+    const grainBytes = 2 ** (28 - Math.clz32(sizeBytes));
+    const capacity = Math.ceil(sizeBytes / grainBytes) * grainBytes;
+    this.#use(capacity);
+    const buffer = this.#free.get(capacity)!.pop();
+    if (buffer === undefined) return Buffer.allocUnsafeSlow(capacity);
+    this.#freeBytes -= capacity;
+    return buffer;
+  }
+
   /** Marks a size as the most recently used one. */
   #use(capacity: number): void {
     const waiting = this.#free.get(capacity) ?? [];
@@ -65,8 +95,11 @@ export class BufferPool {
 
   /** Takes back a whole buffer that `acquire` returned. */
   release(buffer: Buffer): void {
+    if (this.holds(buffer.length)) this.#keep(buffer);
+  }
+
+  #keep(buffer: Buffer): void {
     const capacity = buffer.length;
-    if (!this.holds(capacity)) return;
     const waiting = this.#free.get(capacity);
     if (waiting === undefined || !this.#makeRoom(capacity)) {
       freeMemory(buffer);

@@ -28,7 +28,7 @@ export interface StoredBytes {
 
 /**
  * Reusable memory for the entries of all tails. Fresh memory outside the JavaScript heap would make V8 collect the
- * whole heap every few megabytes. Large entries have a buffer of their own; smaller ones share slabs.
+ * whole heap every few megabytes.
  */
 export class EntryMemory {
   readonly #pool: BufferPool;
@@ -39,11 +39,6 @@ export class EntryMemory {
 
   /** Copies `data`; a small entry is stored with the other small ones of its log. */
   store(data: Buffer, small: SmallCopies): StoredBytes {
-    const pool = this.#pool;
-    if (pool.slabs.holds(data.length)) return pool.slabs.copy(data);
-    if (!pool.holds(data.length)) return { bytes: small.copy(data), lease: undefined };
-    const buffer = pool.acquire(data.length);
-    data.copy(buffer);
-    return { bytes: buffer.subarray(0, data.length), lease: new OwnedLease(1, () => pool.release(buffer)) };
+    return this.#pool.copy(data) ?? { bytes: small.copy(data), lease: undefined };
   }
 }

@@ -59,11 +59,9 @@ export class BatchMemory {
 
   /** Copies a batch that will be proposed at `index`, or keeps it in `memory`, which contains it. */
   keep(index: Index, data: Buffer, memory: TransferableBuffer | undefined): KeptBatch {
-    const isLarge = this.#pool.holds(data.length);
-    if (!isLarge && !this.#pool.slabs.holds(data.length))
-      return { bytes: this.#small.copy(data), onReleased: undefined };
-    const giveBack = isLarge ? takeOwnership(data, memory)?.onReleased : undefined;
+    const giveBack = this.#pool.holds(data.length) ? takeOwnership(data, memory)?.onReleased : undefined;
     const lease = giveBack === undefined ? this.#copy(data) : new BatchLease(data, giveBack);
+    if (lease === undefined) return { bytes: this.#small.copy(data), onReleased: undefined };
     this.#leases.set(index, lease);
     const onReleased = (): void => {
       if (this.#leases.get(index) === lease) this.#leases.delete(index);
@@ -72,15 +70,9 @@ export class BatchMemory {
     return { bytes: lease.bytes, onReleased };
   }
 
-  #copy(data: Buffer): BatchLease {
-    const pool = this.#pool;
-    if (pool.slabs.holds(data.length)) {
-      const { bytes, lease } = pool.slabs.copy(data);
-      return new BatchLease(bytes, () => lease.release());
-    }
-    const buffer = pool.acquire(data.length);
-    data.copy(buffer);
-    return new BatchLease(buffer.subarray(0, data.length), () => pool.release(buffer));
+  #copy(data: Buffer): BatchLease | undefined {
+    const copy = this.#pool.copy(data);
+    return copy && new BatchLease(copy.bytes, copy.lease.release);
   }
 
   /**
