@@ -50,7 +50,8 @@ export class HeartbeatPace {
     return margin > 0 ? this.intervalMs : 0;
   }
 
+  /** Slower than the leader, whose garbage collections take longer with many groups. */
   ofFollower(leader: NodeId): number {
-    return this.#transport?.peer(leader).condition?.heartbeatMs ?? 0;
+    return Math.min(INTERVAL_MS_MAX, 2 * (this.#transport?.peer(leader).condition?.heartbeatMs ?? 0));
   }
 }
