@@ -101,7 +101,7 @@ test('further volumes are mounted in the nodes', () => {
 });
 
 test('a pod is ready when its replicas are in sync, and outside clients reach it before', () => {
-  assert.equal(container({}).readinessProbe.httpGet.path, '/health/ready?replicas');
+  assert.equal(container({}).readinessProbe.httpGet.path, '/health/ready?replicas&next=lower');
   const { spec } = render({ replicas: 1, external: { addresses: ['a.example:9094'] } }, 'Service', '-external');
   assert.deepEqual([spec.type, spec.publishNotReadyAddresses], ['LoadBalancer', true]);
 });

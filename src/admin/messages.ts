@@ -43,6 +43,8 @@ const Damage = {
   message: text(5),
 } satisfies MessageType;
 
+const Symptom = { kind: text(1), detail: text(2), peerId: int(3) } satisfies MessageType;
+
 const Member = {
   nodeId: int(1),
   state: text(2),
@@ -61,6 +63,7 @@ const Member = {
   hasLostMetadata: flag(15),
   disks: messages(16, Disk),
   damage: messages(17, Damage),
+  symptoms: messages(18, Symptom),
 } satisfies MessageType;
 
 const ImpairedPartition = {
@@ -97,6 +100,7 @@ export const StatusReply = {
   leaderless: messages(9, ImpairedPartition),
   reassignments: messages(10, Reassignment),
   balancers: messages(15, Balancer),
+  withoutSpare: int(16),
 } satisfies MessageType;
 export type StatusReply = Decoded<typeof StatusReply>;
 

@@ -1,4 +1,4 @@
-import type { BalancerStatus } from '../base/index.ts';
+import type { BalancerStatus, Symptom } from '../base/index.ts';
 import type { ClusterStatus, MemberStatus, RebalancePlan, RestoreStep } from '../cluster/index.ts';
 import type { PlanReply, StatusReply, RestoreStep as StepReply } from './messages.ts';
 
@@ -10,10 +10,12 @@ type Share = { readonly replicas: number; readonly leaders: number };
 export function statusToReply({ balancer, ...status }: ClusterStatus): StatusReply {
   return {
     ...status,
+    withoutSpare: status.withoutSpare ?? 0,
     balancers: balancer === undefined ? [] : [balancer],
     members: status.members.map(({ disk, ...member }) => ({
       ...member,
       disks: disk === null ? [] : [{ ...disk, timeLeftMs: disk.timeLeftMs ?? UNKNOWN }],
+      symptoms: member.symptoms ?? [],
       rack: member.rack ?? '',
       lagEntriesMax: member.lagEntriesMax ?? UNKNOWN,
       lagMsMax: member.lagMsMax ?? UNKNOWN,
@@ -25,12 +27,14 @@ export function statusToReply({ balancer, ...status }: ClusterStatus): StatusRep
   };
 }
 
-export function statusFromReply({ balancers: [balancer], ...reply }: StatusReply): ClusterStatus {
+export function statusFromReply({ balancers: [balancer], withoutSpare, ...reply }: StatusReply): ClusterStatus {
   return {
     ...reply,
+    ...(withoutSpare > 0 && { withoutSpare }),
     ...(balancer === undefined ? {} : { balancer: balancer as BalancerStatus }),
-    members: reply.members.map(({ disks: [disk], ...member }) => ({
+    members: reply.members.map(({ disks: [disk], symptoms, ...member }) => ({
       ...member,
+      ...(symptoms.length > 0 && { symptoms: symptoms as readonly Symptom[] }),
       disk:
         disk === undefined ? null : ({ ...disk, timeLeftMs: known(disk.timeLeftMs) ?? null } as MemberStatus['disk']),
       damage: member.damage as MemberStatus['damage'],

@@ -1,4 +1,4 @@
-import type { BalancerStatus, DiskStatus } from '../base/index.ts';
+import type { BalancerStatus, DiskStatus, Symptom } from '../base/index.ts';
 
 interface Partition {
   readonly topic: string;
@@ -18,6 +18,21 @@ export interface ReassignmentFacts extends Partition {
   readonly removingReplicas: readonly number[];
   /** Lag of each replica that is being added; null if its leader did not respond. */
   readonly lag: readonly { readonly nodeId: number; readonly entries: number | null }[];
+}
+
+interface ReplicaSets {
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+  readonly addingReplicas?: readonly number[];
+  readonly removingReplicas?: readonly number[];
+}
+
+/** The replicas that are out of sync. A move has none while all its old replicas, or all its new ones, are in sync. */
+export function laggingReplicas({ replicas, isr, addingReplicas = [], removingReplicas = [] }: ReplicaSets): number[] {
+  const missing = replicas.filter((id) => !isr.includes(id));
+  return missing.every((id) => removingReplicas.includes(id))
+    ? []
+    : missing.filter((id) => !addingReplicas.includes(id));
 }
 
 interface StorageFacts {
@@ -62,6 +77,7 @@ export interface MemberFacts {
   readonly lagMsMax: number | null;
   /** Names topics, which a user may not be allowed to see: pass it on only through `visibleStorage`. */
   readonly storage?: StorageFacts;
+  readonly symptoms?: readonly Symptom[];
 }
 
 /** Cluster status, as `chronik cluster status` shows it. Also available on a standalone node. */

@@ -16,6 +16,7 @@ export {
   type HealthFacts,
   HIDDEN_TOPIC,
   type ImpairedPartitionFacts,
+  laggingReplicas,
   type MemberFacts,
   type NodeLoad,
   type TroubledTable,

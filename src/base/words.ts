@@ -51,3 +51,9 @@ export function listed(names: readonly (string | number)[], shownMax = 3): strin
   if (names.length <= shownMax) return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
   return `${names.slice(0, shownMax).join(', ')} and ${names.length - shownMax} more`;
 }
+
+/** "node 3", or "nodes 1 and 2". */
+export function nodesText(nodeIds: Iterable<number>): string {
+  const ids = [...new Set(nodeIds)].sort((a, b) => a - b);
+  return `${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids)}`;
+}

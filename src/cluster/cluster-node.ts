@@ -157,6 +157,7 @@ export function createComponents(
     surveyor,
     logs,
     isOutdated,
+    config,
     clock,
   });
   return {

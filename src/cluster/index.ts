@@ -11,6 +11,7 @@ export type {
   RebalancePlan,
 } from './admin/admin-types.ts';
 export { clusterFamilies } from './admin/metric-families.ts';
+export { canSpareNode, expectedFactors, inSyncMin, minInsyncOf } from './admin/redundancy.ts';
 export type {
   ClusterRecovery,
   ClusterRestoreRequest,

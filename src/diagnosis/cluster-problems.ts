@@ -1,6 +1,14 @@
-import type { ClusterFacts, ImpairedPartitionFacts, MemberFacts, NodeLoad, TroubledTable } from '../api/index.ts';
-import { type BalancerStatus, counted, isReplaced, listed } from '../base/index.ts';
+import {
+  type ClusterFacts,
+  type ImpairedPartitionFacts,
+  laggingReplicas,
+  type MemberFacts,
+  type NodeLoad,
+  type TroubledTable,
+} from '../api/index.ts';
+import { type BalancerStatus, counted, isReplaced, listed, nodesText } from '../base/index.ts';
 import type { DescribedLink } from '../client/index.ts';
+import { memberProblems } from './member-problems.ts';
 import { type IsVisible, nameOf, type Problem, STATUS } from './problem.ts';
 import { type DiskFacts, diskProblems, storageProblems } from './storage-problems.ts';
 
@@ -61,14 +69,17 @@ export function allFindings(problems: readonly Problem[], unchecked: readonly st
   ];
 }
 
-/** The under-replicated partitions, without those that only miss replicas which a reassignment adds or has dropped. */
+/**
+ * The under-replicated partitions, without those that only miss replicas which a reassignment adds or has dropped. A
+ * partition that is getting its third replica stays listed, since it cannot spare a node until then.
+ */
 export function lackingReplicas({ underReplicated, reassignments }: ClusterFacts): ImpairedPartitionFacts[] {
   const moves = new Map(reassignments.map((each) => [nameOf(each), each]));
   return underReplicated.filter((each) => {
     const move = moves.get(nameOf(each));
-    const missing = each.replicas.filter((id) => !each.isr.includes(id));
-    const areAllIn = (ids: readonly number[] = []): boolean => missing.every((id) => ids.includes(id));
-    return !areAllIn(move?.addingReplicas) && !areAllIn(move?.removingReplicas);
+    if (move === undefined) return laggingReplicas(each).length > 0;
+    const isGettingThird = each.isr.length < 3 && each.replicas.length - move.removingReplicas.length >= 3;
+    return isGettingThird || laggingReplicas({ ...move, ...each }).length > 0;
   });
 }
 
@@ -180,6 +191,7 @@ function controllerProblems({ controllerId, members }: ClusterFacts): Problem[] 
     {
       tone: 'bad',
       text: 'The cluster has no controller',
+      risk: { kind: 'no-controller' },
       advice: `Topics can't be created or changed until more than half of the ${counted(voters, 'voting node')} reach each other. Start those that are down. If they are lost for good, see chronik-server --recover.`,
       command: STATUS,
       path: ['nodes'],
@@ -216,6 +228,7 @@ function leaderless(
     {
       tone: 'bad',
       text: `${names} ${partitions.length === 1 ? 'has' : 'have'} no leader`,
+      risk: { kind: 'leaderless', partitions: partitions.length },
       advice: `Nobody can write or read there. ${electionAdvice(partitions, members)}`,
       command: STATUS,
       ...placeOf(partitions.filter(isVisible)),
@@ -226,9 +239,9 @@ function leaderless(
 function electionAdvice(partitions: readonly ImpairedPartitionFacts[], members: readonly MemberFacts[]): string {
   const running = new Set(members.filter(({ state }) => state !== 'fenced').map(({ nodeId }) => nodeId));
   const down = partitions.map(({ replicas }) => replicas.filter((id) => !running.has(id)));
-  const ids = [...new Set(down.flat())].sort((a, b) => a - b);
+  const ids = down.flat();
   if (ids.length === 0) return adviceWithAllRunning(partitions, members);
-  const start = `Start ${ids.length === 1 ? 'node' : 'nodes'} ${listed(ids)}`;
+  const start = `Start ${nodesText(ids)}`;
   return partitions.some(({ replicas }, index) => 2 * down[index]!.length >= replicas.length)
     ? `${start}: an election needs more than half of the replicas. If those are lost for good, see chronik-server --recover, or chronik cluster restart-partition if no replica is left.`
     : `${start}: a replica that is damaged, or has crashed with write.caching, does not count for a majority.`;
@@ -251,7 +264,8 @@ function underReplicated(partitions: readonly ImpairedPartitionFacts[], isVisibl
     {
       tone: 'warn',
       text: `${counted(impaired.length, 'partition')} ${impaired.length === 1 ? 'lacks' : 'lack'} a replica in sync`,
-      advice: `Replicas on ${missing.size === 1 ? 'node' : 'nodes'} ${listed([...missing].sort((a, b) => a - b))} are behind or not running. The other replicas serve the clients. Start those nodes, or check their network and disks.`,
+      risk: { kind: 'under-replicated', partitions: impaired.length },
+      advice: `Replicas on ${nodesText(missing)} are behind or not running. The other replicas serve the clients. Start those nodes, or check their network and disks.`,
       command: STATUS,
       ...placeOf(impaired.filter(isVisible)),
     },
@@ -264,54 +278,25 @@ function balancerProblems(balancer: BalancerStatus | undefined): Problem[] {
   return [{ tone: 'warn', text: `The balancer is blocked: ${text}`, advice, command: STATUS, path: ['nodes'] }];
 }
 
-/** Partitions that are under-replicated with all their replicas in sync have lost the others in a recovery. */
-function reducedFactors({ underReplicated }: ClusterFacts, isVisible: IsVisible): Problem[] {
+/** Partitions that are under-replicated with all their replicas in sync have lost the others with a node. */
+function reducedFactors({ underReplicated, members }: ClusterFacts, isVisible: IsVisible): Problem[] {
   const reduced = underReplicated.filter(({ replicas, isr }) => replicas.every((id) => isr.includes(id)));
   if (reduced.length === 0) return [];
+  const running = members.filter(({ state }) => state === 'up').length;
+  const hasFreeNode = reduced.every(({ replicas }) => replicas.length < running);
+  const holders = nodesText(reduced.flatMap(({ replicas }) => replicas));
   return [
     {
       tone: 'warn',
-      text: `${counted(reduced.length, 'partition')} ${reduced.length === 1 ? 'has' : 'have'} fewer replicas than before a recovery`,
-      advice: 'The balancer adds them if it is on and the disks have room. Otherwise rebalance the cluster.',
-      command: 'chronik cluster rebalance',
+      text: `${counted(reduced.length, 'partition')} on ${holders} ${reduced.length === 1 ? 'has' : 'have'} fewer replicas than the replication factor`,
+      advice: hasFreeNode
+        ? 'The balancer adds them if it is on and the disks have room. Otherwise rebalance the cluster.'
+        : 'No node is free to take them. Add one, or accept fewer replicas with chronik cluster reassign.',
+      risk: { kind: 'under-replicated', partitions: reduced.length },
+      command: hasFreeNode ? 'chronik cluster rebalance' : STATUS,
       ...placeOf(reduced.filter(isVisible)),
     },
   ];
-}
-
-function memberProblems(members: readonly MemberFacts[]): Problem[] {
-  return members.flatMap((member): Problem[] => {
-    const { nodeId, state, host, hasLostMetadata } = member;
-    const path = ['nodes'];
-    if (hasLostMetadata)
-      return [
-        {
-          tone: 'bad',
-          text: `Node ${nodeId} has lost its copy of the metadata`,
-          advice: 'It does not vote until the other nodes have replaced it. This happens by itself.',
-          path,
-        },
-      ];
-    if (state === 'fenced')
-      return [
-        {
-          tone: 'bad',
-          text: `Node ${nodeId} does not respond`,
-          advice: `Is the process on ${host} running, and can the other nodes reach it?`,
-          path,
-        },
-      ];
-    if (state === 'draining')
-      return [
-        {
-          tone: 'warn',
-          text: `Node ${nodeId} is being removed`,
-          advice: 'Its partitions move to the other nodes.',
-          path,
-        },
-      ];
-    return [];
-  });
 }
 
 function busyNodes(history: NodeLoad): Problem[] {

@@ -5,20 +5,15 @@ import { describeHealthApi } from '../protocol/generated/describe-health.ts';
 import { describeLogDirsApi } from '../protocol/generated/describe-log-dirs.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { brokerSources } from './broker-sources.ts';
-import {
-  allFindings,
-  groupProblems,
-  linkProblems,
-  NAMED_GROUPS_MAX,
-  problemsOf,
-  tableProblems,
-} from './cluster-problems.ts';
+import { allFindings, NAMED_GROUPS_MAX } from './cluster-problems.ts';
 import { DeadLetterCounts } from './dead-letter-counts.ts';
 import { diagnoseGroup } from './diagnose-group.ts';
 import { LagHistory } from './lag-history.ts';
+import { isAway } from './member-problems.ts';
 import type { Problem } from './problem.ts';
 import { readGroup } from './read-group.ts';
 import type { DiskFacts } from './storage-problems.ts';
+import { verdictOn } from './verdict.ts';
 
 /** Groups that are examined, those with members first. */
 const GROUPS_MAX = 200;
@@ -62,15 +57,10 @@ export async function examineCluster(client: KafkaClient): Promise<Examination> 
   ]);
   const disks = answered.filter((disk) => disk !== undefined);
   const isVisible = ({ topic }: { readonly topic: string }): boolean => !topic.startsWith(HIDDEN_TOPIC);
-  const problems = [
-    ...problemsOf(health?.cluster, disks, health?.loads ?? [], health?.alerts, isVisible),
-    ...linkProblems(links ?? []),
-    ...tableProblems(health?.tables ?? [], isVisible),
-    ...(groups?.problems ?? []),
-  ];
+  const { problems } = verdictOn({ ...health, disks, links, groups }, isVisible);
   for (const subject of groups?.unchecked ?? []) failures.set(subject, subject);
   // A node that is down has its own finding.
-  for (const { nodeId } of health?.cluster?.members.filter(({ state }) => state === 'fenced') ?? []) {
+  for (const { nodeId } of health?.cluster?.members.filter(isAway) ?? []) {
     failures.delete(`the disk of node ${nodeId}`);
     failures.delete(`the groups of node ${nodeId}`);
   }
@@ -101,7 +91,7 @@ async function readDisk(
   return { nodeId: broker.nodeId, diskBytes: folder?.totalBytes ?? null, diskFreeBytes: folder?.usableBytes ?? null };
 }
 
-async function examineGroups(client: KafkaClient): Promise<{ problems: Problem[]; unchecked: string[] }> {
+async function examineGroups(client: KafkaClient) {
   const { groups, silent } = await allGroups(client);
   const ordered = groups.toSorted((a, b) => Number(a.state === 'EMPTY') - Number(b.state === 'EMPTY'));
   const memory = { history: new LagHistory(), deadLetters: new DeadLetterCounts(client, DEAD_LETTER_BYTES_MAX) };
@@ -127,7 +117,8 @@ async function examineGroups(client: KafkaClient): Promise<{ problems: Problem[]
     reason instanceof KafkaError && reason.is(ErrorCode.GROUP_AUTHORIZATION_FAILED);
   const subject = `${counted(missing, 'group')}${rejected.some(isDenied) ? ' (this needs Describe on each group)' : ''}`;
   return {
-    problems: groupProblems(found.slice(0, NAMED_GROUPS_MAX), found.length),
+    groups: found.slice(0, NAMED_GROUPS_MAX),
+    total: found.length,
     unchecked: [...(missing > 0 ? [subject] : []), ...silent.map((node) => `the groups of ${node}`)],
   };
 }

@@ -27,6 +27,7 @@ export function storageProblems(
       tone: isRefusing ? 'bad' : 'warn',
       text: `The disk of node ${nodeId} ${describeDisk(disk)}`,
       advice: `${effect}${spaceAdvice(disk, isStandalone)}`,
+      ...(isRefusing && { risk: { kind: 'full-disk', nodeId } }),
       command: STATUS,
       path: ['topics'],
       query: { sort: '-sizeBytes' },
@@ -37,6 +38,7 @@ export function storageProblems(
     problems.push({
       tone: 'bad',
       text: `Node ${nodeId} has ${counted(damagedCount, 'damaged replica')}${names}`,
+      risk: { kind: 'damage', nodeId },
       advice: isStandalone
         ? 'Check this disk. Stop the server and restore the file that its log names, or give up the damaged records with chronik topic skip-damage. If the partition is offline, delete the topic instead.'
         : 'Check this disk. Damage is repaired from the other replicas once they are running. Otherwise restore the file that the status names, or continue with an intact replica: see chronik-server --recover. Without one, see chronik topic skip-damage, or chronik cluster restart-partition if the partition is offline.',

@@ -48,8 +48,9 @@ export async function startHttp(options: HttpOptions): Promise<HttpServer> {
     } else if (route === '/health/live') {
       sendJson(response, 200, { status: 'live' });
     } else if (route === '/health' || route === '/health/ready') {
-      const withReplicas = new URLSearchParams(query).has('replicas');
-      const reason = options.notReady() ?? (withReplicas ? options.replicasBehind?.() : undefined);
+      const parameters = new URLSearchParams(query);
+      const next = parameters.get('next') === 'lower' ? 'lower' : 'any';
+      const reason = options.notReady() ?? (parameters.has('replicas') ? options.restartGate?.(next) : undefined);
       // Load balancers do not authenticate, so only the reason is protected: it names other nodes.
       const isStranger = reason !== undefined && (await refusalOf(request, access)) !== undefined;
       if (reason === undefined) sendJson(response, 200, { status: 'ready' });

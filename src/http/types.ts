@@ -27,8 +27,8 @@ export interface HttpOptions {
   readonly clients?: (instanceId: string | null) => object | undefined;
   /** Undefined when the node can serve requests; otherwise the reason, in a sentence. */
   readonly notReady: () => string | undefined;
-  /** As `notReady`, in addition, for /health/ready?replicas: which replicas have not caught up since the start. */
-  readonly replicasBehind?: () => string | undefined;
+  /** As `notReady`, in addition, for /health/ready?replicas: why the next node of a rolling restart must not stop. */
+  readonly restartGate?: (next: NextNode) => string | undefined;
   /** Who may see /metrics, /clients and why a server is not ready. Default: everyone. */
   readonly access?: HttpAccess;
   /** Certificates of the server; undefined: it speaks HTTP without encryption. */
@@ -41,3 +41,6 @@ export interface HttpServer {
   readonly port: number;
   close(): Promise<void>;
 }
+
+/** Which node a rolling restart may stop next: any other, or one with a lower id, as a StatefulSet does. */
+export type NextNode = 'any' | 'lower';

@@ -386,6 +386,11 @@ export class ReplicaManager implements PartitionDirectory {
     return this.#context.fitness.isDiskHung;
   }
 
+  /** Why this node should not lead now. */
+  get trouble(): Fitness['trouble'] {
+    return this.#context.fitness.trouble;
+  }
+
   #replication(): ReplicationSettings {
     // Thousands of partitions ask in one step.
     if (this.#settings === undefined)

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { test } from 'node:test';
 import { filesOf, missing, type Page, pages, ROOT, readPage } from './pages.ts';
@@ -26,6 +26,18 @@ test('every link leads to a file, and to a heading in it', () => {
     return existsSync(join(ROOT, path)) && (anchor === undefined || anchorsOf(readPage(path)).includes(anchor));
   };
   assert.deepEqual(missing(linksOf, resolves), []);
+});
+
+test('every alert links to a heading of the runbook, which names it', () => {
+  const runbook = readPage('docs/runbook.md');
+  const rules = readFileSync(join(ROOT, 'deploy/alerts.yaml'), 'utf8').split('- alert: ').slice(1);
+  const isLinked = (rule: string): boolean =>
+    runbook.spans.includes(rule.split('\n')[0]!) &&
+    anchorsOf(runbook).some((anchor) => rule.includes(`runbook_url: docs/runbook.md#${anchor}\n`));
+  assert.deepEqual(
+    rules.filter((rule) => !isLinked(rule)),
+    [],
+  );
 });
 
 test('the index lists every page', () => {

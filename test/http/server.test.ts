@@ -73,7 +73,7 @@ test('a server that is not ready gives the reason, and is live', async () => {
 });
 
 test('readiness waits for replicas only if the probe asks for that', async () => {
-  await withServer({ replicasBehind: () => 'replicas are catching up' }, async (base) => {
+  await withServer({ restartGate: () => 'replicas are catching up' }, async (base) => {
     assert.equal((await fetch(`${base}/health/ready`)).status, 200);
     assert.equal((await fetch(`${base}/health/ready?replicas`)).status, 503);
   });

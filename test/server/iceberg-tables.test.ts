@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { icebergSettings } from '../../src/config/schema/iceberg.ts';
-import { tableProblems } from '../../src/diagnosis/index.ts';
+import { tableProblems } from '../../src/diagnosis/cluster-problems.ts';
 import { checkSettingsSupported, OPERATIONS_LEVEL } from '../../src/metadata/feature-level.ts';
 import { RESTORING } from '../../src/metadata/index.ts';
 import { IcebergTables } from '../../src/server/node/iceberg-tables.ts';

@@ -23,11 +23,11 @@ export const topicsDashboard: Dashboard = {
       },
       {
         title: 'Bytes',
-        help: 'Of produce requests and of answers to consumers, all topics.',
+        help: 'Of record batches, from producers and to consumers, by topic.',
         unit: 'Bps',
         lines: [
-          [`sum(${rate('chronik_request_bytes_total', '{api="Produce"}')})`, 'in'],
-          [`sum(${rate('chronik_response_bytes_total', '{api="Fetch"}')})`, 'out'],
+          [`sum by (topic) (${rate('chronik_topic_bytes_in_total', `{${TOPIC}}`)})`, '{{topic}} in'],
+          [`sum by (topic) (${rate('chronik_topic_bytes_out_total', `{${TOPIC}}`)})`, '{{topic}} out'],
         ],
       },
       {
@@ -57,9 +57,9 @@ export const topicsDashboard: Dashboard = {
       },
       {
         title: 'Failed requests',
-        help: 'By API, per second.',
+        help: 'Errors per second, by API and error. Each partition of a request counts.',
         unit: 'ops',
-        lines: [[`sum by (api) (${rate('chronik_request_errors_total')})`, '{{api}}']],
+        lines: [[`sum by (api, error) (${rate('chronik_response_errors_total')})`, '{{api}}: {{error}}']],
       },
     ],
     Lag: [

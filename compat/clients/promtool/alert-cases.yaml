@@ -15,6 +15,7 @@ tests:
           - exp_labels: { severity: critical, link: move }
             exp_annotations:
               summary: "the link move has stopped copying 1 of its partitions: they would differ from the source"
+              runbook_url: docs/runbook.md#links
       - { alertname: LinkStopped, eval_time: 5m }
   - name: a link that stays behind raises an alert, and one that catches up does not
     interval: 1m
@@ -30,6 +31,7 @@ tests:
           - exp_labels: { severity: warning, link: standby }
             exp_annotations:
               summary: "the link standby is more than five minutes behind its source: a failover would lose those records"
+              runbook_url: docs/runbook.md#links
   - name: an Iceberg table raises an alert when it is later than its interval allows, also when its writer moves
     interval: 1m
     input_series:
@@ -47,6 +49,7 @@ tests:
           - exp_labels: { severity: warning, topic: orders }
             exp_annotations:
               summary: "the Iceberg table of orders is more than ten minutes late: retention may overtake it"
+              runbook_url: docs/runbook.md#iceberg-tables
   - name: missed records raise an alert, also when a new writer is the one that finds them
     interval: 1m
     input_series:
@@ -58,4 +61,6 @@ tests:
         eval_time: 4m
         exp_alerts:
           - exp_labels: { severity: critical, topic: orders }
-            exp_annotations: { summary: "records of orders were deleted before its Iceberg table got them" }
+            exp_annotations:
+              summary: "records of orders were deleted before its Iceberg table got them"
+              runbook_url: docs/runbook.md#iceberg-tables

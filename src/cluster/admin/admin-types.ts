@@ -1,4 +1,4 @@
-import type { BalancerStatus, DiskStatus } from '../../base/index.ts';
+import type { BalancerStatus, DiskStatus, Symptom } from '../../base/index.ts';
 import type { DamageReport } from '../../log/index.ts';
 import type { PartitionMove, PartitionOutcome, Reassignment, TopicPartition } from '../../metadata/index.ts';
 import type { NodeId, Term } from '../../raft/index.ts';
@@ -34,6 +34,8 @@ export interface MemberStatus {
   readonly disk: DiskStatus | null;
   /** Up to 100 damaged replicas of the node, the repaired ones last. */
   readonly damage: readonly DamageReport[];
+  /** Absent if there are none. Release 0.5 and older report none. */
+  readonly symptoms?: readonly Symptom[];
 }
 
 /** A partition that is under-replicated or has no leader. */
@@ -56,10 +58,12 @@ export interface ClusterStatus {
   readonly members: readonly MemberStatus[];
   readonly topics: number;
   readonly partitions: number;
-  /** Partitions that have a leader, but not all replicas in sync. */
+  /** Partitions that have a leader, but fewer replicas in sync than they should have. */
   readonly underReplicated: readonly ImpairedPartition[];
   readonly leaderless: readonly ImpairedPartition[];
   readonly reassignments: readonly ReassignmentProgress[];
+  /** Number of partitions that need all their replicas for writes, by their settings. Absent if there are none. */
+  readonly withoutSpare?: number;
   /** Absent if no controller with a balancer responds. */
   readonly balancer?: BalancerStatus;
 }

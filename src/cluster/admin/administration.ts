@@ -1,4 +1,5 @@
 import { abortOf, type Clock, counted, formatAddress, listed, nextEvent } from '../../base/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import {
   ApiError,
@@ -45,6 +46,7 @@ export interface AdministrationOptions {
   readonly controller: Controller;
   readonly channel: ControllerChannel;
   readonly calls: NodeCalls;
+  readonly config: LiveConfig;
   readonly reconciler: ReplicaReconciler;
   /** `__meta`-0. */
   readonly partition: Partition;

@@ -1,9 +1,9 @@
-import type { BalancerStatus, Uuid } from '../../base/index.ts';
+import type { BalancerStatus, Symptom, Uuid } from '../../base/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import {
   ApiError,
   type Controller,
-  factorToRegain,
   isMajority,
   type Member,
   type Metadata,
@@ -22,16 +22,19 @@ import type {
   MemberStatus,
   ReassignmentProgress,
 } from './admin-types.ts';
+import { canSpareNode, expectedFactors, minInsyncOf } from './redundancy.ts';
 import { joinStorage, type StorageStatus, storageStatus, UNKNOWN_STORAGE } from './storage-status.ts';
 
 const LAGS_TIMEOUT_MS = 2_000;
 /** Maximum number of lagging followers that one node reports, the furthest behind first. */
 const LAGS_MAX = 10_000;
+const SILENT: Symptom = { kind: 'silent', detail: `no answer within ${LAGS_TIMEOUT_MS} ms`, peerId: -1 };
 
 export interface StatusReporterOptions {
   readonly metadata: Metadata;
   readonly controller: Pick<Controller, 'listReassignments'>;
   readonly calls: NodeCalls;
+  readonly config: LiveConfig;
   readonly reconciler: ReplicaReconciler;
   /** `__meta`-0. */
   readonly partition: Partition;
@@ -101,15 +104,19 @@ export class StatusReporter {
     const { metadata, partition } = this.#options;
     const { members, featureLevel } = metadata.state;
     const nodes = [...members.keys()];
-    const [lags, storage, balancer] = await Promise.all([
+    const [lags, storage, symptoms, balancer] = await Promise.all([
       this.#askAll<readonly Lag[]>(nodes, 'cluster.lags'),
       this.#askAll<StorageStatus>(nodes, 'cluster.storage'),
+      this.#askAll<readonly Symptom[]>(nodes, 'cluster.symptoms'),
       metadata.controllerId === -1
         ? undefined
         : this.#ask<BalancerStatus | null>(metadata.controllerId, 'cluster.balancer'),
     ]);
     const lost = await this.#nodesWithoutMetadata(nodes.filter((nodeId) => lags.get(nodeId) === undefined));
     const partitions = this.#partitions(lags);
+    const isSilent = ({ nodeId, fenced, draining }: Member): boolean =>
+      !fenced && !draining && lags.get(nodeId) === undefined;
+    const withoutSpare = this.#countWithoutSpare();
     return {
       clusterId: metadata.clusterId,
       controllerId: metadata.controllerId,
@@ -122,6 +129,7 @@ export class StatusReporter {
           .map((member) => ({
             ...this.#member(member, lags),
             ...(storage.get(member.nodeId) ?? UNKNOWN_STORAGE),
+            ...distinct(isSilent(member) ? [SILENT] : (symptoms.get(member.nodeId) ?? [])),
             hasLostMetadata: lost.includes(member.nodeId),
             partitions: partitions.filter(({ replicas }) => replicas.includes(member.nodeId)).length,
             partitionsLed: partitions.filter(({ leaderId }) => leaderId === member.nodeId).length,
@@ -137,19 +145,29 @@ export class StatusReporter {
         .map(impaired),
       leaderless: partitions.filter(({ leaderId }) => leaderId === -1).map(impaired),
       reassignments: this.#reassignments(lags),
+      ...(withoutSpare > 0 && { withoutSpare }),
       ...(balancer ? { balancer } : {}),
     };
   }
 
+  #countWithoutSpare(): number {
+    const { metadata, config } = this.#options;
+    return metadata.topics().reduce((sum, topic) => {
+      const minInsyncReplicas = minInsyncOf(topic, config);
+      return sum + topic.partitions.filter((image) => !canSpareNode(image, minInsyncReplicas)).length;
+    }, 0);
+  }
+
   #partitions(lags: Lags): readonly NamedPartition[] {
     const { metadata } = this.#options;
+    const factorOf = expectedFactors(metadata.state);
     return metadata.topics().flatMap((topic) =>
       topic.partitions.map((image) => {
         const leaderId = metadata.controllerId === -1 ? this.#probableLeader(topic.id, image, lags) : image.leaderId;
         // Without a leader, nobody reports that a replica which lost its data has left the ISR.
         const lost = image.leaderId === -1 ? metadata.state.assignment(topic.id, image.partition)?.lost : undefined;
         const isr = lost === undefined ? image.isr : image.isr.filter((node) => !lost.includes(node));
-        const replicasMin = factorToRegain(metadata.state, topic.id, image.partition);
+        const replicasMin = factorOf(topic, image.partition);
         return { topic: topic.name, ...image, isr, replicasMin, leaderId };
       }),
     );
@@ -275,6 +293,7 @@ function together(first: MemberStatus, other: MemberStatus): MemberStatus {
   return {
     ...first,
     ...joinStorage(first, other),
+    ...distinct([...(first.symptoms ?? []), ...(other.symptoms ?? [])]),
     // Ignore a draining event loop, which says nothing about the state of the node.
     state: first.state === 'up' && other.state === 'fenced' ? 'fenced' : first.state,
     isController: first.isController || other.isController,
@@ -284,6 +303,12 @@ function together(first: MemberStatus, other: MemberStatus): MemberStatus {
     lagEntriesMax: most(first.lagEntriesMax, other.lagEntriesMax),
     lagMsMax: most(first.lagMsMax, other.lagMsMax),
   };
+}
+
+/** The event loops of a node share its machine, and report most symptoms alike. */
+function distinct(symptoms: readonly Symptom[]): Pick<MemberStatus, 'symptoms'> {
+  const byKind = new Map(symptoms.map((each) => [`${each.kind} ${each.peerId}`, each]));
+  return byKind.size === 0 ? {} : { symptoms: [...byKind.values()] };
 }
 
 function impaired({ topic, partition, leaderId, replicas, isr }: NamedPartition): ImpairedPartition {

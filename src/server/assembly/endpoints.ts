@@ -1,10 +1,12 @@
+import { NodeSymptoms } from '../health/node-symptoms.ts';
+import { restartGate } from '../health/restart-gate.ts';
 import { joinedMetrics } from '../loops/joined-metrics.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
 import { damageFamilies, diskFamilies } from '../metrics/disk-metrics.ts';
 import { icebergFamilies } from '../metrics/iceberg-metrics.ts';
 import { metricsText } from '../metrics/metrics.ts';
 import { metricsLogin } from '../metrics/metrics-login.ts';
-import { watchReplicas } from '../metrics/replica-readiness.ts';
+import { ProcessMetrics } from '../metrics/process-metrics.ts';
 import { webAddress } from '../web/access.ts';
 import { groupProgress } from '../web/group-progress.ts';
 import type { WebService } from '../web/service.ts';
@@ -19,13 +21,13 @@ export interface NodeParts extends StoragePart, ClusterPart, ServicesPart, Kafka
 
 /** Serves /metrics, and lets the health checks report the node as ready. */
 export function serveMetrics(
-  { options, dependencies, nodeId, config, clock }: NodeContext,
+  { options, dependencies, nodeId, config, clock, disposers }: NodeContext,
   {
     logs,
     tiering,
     link,
     replicas,
-    node: { metadata, balancer },
+    node: { metadata, balancer, calls },
     endpoint,
     coordinators,
     links,
@@ -34,6 +36,14 @@ export function serveMetrics(
   }: NodeParts,
 ): ReturnType<typeof metricsText> {
   const { transport } = link;
+  const storeFailure = () => tiering?.failure();
+  const sources = { nodeId, clock, metadata, calls, transport, logs, replicas, requests: broker.metrics, storeFailure };
+  // Symptoms compare the clock with the real CPU time, which says nothing under a simulated clock.
+  const measured = [
+    new ProcessMetrics(clock),
+    ...(dependencies.clock === undefined ? [new NodeSymptoms(sources)] : []),
+  ];
+  for (const source of measured) disposers.defer(() => source.close());
   const { local, scrape } = metricsText({
     node: link.node,
     broker: broker.metrics,
@@ -46,6 +56,8 @@ export function serveMetrics(
     balancer,
     transport,
     clock,
+    config,
+    measured,
     more: [
       ...coordinators.metricFamilies(),
       ...(tiering?.families ?? []),
@@ -63,7 +75,7 @@ export function serveMetrics(
     further === undefined ? scrape : async (query) => joinedMetrics(await scrape(query), await further.metrics(query)),
     (instanceId) => clientsPage(broker.telemetry, clock, instanceId),
     metricsLogin(broker, config),
-    watchReplicas(metadata, (id) => metadata.state.ownerOf(id) === nodeId),
+    restartGate(nodeId, metadata, config),
   );
   return { local, scrape };
 }

@@ -4,7 +4,7 @@ import type { MetricsQuery } from '../../http/index.ts';
 import { lagOf } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 
-/** Above this number of committed offsets, the lag is shown by group; above this number of groups, as one sum. */
+/** Above this number of committed offsets, their metrics are shown by group; above this number of groups, as one sum. */
 const SERIES_MAX = 20_000;
 /** Committed offsets that are read before the generator yields, so that other work can run. */
 const OFFSETS_AT_ONCE = 64;
@@ -19,6 +19,15 @@ const LAG = {
   help: 'High watermark minus committed offset. Partitions without a commit have no series.',
   type: 'gauge',
 } as const;
+
+const COMMITTED = {
+  name: 'chronik_group_committed_offset',
+  help: 'Offset that a group has committed.',
+  type: 'gauge',
+} as const;
+
+/** Null leaves the partition out. */
+type OffsetValue = (offset: number, topic: string, partition: number) => number | null;
 
 /** The high watermarks that a scrape needs: from the local replica, and from the leader where there is none. */
 export async function endOffsetsFor(
@@ -46,7 +55,8 @@ export async function endOffsetsFor(
 /** The metrics of the groups that this node coordinates. */
 export function* groupText(groups: GroupCoordinator, endOffsets: EndOffsets, query: MetricsQuery): Iterable<string> {
   const { names, topics } = query;
-  if (names.size === 0 || names.has(LAG.name)) yield* lagText(groups, endOffsets, query);
+  yield* offsetsText(LAG, groups, (offset, topic, partition) => lagOf(offset, endOffsets(topic, partition)), query);
+  yield* offsetsText(COMMITTED, groups, (offset) => offset, query);
   if (topics.size > 0 || (names.size > 0 && !names.has('chronik_groups'))) return;
   yield* familyText({
     name: 'chronik_groups',
@@ -59,14 +69,16 @@ export function* groupText(groups: GroupCoordinator, endOffsets: EndOffsets, que
 }
 
 /** Collects the series and their sums in one pass, and drops the series as soon as there are more than SERIES_MAX. */
-function* lagText(
+function* offsetsText(
+  family: typeof LAG | typeof COMMITTED,
   groups: GroupCoordinator,
-  endOffsets: EndOffsets,
-  { topics, partitions: wanted }: MetricsQuery,
+  valueAt: OffsetValue,
+  { names, topics, partitions: wanted }: MetricsQuery,
 ): Iterable<string> {
+  if (names.size > 0 && !names.has(family.name)) return;
   const isBounded = topics.size === 0 && wanted !== 'all';
   let pieces: string[] | undefined = wanted === 'none' && isBounded ? undefined : [];
-  let text = familyHead(LAG);
+  let text = familyHead(family);
   let series = 0;
   let looked = 0;
   let sum = 0;
@@ -79,22 +91,22 @@ function* lagText(
       text = '';
     }
     if (topics.size > 0 && !topics.has(topic)) continue;
-    const records = offset < 0 ? null : lagOf(offset, endOffsets(topic, partition));
-    if (records === null) continue;
+    const value = offset < 0 ? null : valueAt(offset, topic, partition);
+    if (value === null) continue;
     series++;
-    if (pieces !== undefined) text += sampleText(LAG.name, labelsText({ group, topic, partition }), records);
+    if (pieces !== undefined) text += sampleText(family.name, labelsText({ group, topic, partition }), value);
     if (!isBounded) continue;
     if (series > SERIES_MAX) pieces = undefined;
-    sum += records;
-    if (sums.size <= SERIES_MAX) sums.set(group, (sums.get(group) ?? 0) + records);
+    sum += value;
+    if (sums.size <= SERIES_MAX) sums.set(group, (sums.get(group) ?? 0) + value);
   }
   if (pieces !== undefined) {
     yield* pieces;
     yield text;
   } else if (sums.size > SERIES_MAX) {
-    yield familyHead({ ...LAG, help: `${LAG.help} Sum of all groups.` }) + sampleText(LAG.name, '', sum);
+    yield familyHead({ ...family, help: `${family.help} Sum of all groups.` }) + sampleText(family.name, '', sum);
   } else {
-    yield familyHead({ ...LAG, help: `${LAG.help} Sum of each group.` });
-    for (const [group, records] of sums) yield sampleText(LAG.name, labelsText({ group }), records);
+    yield familyHead({ ...family, help: `${family.help} Sum of each group.` });
+    for (const [group, value] of sums) yield sampleText(family.name, labelsText({ group }), value);
   }
 }

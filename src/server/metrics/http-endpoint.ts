@@ -18,7 +18,7 @@ export class HttpEndpoint {
   #metrics: HttpOptions['metrics'] | undefined;
   #clients: ((instanceId: string | null) => object | undefined) | undefined;
   #logIn: HttpAccess['logIn'];
-  #replicasBehind: HttpOptions['replicasBehind'];
+  #restartGate: HttpOptions['restartGate'];
   #isEncrypted = false;
   #isStopping = false;
 
@@ -62,7 +62,7 @@ export class HttpEndpoint {
         metrics: (query) => this.#metrics?.(query),
         clients: (instanceId) => this.#clients?.(instanceId),
         notReady: () => this.notReady,
-        replicasBehind: () => this.#replicasBehind?.(),
+        restartGate: (next) => this.#restartGate?.(next),
         logger,
         clock,
       });
@@ -77,9 +77,9 @@ export class HttpEndpoint {
     metrics: HttpOptions['metrics'],
     clients: (instanceId: string | null) => object | undefined,
     logIn: HttpAccess['logIn'],
-    replicasBehind: () => string | undefined,
+    restartGate: HttpOptions['restartGate'],
   ): void {
-    this.#replicasBehind = replicasBehind;
+    this.#restartGate = restartGate;
     this.#logIn = logIn;
     this.#metrics = metrics;
     this.#clients = clients;

@@ -1,7 +1,8 @@
 import type { Clock, MetricFamily } from '../../base/index.ts';
-import { familyText } from '../../base/index.ts';
+import { familyText, plainFamily } from '../../base/index.ts';
 import type { ClientTelemetry, RequestMetrics, TopicTraffic } from '../../broker/index.ts';
 import { type ClusterNode, clusterFamilies, type NodeState } from '../../cluster/index.ts';
+import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import { type LogManager, logFamilies } from '../../log/index.ts';
@@ -17,6 +18,7 @@ import { type Transport, transportFamilies } from '../../transport/index.ts';
 import { clientMetricsText } from './client-metrics.ts';
 import { type EndOffsets, endOffsetsFor, groupText } from './group-metrics.ts';
 import { PartitionPage } from './partition-page.ts';
+import { leaderMetrics, redundancyText } from './redundancy-metrics.ts';
 import { topicText } from './topic-metrics.ts';
 
 /** The components whose metrics are shown. */
@@ -33,20 +35,13 @@ export interface MetricSources {
   /** Undefined for a standalone node. */
   readonly transport: Transport | undefined;
   readonly clock: Clock;
+  readonly config: LiveConfig;
+  /** Metrics that need I/O before each scrape. */
+  readonly measured: readonly { families(): readonly MetricFamily[]; refresh(): Promise<void> }[];
   /** Additional metrics, such as those of the process around the server. */
   readonly more?: readonly MetricFamily[];
   /** Additional metrics of each partition. */
   readonly ofPartitions?: readonly AnyPartitionMetric[];
-}
-
-const NONE = {};
-
-function gauge(name: string, help: string, value: () => number): MetricFamily {
-  return { name, help, type: 'gauge', collect: () => [{ labels: NONE, value: value() }] };
-}
-
-function counter(name: string, help: string, value: () => number): MetricFamily {
-  return { name, help, type: 'counter', collect: () => [{ labels: NONE, value: value() }] };
 }
 
 /**
@@ -74,7 +69,8 @@ export function metricsText(sources: MetricSources): {
           ...replicationFamilies(nodeId, partitions.metrics),
           ...transportFamilies(nodeId, transport.metrics, clock),
         ]),
-    ...processFamilies(sources),
+    plainFamily('chronik_topics', 'Topics, including internal ones.', 'gauge', () => metadata.topics().length),
+    ...sources.measured.flatMap((source) => source.families()),
     ...(sources.more ?? []),
   ];
   const partitionPage = new PartitionPage({
@@ -85,6 +81,7 @@ export function metricsText(sources: MetricSources): {
       ...logPartitionMetrics,
       ...(sources.ofPartitions ?? []),
       ...(transport === undefined ? [] : raftPartitionMetrics({ nodeId, staleReads: broker.staleReads, clock })),
+      ...(transport === undefined ? [] : leaderMetrics(nodeId)),
     ],
     partitionsMax: transport === undefined ? PARTITIONS_MAX_ALONE : PARTITIONS_MAX_IN_CLUSTER,
   });
@@ -96,24 +93,15 @@ export function metricsText(sources: MetricSources): {
     yield* clientMetricsText(sources.telemetry, query);
     // A scrape for certain topics gets only the metrics of partitions and groups; another scrape has the rest.
     if (topics.size > 0) return;
+    yield* redundancyText(nodeId, metadata, sources.config, names);
     for (const family of families) if (names.size === 0 || names.has(family.name)) yield* familyText(family);
   }
   return {
     local: (query) => text(query, (topic, partition) => partitions.get(topic, partition)?.status.highWatermark ?? null),
-    scrape: async (query) => text(query, await endOffsetsFor(groups, partitions, query)),
+    async scrape(query) {
+      const refreshes = sources.measured.map((source) => source.refresh());
+      const [endOffsets] = await Promise.all([endOffsetsFor(groups, partitions, query), ...refreshes]);
+      return text(query, endOffsets);
+    },
   };
-}
-
-function processFamilies({ metadata, clock }: MetricSources): MetricFamily[] {
-  const startedMs = clock.monotonicMs();
-  return [
-    gauge('chronik_topics', 'Topics, including internal ones.', () => metadata.topics().length),
-    gauge('chronik_uptime_seconds', 'Time since the start.', () => (clock.monotonicMs() - startedMs) / 1000),
-    gauge('chronik_process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss()),
-    gauge('chronik_process_heap_bytes', 'Used JavaScript heap.', () => process.memoryUsage().heapUsed),
-    counter('chronik_process_cpu_seconds_total', 'User and system CPU time.', () => {
-      const { user, system } = process.cpuUsage();
-      return (user + system) / 1e6;
-    }),
-  ];
 }

@@ -46,6 +46,8 @@ export interface Tiering {
   readonly sources: AttachedSources;
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly families: readonly MetricFamily[];
+  /** How uploads fail now, such as "unreachable"; undefined if they do not. */
+  failure(): string | undefined;
   readonly partitionMetrics: readonly PartitionMetric[];
   /** Starts to upload the partitions that the node leads. Returns a function that stops the uploads. */
   copy(node: TieredNode): () => Promise<void>;
@@ -72,8 +74,10 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   const reads = await openRemoteReads(sources.routed(store), { config, clock, logger, dataDir });
   const families: MetricFamily[] = [...reads.families(), ...(configured?.families ?? [])];
   let copyStates: Tiering['copyStates'] = async () => [];
+  let health: { readonly failure: string | undefined } | undefined;
   return {
     store,
+    failure: () => health?.failure,
     sources,
     openRemote: (id, head) => reads.open(id, head),
     families,
@@ -111,6 +115,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         },
         defer: (callback) => void defer(callback),
       });
+      health = copier.health;
       families.push(...copyFamilies(copier));
       const states = new CopyStates(copier, clock, mayCopy);
       copyStates = (topic) =>

@@ -1,3 +1,4 @@
+import { clusterFacts } from '../../admin/index.ts';
 import type { NodeRequests } from '../../api/index.ts';
 import type { AuditLog } from '../../audit/index.ts';
 import type { ClusterAdmin } from '../../cluster/index.ts';
@@ -5,7 +6,6 @@ import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
-import { clusterFacts } from './cluster-facts.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 import type { WebAnswers } from './process.ts';
 import { relay } from './relay.ts';

@@ -18,6 +18,7 @@ export class StoreHealth {
   readonly #store: string;
   #failures = 0;
   #retryMs = 0;
+  #failure: string | undefined;
   #lastError: { readonly message: string; readonly timeMs: number } | undefined;
 
   /** `store`: its address for the log. */
@@ -30,6 +31,11 @@ export class StoreHealth {
 
   get isFailing(): boolean {
     return this.#failures > 0;
+  }
+
+  /** How the store fails now, such as "unreachable". Unlike the message of the error, it names no topic. */
+  get failure(): string | undefined {
+    return this.isFailing ? this.#failure : undefined;
   }
 
   get lastError() {
@@ -51,7 +57,8 @@ export class StoreHealth {
     this.#failures = 0;
   }
 
-  failed({ message }: ObjectStoreError): void {
+  failed({ reason, message }: ObjectStoreError): void {
+    this.#failure = reason;
     this.#lastError = { message, timeMs: this.#clock.wallMs() };
     // Requests that were under way fail together, and count once.
     if (this.pauseMs > 0) return;

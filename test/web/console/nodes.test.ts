@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { clusterFacts } from '../../../src/server/web/cluster-facts.ts';
+import { clusterFacts } from '../../../src/admin/index.ts';
 import type { ClusterFacts } from '../../../src/web/api/index.ts';
 import { topicsModule } from '../../../src/web/console/index.ts';
 import { type FakeCluster, startFakeCluster, status } from '../../admin/fake-admin.ts';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { groupProblems, problemsOf } from '../../../src/diagnosis/index.ts';
+import type { SymptomKind } from '../../../src/base/index.ts';
+import { groupProblems, problemsOf } from '../../../src/diagnosis/cluster-problems.ts';
+import { verdictOn } from '../../../src/diagnosis/index.ts';
 import type { ClusterFacts, MemberFacts, NodeHistory } from '../../../src/web/api/index.ts';
 import { GroupList } from '../../../src/web/console/groups/list-groups.ts';
 import { overviewModule } from '../../../src/web/console/index.ts';
@@ -139,7 +141,7 @@ suite('the overview', () => {
     const problems = problemsOf({ ...healthy, underReplicated: [{ ...partition, replicas: [1], isr: [1] }] }, [], []);
     assert.deepEqual(
       problems.map(({ text, command }) => [text, command]),
-      [['1 partition has fewer replicas than before a recovery', 'chronik cluster rebalance']],
+      [['1 partition on node 1 has fewer replicas than the replication factor', 'chronik cluster rebalance']],
     );
   });
 
@@ -169,6 +171,32 @@ suite('the overview', () => {
     assert.deepEqual(texts('idle'), []);
     assert.deepEqual(texts('blocked'), ['The balancer is blocked: why']);
     assert.deepEqual(texts('off'), ['Node 2 does not respond']);
+  });
+
+  test('blames the network only for a node that some other node reaches or hears', () => {
+    const risks = (...kinds: (SymptomKind | undefined)[]) => {
+      const others = kinds.map((kind, at) =>
+        member(at + 1, { symptoms: kind ? [{ kind, detail: '', peerId: 3 }] : [] }),
+      );
+      return verdictOn({ cluster: { ...healthy, members: [...others, member(3, { state: 'fenced' })] } }).risks.join();
+    };
+    assert.equal(risks('unreachable-peer', 'unreachable-peer'), 'node 3 away');
+    assert.equal(risks('unreachable-peer', undefined), 'node 3 away,network to node 3 broken');
+    assert.equal(risks('one-way-peer', 'one-way-peer'), 'node 3 away,network to node 3 broken');
+  });
+
+  test('lets no problem hold up a rolling restart that the restart may solve', () => {
+    const verdict = (sick: number, ...kinds: SymptomKind[]) => {
+      const symptoms = kinds.map((kind) => ({ kind, detail: '', peerId: -1 }));
+      const members = [1, 2, 3, 4].map((id) => member(id, id <= sick ? { symptoms } : {}));
+      const { problems, risks } = verdictOn({
+        cluster: { ...healthy, members, upgrade: { fromLevel: 8, toLevel: 9 } },
+      });
+      return [problems.length, ...risks];
+    };
+    assert.deepEqual(verdict(2, 'store-fails', 'certificate-expires', 'refused-writes'), [7]);
+    assert.deepEqual(verdict(3, 'pauses'), [4]);
+    assert.deepEqual(verdict(2, 'slow-disk', 'silent'), [5, 'node 1, 2 away', 'disk of node 1, 2 slow']);
   });
 
   test('has no problems to report if there are none', () => {

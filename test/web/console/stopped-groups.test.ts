@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commitOffsets, Fetcher, sendRecords } from '../../../src/client/index.ts';
-import { groupProblems } from '../../../src/diagnosis/index.ts';
+import { groupProblems } from '../../../src/diagnosis/cluster-problems.ts';
 import { nextRecords } from '../../../src/diagnosis/next-records.ts';
 import { groupsModule, topicsModule } from '../../../src/web/console/index.ts';
 import { TransactionalClient } from '../../support/transactional-client.ts';

@@ -121,9 +121,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # The replicas of a restarted node catch up before an upgrade or a drain stops the next one.
+          # A restarted node is ready when its replicas have caught up, and the cluster can spare the pods that an upgrade stops next.
           readinessProbe:
-            httpGet: { path: "/health/ready?replicas", port: metrics, scheme: {{ $scheme }} }
+            httpGet: { path: "/health/ready?replicas&next=lower", port: metrics, scheme: {{ $scheme }} }
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 7

@@ -1,5 +1,7 @@
-import { bytesText, describeDisk, formatAddress, isRefusingRecords, isReplaced } from '../../../base/index.ts';
+import { clusterFacts } from '../../../admin/index.ts';
+import { bytesText, counted, formatAddress, isReplaced } from '../../../base/index.ts';
 import type { ClusterStatus, ImpairedPartition, MemberStatus } from '../../../cluster/index.ts';
+import { type Verdict, verdictOn } from '../../../diagnosis/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
 import { CommandError } from '../../failure.ts';
 import { printHeading, printJson, printLine, printTable } from '../../output/output.ts';
@@ -17,41 +19,20 @@ export async function showStatus(options: StatusOptions): Promise<void> {
   // Connect anew for each refresh, since a node may stop during --watch.
   await watch(options, async () => {
     const status = await withCluster(options, (client) => client.status());
-    const problems = problemsOf(status);
-    if (options.output === 'json') printJson(statusJson(status, problems));
-    else printStatus(status, problems);
-    if (options.check === true && problems.length > 0)
-      throw new CommandError(`the cluster is not healthy: ${problems.join(', ')}`);
+    // The release of this command says nothing about the levels that the nodes know.
+    const verdict = verdictOn({ cluster: clusterFacts(status, status.featureLevel) });
+    if (options.output === 'json') printJson(statusJson(status, verdict));
+    else printStatus(status, verdict);
+    if (options.check === true && verdict.risks.length > 0)
+      throw new CommandError(`the cluster is not healthy: ${verdict.risks.join(', ')}`);
   });
 }
 
-/** Short descriptions of the cluster's problems. */
-function problemsOf(status: ClusterStatus): readonly string[] {
-  const away = status.members
-    .filter((member) => member.state === 'fenced' && !isReplaced(member, status.balancer))
-    .map(({ nodeId }) => nodeId);
-  const lost = status.members.filter(({ hasLostMetadata }) => hasLostMetadata).map(({ nodeId }) => nodeId);
-  const full = status.members
-    .filter(({ disk }) => disk !== null && isRefusingRecords(disk.state))
-    .map(({ nodeId }) => nodeId);
-  const damaged = status.members
-    .filter(({ damage }) => damage.some(({ state }) => state !== 'repaired'))
-    .map(({ nodeId }) => nodeId);
-  return [
-    ...(status.controllerId === -1 ? ['no controller'] : []),
-    ...(away.length > 0 ? [`node ${away.join(', ')} away`] : []),
-    ...(status.leaderless.length > 0 ? [`${status.leaderless.length} without leader`] : []),
-    ...(status.underReplicated.length > 0 ? [`${status.underReplicated.length} under-replicated`] : []),
-    ...(lost.length > 0 ? [`metadata of node ${lost.join(', ')} lost`] : []),
-    ...(full.length > 0 ? [`disk of node ${full.join(', ')} full`] : []),
-    ...(damaged.length > 0 ? [`damaged data on node ${damaged.join(', ')}`] : []),
-  ];
-}
-
-function statusJson(status: ClusterStatus, problems: readonly string[]): unknown {
+function statusJson(status: ClusterStatus, { problems, risks }: Verdict): unknown {
   return {
-    healthy: problems.length === 0,
-    problems,
+    healthy: risks.length === 0,
+    problems: risks,
+    findings: problems,
     ...status,
     members: status.members.map((member) => ({
       ...member,
@@ -65,17 +46,25 @@ function statusJson(status: ClusterStatus, problems: readonly string[]): unknown
   };
 }
 
-function printStatus(status: ClusterStatus, problems: readonly string[]): void {
-  const health = problems.length === 0 ? 'healthy' : problems.join(', ');
+function printStatus(status: ClusterStatus, { problems, risks }: Verdict): void {
+  const health = risks.length === 0 ? 'healthy' : risks.join(', ');
   const controller = status.controllerId === -1 ? null : status.controllerId;
   printTable(
     ['CLUSTER', 'CONTROLLER', 'EPOCH', 'TOPICS', 'PARTITIONS', 'HEALTH'],
     [[status.clusterId, controller, status.controllerEpoch, status.topics, status.partitions, health]],
-    (_row, column) => (column === 5 ? (problems.length === 0 ? 'green' : 'red') : undefined),
+    (_row, column) => (column === 5 ? (risks.length === 0 ? 'green' : 'red') : undefined),
   );
   printLine();
   printMembers(status.members);
-  printStorage(status.members);
+  if (problems.length > 0) printHeading('Findings (chronik doctor says what to do):');
+  for (const { text } of problems) printLine(`${text}.`);
+  if (status.withoutSpare !== undefined && status.members.length > 1) {
+    printLine();
+    printLine(
+      `A restart interrupts ${counted(status.withoutSpare, 'partition')} with fewer than three replicas, or with no more than min.insync.replicas.`,
+    );
+  }
+  printDamage(status.members);
   if (status.balancer !== undefined) {
     printLine();
     const { state, text, advice } = status.balancer;
@@ -143,12 +132,7 @@ function printMembers(members: readonly MemberStatus[]): void {
   );
 }
 
-function printStorage(members: readonly MemberStatus[]): void {
-  const disks = members.flatMap(({ nodeId, disk }) =>
-    disk === null || disk.state === 'ok' ? [] : [`The disk of node ${nodeId} ${describeDisk(disk)}.`],
-  );
-  if (disks.length > 0) printHeading('Disks (shorten the retention of these topics, move partitions, or add space):');
-  for (const line of disks) printLine(line);
+function printDamage(members: readonly MemberStatus[]): void {
   const damage = members.flatMap(({ nodeId, damage }) => damage.map((report) => ({ nodeId, ...report })));
   if (damage.length === 0) return;
   heading('Damage', damage.length);

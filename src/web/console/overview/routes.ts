@@ -2,14 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { counted } from '../../../base/index.ts';
 import { describeLinks } from '../../../client/index.ts';
-import {
-  groupProblems,
-  linkProblems,
-  mostUrgentFirst,
-  NAMED_GROUPS_MAX,
-  problemsOf,
-  tableProblems,
-} from '../../../diagnosis/index.ts';
+import { NAMED_GROUPS_MAX, verdictOn } from '../../../diagnosis/index.ts';
 import { groupListOf } from '../groups/list-groups.ts';
 import { visibleTo } from '../nodes/impaired.ts';
 import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
@@ -42,6 +35,8 @@ export function overviewRoutes(app: FastifyInstance): void {
         ifQuick(describeLinks(services.kafka, null)),
         services.node.ask('icebergTroubles', null),
       ]);
+      const { alerts = [] } = services.node.facts;
+      const evidence = { cluster, disks: snapshot.brokers, loads: histories, alerts, links, tables, groups: stopped };
       return {
         clusterId: cluster.clusterId,
         nodeId: services.node.facts.nodeId,
@@ -55,18 +50,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
           .slice(0, 3),
-        problems: mostUrgentFirst([
-          ...problemsOf(
-            cluster,
-            snapshot.brokers,
-            histories,
-            services.node.facts.alerts,
-            visibleTo(services, snapshot),
-          ),
-          ...linkProblems(links ?? []),
-          ...tableProblems(tables, visibleTo(services, snapshot)),
-          ...groupProblems(stopped?.groups ?? [], stopped?.total ?? 0),
-        ]),
+        problems: verdictOn(evidence, visibleTo(services, snapshot)).problems,
         /** The checks that failed or took too long. The cluster is healthy only without these and without problems. */
         unchecked: [
           ...(links === undefined ? ['links'] : []),

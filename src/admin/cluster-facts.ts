@@ -1,7 +1,7 @@
-import type { ClusterStatus } from '../../cluster/index.ts';
-import type { ClusterFacts } from '../../web/api/index.ts';
+import type { ClusterFacts } from '../api/index.ts';
+import type { ClusterStatus } from '../cluster/index.ts';
 
-/** The status of the cluster in a form that can be sent as JSON. */
+/** The status of the cluster as the diagnosis takes it, in a form that can be sent as JSON. */
 export function clusterFacts(status: ClusterStatus, levelMax: number): ClusterFacts {
   const { members, reassignments, featureLevel, ...rest } = status;
   return {
