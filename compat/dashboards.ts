@@ -1,19 +1,17 @@
 // Runs every query of deploy/grafana/ against a Prometheus that scrapes three nodes under load. Fails if one returns nothing.
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaClient, sendRecords } from '../src/client/index.ts';
-import { freePort } from '../test/support/free-port.ts';
 import { Cluster } from '../test/support/system/cluster.ts';
 import { repositoryRoot } from '../test/support/system/paths.ts';
+import { startPrometheus } from '../test/support/system/prometheus.ts';
 import { startS3 } from '../test/support/system/s3-server.ts';
 import { temporaryDirectory } from '../test/support/system/temporary.ts';
 import { createExampleData } from './console/example-data.ts';
 import { topicWith } from './tiered/topics.ts';
 
-const SCRAPE_SECONDS = 2;
 const METRICS_DISTANCE = 1_000;
 const CONSOLE_DISTANCE = 2_000;
 /** Enough samples for a rate, and a failover with its elections among them. */
@@ -50,13 +48,6 @@ function withVariables(expr: string): string {
   return Object.entries(VARIABLES).reduce((text, [name, value]) => text.replaceAll(name, value), expr);
 }
 
-async function query(url: string, expr: string): Promise<readonly unknown[]> {
-  const response = await fetch(`${url}/api/v1/query`, { method: 'POST', body: new URLSearchParams({ query: expr }) });
-  const answer = (await response.json()) as { error?: string; data?: { result: readonly unknown[] } };
-  if (answer.data === undefined) throw new Error(`${answer.error}: ${expr}`);
-  return answer.data.result;
-}
-
 async function produce(port: number, signal: AbortSignal): Promise<void> {
   const kafka = new KafkaClient([{ host: '127.0.0.1', port }], 'load');
   for (let count = 0; !signal.aborted; count++) {
@@ -69,27 +60,6 @@ async function produce(port: number, signal: AbortSignal): Promise<void> {
     await sleep(50);
   }
   kafka.close();
-}
-
-async function startPrometheus(folder: string, targets: readonly string[]) {
-  const port = await freePort();
-  const config = join(folder, 'prometheus.yaml');
-  const job = { job_name: 'chronik', scrape_interval: `${SCRAPE_SECONDS}s`, static_configs: [{ targets }] };
-  // JSON is YAML.
-  writeFileSync(
-    config,
-    JSON.stringify({ scrape_configs: [job], rule_files: [join(repositoryRoot, 'deploy/alerts.yaml')] }),
-  );
-  const process = spawn(
-    'prometheus',
-    [
-      `--config.file=${config}`,
-      `--storage.tsdb.path=${join(folder, 'prometheus')}`,
-      `--web.listen-address=127.0.0.1:${port}`,
-    ],
-    { stdio: 'ignore' },
-  );
-  return { process, url: `http://127.0.0.1:${port}` };
 }
 
 const failures: string[] = [];
@@ -111,7 +81,7 @@ const cluster = await Cluster.start({ kind: 'chronik', directory: folder.path, s
   throw error;
 });
 const metrics = cluster.nodes.map(({ address }) => `127.0.0.1:${address.kafkaPort + METRICS_DISTANCE}`);
-const prometheus = await startPrometheus(folder.path, metrics);
+const prometheus = await startPrometheus(folder.path, metrics, join(repositoryRoot, 'deploy/alerts.yaml'));
 const ending = new AbortController();
 try {
   const survivor = cluster.nodes[0]!;
@@ -128,7 +98,7 @@ try {
     const panels = panelsOf(file);
     for (const { title, targets = [] } of panels)
       for (const { expr } of targets)
-        if ((await query(prometheus.url, withVariables(expr))).length === 0)
+        if ((await prometheus.query(withVariables(expr))).length === 0)
           failures.push(`${file}: "${title}" has no data: ${expr}`);
     process.stdout.write(`${file}: ${panels.length} panels\n`);
   }
@@ -141,8 +111,7 @@ try {
   await endMember();
 } finally {
   ending.abort();
-  prometheus.process.kill();
-  await once(prometheus.process, 'exit');
+  await prometheus.stop();
   await cluster.killAll();
   await store.stop();
   folder.remove();

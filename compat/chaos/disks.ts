@@ -1,23 +1,20 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, ftruncateSync, mkdirSync, openSync, rmSync, statfsSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, ftruncateSync, mkdirSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { cacheRoot } from '../../test/support/system/paths.ts';
+import { ProcessFaults } from './process-faults.ts';
 
 const chunk = Buffer.alloc(1 << 20);
 
 /**
  * A separate disk for one node, with faults. It is a mounted file, or memory where mounting a file is not permitted.
  */
-export class TestDisk {
+export class TestDisk extends ProcessFaults {
   readonly path: string;
-  readonly environment: Readonly<Record<string, string>>;
-  /** How far the wall clock of the node's processes is ahead. */
-  clockShiftSeconds = 0;
-  readonly #faults: string;
   readonly #ballast: string;
 
   /** The mount point is created in `directory`. The disk's file is unlinked once it is mounted. */
   constructor(directory: string, node: number, sizeMegabytes: number) {
+    super(directory, node);
     this.path = join(directory, `disk-${node}`);
     this.#ballast = join(this.path, 'ballast');
     mkdirSync(this.path, { recursive: true });
@@ -25,21 +22,6 @@ export class TestDisk {
     if (!mountImage(image, this.path, sizeMegabytes)) {
       execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${sizeMegabytes}m`, 'none', this.path]);
     }
-    this.#faults = join(directory, `faults-${node}`);
-    writeFileSync(this.#faults, Buffer.alloc(24));
-    this.environment = { CHAOS_FAULTS: this.#faults, LD_PRELOAD: join(cacheRoot, 'bin', 'faults.so') };
-  }
-
-  /** Delays every sync and every write to a file. */
-  slow(milliseconds: number): void {
-    this.#set(1, milliseconds * 1000);
-    this.#set(2, milliseconds * 1000);
-  }
-
-  /** Shifts the wall clock of the node's processes relative to the real time. */
-  shiftClock(seconds: number): void {
-    this.clockShiftSeconds = seconds;
-    this.#set(0, seconds * 1e9);
   }
 
   /** Uses up all free space. */
@@ -60,14 +42,6 @@ export class TestDisk {
   /** Releases the space again. */
   free(): void {
     rmSync(this.#ballast, { force: true });
-  }
-
-  #set(position: number, value: number): void {
-    const number = Buffer.alloc(8);
-    number.writeBigInt64LE(BigInt(value));
-    const file = openSync(this.#faults, 'r+');
-    writeSync(file, number, 0, 8, position * 8);
-    closeSync(file);
   }
 }
 

@@ -315,6 +315,18 @@ export const STAGES: readonly Stage[] = [
     commands: ['node compat/dashboards.ts'],
   },
   {
+    name: 'troubles',
+    when: [
+      ...src('diagnosis', 'server/health', 'server/metrics', 'cluster/admin'),
+      'deploy/alerts.yaml',
+      'compat/troubles',
+    ],
+    seconds: 720,
+    lane: 'alone',
+    needs: S3,
+    commands: ['node compat/troubles.ts'],
+  },
+  {
     name: 'image',
     when: ['deploy/', 'bin/', 'package.json', 'src/config/image-', 'compat/image', 'compat/chart'],
     seconds: 250,
