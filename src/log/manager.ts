@@ -122,6 +122,7 @@ class NodeLogManager implements LogManager {
       movesEntries: () => this.excludesRelease5,
       ownEntriesMax: options.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax,
     });
+    const buffers = options.buffers ?? new BufferPool();
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;
     this.#removals = new DelayedRemovals(clock, logger);
     this.#context = {
@@ -134,10 +135,10 @@ class NodeLogManager implements LogManager {
       writer,
       removals: this.#removals,
       damage: this.damage,
-      entryMemory: new EntryMemory(options.buffers ?? new BufferPool()),
+      entryMemory: new EntryMemory(buffers),
       indexCache: new IndexCache(tailBytesMax * INDEX_CACHE_SHARE),
       readAhead: new ReadAhead(clock, READ_AHEAD_CHUNKS_MAX),
-      readBuffers: new ReadBuffers(disk, Math.ceil(readBuffersBytes / READ_BYTES_MAX)),
+      readBuffers: new ReadBuffers(disk, Math.ceil(readBuffersBytes / READ_BYTES_MAX), buffers),
       budget: new TailBudget(tailBytesMax, metrics, clock),
       openRemote: options.openRemote,
       producerLimit: new ProducerLimit(

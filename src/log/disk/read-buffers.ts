@@ -1,4 +1,4 @@
-import { freeMemory } from '../../base/index.ts';
+import type { BufferPool } from '../../base/index.ts';
 import type { Disk } from './disk.ts';
 
 /** The most that one read from a segment returns, unless a single batch is larger. */
@@ -9,17 +9,19 @@ const BUFFERS_AT_ONCE = 4;
 /**
  * Reusable buffers for reads from disk, because a fresh megabyte costs a page fault for each of its pages. They are
  * aligned for reads past the page cache, and hold READ_BYTES_MAX that start within a block. At most `keptMax` are
- * allocated; when all are in use, others come from unaligned memory, which is freed when it is given back.
+ * allocated; when all are in use, others come from the node's pool, and are not aligned.
  */
 export class ReadBuffers {
   readonly bufferBytes: number;
   readonly #disk: Disk;
+  readonly #pool: BufferPool;
   readonly #keptMax: number;
   readonly #free: Buffer[] = [];
   readonly #kept = new WeakSet<Buffer>();
   #keptCount = 0;
 
-  constructor(disk: Disk, keptMax: number) {
+  constructor(disk: Disk, keptMax: number, pool: BufferPool) {
+    this.#pool = pool;
     this.#disk = disk;
     this.#keptMax = keptMax;
     this.bufferBytes = READ_BYTES_MAX + 2 * disk.blockBytes;
@@ -33,13 +35,13 @@ export class ReadBuffers {
 
   take(sizeBytes: number): Buffer {
     // No larger than needed: V8 counts even untouched pages, and would collect its whole heap for each wide fetch.
-    return (sizeBytes > this.bufferBytes ? undefined : this.takeAligned()) ?? Buffer.allocUnsafeSlow(sizeBytes);
+    return (sizeBytes > this.bufferBytes ? undefined : this.takeAligned()) ?? this.#pool.acquire(sizeBytes);
   }
 
   /** Takes back a buffer from `take` or `takeAligned` that nobody uses any more. */
   give(buffer: Buffer): void {
     if (this.#kept.has(buffer)) this.#free.push(buffer);
-    else freeMemory(buffer);
+    else this.#pool.release(buffer);
   }
 
   #makeMore(): void {
