@@ -130,6 +130,24 @@ test('a strict TypeScript project can use the server, the protocol codec and the
   assert.match(stdout, /^127\.0\.0\.1:\d+\n$/);
 });
 
+const RECOMPRESSING = `
+import { execFile } from 'node:child_process';
+import { Chronik } from '${manifest.name}';
+
+process.on('worker', (worker) => worker.once('message', () => console.log('a thread has answered')));
+const chronik = await Chronik.start({ settings: { 'compression.type': 'gzip' }, topics: ['t'] });
+const produce = ['node_modules/${manifest.name}/bin/chronik.cjs', 'produce', 't', '--bootstrap', chronik.bootstrapServers];
+execFile(process.execPath, produce, (error) => {
+  if (error) throw error;
+  chronik.stop();
+}).stdin.end('x'.repeat(100_000));
+`;
+
+test('an embedded server compresses on another thread, which ends with it', async () => {
+  const { stdout } = await run(process.execPath, ['--input-type=module', '-e', RECOMPRESSING], { cwd: folder });
+  assert.equal(stdout, 'a thread has answered\n');
+});
+
 test('the TypeScript examples of the README and of the embedding guide run unchanged', async () => {
   const files = examples().map(([name]) => name);
   assert.ok(files.length > 3);
