@@ -51,10 +51,11 @@ export const TABLE: readonly Row[] = [
     name: 'move',
     nodes: 4,
     isQuiet: true,
-    settings: { 'replica.move.max.bytes.per.second': '20000' },
+    settings: { 'replica.move.max.bytes.per.second': String(2 ** 20) },
     async cause(site) {
       await site.run('cluster reassign orders:0=1,2,3');
-      for (let round = 0; round < 100; round++) await Promise.all(Array.from({ length: 30 }, () => site.write(0)));
+      for (let round = 0; round < 100; round++)
+        await Promise.all(Array.from({ length: 30 }, () => site.write(0, 50_000)));
       await site.run('cluster reassign orders:0=1,2,4 --no-wait');
     },
     check: 0,
