@@ -214,7 +214,7 @@ class ClusterRun {
       fail: (error) => this.fail(error),
       hasFailed: () => this.failure !== undefined,
       until: (isTrue, limitMs, what) => this.until(isTrue, limitMs, what),
-      settle: (invariant, findFault, extraMs) => this.settle(invariant, findFault, extraMs),
+      settle: (invariant, findFault) => this.settle(invariant, findFault),
     };
     await this.boot();
     this.startAdministrator();
@@ -308,15 +308,15 @@ class ClusterRun {
     );
   }
 
-  private async settle(invariant: Invariant, findFault: () => string | undefined, extraMs = 0): Promise<void> {
+  private async settle(invariant: Invariant, findFault: () => string | undefined): Promise<void> {
     const { world, plan } = this;
-    const limitUs = world.scheduler.nowUs + (plan.settleMs + extraMs) * 1000;
+    const limitUs = world.scheduler.nowUs + plan.settleMs * 1000;
     const isSettled = (): boolean => {
       const fault = findFault();
       check(fault === undefined || world.scheduler.nowUs < limitUs, invariant, () => fault ?? '');
       return fault === undefined;
     };
-    await this.until(isSettled, 2 * plan.settleMs + extraMs, invariant);
+    await this.until(isSettled, 2 * plan.settleMs, invariant);
   }
 
   /** Waits until the store has what it should, and nothing else. */

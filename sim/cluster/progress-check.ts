@@ -1,4 +1,3 @@
-import { PIN_IDLE_MS_MAX } from '../../src/log/segment/pins.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { ClusterHistory } from '../client/history.ts';
@@ -142,9 +141,7 @@ export class ProgressCheck {
       }
       return undefined;
     };
-    // A node whose disk hangs while it fetches a snapshot pins the leader's segments until the pin lapses.
-    const isHanging = this.absent !== undefined && this.plan.outage?.kind === 'hang-disk';
-    await this.stage.settle(INVARIANT, findKept, isHanging ? PIN_IDLE_MS_MAX : 0);
+    await this.stage.settle(INVARIANT, findKept);
   }
 
   private probe(topic: string, partition: number): Actor {

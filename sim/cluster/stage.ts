@@ -11,5 +11,5 @@ export interface Stage {
   /** Advances time until `isTrue`; fails the run if that takes longer than `limitMs`. */
   readonly until: (isTrue: () => boolean, limitMs: number, what: string | (() => string)) => Promise<void>;
   /** Advances time until `findFault` returns nothing; fails the run with the last fault if that takes too long. */
-  readonly settle: (invariant: Invariant, findFault: () => string | undefined, extraMs?: number) => Promise<void>;
+  readonly settle: (invariant: Invariant, findFault: () => string | undefined) => Promise<void>;
 }

@@ -155,6 +155,7 @@ export class ReplicaManager implements PartitionDirectory {
         logger,
         metrics,
         bytesPerSecondMax,
+        isDiskHung: () => this.isDiskHung,
         moves,
         after,
       });

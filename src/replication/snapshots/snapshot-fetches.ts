@@ -46,6 +46,8 @@ type TakePiece = (position: number, bytes: Buffer) => Promise<void>;
 export interface SnapshotFetchesOptions {
   readonly transport: Transport;
   readonly disks: Pick<DiskPressure, 'hasRoomFor'>;
+  /** See DiskWatch. */
+  readonly isDiskHung: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: ReplicationMetrics;
@@ -300,7 +302,8 @@ export class SnapshotFetches {
   #keepAlive(group: SnapshotGroup, fetch: Fetch): void {
     this.#options.after(KEEP_ALIVE_MS, () => {
       if (this.#fetches.get(group) !== fetch) return;
-      void this.#askGrowth(fetch);
+      // With a hung disk the fetch gets no further, and the leader would keep expired segments for it.
+      if (!this.#options.isDiskHung()) void this.#askGrowth(fetch);
       this.#keepAlive(group, fetch);
     });
   }
