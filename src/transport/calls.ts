@@ -23,13 +23,15 @@ interface PendingCall {
   readonly method: string;
   readonly payload: Buffer;
   readonly startedMs: number;
-  isSent: boolean;
   readonly timer: Timer;
   readonly resolve: (result: Buffer) => void;
   readonly reject: (error: RpcError) => void;
 }
 
-/** Calls of this node to one peer. They are sent once a connection is open; responses may arrive in any order. */
+/**
+ * Calls of this node to one peer. They are sent in order, once a connection is open and the peer has room for them;
+ * responses may arrive in any order.
+ */
 export class OutgoingCalls {
   readonly #peer: NodeId;
   readonly #clock: Clock;
@@ -37,6 +39,10 @@ export class OutgoingCalls {
   readonly #metrics: TransportMetrics;
   readonly #outbox: Outbox;
   readonly #pending = new Map<number, PendingCall>();
+  /** The pending calls that wait for their turn, oldest first. */
+  readonly #unsent = new Set<PendingCall>();
+  #pendingBytes = 0;
+  #sentBytes = 0;
   #nextId = 1;
 
   constructor(peer: NodeId, clock: Clock, limits: TransportLimits, metrics: TransportMetrics, outbox: Outbox) {
@@ -48,10 +54,10 @@ export class OutgoingCalls {
   }
 
   call(method: string, payload: Buffer, timeoutMs: number): Promise<Buffer> {
-    const { callsMax, callBytesMax } = this.#limits;
-    if (this.#pending.size >= callsMax) {
+    const { waitingCallsMax, waitingCallBytesMax, callBytesMax } = this.#limits;
+    if (this.#unsent.size >= waitingCallsMax || this.#pendingBytes - this.#sentBytes >= waitingCallBytesMax) {
       return Promise.reject(
-        this.#failure('refused', `${callsMax} calls to node ${this.#peer} are in progress already`),
+        this.#failure('refused', `${this.#unsent.size} calls to node ${this.#peer} are waiting already`),
       );
     }
     if (payload.length > callBytesMax) {
@@ -66,15 +72,17 @@ export class OutgoingCalls {
       const id = this.#nextId++;
       const timer = this.#clock.setTimer(timeoutMs, () => this.#timeOut(id, timeoutMs));
       const startedMs = this.#clock.monotonicMs();
-      const call: PendingCall = { id, method, payload, startedMs, isSent: false, timer, resolve, reject };
+      const call: PendingCall = { id, method, payload, startedMs, timer, resolve, reject };
       this.#pending.set(id, call);
-      if (this.#outbox.isOpen) this.#send(call);
+      this.#unsent.add(call);
+      this.#pendingBytes += payload.length;
+      this.#sendNext();
     });
   }
 
   /** Sends the calls that waited for a connection. */
   connected(): void {
-    for (const call of this.#pending.values()) if (!call.isSent) this.#send(call);
+    this.#sendNext();
   }
 
   /**
@@ -83,7 +91,7 @@ export class OutgoingCalls {
    */
   disconnected(): void {
     for (const call of [...this.#pending.values()]) {
-      if (call.isSent) this.#fail(call, 'unreachable', `the connection to node ${this.#peer} broke`);
+      if (!this.#unsent.has(call)) this.#fail(call, 'unreachable', `the connection to node ${this.#peer} broke`);
     }
   }
 
@@ -109,6 +117,18 @@ export class OutgoingCalls {
       this.#metrics.outcome('call', 'success', (this.#clock.monotonicMs() - call.startedMs) / 1000);
       call.resolve(payload);
     } else this.#fail(call, status === AnswerStatus.Refused ? 'refused' : 'failed', payload.toString('utf8'));
+    this.#sendNext();
+  }
+
+  /** Sends as many calls as the peer's CallServer executes at a time. */
+  #sendNext(): void {
+    const { callsMax, servedBytesMax } = this.#limits;
+    for (const call of this.#unsent) {
+      const sent = this.#pending.size - this.#unsent.size;
+      const isFull = sent >= callsMax || (sent > 0 && this.#sentBytes + call.payload.length > servedBytesMax);
+      if (isFull || !this.#outbox.isOpen) return;
+      this.#send(call);
+    }
   }
 
   #send(call: PendingCall): void {
@@ -116,7 +136,8 @@ export class OutgoingCalls {
     head.writeDoubleLE(call.id, 0);
     head.writeUInt32LE(crc32c(call.payload), 8);
     head[12] = head.write(call.method, 13);
-    call.isSent = true;
+    this.#unsent.delete(call);
+    this.#sentBytes += call.payload.length;
     if (!this.#outbox.frame(FrameType.Call, head, call.payload)) {
       this.#fail(call, 'refused', `the queue of calls to node ${this.#peer} is full`);
       return;
@@ -130,6 +151,7 @@ export class OutgoingCalls {
     const call = this.#pending.get(id);
     if (call === undefined) return;
     this.#fail(call, 'timeout', `node ${this.#peer} did not answer ${call.method} within ${timeoutMs} ms`);
+    this.#sendNext();
   }
 
   #fail(call: PendingCall, code: RpcError['code'], message: string): void {
@@ -147,7 +169,9 @@ export class OutgoingCalls {
 
   #forget(call: PendingCall): void {
     call.timer.cancel();
-    this.#pending.delete(call.id);
+    if (!this.#pending.delete(call.id)) return;
+    this.#pendingBytes -= call.payload.length;
+    if (!this.#unsent.delete(call)) this.#sentBytes -= call.payload.length;
   }
 }
 

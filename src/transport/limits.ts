@@ -9,7 +9,10 @@ export interface TransportLimits {
   readonly callQueueBytesMax: number;
   /** Largest write of one connection to the network. */
   readonly writeBytesMax: number;
+  /** Calls that are sent and not answered. Further ones wait, within the next two limits. */
   readonly callsMax: number;
+  readonly waitingCallsMax: number;
+  readonly waitingCallBytesMax: number;
   readonly callBytesMax: number;
   /** Total payload of the calls from one peer that are being executed. */
   readonly servedBytesMax: number;
@@ -35,6 +38,8 @@ export const defaultLimits: TransportLimits = {
   callQueueBytesMax: 64 * MIB,
   writeBytesMax: MIB,
   callsMax: 64,
+  waitingCallsMax: 10_000,
+  waitingCallBytesMax: 64 * MIB,
   callBytesMax: 16 * MIB,
   servedBytesMax: 64 * MIB,
   pingIntervalMs: 200,

@@ -93,8 +93,8 @@ export interface Transport {
   /** Sets the handler of received messages, replacing an earlier one. */
   onMessage(handler: MessageHandler): void;
   /**
-   * Calls a method of another node, over a separate connection. Limits: `callsMax` calls to a peer at a time,
-   * `callBytesMax` for a message. Waits for a peer that is being connected. Rejects with RpcError. `payload` must not
+   * Calls a method of another node, over a separate connection. See TransportLimits. The timeout includes the wait
+   * for earlier calls, and for a peer that is being connected. Rejects with RpcError. `payload` must not
    * change until the call has settled.
    */
   call(peer: NodeId, method: string, payload: Buffer, options: { readonly timeoutMs: number }): Promise<Buffer>;

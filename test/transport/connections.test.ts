@@ -195,8 +195,24 @@ test('calls are answered in any order, with a result or an error', async () => {
   await stopAll(nodes.one, nodes.two);
 });
 
+for (const limits of [{ callsMax: 3 }, { servedBytesMax: 3 }])
+  test(`calls beyond ${Object.keys(limits)} wait for their turn`, async (t) => {
+    const nodes = await pair({ limits });
+    t.after(() => stopAll(nodes.one, nodes.two));
+    connectBoth(nodes);
+    const served: number[] = [];
+    nodes.two.serve('note', async (_from, payload) => {
+      served.push(payload[0]!);
+      await new Promise(setImmediate);
+      return payload;
+    });
+    const numbers = [...Array(100).keys()];
+    await Promise.all(numbers.map((each) => nodes.one.call(2, 'note', Buffer.of(each), { timeoutMs: 30_000 })));
+    assert.deepEqual(served, numbers);
+  });
+
 test('an unanswered call times out; calls above the limits are refused', async () => {
-  const nodes = await pair({ limits: { callsMax: 2, callBytesMax: 100 } });
+  const nodes = await pair({ limits: { waitingCallsMax: 2, callBytesMax: 100 } });
   connectBoth(nodes);
   nodes.two.serve('never', () => new Promise<Buffer>(() => {}));
   const first = nodes.one.call(2, 'never', Buffer.alloc(0), { timeoutMs: 50 });
