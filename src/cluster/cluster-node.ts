@@ -47,6 +47,8 @@ export interface ClusterComponents extends ClusterNode {
   readonly registrar: Registrar;
   readonly outdated: OutdatedMetadata;
   readonly watch: MembershipWatch;
+  /** Undefined without a transport. */
+  readonly addresses: MemberAddresses | undefined;
 }
 
 /**
@@ -128,15 +130,16 @@ export function createComponents(
     refuseFolder: (isAwaited) => refuseFolder(options, isAwaited),
     onFatal,
   });
+  let addresses: MemberAddresses | undefined;
   if (transport !== undefined) {
     election.onChange(() => {
       leaderReporter.reportAll();
       registrar.again();
     });
-    const addresses = new MemberAddresses({ nodeId, peers, metadata, election, transport, calls, clock });
+    addresses = new MemberAddresses({ nodeId, peers, metadata, election, transport, calls, clock });
     watch.start();
     replicas.ignore((peer) => hasOtherFolder(peer, metadata, transport));
-    disposers.defer(() => addresses.close());
+    disposers.defer(() => addresses?.close());
     disposers.defer(stopWhenDamaged(partition, options));
     disposers.defer(whenUnfenced(metadata, nodeId, () => leaderReporter.reportAll()));
     disposers.defer(() => watch.close());
@@ -173,6 +176,7 @@ export function createComponents(
     registrar,
     outdated,
     watch,
+    addresses,
     settings,
   };
 }

@@ -284,12 +284,13 @@ export class Cluster {
   }
 
   /** Waits until this node has applied everything that the controller has applied. */
-  async #catchUp({ channel, watch }: ClusterComponents): Promise<void> {
+  async #catchUp({ channel, watch, addresses }: ClusterComponents): Promise<void> {
     const { logger } = this.#options;
     for (let isRemoved = false; ; ) {
       if (this.#disposers.disposed) throw stoppedError();
       try {
         await channel.call('controller.position', null, { timeoutMs: POSITION_TIMEOUT_MS, idempotent: true });
+        addresses?.upToDate();
         return;
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;

@@ -35,6 +35,7 @@ export class MemberAddresses {
   #askedCount = 0;
   #timer: Timer | undefined;
   #asking = false;
+  #isUpToDate = false;
   #closed = false;
 
   constructor(options: MemberAddressesOptions) {
@@ -50,6 +51,15 @@ export class MemberAddresses {
     this.#connect();
     // The controller may have been known before the listener was added.
     void this.#findController();
+  }
+
+  /**
+   * Called when the metadata has caught up with the controller. Until then the configured peers stay, because all the
+   * members that it names may have been replaced since.
+   */
+  upToDate(): void {
+    this.#isUpToDate = true;
+    if (!this.#closed) this.#connect();
   }
 
   close(): void {
@@ -71,7 +81,7 @@ export class MemberAddresses {
     const members = this.#members();
     const { peers, metadata } = this.#options;
     // Only the configured peers can tell a cluster of one node that it is in the wrong place; see Acceptance.
-    return members.size === 0 || hasOneNode(metadata.state) ? new Map([...peers, ...members]) : members;
+    return !this.#isUpToDate || hasOneNode(metadata.state) ? new Map([...peers, ...members]) : members;
   }
 
   #members(): Map<NodeId, PeerAddress> {
