@@ -15,7 +15,7 @@ export class RetentionHistory {
   private readonly undecided: Record<RetentionScope, Set<Setting>> = { topic: new Set(), brokers: new Set() };
   private limitMs = Number.NEGATIVE_INFINITY;
 
-  /** `latestWallMs`: of the node whose clock is furthest ahead. */
+  /** `latestWallMs`: the latest time by which a node may delete. */
   constructor({ defaultMs, ownMs, policy }: RetentionPlan, latestWallMs: () => number) {
     this.isCompacted = policy !== 'delete';
     this.defaultMs = defaultMs;

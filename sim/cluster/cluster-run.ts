@@ -23,6 +23,7 @@ import { groupsOf, makeClients } from './cluster-clients.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { ClusterStream } from './cluster-swarm.ts';
 import { Disaster } from './disaster.ts';
+import { expiryTime } from './expiry-time.ts';
 import { verifyCluster } from './final-check.ts';
 import { ProgressCheck } from './progress-check.ts';
 import { passQuietDays } from './quiet-days.ts';
@@ -144,7 +145,7 @@ class ClusterRun {
     this.companion = companion;
     const machines = nodes.nodes + nodes.spares;
     const machineIds = machinesOf(nodes);
-    const latestWallMs = (): number => Math.max(...machineIds.map((id) => this.world.machine(id).clock.wallMs()));
+    const latestWallMs = expiryTime(plan, () => this.world);
     const witness = {
       minInsyncReplicas: leastInsyncReplicas(plan),
       nodesUpSince: (sinceUs: number) => this.countNodes((loop) => loop.hasRunSince(sinceUs)),

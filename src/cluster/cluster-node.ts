@@ -39,7 +39,7 @@ export interface ClusterNode {
   readonly partition: Partition;
   readonly election: ControllerElection;
   readonly calls: NodeCalls;
-  readonly settings: Pick<CurrentSettings, 'confirm'>;
+  readonly settings: Pick<CurrentSettings, 'confirm' | 'confirmedMs'>;
 }
 
 export interface ClusterComponents extends ClusterNode {
@@ -89,7 +89,10 @@ export function createComponents(
         }),
   });
   const settings = new CurrentSettings({ node, metadata, partition, config, calls, clock, logger });
-  logs.setCurrentSettings(() => settings.confirm());
+  logs.setCurrentSettings(
+    () => settings.confirm(),
+    () => settings.confirmedMs(),
+  );
   const partitionsReady = reconciler.ready.bind(reconciler);
   const replicaOf = reconciler.get.bind(reconciler);
   const surveyor = new Surveyor({ metadata, calls, replicaOf, space: logs.space, damage: logs.damage, clock });

@@ -88,6 +88,7 @@ class NodeLogManager implements LogManager {
   #periodicTasks: PeriodicTasks | undefined;
   readonly #ownSettings = async (): Promise<SettingsOf> => (id) => this.#opened.get(logKey(id))?.segments.settings;
   #currentSettings: () => Promise<SettingsOf | undefined> = async () => undefined;
+  #confirmedMs: (() => number) | undefined;
   #closed = false;
   #fatal: LogError | undefined;
 
@@ -340,8 +341,9 @@ class NodeLogManager implements LogManager {
     return waiting;
   }
 
-  setCurrentSettings(current: () => Promise<SettingsOf | undefined>): void {
+  setCurrentSettings(current: () => Promise<SettingsOf | undefined>, confirmedMs?: () => number): void {
     this.#currentSettings = current;
+    this.#confirmedMs = confirmedMs;
   }
 
   async runPeriodicTasks(): Promise<void> {
@@ -562,6 +564,7 @@ class NodeLogManager implements LogManager {
       logs: this.#logs.byNumber,
       isOpened: (log) => this.#opened.get(logKey(log.id)) === log,
       currentSettings: () => this.#currentSettings(),
+      confirmedMs: () => this.#confirmedMs?.() ?? this.#options.clock.wallMs(),
       settings,
       defer,
       onFatal: (error) => this.#onFatal(error),

@@ -145,9 +145,9 @@ export interface LogManager {
   /**
    * Sets the function that is called before each round of retention or compaction. It resolves with undefined if the
    * settings may be outdated; the round then deletes no record. Nor does a round that begins before this call.
-   * Logs that are not opened are never cleaned.
+   * Logs that are not opened are never cleaned. `confirmedMs`: nothing expires by a later time than this.
    */
-  setCurrentSettings(current: () => Promise<SettingsOf | undefined>): void;
+  setCurrentSettings(current: () => Promise<SettingsOf | undefined>, confirmedMs?: () => TimestampMs): void;
   /** Applies retention and compaction to all logs now, without waiting for their timers. */
   runPeriodicTasks(): Promise<void>;
   /** Like `runPeriodicTasks`, but with the settings that the logs have. Seals the open segments first, and compacts however little is dirty. */

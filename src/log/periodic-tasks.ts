@@ -4,12 +4,12 @@ import { type Disk, DiskError } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
 import type { KeptFolders } from './kept-folders.ts';
-import { basesOf } from './maintenance/basis.ts';
+import { type Basis, basesOf } from './maintenance/basis.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
 import type { MaintenanceSettings } from './options.ts';
 import type { SettingsOf } from './partition-log.ts';
-import { LogError } from './types.ts';
+import { LogError, type TimestampMs } from './types.ts';
 import type { UnifiedLog } from './unified-log.ts';
 
 /** How often to check that the disk is still the one that was locked, which takes three system calls. */
@@ -35,6 +35,7 @@ export interface PeriodicTasksOptions {
   readonly isOpened: (log: UnifiedLog) => boolean;
   /** See LogManager.setCurrentSettings. */
   readonly currentSettings: () => Promise<SettingsOf | undefined>;
+  readonly confirmedMs: () => TimestampMs;
   readonly settings: () => MaintenanceSettings;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
@@ -83,13 +84,12 @@ export class PeriodicTasks {
     await Promise.all([...this.#running, this.#retaining, this.#compacting]);
   }
 
-  /** Applies retention to every log now, after a run that is in progress. `isAlone`: without waiting for leaders. */
+  /** Applies retention to every log now, after a run that is in progress. `isAlone`: without waiting for other nodes. */
   retainAll(currentSettings = this.#options.currentSettings, isAlone = false): Promise<void> {
     this.#retaining = this.#retaining.then(async () => {
-      const { clock, logs, retention, kept } = this.#options;
+      const { retention, kept } = this.#options;
       await kept.removeDue();
-      const bases = basesOf(logs.values(), clock.wallMs());
-      const settingsOf = await currentSettings();
+      const { bases, settingsOf } = await this.#beginRound(currentSettings, isAlone);
       await this.#retainEach(bases.keys(), (log) =>
         retention.apply(log, this.#takeSettings(log, settingsOf) ? bases.get(log) : undefined, isAlone),
       );
@@ -112,13 +112,12 @@ export class PeriodicTasks {
     });
   }
 
-  /** Compacts the logs that need it now, after a run that is in progress. */
-  compactAll(currentSettings = this.#options.currentSettings, ignoresRatio = false): Promise<void> {
+  /** Compacts the logs that need it now, after a run that is in progress. `isForced`: all, by this node's clock. */
+  compactAll(currentSettings = this.#options.currentSettings, isForced = false): Promise<void> {
     this.#compacting = this.#compacting.then(async () => {
-      const bases = basesOf(this.#options.logs.values(), this.#options.clock.wallMs());
-      const settingsOf = await currentSettings();
+      const { bases, settingsOf } = await this.#beginRound(currentSettings, isForced);
       for (const log of bases.keys()) if (!this.#takeSettings(log, settingsOf)) bases.delete(log);
-      await this.#compactor.compactAll(bases, ignoresRatio);
+      await this.#compactor.compactAll(bases, isForced);
     });
     return this.#compacting;
   }
@@ -126,6 +125,19 @@ export class PeriodicTasks {
   /** Resolves when no action uses the folder of a deleted log any more, so that another topic can have its name. */
   async leave(log: UnifiedLog): Promise<void> {
     await Promise.allSettled([...this.#actions].filter(([, each]) => each === log).map(([action]) => action));
+  }
+
+  async #beginRound(
+    currentSettings: PeriodicTasksOptions['currentSettings'],
+    trustsOwnClock: boolean,
+  ): Promise<{ bases: Map<UnifiedLog, Basis>; settingsOf: SettingsOf | undefined }> {
+    const { clock, logs, confirmedMs } = this.#options;
+    const startMs = clock.wallMs();
+    const bases = basesOf(logs.values(), startMs);
+    const settingsOf = await currentSettings();
+    const nowMs = trustsOwnClock ? startMs : confirmedMs();
+    if (nowMs < startMs) for (const [log, basis] of bases) bases.set(log, { ...basis, nowMs });
+    return { bases, settingsOf };
   }
 
   async #freeSpace(): Promise<void> {
@@ -154,8 +166,8 @@ export class PeriodicTasks {
   }
 
   async #expireProducers(): Promise<void> {
-    const { clock, defer, logs, settings } = this.#options;
-    const beforeMs = clock.wallMs() - settings().producerExpirationMs;
+    const { clock, defer, logs, settings, confirmedMs } = this.#options;
+    const beforeMs = confirmedMs() - settings().producerExpirationMs;
     const pieces = function* () {
       for (const log of logs.values()) {
         yield;

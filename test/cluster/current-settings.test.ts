@@ -53,6 +53,22 @@ describe('retention on a node', () => {
     assert.equal(startOn(3), 0);
   });
 
+  for (const isOneDown of [false, true])
+    it(`ignores the clock of a leader that is ahead${isOneDown ? ', also while a node is down' : ''}`, async () => {
+      await withRecords();
+      if (isOneDown) await nodes.nodes.get(3)!.kill();
+      nodes.aheadMs.set(1, 3_600_000);
+      await nodes.sleep(3_000);
+      assert.deepEqual([1, 2].map(startOn), [0, 0]);
+      await nodes.until(() => startOn(2) === 20, 'the records have expired');
+    });
+
+  it('goes on beside a node whose clock is behind', async () => {
+    await withRecords();
+    nodes.aheadMs.set(2, -3_600_000);
+    await nodes.until(() => startOn(2) === 20, 'the records have expired');
+  });
+
   it('waits while it is cut off', async () => {
     await withRecords();
     nodes.network.isolate(3);

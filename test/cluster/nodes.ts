@@ -131,6 +131,8 @@ export class TestNode {
 export class TestNodes {
   readonly network: FakeNetwork;
   readonly nodes = new Map<number, TestNode>();
+  /** How far the wall clocks of nodes are ahead. */
+  readonly aheadMs = new Map<number, number>();
   readonly #world: SimWorld;
   readonly #clock: Clock;
   /** Whose disk a node uses, if not its own. */
@@ -186,7 +188,7 @@ export class TestNodes {
     const { featureLevel = { min: 1, max: SAFETY_LEVEL } } = options;
     const given = { ...SETTINGS, ...options.settings };
     const config = new ServerConfig(new Map(Object.entries(given)));
-    const clock = this.#clock;
+    const clock: Clock = { ...this.#clock, wallMs: () => this.#clock.wallMs() + (this.aheadMs.get(nodeId) ?? 0) };
     const { random } = this.#world.machine(nodeId);
     const defer = (callback: () => void): void => void clock.setTimer(0, callback);
     const lines: string[] = [];

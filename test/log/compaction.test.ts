@@ -111,6 +111,7 @@ test('other threads do the codec work for a large batch, unless its records are 
       isAborted: () => false,
       beginsInStore: false,
       nowMs: 0,
+      confirmedMs: 0,
       deleteRetentionMs: 0,
       pace: { isDue: () => false, turn: async () => {} },
       codecs: new Codecs(threads),
@@ -399,10 +400,12 @@ test('compaction keeps the marker of an aborted transaction as long as readers n
     codecs: new Codecs(),
   };
   const abort = marker({ baseOffset: 5, producerId: 7, producerEpoch: 0 }, false);
-  const { bytes } = (await new BatchCompactor({ ...rules, nowMs: 2_000 }).compact(abort))!;
-  const later = new BatchCompactor({ ...rules, nowMs: 3_000 });
+  const { bytes } = (await new BatchCompactor({ ...rules, nowMs: 2_000, confirmedMs: 2_000 }).compact(abort))!;
+  const later = new BatchCompactor({ ...rules, nowMs: 3_000, confirmedMs: 3_000 });
   assert.equal((await later.compact(bytes))?.bytes, bytes);
   isTold = false;
+  const withWrongClock = new BatchCompactor({ ...rules, nowMs: 3_000, confirmedMs: 1_999 });
+  assert.equal((await withWrongClock.compact(bytes))?.bytes, bytes);
   assert.equal(await later.compact(bytes), undefined);
 });
 

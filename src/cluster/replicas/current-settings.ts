@@ -1,24 +1,29 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import type { LiveConfig, TopicSettings } from '../../config/index.ts';
-import type { LogId, Offset, SettingsOf } from '../../log/index.ts';
+import type { LogId, Offset, SettingsOf, TimestampMs } from '../../log/index.ts';
 import { ApiError, type Metadata } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';
 import type { NodeState } from '../data-folder/node-state.ts';
 import type { NodeCalls } from '../node-calls.ts';
+import { MajorityClock } from './majority-clock.ts';
 
 const METHOD = 'cluster.settings-end';
 const TIMEOUT_MS = 1_000;
 /** A pause of retention and compaction is logged when it has lasted this long, and then at this interval. */
 const WARN_EVERY_MS = 60_000;
 
-/** Offsets in the metadata log of a voter. */
+/** Reading the time asks the voters again if their answers are older than this. */
+const TIME_AGE_MS_MAX = 1_000;
+
+/** Offsets in the metadata log of a voter, and its time. */
 interface Ends {
   /** After the last change of settings that it has applied. */
   readonly applied: Offset;
   /** The same, or after the events that it has not applied, which may be changes too. */
   readonly possible: Offset;
+  readonly wallMs?: TimestampMs;
 }
 
 export interface CurrentSettingsOptions {
@@ -37,10 +42,12 @@ export interface CurrentSettingsOptions {
  * may have been down or cut off when a retention was raised.
  *
  * Any majority of the voters of `__meta` includes one that has such a change in its log. Asking them needs neither a
- * controller nor a write, so retention can still free a full disk.
+ * controller nor a write, so retention can still free a full disk. Their answers also set the {@link MajorityClock}.
  */
 export class CurrentSettings {
   readonly #options: CurrentSettingsOptions;
+  readonly #time: MajorityClock;
+  #askedMs = Number.NEGATIVE_INFINITY;
   readonly close: () => void;
   /** By the topic's own settings, since all partitions of a topic ask in each round. */
   #resolved = new WeakMap<ReadonlyMap<string, string>, TopicSettings>();
@@ -49,6 +56,7 @@ export class CurrentSettings {
 
   constructor(options: CurrentSettingsOptions) {
     this.#options = options;
+    this.#time = new MajorityClock(options.node.record.nodeId, options.clock);
     options.calls.serve(METHOD, () => this.#ownEnds());
     this.close = options.config.onChange(() => {
       this.#resolved = new WeakMap();
@@ -72,12 +80,30 @@ export class CurrentSettings {
     return undefined;
   }
 
+  /** The time by which data may expire now. */
+  confirmedMs(): TimestampMs {
+    const { partition, clock } = this.#options;
+    const { voters } = partition.status.membership;
+    if (clock.monotonicMs() - this.#askedMs > TIME_AGE_MS_MAX) void this.#askAll(voters);
+    return this.#time.nowMs(voters);
+  }
+
+  async #askAll(voters: readonly NodeId[]): Promise<ReadonlyMap<NodeId, Ends>> {
+    this.#askedMs = this.#options.clock.monotonicMs();
+    const ends = new Map<NodeId, Ends>();
+    const ask = async (id: NodeId): Promise<void> => {
+      const answer = await this.#ask(id);
+      ends.set(id, answer);
+      this.#time.note(id, answer.wallMs);
+    };
+    await Promise.all(voters.map((id) => ask(id).catch(() => this.#time.forget(id))));
+    return ends;
+  }
+
   async #findObstacle(): Promise<string | undefined> {
     const { metadata, partition } = this.#options;
     const { voters, votersOutgoing } = partition.status.membership;
-    const ends = new Map<NodeId, Ends>();
-    const asked = [...new Set([...voters, ...votersOutgoing])];
-    await Promise.allSettled(asked.map(async (id) => ends.set(id, await this.#ask(id))));
+    const ends = await this.#askAll([...new Set([...voters, ...votersOutgoing])]);
     const end = Math.max(
       // This node may not know the current voters.
       ...[...ends.values()].map(({ applied }) => applied),
@@ -98,7 +124,8 @@ export class CurrentSettings {
   #ownEnds(): Ends {
     const { appliedEnd, settingsEnd } = this.#options.metadata;
     const { logEndOffset } = this.#options.partition.status;
-    return { applied: settingsEnd, possible: appliedEnd < logEndOffset ? logEndOffset : settingsEnd };
+    const possible = appliedEnd < logEndOffset ? logEndOffset : settingsEnd;
+    return { applied: settingsEnd, possible, wallMs: this.#options.clock.wallMs() };
   }
 
   async #ask(voter: NodeId): Promise<Ends> {

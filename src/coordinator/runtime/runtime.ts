@@ -29,6 +29,8 @@ export interface RuntimeOptions {
   readonly clock: Clock;
   /** The time that a test has skipped. It ages the state, but ends no session. */
   readonly skippedMs?: (() => number) | undefined;
+  /** The time by which state expires, since this node's clock may be ahead. Default: that clock. */
+  readonly confirmedMs?: () => number;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
@@ -260,9 +262,11 @@ export class CoordinatorRuntime<Core, Rec> {
   }
 
   #run(task: PeriodicTask<Core>): Promise<void> {
+    const { confirmedMs, skippedMs } = this.#options;
+    const nowMs = (): number => (confirmedMs?.() ?? this.clock.wallMs()) + (skippedMs?.() ?? 0);
     return runInSteps(
       this.clock,
-      this.#forAll((core) => task.run(core)),
+      this.#forAll((core) => task.run(core, nowMs())),
     );
   }
 

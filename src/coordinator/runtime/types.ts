@@ -109,6 +109,6 @@ export interface DeletedTopic {
 export interface PeriodicTask<Core> {
   /** The time from the end of one run to the start of the next, milliseconds. */
   intervalMs(): number;
-  /** Yields between its pieces of work. */
-  run(core: Core): Iterable<void>;
+  /** Yields between its pieces of work. `confirmedMs`: the time by which state expires. */
+  run(core: Core, confirmedMs: number): Iterable<void>;
 }

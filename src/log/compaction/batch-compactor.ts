@@ -27,6 +27,8 @@ export interface CompactionRules {
    */
   readonly beginsInStore: boolean;
   readonly nowMs: TimestampMs;
+  /** Delete horizons up to this time have passed, even if this node's clock is wrong. */
+  readonly confirmedMs: TimestampMs;
   readonly deleteRetentionMs: number;
   readonly pace: ScanPace;
   readonly codecs: Codecs;
@@ -114,7 +116,7 @@ export class BatchCompactor {
   }
 
   #isPastHorizon(batch: Buffer): boolean {
-    return batchHeader.hasDeleteHorizon(batch, 0) && batchHeader.baseTimestamp(batch, 0) <= this.#rules.nowMs;
+    return batchHeader.hasDeleteHorizon(batch, 0) && batchHeader.baseTimestamp(batch, 0) <= this.#rules.confirmedMs;
   }
 
   #newHorizonMs(): TimestampMs {

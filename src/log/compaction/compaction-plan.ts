@@ -5,6 +5,8 @@ import type { UnifiedLog } from '../unified-log.ts';
 
 /** The part of a log that one compaction pass covers. */
 export interface Plan {
+  /** The time of the round; see Basis. */
+  readonly confirmedMs: TimestampMs;
   /** Sealed segments from the log's start to the end of the pass. */
   readonly segments: readonly Segment[];
   readonly cleanOffset: Offset;
@@ -77,7 +79,7 @@ export function planOf(
   );
   const planned = end === -1 ? all : all.slice(0, end);
   const hasDirty = planned.some((segment) => segment.nextOffset > cleanOffset);
-  return { segments: hasDirty ? planned : [], cleanOffset };
+  return { segments: hasDirty ? planned : [], cleanOffset, confirmedMs: nowMs };
 }
 
 function isOldEnough({ minCompactionLagMs }: LogSettings, segment: Segment, nowMs: TimestampMs): boolean {

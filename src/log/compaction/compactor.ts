@@ -163,6 +163,7 @@ export class Compactor {
       isAborted: (producerId, offset) => log.entryLog.state.transactions.isAborted(producerId, offset),
       beginsInStore,
       nowMs,
+      confirmedMs: plan.confirmedMs,
       deleteRetentionMs: segments.settings.deleteRetentionMs,
     });
     // After a change of the policy, segments can leave the node during the pass.

@@ -36,6 +36,7 @@ export async function startServices(
     config,
     clock,
     skippedMs: () => dependencies.hooks?.expiryClock?.skippedMs ?? 0,
+    confirmedMs: () => dependencies.hooks?.expiryClock?.wallMs() ?? node.settings.confirmedMs(),
     defer: defer ?? ((callback) => void setImmediate(callback)),
     random,
     logger: loggerOf('coordinator'),
@@ -101,8 +102,9 @@ async function startUploads(
   });
   disposers.defer(() => recovery.close());
   const confirmSettings = async (): Promise<boolean> => (await node.settings.confirm()) !== undefined;
+  const confirmedMs = (): number => node.settings.confirmedMs();
   const { ownedStore } = recovery;
-  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, ownedStore, confirmSettings }));
+  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, ownedStore, confirmSettings, confirmedMs }));
   link.serveAdmin(() => ({ ...cluster.operations, recovery }));
   return recovery;
 }

@@ -37,6 +37,7 @@ export interface TieredNode {
   readonly metadata: Metadata;
   readonly ownedStore: OwnedStore;
   readonly confirmSettings: () => Promise<boolean>;
+  readonly confirmedMs: () => number;
 }
 
 /** A node's use of an object store. */
@@ -83,7 +84,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     families,
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
-    copy({ nodeId, partitions, metadata, ownedStore, confirmSettings }) {
+    copy({ nodeId, partitions, metadata, ownedStore, confirmSettings, confirmedMs }) {
       // A new cluster keeps its first level until all founders have registered, and cannot claim its store before.
       const mayCopy = (): boolean =>
         metadata.featureLevel > NODE_ZERO_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
@@ -100,6 +101,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
           orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
         }),
         confirmSettings,
+        confirmedMs,
         detectsCopies: () => metadata.featureLevel >= SAFETY_LEVEL,
         hasTakenOver: () =>
           metadata.featureLevel >= SAFETY_LEVEL &&

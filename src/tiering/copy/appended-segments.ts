@@ -24,7 +24,7 @@ export async function copyAppended(
   contents: RemoteContents,
   uploads: Uploads,
   nowMs: TimestampMs,
-  mayExpire: boolean,
+  confirmedMs: TimestampMs | undefined,
   neededTo: Offset,
 ): Promise<Round> {
   const { log, settings } = partition;
@@ -37,7 +37,7 @@ export async function copyAppended(
       const { segments } = copies;
       const retained = [...current.segments.map(ofRemote), ...segments.map(ofLocal)];
       const behind = log.extentFrom(segments.at(-1)?.nextOffset ?? current.endOffset);
-      const expiry = expiryOf(retained, behind.sizeBytesMin, settings, mayExpire ? nowMs : undefined);
+      const expiry = expiryOf(retained, behind.sizeBytesMin, settings, confirmedMs);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
       const due = isOverdue

@@ -41,7 +41,7 @@ export class CompactedSegments {
     contents: RemoteContents,
     uploads: Uploads,
     nowMs: TimestampMs,
-    mayExpire: boolean,
+    confirmedMs: TimestampMs | undefined,
     hiddenFrom: Offset,
   ): Promise<Round> {
     const { log, settings } = this.#partition;
@@ -68,7 +68,7 @@ export class CompactedSegments {
         const endOffset = Math.max(present.at(-1)?.nextOffset ?? copiedTo, contents.endOffset);
         const retained = [...older.map(ofRemote), ...segments.map(ofLocal)];
         const behind = log.extentFrom(retained.at(-1)?.nextOffset ?? endOffset);
-        const expiry = expiryOf(retained, behind.sizeBytesMin, settings, mayExpire ? nowMs : undefined);
+        const expiry = expiryOf(retained, behind.sizeBytesMin, settings, confirmedMs);
         const expiryMs = expiry.nextMs;
         const startOffset = Math.max(log.logStartOffset, expiry.startOffset);
         if (missing === undefined) {

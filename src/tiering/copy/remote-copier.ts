@@ -27,6 +27,7 @@ export interface RemoteCopierOptions
     | 'settings'
     | 'configsOf'
     | 'confirmSettings'
+    | 'confirmedMs'
     | 'detectsCopies'
     | 'hasTakenOver'
   > {

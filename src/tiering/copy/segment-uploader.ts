@@ -151,13 +151,20 @@ export class SegmentUploader {
     const uploads = this.#heads.beginUploads(signal);
     const { settings } = partition;
     const mayExpire = this.#wasConfirmed || (await this.#confirm(settings));
+    const confirmedMs = mayExpire ? this.#services.confirmedMs() : undefined;
     uploads.areSkipped = this.#hasUploadFailed;
     this.#hasUploadFailed = false;
     let round: Round;
     try {
       if (isCopiedWhole(partition)) {
         this.#compacted ??= new CompactedSegments(partition);
-        round = await this.#compacted.copy(previous, uploads, nowMs, mayExpire, firstHiddenOffset(ledgerOf(previous)));
+        round = await this.#compacted.copy(
+          previous,
+          uploads,
+          nowMs,
+          confirmedMs,
+          firstHiddenOffset(ledgerOf(previous)),
+        );
         // Any manifest hides the objects from which the log was restored.
         if (round.hasMore && awaitsFirstUpload(partition)) return true;
       } else {
@@ -167,7 +174,7 @@ export class SegmentUploader {
         if (this.#uncommitted?.basis.some((fact, at) => fact !== basis[at])) this.#uncommitted = undefined;
         const neededTo = this.#uncommitted?.neededTo ?? refilledTo;
         const begun = this.#uncommitted?.contents ?? previous;
-        round = await copyAppended(partition, begun, uploads, nowMs, mayExpire, neededTo);
+        round = await copyAppended(partition, begun, uploads, nowMs, confirmedMs, neededTo);
         const isPartial = round.hasMore && round.contents.endOffset < neededTo;
         if (isPartial || uploads.objects.length > 0) this.#uncommitted = { basis, contents: round.contents, neededTo };
         if (isPartial) return true;

@@ -105,6 +105,8 @@ export interface CopyServices {
   readonly configsOf: (id: LogId) => Readonly<Record<string, string>>;
   /** Resolves with whether this node has every change of the settings. It may have been cut off when a retention was raised. */
   readonly confirmSettings: () => Promise<boolean>;
+  /** The time by which records expire. This node's clock may be ahead. */
+  readonly confirmedMs: () => number;
   /** Whether the store refuses deletions by a copy of another cluster's data folders. */
   readonly detectsCopies: () => boolean;
   /** Whether the cluster was given the store, as by a recovery, and no other one has objected since this node started. */

@@ -350,6 +350,20 @@ test('nothing expires in the store while the settings are not confirmed, but upl
   assert.deepEqual(await checkCopies(store, partition), []);
 });
 
+test('records in the store expire by the confirmed time, not by a clock that is ahead', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, { ...SEPARATE, retentionMs: DAY_MS });
+  let confirmedMs = NOW_MS;
+  const { store, run } = newCopier(clock, [partition], { confirmedMs: () => confirmedMs });
+  partition.fill(2);
+  clock.advance(DAY_MS + 1);
+  await run();
+  assert.deepEqual(await checkCopies(store, partition), ['0-9', '10-19']);
+  confirmedMs = clock.wallMs();
+  await run();
+  assert.deepEqual(await checkCopies(store, partition), []);
+});
+
 test('a retention that is raised while the manifest is written deletes nothing', async (t) => {
   const clock = new ManualClock(NOW_MS);
   const partition = new FakePartition(clock, { ...SEPARATE, retentionMs: DAY_MS });

@@ -217,6 +217,7 @@ export function newCopier(
     settings: () => ({ intervalMs: 30_000, partitionsMax: 10, bytesPerSecondMax: 2 ** 63, orphanSearchMs: DAY_MS }),
     configsOf: () => ({ 'remote.storage.enable': 'true' }),
     confirmSettings: async () => true,
+    confirmedMs: () => clock.wallMs(),
     detectsCopies: () => false,
     hasTakenOver: () => false,
     mayDelete: () => true,

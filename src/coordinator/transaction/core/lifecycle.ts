@@ -35,9 +35,9 @@ export function* abortTimedOut(core: TransactionCore): Generator<void> {
 }
 
 /** Forgets the transactional ids that were not used for a long time and have no open transaction. */
-export function* expireIds(core: TransactionCore): Generator<void> {
+export function* expireIds(core: TransactionCore, nowMs = core.nowMs): Generator<void> {
   const { settings, logger } = core.environment;
-  const expiredBeforeMs = core.nowMs - settings.idExpirationMs;
+  const expiredBeforeMs = nowMs - settings.idExpirationMs;
   let ids = 0;
   for (const [transactionalId, { updatedMs }] of core.transactions) {
     if (updatedMs <= expiredBeforeMs && !core.unfinished.has(transactionalId)) {

@@ -96,11 +96,10 @@ function* groupsWithOffsets({ offsets, pendingOffsets }: GroupCore): Iterable<st
  * without membership, it starts with the commit (KIP-211). What an open transaction has written to stays. Yields after
  * each group.
  */
-export function* expireOffsets(core: GroupCore): Generator<void> {
+export function* expireOffsets(core: GroupCore, nowMs = core.env.wallMs()): Generator<void> {
   for (const group of core.groups.values()) {
     // A share group without members still has its start offsets, which do not expire, as in Kafka.
     if (group.kind === 'share') continue;
-    const nowMs = core.env.wallMs();
     const records: GroupRecord[] = [];
     let kept = 0;
     for (const { topic, partition, value } of core.offsets.ofGroup(group.groupId)) {
