@@ -198,6 +198,7 @@ export class FakeTransport implements Transport {
   }
 
   peer(id: number): PeerStatus {
+    if (!this.addresses.has(id)) return { state: 'connecting', lastHeardMs: 0, identity: undefined, reason: '' };
     const { state, reason, node } = this.#network.between(this.nodeId, id);
     if (state === 'up') this.#heardMs.set(id, this.#network.clock.monotonicMs());
     return { state, lastHeardMs: this.#heardMs.get(id) ?? 0, identity: node?.identified.identity(), reason };
