@@ -53,13 +53,16 @@ export const FEATURE_LEVEL_MAX = 'server/node/node-link.ts FEATURE_LEVEL.max';
 /** Lowered so that a rate limit for moves has an effect on logs that have only kilobytes. */
 export const MOVE_SHARE_MIN = 'server/node/node-link.ts MOVE_SHARE_MIN';
 
+/** Lowered so that calls between nodes wait for their turn. */
+export const CALLS_MAX = 'transport/limits.ts defaultLimits.callsMax';
+
 const SOURCES = new URL('../src/', import.meta.url).href;
 /** By threshold: sets it, and returns its former value. Filled by the modules as they load. */
 export const exchanges = new Map<string, (value: number) => number>();
 
 /** Makes the thresholds variable. Must be called before the product is loaded, which has no option for them. */
 export function exposeThresholds(): void {
-  const all = [...Object.keys(THRESHOLDS), FEATURE_LEVEL_MAX, MOVE_SHARE_MIN];
+  const all = [...Object.keys(THRESHOLDS), FEATURE_LEVEL_MAX, MOVE_SHARE_MIN, CALLS_MAX];
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);

@@ -1,6 +1,7 @@
 import { EVENTS, EXPIRING, LATEST } from '../client/topic-names.ts';
 import { SeededRandom } from '../random.ts';
 import type { RareState } from '../rare-states.ts';
+import { CALLS_MAX } from '../thresholds.ts';
 import {
   type ClusterFault,
   type ClusterPlan,
@@ -44,6 +45,8 @@ const TRIGGERED: readonly ServerFaultKind[] = [
 /** Time for the last faults of a story to have their effect. */
 const AFTERMATH_MS = 1_000;
 const BACKLOG_PERMILLE = 80;
+const REPLACEMENT_PERMILLE = 50;
+const WRONG_CLOCK_PERMILLE = 100;
 const SHORT_RETENTION: RetentionPlan = { defaultMs: 1_500, policy: 'delete', ownMs: null };
 
 /** Adds some stories to the plan. In some runs they replace its faults, which often interrupt them. */
@@ -68,6 +71,11 @@ export function withStories(drawn: ClusterPlan): ClusterPlan {
     plan = { ...plan, ...needs, faults: [...plan.faults, ...faults] };
   }
   if (drawn.nodes.replicationFactor >= 3 && random.permille(BACKLOG_PERMILLE)) plan = withBacklog(random, drawn);
+  else if (drawn.nodes.nodes >= 3 && random.permille(REPLACEMENT_PERMILLE)) plan = withReplacedNode(random, drawn);
+  if (plan.retention !== undefined && random.permille(WRONG_CLOCK_PERMILLE)) {
+    const jump = { atMs: 1_000, kind: 'wall-jump', node: EXPIRING_LEADER, byMs: 600_000 } as const;
+    plan = { ...plan, faults: [...plan.faults, jump] };
+  }
   // With a raised retention, a busy partition grows beyond what the limit for moves can copy within a run.
   if (plan.retention?.isBusy === true && plan.faults.some(({ kind }) => kind === 'retention')) {
     plan = { ...plan, retention: { ...plan.retention, isBusy: false } };
@@ -98,6 +106,18 @@ function withBacklog(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
     settings: { ...settings, 'log.segment.bytes': 65_536 },
     faults,
   };
+}
+
+/** A node is removed, which may leave too few, and joins again. The many calls of that wait for each other. */
+function withReplacedNode(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
+  const atMs = random.between(500, 1_500);
+  const faults: ClusterFault[] = [
+    { atMs, kind: 'remove', node: random.between(1, plan.nodes.nodes), returns: true },
+    { atMs: atMs + random.below(1_500), kind: 'add-partition' },
+    elect(atMs + 2_000),
+  ];
+  const settings = { ...plan.settings, 'balancer.enable': true, 'balancer.delay.ms': 500 };
+  return { ...plan, settings, thresholds: { ...plan.thresholds, [CALLS_MAX]: 3 }, faults };
 }
 
 /** Settings change while a node is away. It returns with outdated metadata, and perhaps finds nobody at first. */

@@ -1,4 +1,4 @@
-import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import { countNodes, METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { ClusterHistory } from '../client/history.ts';
 import { KafkaClient } from '../client/kafka-client.ts';
@@ -87,8 +87,22 @@ export class ProgressCheck {
         if (!this.isHealthy(group) || [...target, ...lost].some(isAbsent)) continue;
         return `${nameOf(group)} does not get its replicas${this.circumstances}: ${JSON.stringify({ assignment, members: group.membership })}`;
       }
-      return undefined;
+      return this.absent === undefined ? this.findTooFewReplicas() : undefined;
     });
+  }
+
+  /** The balancer must restore the replication factor, unless an operator has changed it or holds an upgrade. */
+  private findTooFewReplicas(): string | undefined {
+    const { settings, faults, heldLevel, nodes } = this.plan;
+    const isOverruled = heldLevel !== undefined || faults.some(({ kind }) => kind === 'reassign');
+    if (settings?.['balancer.enable'] !== true || isOverruled) return undefined;
+    const { state } = this.cluster.watch.metadata!;
+    const factor = Math.min(
+      nodes.replicationFactor,
+      countNodes([...state.members.values()].filter(({ fenced, draining }) => !fenced && !draining)),
+    );
+    const short = state.topic(EVENTS)?.partitions.find(({ replicas }) => replicas.length < factor);
+    return short && `${EVENTS}-${short.partition} has the replicas ${short.replicas}, and should have ${factor}`;
   }
 
   /** Without faults, a leader keeps what follows its snapshot. Otherwise a large partition is copied for ever. */
