@@ -213,7 +213,7 @@ describe('Group coordinator', () => {
     assert.equal(await patient, 7);
   });
 
-  it('offsets are deleted with their topic and after the retention time', async () => {
+  it('offsets are deleted with their topic and after the retention time, but not by one clock', async () => {
     const cluster = await started({ 'offsets.retention.minutes': '1' });
     await commit(cluster);
     cluster.deleteTopic('t');
@@ -221,6 +221,9 @@ describe('Group coordinator', () => {
     assert.deepEqual([...cluster.groups.committedOffsets()], []);
     cluster.topic('t', 1);
     await commit(cluster);
+    cluster.aheadMs = 600_000;
+    await cluster.advance(600_000);
+    await cluster.advance(0);
     assert.equal([...cluster.groups.committedOffsets()].length, 1);
     await cluster.advance(600_000);
     await cluster.advance(0);

@@ -81,6 +81,9 @@ export class FakeNode {
     return Buffer.alloc(length, ++this.#ids);
   }
 
+  /** How far the other nodes' clocks are behind. */
+  aheadMs = 0;
+
   runtimeOptions(): RuntimeOptions {
     return {
       nodeId: 1,
@@ -93,6 +96,7 @@ export class FakeNode {
         waitForRoom: () => undefined,
       },
       clock: this.clock,
+      confirmedMs: () => this.clock.wallMs() - this.aheadMs,
       defer: queueMicrotask,
       logger: silentLogger,
     };

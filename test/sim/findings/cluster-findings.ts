@@ -36,6 +36,13 @@ export const clusterFindings: readonly Finding[] = [
     edits: [edit('cluster/replicas/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
   },
   {
+    name: 'retention goes by the clock of the leader',
+    bug: 'one clock that is ahead deletes fresh records on all replicas',
+    layer: 'cluster',
+    firstSeed: 12,
+    edits: [edit('log/periodic-tasks.ts', 'trustsOwnClock ? startMs : confirmedMs()', 'startMs')],
+  },
+  {
     name: 'the offsets of lost cached records are used again (474)',
     bug: 'after a crash with write.caching, a group skips records that are synced',
     layer: 'cluster',
