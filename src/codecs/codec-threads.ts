@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Worker } from 'node:worker_threads';
 import { type BufferPool, type Clock, type Logger, type Timer, version, workerFile } from '../base/index.ts';
+import { freeAddressBytes } from './free-addresses.ts';
 import { type Answer, asBuffer, type Job, type JobName, type JobResult, type JobTerms, runJob } from './jobs.ts';
 
 /** Jobs are sent ahead up to these limits, so that a thread need not wait for the event loop between short ones. */
@@ -12,6 +13,8 @@ const IDLE_MS = 30_000;
 const RESTART_MS = 60_000;
 /** Jobs keep nothing on the heap, and V8's defaults would reserve addresses that `ulimit -v` may not allow. */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 3, codeRangeSizeMb: 16 };
+/** V8 ends the whole process if it finds no addresses for a thread. */
+const FREE_ADDRESS_BYTES_MIN = 2 ** 30;
 
 export interface CodecThreadsOptions {
   readonly threadsMax: number;
@@ -147,6 +150,8 @@ export class CodecThreads {
     const program = workerFile('codecs/codec');
     if (!existsSync(program) || version() !== this.#release)
       throw new Error('the files of Chronik were removed or replaced');
+    if (freeAddressBytes() < FREE_ADDRESS_BYTES_MIN)
+      throw new Error('the limit of address space is too low: raise or remove it (ulimit -v, LimitAS= of systemd)');
     // Loaded here, because many servers never need it.
     const { Worker } = process.getBuiltinModule('node:worker_threads');
     const worker = new Worker(program, {

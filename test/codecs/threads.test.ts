@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import type { Worker } from 'node:worker_threads';
@@ -94,6 +95,23 @@ test('the event loop does the work of a failed thread, until another may start',
   clock.advance(60_000);
   await codecs.check(OWNER, LARGE, TERMS);
   assert.equal(workers.length, 2);
+});
+
+test('no thread starts if the address space is nearly used up', { skip: process.platform !== 'linux' }, () => {
+  // Running TypeScript takes many gigabytes of addresses, so the limit is set after the imports.
+  const program = `
+    const { BufferPool, systemClock: clock } = await import('${import.meta.resolve('../../src/base/index.ts')}');
+    const { CodecThreads } = await import('${import.meta.resolve('../../src/codecs/index.ts')}');
+    const usedBytes = 1024 * /VmSize:\\s+(\\d+)/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[1];
+    child_process.execFileSync('prlimit', ['--pid=' + process.pid, '--as=' + (usedBytes + 2 ** 28)]);
+    const logger = { warn: ({ err }) => console.log(err.message) };
+    const threads = new CodecThreads({ threadsMax: 1, buffers: new BufferPool(), clock, logger });
+    const alive = setInterval(() => {}, 1000);
+    console.log(String(zlib.gunzipSync((await threads.run({}, 'compress', Buffer.from('done'), 1)).bytes)));
+    clearInterval(alive);
+  `;
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' });
+  assert.match(output, /ulimit -v.*\ndone\n$/);
 });
 
 test('no job waits after the node has stopped', async (t) => {
