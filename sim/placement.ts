@@ -157,7 +157,7 @@ export class Placement {
     const isAlive = (id: NodeId): boolean => id === self || this.world.hears(id, self);
     const members = node.peers.map(({ id, received }) => ({ id, match: received, isAlive: isAlive(id) }));
     tracker.check(members, lastIndex, nowMs, DEFAULT_REPLICATION_SETTINGS.replicaLagMsMax);
-    const isCaughtUp = (id: NodeId): boolean => tracker.progress(id, nowMs).isFollowing;
+    const isCaughtUp = (id: NodeId): boolean => tracker.progress(id, nowMs).isDependable;
     const target = targetOf(view.assignment)!;
     const step = nextMembershipStep(membership, target, self, isCaughtUp);
     if (step?.kind === 'change') replica.change(step.change);

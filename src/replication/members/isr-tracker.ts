@@ -12,9 +12,12 @@ export interface MemberProgress {
    * lastCaughtUpTimeMs). Its oldest missing entry is from just after that.
    */
   caughtUpMs: number;
-  /** The end of its log at the last check, and whether that had grown without the replica following yet. */
+  /** The end of its log at the last check. */
   match: Index;
+  /** Whether that had grown since the check before. */
   isAdvancing: boolean;
+  /** A majority may depend on it: it has followed for two checks, and has not come to a halt. */
+  isDependable: boolean;
   /** The last check at which the member's node was not alive. */
   awayMs: number;
   /** The time since which the replica has been at most one check behind; -1 if it is further behind. */
@@ -76,8 +79,10 @@ export class IsrTracker {
       } else member.awayMs = nowMs;
       const isRecent = member.caughtUpMs >= Math.max(member.awayMs, nowMs - lagMsMax / 2);
       const keepsUp = isAlive && match >= previous.index;
+      const wasFollowing = member.isFollowing;
       member.isFollowing = keepsUp || (isAlive && member.hasKeptUp && isRecent);
-      member.isAdvancing = match > member.match && !member.isFollowing;
+      member.isAdvancing = match > member.match;
+      member.isDependable = wasFollowing && member.isFollowing && (keepsUp || member.isAdvancing);
       member.match = match;
       member.isOut &&= !member.isFollowing;
       if (!keepsUp) member.keepingUpSinceMs = -1;
@@ -162,6 +167,7 @@ function newMember(id: NodeId, caughtUpMs: number): MemberProgress {
     caughtUpMs,
     match: 0,
     isAdvancing: false,
+    isDependable: false,
     awayMs,
     keepingUpSinceMs: -1,
     hasKeptUp: false,

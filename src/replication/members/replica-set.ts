@@ -140,7 +140,7 @@ export class ReplicaSet implements StateListener {
 
   /** The leader's next step towards the members that the metadata wants; undefined: nothing to do, or nothing yet. */
   nextStep(nowMs: number): MembershipStep | undefined {
-    const isCaughtUp = (id: NodeId): boolean => this.#tracker?.progress(id, nowMs).isFollowing === true;
+    const isCaughtUp = (id: NodeId): boolean => this.#tracker?.progress(id, nowMs).isDependable === true;
     return nextMembershipStep(this.#group.membership, this.#target, this.#context.nodeId, isCaughtUp);
   }
 
