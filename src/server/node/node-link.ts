@@ -75,7 +75,7 @@ export class NodeLink {
       identity: () => node.identity,
       admit: (peer) =>
         peer.featureLevel.max < OLDEST_PEER_LEVEL
-          ? `release ${peer.release} cannot run beside release ${version}: upgrade one release at a time, or all nodes at once`
+          ? `release ${peer.release} cannot run beside release ${version()}: upgrade one release at a time, or all nodes at once`
           : node.admit(peer, transport.peer(peer.nodeId)),
       onHttp2: (socket) => this.#accept(socket),
     });
