@@ -30,7 +30,7 @@ export interface CheckedBatch {
   readonly codec: number;
   readonly sizeBytes: number;
   /** The recompressed batch, unless it exceeds `sizeBytesMax`. */
-  readonly bytes?: Buffer;
+  readonly bytes?: Buffer | undefined;
 }
 
 export type BatchCheck = CheckedBatch | Fault;

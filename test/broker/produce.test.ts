@@ -190,6 +190,29 @@ describe('a batch that another thread checks', () => {
     assert.deepEqual(offsets, [[1, 0, 2], [3]]);
   });
 
+  test('it waits if the log has run out of memory meanwhile', async () => {
+    const answer = produce([{ records }]);
+    await eventually(() => threads.jobs.length === 1, 'the batch is being checked');
+    const room = Promise.withResolvers<void>();
+    broker.directory.room = room.promise;
+    threads.jobs[0]!();
+    await new Promise(setImmediate);
+    assert.equal(broker.directory.get('t', 0)?.status.logEndOffset, 0);
+    broker.directory.room = undefined;
+    room.resolve();
+    assert.deepEqual(await answer, [['t', 0, ErrorCode.NONE, 0]]);
+  });
+
+  test('one request keeps at most 8 MiB that recompression has added', async (t) => {
+    const partition = broker.topic('plain')[0]!;
+    Object.assign(partition, { settings: { ...partition.settings, compressionType: 'uncompressed' } });
+    const { mock } = t.mock.method(partition, 'append');
+    threads.isHolding = false;
+    await produce(Array.from({ length: 20 }, () => ({ topic: 'plain', records })));
+    const checks = mock.calls.map(({ arguments: [, options] }) => options!.recordsVerdict!.check!);
+    assert.deepEqual([checks.length, checks.filter((check) => 'bytes' in check && check.bytes).length], [20, 13]);
+  });
+
   test('it is refused if leadership is lost meanwhile, and a follower checks nothing', async () => {
     const [partition] = broker.topic('moving');
     const answer = produce([{ topic: 'moving', records }]);

@@ -64,6 +64,14 @@ test('data cut off at any byte is undecodable', () => {
   }
 });
 
+test('text and odd limits from JavaScript do not reach the native codecs', () => {
+  for (const codec of [Compression.Gzip, Compression.Zstd]) {
+    const packed = compress(codec, 'größer' as never);
+    assert.equal(`${decompress(codec, packed, 8.5)}`, 'größer');
+    assert.throws(() => decompress(codec, packed, -2), fault('too-large'));
+  }
+});
+
 test('an unknown codec has a fault of its own', () => {
   for (const codec of [5, 6, 7]) assert.throws(() => decompress(codec, text, MIB), fault('unknown-codec'));
 });

@@ -96,24 +96,28 @@ async function appendAll(
 ): Promise<PartitionAnswer[]> {
   const steps = new FairSteps(appending.services.clock);
   const answers: (PartitionAnswer | Promise<PartitionAnswer>)[] = [];
-  for (const topic of request.topicData) {
-    for (const data of topic.partitionData) {
-      if (steps.isOver) {
-        // Failures are reported when all batches were appended.
-        Promise.all(answers).catch(() => {});
-        await steps.next();
+  try {
+    for (const topic of request.topicData) {
+      for (const data of topic.partitionData) {
+        if (steps.isOver) {
+          // Failures are reported when all batches were appended.
+          Promise.all(answers).catch(() => {});
+          await steps.next();
+        }
+        const count = counterOf(appending.services, topic, data);
+        const outcome = append(appending, topic, data, options);
+        answers.push(
+          outcome instanceof Promise ? outcome.then((result) => count(accepted(data.index, result))) : count(outcome),
+        );
       }
-      const count = counterOf(appending.services, topic, data);
-      const outcome = append(appending, topic, data, options);
-      answers.push(
-        outcome instanceof Promise ? outcome.then((result) => count(accepted(data.index, result))) : count(outcome),
-      );
     }
+    letNextBegin(appending);
+    return await Promise.all(answers);
+  } catch (error) {
+    // The request's buffer is reused when the request ends, so a failure must wait for the batches that need it.
+    await Promise.allSettled(answers);
+    throw error;
   }
-  letNextBegin(appending);
-  const { done } = appending.checks;
-  // The request's buffer is reused when the request ends, so even a failure must wait for the batches that need it.
-  return done === undefined ? Promise.all(answers) : Promise.all(answers).finally(() => done);
 }
 
 /** Returns what counts a batch once it has its answer. The log may have reused the batch's memory by then. */

@@ -6,6 +6,9 @@ import type { BrokerServices } from '../types.ts';
 
 type Verdict = RecordsVerdict | undefined;
 
+/** What recompression may add to a request whose batches wait for room, schemas or a coordinator. No budget counts it. */
+const GROWN_BYTES_MAX = 8 << 20;
+
 /**
  * The checks of one Produce request that may need another thread: of compressed records, and of schemas. They only
  * establish facts about a batch. The partition decides afterwards, by the leadership, settings and producers of that time.
@@ -15,6 +18,7 @@ export class BatchChecks {
   readonly #context: RequestContext;
   /** The last batch of each partition that has had to wait. */
   #waiting: Map<Partition, Promise<unknown>> | undefined;
+  #grownBytes = 0;
 
   constructor(services: BrokerServices, context: RequestContext) {
     this.#services = services;
@@ -31,8 +35,13 @@ export class BatchChecks {
     const earlier = this.#waiting?.get(partition);
     const verdict = earlier?.then(() => this.#check(partition, batch)) ?? this.#check(partition, batch);
     if (!(verdict instanceof Promise)) return write(verdict);
-    // Wrapped, so that `done` does not wait for the acknowledgement.
-    const written = verdict.then((found) => ({ result: write(found) }));
+    const { partitions } = this.#services;
+    const written = verdict.then(async (found) => {
+      // The room that the request had at its beginning may have gone to others.
+      for (let room = partitions.waitForRoom(); room !== undefined; room = partitions.waitForRoom()) await room;
+      // Wrapped, so that `done` does not wait for the acknowledgement.
+      return { result: write(found) };
+    });
     this.#waiting ??= new Map();
     this.#waiting.set(partition, written);
     return written.then(({ result }) => result);
@@ -40,8 +49,15 @@ export class BatchChecks {
 
   #check(partition: Partition, batch: Buffer): Verdict | Promise<Verdict> {
     const check = this.#checkRecords(partition, batch);
-    if (!(check instanceof Promise)) return this.#checkSchemas(partition, batch, check);
-    return check.then((found) => this.#checkSchemas(partition, batch, found));
+    if (!(check instanceof Promise)) return this.#checkSchemas(partition, batch, check && this.#limited(batch, check));
+    return check.then((found) => this.#checkSchemas(partition, batch, this.#limited(batch, found)));
+  }
+
+  /** Drops recompressed bytes beyond the limit. The partition makes them again when it appends the batch. */
+  #limited(batch: Buffer, check: BatchCheck): BatchCheck {
+    if ('fault' in check || check.bytes === undefined) return check;
+    this.#grownBytes += check.bytes.length - batch.length;
+    return this.#grownBytes > GROWN_BYTES_MAX ? { ...check, bytes: undefined } : check;
   }
 
   /** Undefined if the batch needs no codec, or the partition will refuse it before it looks at the records. */

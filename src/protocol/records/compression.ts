@@ -17,7 +17,7 @@ export function compress(codec: Compression, bytes: Buffer): Buffer {
   if (codec === Compression.Snappy) return compressSnappy(bytes);
   if (codec === Compression.Lz4) return compressLz4(bytes);
   const output = takeOutput(Number.POSITIVE_INFINITY);
-  zlibCompressor(codec).compress(bytes, output, true);
+  zlibCompressor(codec).compress(ArrayBuffer.isView(bytes) ? bytes : Buffer.from(bytes), output, true);
   return resultOf(output);
 }
 

@@ -87,7 +87,7 @@ export class ZlibContext {
         yield 0;
       }
       for (let at = 0, hasMore = this.#handle !== undefined; hasMore; ) {
-        const room = Math.min(PIECE_BYTES, output.room + 1);
+        const room = Math.max(1, Math.min(PIECE_BYTES, Math.floor(output.room) + 1)) || 1;
         const fullSize = output.size + room;
         at = this.#write(MODES[this.#mode].last, input, at, output, room);
         if (output.room < 0) throw output.tooLarge();
@@ -108,6 +108,8 @@ export class ZlibContext {
 
   /** Adds up to `room` bytes to the output. Returns the position up to which the input was used. */
   #write(flush: number, input: Buffer, from: number, output: CodecOutput, room: number): number {
+    // The native call would abort the process.
+    if (!ArrayBuffer.isView(input)) throw new TypeError('the data must be a Buffer');
     output.reserve(room);
     this.#handle!.writeSync(flush, input, from, input.length - from, output.bytes, output.size, room);
     if (this.#error !== undefined) throw new Error(this.#error);
