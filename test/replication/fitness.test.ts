@@ -130,6 +130,9 @@ test('a node that stops passes over a peer in trouble, but not over a busy one',
     await cluster.runFor(500);
     assert.equal(cluster.nodes.get(1)!.replicas.get('orders', 1)!.successor(), isInTrouble ? 3 : 2);
   }
+  cluster.kill(3);
+  await cluster.runFor(500);
+  assert.equal(cluster.nodes.get(1)!.replicas.get('orders', 1)!.successor(), 2, 'unless there is no other');
 });
 
 test('a leader does not blame itself for slow followers of release 0.5', async () => {

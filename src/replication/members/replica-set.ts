@@ -179,13 +179,14 @@ export class ReplicaSet implements StateListener {
 
   /**
    * The replica that should lead when this node no longer does: the first in order that is in sync, can be reached and
-   * is neither in trouble nor about to stop. One that lags goes last, since a transfer waits for it.
+   * is not about to stop. One that lags goes later, since a transfer waits for it, and one in trouble last.
    */
   successor(): NodeId | undefined {
     const { nodeId, clock } = this.#context;
     const able = this.#isr.filter((id) => id !== nodeId && this.#mayLead(id));
-    const close = able.filter((id) => this.#tracker?.progress(id, clock.monotonicMs()).keepingUpSinceMs !== -1);
-    return close[0] ?? able[0];
+    const fit = able.filter((id) => !this.#isInTrouble(id));
+    const close = fit.filter((id) => this.#tracker?.progress(id, clock.monotonicMs()).keepingUpSinceMs !== -1);
+    return close[0] ?? fit[0] ?? able[0];
   }
 
   /**
@@ -196,7 +197,10 @@ export class ReplicaSet implements StateListener {
     const { nodeId, disks, fitness } = this.#context;
     const { members, log } = this.#group;
     const isAble = (id: NodeId): boolean =>
-      id !== nodeId && this.#mayLead(id) && (this.#isWell(id) || fitness.isDiskHung) && !disks.isFull(id, log.id.topic);
+      id !== nodeId &&
+      this.#mayLead(id) &&
+      (this.#isWell(id) || (fitness.isDiskHung && !this.#isInTrouble(id))) &&
+      !disks.isFull(id, log.id.topic);
     const able = this.#isr.filter(isAble);
     if (able.length < this.quorum) return undefined;
     const endOf = (id: NodeId): Index => members.find((peer) => peer.id === id)!.received;
@@ -333,12 +337,16 @@ export class ReplicaSet implements StateListener {
     return this.#conditionOf(id)?.isWell !== false;
   }
 
+  #isInTrouble(id: NodeId): boolean {
+    return this.#conditionOf(id)?.isInTrouble === true;
+  }
+
   #conditionOf(id: NodeId): PeerStatus['condition'] {
     return this.#context.transport?.peer(id).condition;
   }
 
   #mayLead(id: NodeId): boolean {
-    return this.#isAlive(id) && !this.#context.stopping?.has(id) && this.#conditionOf(id)?.isInTrouble !== true;
+    return this.#isAlive(id) && !this.#context.stopping?.has(id);
   }
 }
 
