@@ -43,7 +43,11 @@ export class Acceptance {
       // One peer of another cluster must not keep the members of this one from starting one after the other.
       // Nor must one with too old a release.
       const refusal = statuses.find(
-        (status, at) => status.state === 'refused' && !isOtherCluster(status.reason) && !isTooOld(peers[at]!, status),
+        (status, at) =>
+          status.state === 'refused' &&
+          !isOtherCluster(status.reason) &&
+          !isTooOld(peers[at]!, status) &&
+          !this.#isRemoved(peers[at]!),
       );
       const reason = (hasOneNode(this.#metadata.state) ? undefined : refusal?.reason) ?? this.#foreignReason(true);
       if (isOver && reason !== undefined) throw refusedError(node.record.nodeId, reason);
@@ -92,6 +96,11 @@ export class Acceptance {
 
   #otherNodes(): readonly NodeId[] {
     return [...this.#options.peers.keys()].filter((peer) => !this.#isOwn(peer));
+  }
+
+  /** Another node may answer at the address of a configured peer that was removed. */
+  #isRemoved(peer: NodeId): boolean {
+    return this.#metadata.clusterId !== '' && !this.#metadata.state.members.has(peer);
   }
 
   /** Whether the member is an event loop of this node. */

@@ -3,8 +3,8 @@ import type { TimestampMs } from '../../log/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 
 /**
- * The time by which data expires: this node's wall clock, but no later than that of a majority of the voters. A wrong
- * clock can thus delay a deletion, but not cause one. The others' clocks are continued with the monotonic one.
+ * The time by which data expires: this node's wall clock, but no later than that of a majority of the voters. One clock
+ * that is ahead thus deletes nothing. The others' clocks are continued with the monotonic one.
  */
 export class MajorityClock {
   readonly #nodeId: NodeId;
