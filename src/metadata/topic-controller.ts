@@ -20,7 +20,7 @@ import {
   type ReassignOptions,
   type TopicImage,
 } from './types.ts';
-import { forgetFactor, keepFactor, wantedFactor, wantFactor } from './wanted-factors.ts';
+import { forgetFactor, keepFactor, storedFactor, wantFactor } from './wanted-factors.ts';
 
 /** Producer ids that are reserved in the log at a time. Those not allocated before a restart are lost, as in Kafka. */
 const PRODUCER_ID_BLOCK = 1_000;
@@ -160,7 +160,7 @@ export class TopicController implements TopicChanges {
       if (options.validateOnly) return;
       await this.#metadata.propose([
         ...placedByHand(this.#metadata.state, topic.id, topic.partitions.length, assignments?.length ?? 0),
-        ...wantFactor(topic.id, topic.partitions.length, replicas, wantedFactor(this.#metadata.state, topic.id, 0)),
+        ...wantFactor(topic.id, topic.partitions.length, replicas, storedFactor(this.#metadata.state, topic.id, 0)),
         { kind: 'partitions-added', id: topic.id, replicas },
       ]);
       await this.#ready(name);

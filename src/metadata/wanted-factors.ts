@@ -71,7 +71,8 @@ function assignedFactor(state: State, topicId: Uuid, partition: number): number 
   return (assignment?.target ?? assignment?.replicas)?.length ?? 0;
 }
 
-function storedFactor(state: State, topicId: Uuid, partition: number): number {
+/** 1 unless the partition was given fewer replicas than it should have. */
+export function storedFactor(state: State, topicId: Uuid, partition: number): number {
   return Number(state.dynamicConfigs(PrivateResource.WantedFactor, topicId).get(String(partition)) ?? 1);
 }
 
