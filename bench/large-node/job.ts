@@ -43,7 +43,7 @@ export class Job {
   }
 
   async run(): Promise<void> {
-    const { bytes, quietPartitions, busyPartitions } = this.#size;
+    const { bytes, quietPartitions } = this.#size;
     await this.#phase('first records', false, () => this.#fill(quietPartitions * RECORD_BYTES));
     const small = await this.#memoryAt(bytes / 10);
     this.#figures.memoryBytes = { small, large: await this.#memoryAt(bytes) };
@@ -53,14 +53,8 @@ export class Job {
       for (const node of this.#cluster.nodes) await this.#restart(node);
     });
     await this.#phase('first fetch', false, () => this.#firstFetch(this.#cluster.node(1)));
-    await this.#keepAway(this.#cluster.node(2));
     try {
-      await this.#phase('SQL query', true, async () => {
-        const node = this.#cluster.node(1);
-        await this.#until('the web process', () => servesSql(node));
-        const partitions = Math.ceil((busyPartitions * bytes * SORTED_SHARE) / this.#load.storedBytes);
-        this.#figures.sortedRecords = await sortRecords(node, partitions);
-      });
+      await this.#keepAway(this.#cluster.node(2));
     } finally {
       await this.#phase('verification', false, () => this.#drain());
       this.#figures.records = this.#load.counts;
@@ -141,16 +135,28 @@ export class Job {
   }
 
   async #keepAway(node: ClusterNode): Promise<void> {
-    const heldBytes = await this.#phase('node away', true, async () => {
+    const heldBytes = await this.#phase('node away, SQL query', true, async () => {
       await this.#shutDown(node);
       await this.#load.refresh();
       const held = this.#load.storedBytes;
+      // In a phase of its own, the query would add gigabytes to each disk.
+      await this.#query(this.#cluster.node(1)).catch((error: Error) => {
+        this.#figures.failure = error.message;
+      });
       await this.#until('the backlog', () => this.#load.storedBytes >= held + this.#size.bytes / 5);
       return held;
     });
     await this.#phase('node returns', true, async () => {
       this.#figures.sentForBacklog = await this.#catchUp(node, heldBytes);
     });
+  }
+
+  async #query(node: ClusterNode): Promise<void> {
+    const { bytes, busyPartitions } = this.#size;
+    await this.#until('the web process', () => servesSql(node));
+    const partitions = Math.ceil((busyPartitions * bytes * SORTED_SHARE) / this.#load.storedBytes);
+    this.#figures.sortedRecords = await sortRecords(node, partitions);
+    progress(`  ${this.#figures.sortedRecords} records sorted`);
   }
 
   async #replaceDisk(node: ClusterNode): Promise<void> {
