@@ -30,7 +30,7 @@ export interface CheckedBatch {
   readonly codec: number;
   readonly sizeBytes: number;
   /** The recompressed batch, unless it exceeds `sizeBytesMax`. */
-  readonly bytes?: Buffer | undefined;
+  readonly bytes?: Buffer;
 }
 
 export type BatchCheck = CheckedBatch | Fault;

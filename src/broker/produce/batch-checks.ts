@@ -56,8 +56,9 @@ export class BatchChecks {
   /** Drops recompressed bytes beyond the limit. The partition makes them again when it appends the batch. */
   #limited(batch: Buffer, check: BatchCheck): BatchCheck {
     if ('fault' in check || check.bytes === undefined) return check;
-    this.#grownBytes += check.bytes.length - batch.length;
-    return this.#grownBytes > GROWN_BYTES_MAX ? { ...check, bytes: undefined } : check;
+    const { bytes, ...facts } = check;
+    this.#grownBytes += bytes.length - batch.length;
+    return this.#grownBytes > GROWN_BYTES_MAX ? facts : check;
   }
 
   /** Undefined if the batch needs no codec, or the partition will refuse it before it looks at the records. */
