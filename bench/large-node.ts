@@ -58,7 +58,7 @@ function freeBytes(): number {
 }
 
 function createMachines(): Machine[] {
-  const needed = 5 * size.bytes + FREE_BYTES_MIN;
+  const needed = 6 * size.bytes + FREE_BYTES_MIN;
   expect(freeBytes() > needed, `the run needs ${megabytes(needed)} in ${logs.path}: free some space, or set TMPDIR`);
   setInterval(() => expect(freeBytes() > FREE_BYTES_MIN, `the disk of ${logs.path} is nearly full`), 1_000);
   const machines = [1, 2, 3].map((id) => {
