@@ -40,7 +40,7 @@ export class TopicTraffic {
   readonly #metadata: Topics;
   readonly #byName = new Map<string, TopicCounts>();
   readonly #byId = new Map<Uuid, { readonly name: string; readonly counts: TopicCounts }>();
-  /** Of unknown and deleted topics, so that the total never decreases. */
+  /** Traffic of unknown and deleted topics, so that the total never decreases. */
   readonly #rest = new TopicCounts();
   readonly close: () => void;
 

@@ -26,7 +26,7 @@ export interface Fault {
 
 export interface CheckedBatch {
   readonly summary: RecordsSummary;
-  /** Of the batch as it would be stored. */
+  /** Codec and size of the batch as it would be stored. */
   readonly codec: number;
   readonly sizeBytes: number;
   /** The recompressed batch, unless it exceeds `sizeBytesMax`. */

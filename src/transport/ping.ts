@@ -13,7 +13,7 @@ export interface NodeCondition {
   readonly heartbeatMs: number;
   /** Whether the node is fit to take over leaderships. */
   readonly isWell: boolean;
-  /** Whether it is giving its own away. A node that is merely busy is neither. */
+  /** Whether the node is giving its leaderships away. A busy node is neither well nor in trouble. */
   readonly isInTrouble: boolean;
 }
 

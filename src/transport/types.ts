@@ -47,7 +47,7 @@ export interface PeerStatus {
   readonly identity: NodeIdentity | undefined;
   /** Why the peer is refused, or why the latest connection failed. */
   readonly reason: string | undefined;
-  /** From the latest ping. Undefined for release 0.5. */
+  /** The peer's condition in its latest ping. Undefined for release 0.5. */
   readonly condition?: NodeCondition | undefined;
 }
 

@@ -12,11 +12,11 @@ export interface MemberProgress {
    * lastCaughtUpTimeMs). Its oldest missing entry is from just after that.
    */
   caughtUpMs: number;
-  /** The end of its log at the last check. */
+  /** The end of the replica's log at the last check. */
   match: Index;
-  /** Whether that had grown since the check before. */
+  /** Whether the replica's log had grown since the check before. */
   isAdvancing: boolean;
-  /** A majority may depend on it: it has followed for two checks, and has not come to a halt. */
+  /** A majority may depend on the replica: it has followed for two checks, and has not come to a halt. */
   isDependable: boolean;
   /** The last check at which the member's node was not alive. */
   awayMs: number;
@@ -29,7 +29,7 @@ export interface MemberProgress {
    * ISR, so that one near the limit does not come and go.
    */
   isFollowing: boolean;
-  /** It was found out of sync, and has not followed since. */
+  /** The replica was found out of sync, and has not followed since. */
   isOut: boolean;
 }
 
