@@ -1,4 +1,5 @@
 import { backUp, listBackup, type Restore, restore, Transfer, verifyBackup } from '../../src/backup/index.ts';
+import { readUncompacted } from '../../src/backup/uncompacted.ts';
 import { commitOffsets, committedOffsets, deleteTopics } from '../../src/client/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { check } from '../violation.ts';
@@ -107,7 +108,10 @@ export class Backups {
       const missing = reported.missing
         .map(([from, to]) => [from, Math.min(to, deletedTo - 1)] as const)
         .filter(([from, to]) => from <= to);
-      const archive = topic.wasCompacted ? { deletedTo } : {};
+      // `--with-deleted` also brings back what was saved before the topic became compacted.
+      const id = { topic: topic.name, topicId: topic.id, partition };
+      const keptTo = withoutDeleted ? 0 : ((await readUncompacted(this.place.store, id))?.endOffset ?? 0);
+      const archive = topic.wasCompacted ? { deletedTo: Math.max(deletedTo, keptTo) } : {};
       restored.push({ ...reported, ...archive, missing, model, topic: topic.name, seen });
       this.checkRange(restored.at(-1)!);
     }

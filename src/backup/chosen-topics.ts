@@ -13,6 +13,7 @@ import { BackupError, withoutManifest, withoutNote } from './errors.ts';
 import { unnamedSegments } from './manifests.ts';
 import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote, unsavedGroups } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
+import { withUncompacted } from './uncompacted.ts';
 
 const NAMED_MAX = 20;
 const ATTACHED =
@@ -77,7 +78,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
         throw new BackupError(withoutManifest(store, name, saved.missing[0]!));
       // The tombstones for deleted values of a compacted topic may never have been saved.
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
-      const topic = (choice.withoutDeleted ?? isTable) ? withoutDeleted(saved) : saved;
+      const topic = await withWantedRecords(store, saved, choice.withoutDeleted, isTable);
       const notes = notesOf(saved, choice.withoutDeleted, isTable);
       const groupDamage = damaged
         .filter(({ topicId }) => topicId === undefined || topicId === generation.topicId)
@@ -196,6 +197,18 @@ async function groupsByTopicId(
     }
   }
   return { groups: found, damaged };
+}
+
+async function withWantedRecords(
+  store: ObjectStore,
+  saved: SavedTopic,
+  isLeftOut: boolean | undefined,
+  isTable: boolean,
+): Promise<SavedTopic> {
+  if (isLeftOut !== false) return (isLeftOut ?? isTable) ? withoutDeleted(saved) : saved;
+  const manifests: RemoteManifest[] = [];
+  for (const manifest of saved.manifests) manifests.push(await withUncompacted(store, manifest));
+  return { ...saved, manifests };
 }
 
 function withoutDeleted(saved: SavedTopic): SavedTopic {

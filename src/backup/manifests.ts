@@ -11,6 +11,7 @@ import {
   type RemoteManifest,
 } from '../tiering/index.ts';
 import { isDamage, REPAIR } from './errors.ts';
+import { readUncompacted } from './uncompacted.ts';
 
 /** Grace period before objects that no manifest references are removed, since another run may be writing them. */
 const UNNAMED_MS = 60 * 60 * 1_000;
@@ -82,6 +83,7 @@ export async function removeReplacedStart(
       const first = replaced.segments[0];
       // One that starts earlier was lost and put back, and has the only copy of old records.
       if (first === undefined || first.key === segments[0]?.key || replaced.startOffset < startOffset) continue;
+      if ((await keptSegments(store, manifest)).has(first.key)) continue;
       if (first.baseOffset < startOffset && isBackupKey(first.key)) await store.remove([first.key]);
     } catch (error) {
       if (!isDamage(error)) throw error;
@@ -101,12 +103,13 @@ export async function reconcileSegments(
   const { segments, startOffset } = manifest;
   const lacking = new Map(segments.map(({ key, recordsBytes, indexBytes }) => [key, recordsBytes + indexBytes]));
   const firstOffset = Math.min(startOffset, segments[0]?.baseOffset ?? startOffset);
+  const kept = await keptSegments(store, manifest);
   const earlier: string[] = [];
   const unnamed: string[] = [];
   for await (const { key, sizeBytes, modifiedMs } of store.list(`${partitionPrefix(manifest)}segments/`)) {
     const namedBytes = lacking.get(key);
     if (namedBytes === sizeBytes) lacking.delete(key);
-    if (namedBytes !== undefined || !isBackupKey(key)) continue;
+    if (namedBytes !== undefined || kept.has(key) || !isBackupKey(key)) continue;
     if (parseObjectKey(key)!.baseOffset! < firstOffset) earlier.push(key);
     else if (modifiedMs < nowMs - UNNAMED_MS) unnamed.push(key);
   }
@@ -126,4 +129,8 @@ export async function reconcileSegments(
   // In a damaged backup, segments that no manifest names may be needed for a repair.
   if (damage.length === 0 && unnamed.length > 0) await store.remove(unnamed);
   return damage;
+}
+
+async function keptSegments(store: ObjectStore, manifest: RemoteManifest): Promise<ReadonlySet<string>> {
+  return new Set((await readUncompacted(store, manifest))?.segments.map(({ key }) => key));
 }

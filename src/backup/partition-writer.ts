@@ -25,6 +25,7 @@ import {
 import { standsForLost } from './same-log.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
+import { keepUncompacted } from './uncompacted.ts';
 
 /**
  * Size of segment objects. One is uploaded while the next is collected, so a partition takes about 40 MiB of memory.
@@ -70,6 +71,8 @@ export class PartitionWriter {
   #manifestKeys: readonly string[];
   #manifestMs: number;
   #nextOffset: number;
+  /** A segment must begin here, so that it can follow the kept records of a replaced copy. */
+  #joint: number | undefined;
   /** Resolves with the ledger at the end of the last segment, when that is stored. */
   #upload: Promise<Ledger | undefined> = Promise.resolve(undefined);
 
@@ -109,6 +112,7 @@ export class PartitionWriter {
   async keepDeleted(signal: AbortSignal): Promise<void> {
     const { store } = this.#context;
     const { startOffset } = this.#source;
+    this.#joint = this.#manifest && (await keepUncompacted(store, this.#manifest));
     const segment = this.#manifest?.segments.find(({ nextOffset }) => nextOffset > startOffset);
     if (this.#continued === undefined || segment === undefined || segment.baseOffset >= startOffset) return;
     const { abortedTransactions } = await readIndex(store, segment, signal);
@@ -130,6 +134,8 @@ export class PartitionWriter {
 
   /** Adds validated batches. `aborted`: the aborted transactions that the broker returned with them. */
   async add(bytes: Buffer, positions: readonly number[], aborted: readonly AbortedProducer[]): Promise<void> {
+    const joint = this.#joint ?? Number.POSITIVE_INFINITY;
+    const behind = positions.findIndex((at) => batchHeader.lastOffset(bytes, at) >= joint);
     // Within one segment, an abort without its marker would hide the next transaction of its producer.
     if (this.#collector.lacksMarker(aborted)) await this.#endSegment();
     this.#tracker.expect(aborted);
@@ -141,7 +147,8 @@ export class PartitionWriter {
       this.#nextOffset = Math.max(this.#nextOffset, to);
       return;
     }
-    this.#collector.add(bytes, positions, aborted);
+    if (behind === -1) this.#collector.add(bytes, positions, aborted);
+    else await this.#addAroundJoint(bytes, positions, behind, aborted);
     for (const at of positions) {
       const baseOffset = batchHeader.baseOffset(bytes, at);
       if (baseOffset > this.#nextOffset) this.#tracker.skipCompacted(this.#nextOffset, baseOffset);
@@ -151,6 +158,26 @@ export class PartitionWriter {
       if (epoch > (this.#epochs.at(-1)?.[0] ?? -1)) this.#epochs.push([epoch, baseOffset]);
     }
     if (this.#collector.recordsBytes >= SEGMENT_BYTES) await this.#store();
+  }
+
+  /** `behind`: the index of the first batch that ends behind the joint. */
+  async #addAroundJoint(
+    bytes: Buffer,
+    positions: readonly number[],
+    behind: number,
+    aborted: readonly AbortedProducer[],
+  ): Promise<void> {
+    const from = positions[behind]!;
+    // Only an empty batch can span the joint.
+    const spans = batchHeader.baseOffset(bytes, from) < this.#joint! && standsForLost(bytes, from);
+    const rest = bytes.subarray(spans ? from + batchHeader.sizeBytes(bytes, from) : from);
+    this.#joint = undefined;
+    if (behind > 0) this.#collector.add(bytes.subarray(0, from), positions.slice(0, behind), aborted);
+    if (this.#collector.recordsBytes > 0) await this.#store();
+    // The collector knows the earlier transactions, and which of them have ended.
+    const addedTo = behind === 0 ? -1 : batchHeader.lastOffset(bytes, positions[behind - 1]!);
+    const later = aborted.filter(({ firstOffset }) => firstOffset > addedTo);
+    if (rest.length > 0) this.#collector.add(rest, [...iterateBatches(rest)], later);
   }
 
   /** The source has deleted everything from here to `offset`. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '../../src/base/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { done, startCluster } from '../disaster-recovery/lab.ts';
 import { eventually } from '../support/patience.ts';
@@ -31,3 +32,24 @@ for (const keys of [
     assert.equal(await contents('copy'), 'kept=old,changed=new,');
   });
 }
+
+test('a backup keeps the records that a mistaken compaction has removed', async (t) => {
+  const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
+  const cluster = await startCluster(t, memoryStore(), { settings });
+  await done(cluster, 'topic create events --partitions 1');
+  const contents = (topic: string) => done(cluster, `consume ${topic} --format %v,`);
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
+  await done(cluster, 'produce events --key a', '1\n2\n');
+  await done(cluster, 'produce events --key b', '3\n');
+  await save();
+  await done(cluster, 'produce events --key a', '4\n5\n');
+  await done(cluster, 'config set topic:events cleanup.policy=compact max.compaction.lag.ms=20');
+  await eventually(async () => (await contents('events')) === '3,5,', 'the compaction');
+  await done(cluster, 'config set topic:events cleanup.policy=delete');
+  await save({ clock: { ...systemClock, wallMs: () => Date.now() + 86_400_000 } });
+
+  assert.deepEqual((await restore({ withoutDeleted: false })).failed, []);
+  assert.equal(await contents('copy'), '1,2,3,5,');
+  await restore({ as: 'latest' });
+  assert.equal(await contents('latest'), '3,5,');
+});
