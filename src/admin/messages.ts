@@ -146,6 +146,7 @@ const RestoredPartition = {
   lastKnownEnd: int(5),
   problem: text(6),
   lostAtStart: int(7),
+  lostInGaps: int(8),
 } satisfies MessageType;
 
 const RestoredGroup = { group: text(1), offsets: int(2), setBack: int(3) } satisfies MessageType;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
+import { findStoredPartitions } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
 import { encodeManifest } from '../../src/tiering/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -52,13 +52,13 @@ test('the newest manifest tells the start, and an older one with only deleted re
   };
   const look = async () => {
     const [stored] = (await findStoredPartitions(store, () => true)).partitions;
-    return [startOf(stored!).startOffset, stored!.manifest.endOffset];
+    return [stored!.intact.startOffset, stored!.manifest.endOffset];
   };
   await write(1, [[5]], 0);
   await write(2, [[10], [10], [10]], 7);
-  assert.deepEqual(await look(), [20, 30]);
+  assert.deepEqual(await look(), [7, 30]);
   await write(3, [[10], [10], [10]], 2);
-  assert.deepEqual(await look(), [2, 5]);
+  assert.deepEqual(await look(), [2, 30]);
 });
 
 test('the snapshot of the schemas does not undo a deletion that the manifest has', async (t) => {

@@ -99,3 +99,16 @@ for (const [name, choose] of Object.entries(losses)) {
     assert.match(stderr, /objects of orders are missing or damaged/);
   });
 }
+
+test('a restored cluster deletes the orphans of the lost one, but not what the restore has left out', async (t) => {
+  const store = memoryStore();
+  const replaced = await storePartition(store, ORDERS, [[1]]);
+  await storePartition(store, ORDERS, [[2]], { counter: 10 });
+  const later = await storePartition(store, ORDERS, [[3]], { counter: 20 });
+  await store.remove([later.key]);
+  const cluster = await startCluster(t, store, { settings: { 'remote.log.manager.orphan.search.interval.ms': 1000 } });
+  await done(cluster, 'cluster restore');
+
+  await eventually(async () => (await keysOf(store, replaced.key)).length === 0, 'the search for orphans');
+  await store.get(later.manifest.segments[0]!.key);
+});

@@ -85,7 +85,7 @@ async function setUp(t: TestContext, policy: string, log: readonly (readonly str
   };
 }
 
-const REFUSAL = /orders-0 was begun with .*Put its objects back/;
+const REFUSAL = /orders could not be restored.*Put its objects back/;
 
 test('a repeated cluster restore does not end a longer log by the ledger of an older manifest', async (t) => {
   const lab = await setUp(t, 'compact', [['0:7', '1:8'], ['2:8 commit'], ['3:7 commit']]);
@@ -126,25 +126,38 @@ test('a repeated cluster restore does not go on with a newer manifest, which may
   assert.deepEqual(await lab.committed(), [2]);
 });
 
-test('a repeated cluster restore appends the segments that an older manifest would leave in the store', async (t) => {
-  const lab = await setUp(t, 'delete', [['0:7'], ['1:-'], ['2:7', '3:7 commit']]);
-  await lab.addManifest(1, 2);
-  await lab.addManifest(0, 2);
-  await lab.failAt(0);
-  await lab.lose(0);
-
-  await lab.restore();
-  assert.deepEqual(await lab.committed(), [1]);
-});
-
-test('a repeated cluster restore drops the records before a segment that an earlier attempt has skipped', async (t) => {
-  const lab = await setUp(t, 'compact', [['0:7'], ['1:7 abort'], ['2:7', '3:7 commit'], ['4:-']]);
+test('a repeated cluster restore keeps the gap with which it has begun a log', async (t) => {
+  const lab = await setUp(t, 'compact', [['0:7'], ['1:7 abort', '2:-'], ['3:7', '4:7 commit'], ['5:-']]);
   await lab.addManifest(0, 4);
-  await lab.failAt(1);
   const putBack = await lab.lose(1);
   await lab.failAt(3);
   await putBack();
 
-  await lab.restore();
-  assert.deepEqual(await lab.committed(), [2, 4]);
+  assert.match((await lab.restore()).stdout, /offsets 1 to 2 are lost/);
+  assert.deepEqual(await lab.committed(), [3, 5]);
 });
+
+const LOG = [['0:-'], ['1:7', '2:8'], ['3:7 abort', '4:8', '5:8 commit'], ['6:-'], ['7:7', '8:7 commit']];
+const VISIBLE_WITHOUT = [
+  [2, 4, 6, 7],
+  [0, 4, 6, 7],
+  [0, 6, 7],
+  [0, 2, 4, 7],
+  [0, 2, 4, 6],
+];
+
+for (const [segment, visible] of VISIBLE_WITHOUT.entries()) {
+  test(`without segment ${segment}, all others are restored, and aborted records stay hidden`, async (t) => {
+    const lab = await setUp(t, 'delete', LOG);
+    await lab.addManifest(0, LOG.length);
+    await lab.lose(segment);
+
+    const { code, stdout, stderr } = await lab.restore();
+    assert.equal(code, 1);
+    assert.match(
+      stdout + stderr,
+      new RegExp(`offsets ${LOG[segment]![0]![0]} to ${LOG[segment]!.at(-1)![0]} are lost`),
+    );
+    assert.deepEqual(await lab.committed(), visible);
+  });
+}

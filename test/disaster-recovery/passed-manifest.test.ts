@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
-import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
+import { findStoredPartitions } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { encodeManifest } from '../../src/tiering/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -59,6 +59,6 @@ for (const source of ['the manifest', 'the watermarks']) {
     else watermarks.note(id.topicId, 0, { leaderEpoch: 2, startOffset: 10, highWatermark: 30 });
     const { partitions, problems } = await findStoredPartitions(store, () => true, { watermarks });
     assert.deepEqual([partitions[0]!.manifestKey, problems], [key, []]);
-    assert.deepEqual(startOf(partitions[0]!), { startOffset: 10, lostAtStart: 0, problem: '' });
+    assert.deepEqual([partitions[0]!.intact.startOffset, partitions[0]!.lostAtStart], [10, 0]);
   });
 }

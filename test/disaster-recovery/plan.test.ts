@@ -12,7 +12,7 @@ import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts
 import { surveyClusters } from '../../src/disaster-recovery/restore/survey.ts';
 import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
 import type { ClusterSource } from '../../src/disaster-recovery/source/cluster-source.ts';
-import { findStoredPartitions, startOf } from '../../src/disaster-recovery/source/stored-partitions.ts';
+import { findStoredPartitions } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { type MetadataEvent, MetadataState } from '../../src/metadata/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { storedBatches } from '../../src/tiering/index.ts';
@@ -127,8 +127,7 @@ test('an older manifest counts if objects of the newest are missing, or else wha
   assert.equal((await look())?.manifestKey, older.key);
   await store.remove([older.manifest.segments[0]!.key]);
   const left = await look();
-  assert.deepEqual([left?.manifestKey, left?.startOffset], [newer.key, 20]);
-  assert.match(startOf(left!).problem, /offsets 0 to 19 are lost/);
+  assert.deepEqual([left?.manifestKey, left?.gaps], [newer.key, [[10, 20]]]);
   await store.put(newer.key, Buffer.from('damaged'));
   assert.equal((await look())?.manifestKey, older.key);
 });

@@ -22,6 +22,8 @@ export interface RestoredPartition {
   readonly lastKnownEnd: Offset;
   /** Number of offsets below `startOffset` that are lost because their objects are missing. */
   readonly lostAtStart: number;
+  /** Number of offsets between `startOffset` and `endOffset` whose objects are missing. */
+  readonly lostInGaps: number;
   /** Why the partition is incomplete, as a sentence; empty if it is complete. */
   readonly problem: string;
 }

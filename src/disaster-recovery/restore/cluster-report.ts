@@ -15,8 +15,7 @@ import type { Losses } from './succession.ts';
 
 /**
  * Computes the losses of a restore. `unverified`: the results of restoreTopic, by topic id and partition. `present`:
- * topics created by an earlier attempt, whose losses are taken from `earlier`. This attempt completes the
- * `unfinished` ones among them, perhaps without objects that the earlier one still found. `abandoned`: see
+ * topics created by an earlier attempt, whose losses are taken from `earlier`. `abandoned`: see
  * abandonedFindings.
  */
 export function lossesOf(
@@ -24,7 +23,6 @@ export function lossesOf(
   { topics }: RestorePlan,
   unverified: ReadonlyMap<Uuid, readonly (readonly Transaction[])[]>,
   present: ReadonlySet<string>,
-  unfinished: ReadonlySet<string>,
   earlier: Losses | undefined,
   abandoned: Losses,
 ): Losses {
@@ -44,25 +42,22 @@ export function lossesOf(
   );
   const before = Map.groupBy(earlier?.partitions ?? [], ({ topic }) => topic);
   const inherited = Map.groupBy(abandoned.partitions, placeOf);
-  let hasNewLosses = false;
-  const partitions = topics.flatMap(({ name, partitions }): Losses['partitions'] => {
-    const isFinished = present.has(name) && !unfinished.has(name);
-    return partitions.map((planned) => {
-      const now = (inherited.get(placeOf(planned)) ?? []).reduce(withLossesOf, planned);
-      const then = before.get(name)?.[now.partition] ?? now;
-      const hasLostMore = now.lostAtStart > then.lostAtStart || now.endOffset < then.endOffset;
-      if (isFinished || !hasLostMore) return present.has(name) ? then : now;
-      hasNewLosses = true;
-      return now;
-    });
-  });
-  const isNew = ({ topic, state }: AffectedTransaction): boolean =>
-    earlier === undefined || hasNewLosses || !present.has(topic) || state === 'unverified';
+  const partitions = topics.flatMap(({ name, partitions }): Losses['partitions'] =>
+    partitions.map(
+      (planned) =>
+        (present.has(name) ? before.get(name)?.[planned.partition] : undefined) ??
+        (inherited.get(placeOf(planned)) ?? []).reduce(withLossesOf, planned),
+    ),
+  );
+  const isNew = ({ state }: AffectedTransaction): boolean =>
+    earlier === undefined || present.size < topics.length || state === 'unverified';
   const all = [...(earlier?.transactions ?? []), ...abandoned.transactions, ...transactions.filter(isNew)];
   return {
-    partitions: partitions.map(({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem }) => {
-      return { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, problem };
-    }),
+    partitions: partitions.map(
+      ({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, lostInGaps = 0, problem }) => {
+        return { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, lostInGaps, problem };
+      },
+    ),
     transactions: [...new Map(all.map((each) => [JSON.stringify(each), each])).values()],
   };
 }
@@ -75,6 +70,7 @@ function withLossesOf(now: RestoredPartition, then: RestoredPartition): Restored
     endOffset: Math.max(now.startOffset, Math.min(now.endOffset, then.endOffset)),
     lastKnownEnd: Math.max(now.lastKnownEnd, then.lastKnownEnd),
     lostAtStart: Math.max(now.lostAtStart, then.lostAtStart),
+    lostInGaps: Math.max(now.lostInGaps, then.lostInGaps ?? 0),
     problem: now.problem.includes(then.problem) ? now.problem : `${then.problem} ${now.problem}`.trim(),
   };
 }

@@ -3,7 +3,6 @@ import type { ClusterRestoreRequest, NodeCalls, RestoreReport, RestoreStep } fro
 import type { LiveConfig } from '../../config/index.ts';
 import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { Transaction } from '../../copies/index.ts';
-import type { LogId } from '../../log/index.ts';
 import {
   ApiError,
   type Controller,
@@ -138,13 +137,13 @@ export class ClusterRestore {
     const marked = source === store ? [clusters] : [clusters, await listClusters(store)];
     const others = new Set(marked.flatMap((each) => otherSuccessors(each, cluster.clusterId, ownId)));
     const begun = Object.fromEntries(Object.entries(earlier?.sources ?? {}).filter(([id]) => this.#isUnfinished(id)));
-    const { lost, plan, problems, superseded, ...planned } = await planCluster(
+    const { lost, plan, problems, ...planned } = await planCluster(
       this.#options,
       cluster.clusterId,
       begun,
       others.size,
     );
-    const topics = await this.#continuable(plan, begun, superseded);
+    const topics = this.#continuable(plan, begun);
     const remaining = topics.filter(({ id }) => metadata.topicById(id) === undefined || this.#isUnfinished(id));
     const abandoned = await abandonedFindings(source, lost, others, remaining);
     const damage = this.#damageOf(topics, [...abandoned.damage, ...problems], earlier?.damage ?? []);
@@ -152,9 +151,7 @@ export class ClusterRestore {
     const present = new Set(
       plan.topics.filter(({ id }) => metadata.topicById(id) !== undefined).map(({ name }) => name),
     );
-    const unfinished = new Set(topics.filter(({ id }) => this.#isUnfinished(id)).map(({ name }) => name));
-    const losses = (): Losses =>
-      lossesOf(lost, plan, this.#unverified, present, unfinished, earlier?.losses, abandoned);
+    const losses = (): Losses => lossesOf(lost, plan, this.#unverified, present, earlier?.losses, abandoned);
     // The operator may have deleted or reset what an earlier attempt has restored.
     const hasSettings = earlier?.hasSettings === true;
     const restoredGroups = new Set(earlier?.groups);
@@ -204,7 +201,8 @@ export class ClusterRestore {
     await refuseReplaced(this.#options);
     await this.#mark(clusterId, { state: 'done' });
     // No error, since another attempt cannot help: the step tells that something is left undone.
-    const isPartial = hasUnusable || report.partitions.some(({ lostAtStart }) => lostAtStart > 0);
+    const isPartial =
+      hasUnusable || report.partitions.some(({ lostAtStart, lostInGaps }) => lostAtStart > 0 || lostInGaps > 0);
     yield { message: isPartial ? 'restored what is usable' : 'restored', done: 1, total: isPartial ? 2 : 1, report };
   }
 
@@ -233,22 +231,13 @@ export class ClusterRestore {
   }
 
   /** The topics of the plan, fitted to the logs that are begun. Those that do not fit are failures. */
-  async #continuable({ topics }: RestorePlan, begun: Sources, superseded: readonly LogId[]): Promise<PlannedTopic[]> {
-    const lengths = new Map(topics.map(({ id, partitions }) => [id, partitions.length]));
-    const gone = new Set(superseded.map(({ topicId }) => topicId));
-    for (const [id, { length }] of Object.entries(begun)) if ((lengths.get(id) ?? 0) !== length) gone.add(id);
-    for (const id of gone)
-      this.#failures.push({
-        name: `the topic ${this.#options.metadata.topicById(id)?.name ?? id}`,
-        reason: SOURCE_GONE,
-      });
-    const fitted: PlannedTopic[] = [];
-    for (const topic of topics.filter(({ id }) => !gone.has(id))) {
-      await continued(this.#options, topic, begun[topic.id] ?? []).then(
-        (each) => fitted.push(each),
-        (error: unknown) => this.#fail(`the topic ${topic.name}`, error),
-      );
-    }
+  #continuable({ topics }: RestorePlan, begun: Sources): PlannedTopic[] {
+    const { state } = this.#options.metadata;
+    const fitted = topics.flatMap((topic) =>
+      topic.id in begun ? (continued(state, topic, begun[topic.id]!) ?? []) : topic,
+    );
+    for (const id of Object.keys(begun).filter((id) => !fitted.some((each) => each.id === id)))
+      this.#failures.push({ name: `the topic ${state.topicById(id)?.name ?? id}`, reason: SOURCE_GONE });
     return fitted;
   }
 

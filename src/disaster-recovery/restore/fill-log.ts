@@ -35,7 +35,7 @@ export async function fillLog(
   const log = new RestoredLog(ledger, beginAt, lastWriteMs(plan.kept));
   for (const segment of appended) {
     // Skip segments that are already appended if the ledger covers their transactions.
-    if (segment.nextOffset < logEnd && ledger.knownFrom <= startOffset) continue;
+    if (segment.nextOffset < logEnd && ledger.knownFrom <= startOffset && ledger.broken.length === 0) continue;
     log.beginSegment();
     let hasIndex = false;
     for await (const all of storedBatches(store, [segment], startOffset)) {

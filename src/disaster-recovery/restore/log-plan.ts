@@ -34,7 +34,8 @@ export function planLog(extent: Extent, appendsAll: boolean): LogPlan {
     return { ...extent, kept: [], appended: [], beginAt: endOffset, isRefilled: endOffset < continueAt };
   }
   const present = manifest.segments.filter((each) => each.nextOffset > startOffset && each.baseOffset < endOffset);
-  const keptTo = appendsAll ? 0 : Math.min(endOffset, firstHiddenOffset(ledger));
+  const unbrokenTo = ledger.broken.reduce((to, { firstOffset }) => Math.min(to, firstOffset), endOffset);
+  const keptTo = appendsAll ? 0 : Math.min(unbrokenTo, firstHiddenOffset(ledger));
   const kept = present.filter(({ nextOffset }) => nextOffset <= keptTo);
   const appended = present.slice(kept.length);
   const first = appended[0]?.baseOffset ?? endOffset;

@@ -37,7 +37,6 @@ interface ClusterPlan {
   readonly notes: readonly string[];
   /** Notes about the settings that a topic does not get. */
   readonly topicNotes: readonly Damage[];
-  readonly superseded: readonly LogId[];
 }
 
 /** Reads what the source has of a cluster, and plans its restore. Changes nothing. */
@@ -61,9 +60,7 @@ export async function planCluster(
     return false;
   };
   const begunWith = ({ topicId, partition }: LogId) => begun[topicId]?.[partition];
-  // A newer manifest may lack the markers and tombstones for records that are appended already.
-  const lastManifest = (id: LogId) => begunWith(id)?.spareManifestKey ?? begunWith(id)?.manifestKey;
-  const selection = { lastManifest, earlier: begunWith, watermarks: lost.watermarks };
+  const selection = { earlier: begunWith, watermarks: lost.watermarks };
   const found = await findStoredPartitions(source, isWanted, selection);
   // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
   const stored =
@@ -122,7 +119,6 @@ export async function planCluster(
     problems: [...stored.problems, ...refused, ...groupProblems, ...plannedDamage(plan, lost)],
     notes,
     topicNotes: plan.topics.flatMap(droppedSettings),
-    superseded: stored.superseded.filter((id) => begunWith(id)?.spareManifestKey === undefined),
   };
 }
 

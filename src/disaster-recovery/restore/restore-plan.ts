@@ -21,7 +21,8 @@ import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import { isBackupKey, isLeaderKey, parseObjectKey } from '../../tiering/index.ts';
 import { type ClusterSource, schemaSeriesOf } from '../source/cluster-source.ts';
-import { type Damage, type StoredPartition, type StoredTopics, startOf } from '../source/stored-partitions.ts';
+import { describeLoss, lostInGaps } from '../source/intact-part.ts';
+import type { Damage, StoredPartition, StoredTopics } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
 
 /** The last known leader epoch and offset range of a partition. */
@@ -38,18 +39,12 @@ export interface PlannedPartition extends RestoredPartition {
   readonly leaderEpoch: LeaderEpoch;
   /** See Extent. */
   readonly continueAt: Offset;
-  readonly stored?: StoredPartition;
+  readonly stored?: StoredPartition | undefined;
   /** Absent if the store has no segments to restore. */
   readonly log?: LogPlan;
   /** The batches of the schema registry's topic, which replace the segments. */
   readonly schemas?: Buffer;
-  /** The manifest of the segments that `schemas` replace. */
-  readonly spareManifestKey?: string | undefined;
-  /** The log start by the manifests of these segments. */
-  readonly deletedTo?: Offset | undefined;
-  /** See StoredPartition; also of these segments. */
-  readonly passedEnd?: Offset | undefined;
-  /** A sentence, if these segments are newer than `schemas`, but incomplete. */
+  /** A sentence, if the segments are newer than `schemas`, but incomplete. */
   readonly damage?: string;
 }
 
@@ -171,7 +166,6 @@ export function planRestore(options: PlanOptions): RestorePlan {
         return ofSegments.log === undefined && ofSegments.problem !== ''
           ? { ...ofSegments, problem: NO_SCHEMAS }
           : ofSegments;
-      const spareManifestKey = ofSegments.stored?.manifestKey;
       // The snapshot may be of another topic with this name, whose offsets are unrelated.
       const deletedTo = source.schemaSeries === schemaSeriesOf(id) ? ofSegments.stored?.deletedTo : undefined;
       const passedEnd = ofSegments.stored?.passedEnd;
@@ -180,10 +174,10 @@ export function planRestore(options: PlanOptions): RestorePlan {
         startOffset: Math.max(last.startOffset, deletedTo ?? 0),
         endOffset: Math.max(last.endOffset, passedEnd ?? -1),
       };
-      const spare = { spareManifestKey, deletedTo, passedEnd };
+      const spare = { stored: ofSegments.stored };
       const ofSnapshot = { ...planSchemas(name, source.schemas, known), ...spare };
       if (ofSegments.log === undefined || ofSegments.endOffset <= ofSnapshot.endOffset) return ofSnapshot;
-      if (ofSegments.lostAtStart === 0) return ofSegments;
+      if (ofSegments.lostAtStart + ofSegments.lostInGaps === 0) return ofSegments;
       const endOffset = Math.max(ofSegments.endOffset, ofSegments.lastKnownEnd);
       const damage = `${name}-0: objects are missing, so the older snapshot of the schemas is used: offsets ${ofSnapshot.endOffset} to ${ofSegments.endOffset - 1} are lost.`;
       return { ...planSchemas(name, source.schemas, { ...known, endOffset }), ...spare, damage };
@@ -228,7 +222,7 @@ function planPartition(
   last: LastKnown,
   isCompacted: boolean,
 ): PlannedPartition {
-  const facts = { topic, partition, leaderEpoch: last.leaderEpoch, lostAtStart: 0 };
+  const facts = { topic, partition, leaderEpoch: last.leaderEpoch, lostAtStart: 0, lostInGaps: 0 };
   // An attached topic is attached again, and only needs higher leader epochs.
   if (configs.has('remote.source')) {
     return { ...facts, startOffset: 0, endOffset: 0, lastKnownEnd: -1, continueAt: 0, problem: '' };
@@ -239,18 +233,28 @@ function planPartition(
     const continueAt = Math.max(startOffset, lastKnownEnd) + last.unknownOffsets;
     return { ...facts, startOffset, endOffset: startOffset, lastKnownEnd, continueAt, problem };
   }
-  const { manifest, passedEnd = -1 } = stored;
-  const { startOffset, lostAtStart, problem: loss } = startOf(stored);
-  const endOffset = Math.max(startOffset, manifest.endOffset);
+  const { intact: manifest, lostAtStart, passedEnd = -1 } = stored;
+  const { startOffset, endOffset } = manifest;
   const ledger = ledgerOf(manifest);
   // The ledger may know of batches that are newer than the watermarks.
   const reachedTo = Math.max(last.endOffset, passedEnd);
   const lastKnownEnd = ledger.open.reduce((end, { nextOffset }) => Math.max(end, nextOffset + 1), reachedTo);
   const continueAt = Math.max(endOffset, lastKnownEnd) + last.unknownOffsets;
   const cause = endOffset < passedEnd ? LOST_END : LATE;
-  const problem = [loss || (endOffset < lastKnownEnd ? cause : ''), gapsOf(stored)].join(' ').trim();
+  const problem = [describeLoss(stored) || (endOffset < lastKnownEnd ? cause : ''), gapsOf(stored)].join(' ').trim();
   const log = planLog({ manifest, startOffset, endOffset, ledger, continueAt }, isCompacted);
-  return { ...facts, startOffset, endOffset, lastKnownEnd, lostAtStart, continueAt, problem, stored, log };
+  return {
+    ...facts,
+    startOffset,
+    endOffset,
+    lastKnownEnd,
+    lostAtStart,
+    lostInGaps: lostInGaps(stored),
+    continueAt,
+    problem,
+    stored,
+    log,
+  };
 }
 
 /** A sentence about the records that were deleted between two runs of a backup, or ''. */
@@ -275,6 +279,7 @@ function planSchemas(topic: string, schemas: Buffer, last: LastKnown): PlannedPa
     endOffset,
     continueAt: Math.max(endOffset, last.endOffset) + last.unknownOffsets,
     lostAtStart: 0,
+    lostInGaps: 0,
     problem: endOffset < last.endOffset ? NO_SCHEMAS : '',
     schemas,
   };

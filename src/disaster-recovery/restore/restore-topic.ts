@@ -2,15 +2,24 @@ import { ResourceType } from '../../config/index.ts';
 import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTracker } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
 import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
-import { counterAt, encodeManifest, manifestKey, splitBatches } from '../../tiering/index.ts';
+import {
+  counterAt,
+  encodeManifest,
+  leftOutKey,
+  manifestKey,
+  parseObjectKey,
+  partitionPrefix,
+  RemoteFormatError,
+  splitBatches,
+} from '../../tiering/index.ts';
 import type { AttachedTopic } from '../attached/attach-topic.ts';
 import { type FillOptions, fillLog } from './fill-log.ts';
 import { emptyHead, firstHead, keptManifest } from './log-plan.ts';
 import { finishLog, sendBatches } from './refill.ts';
 import type { PlannedPartition, PlannedTopic } from './restore-plan.ts';
-import { transferSegments } from './transfer.ts';
+import { type DamagedSegments, findDamaged, transferSegments } from './transfer.ts';
 
 export interface RestoreTopicOptions extends FillOptions {
   readonly metadata: Metadata;
@@ -35,8 +44,13 @@ export async function restoreTopic(
   const { metadata, controller, attachTopic } = options;
   const { name, id, configs, partitions } = topic;
   if (metadata.topicById(id) === undefined) {
+    const [damage] = (await fetchSegments(options, topic)).values();
+    if (damage !== undefined) throw new RemoteFormatError(damage);
     const firstHeads: RemoteHead[] = [];
-    for (const partition of partitions) firstHeads.push(await prepareHead(options, partition));
+    for (const partition of partitions) {
+      if (!configs.has('remote.source')) await markLeftOut(options.ownStore, topic, partition);
+      firstHeads.push(await prepareHead(options, partition));
+    }
     const wanted = newTopicOf(topic, firstHeads, metadata);
     const { problem, ...complete }: AttachedTopic = configs.has('remote.source') ? await attachTopic(wanted) : wanted;
     await controller.createTopic(complete, { validateOnly: false });
@@ -58,7 +72,40 @@ export async function openTopic(controller: Controller, name: string): Promise<v
   await controller.alterConfigs(ResourceType.Topic, name, new Map([['remote.source', null]]), { validateOnly: false });
 }
 
-/** Makes sure that the store of this cluster has the objects that the first head names. */
+/**
+ * Copies the segments that stay in the store from another one, and checks those that are to be appended. Damage must
+ * be known before the topic is created, since its plan cannot change afterwards.
+ */
+async function fetchSegments(
+  { store, ownStore, isSameStore, signal }: RestoreTopicOptions,
+  { partitions }: PlannedTopic,
+): Promise<DamagedSegments> {
+  const damaged: DamagedSegments[] = [];
+  for (const { log, stored } of partitions) {
+    if (log === undefined || stored === undefined) continue;
+    if (!isSameStore && log.kept.length > 0)
+      damaged.push(await transferSegments(store, ownStore, stored.id, log.kept, signal));
+    try {
+      damaged.push(await findDamaged(store, log.appended, signal));
+    } catch (error) {
+      // The segments are read and checked again when they are appended.
+      if (!(error instanceof ObjectStoreError) || error.reason === 'missing') throw error;
+    }
+  }
+  return new Map(damaged.flatMap((each) => [...each]));
+}
+
+/** Keeps the search for orphans from the objects that follow the restored manifest, and after a loss from all. */
+async function markLeftOut(store: ObjectStore, topic: PlannedTopic, planned: PlannedPartition): Promise<void> {
+  const { partition, stored, leaderEpoch } = planned;
+  const id = { topic: topic.name, topicId: topic.id, partition };
+  const isWhole = stored !== undefined && !stored.lost?.length;
+  const after = isWhole ? parseObjectKey(stored.manifestKey)! : { term: 0, counter: 0 };
+  for await (const _object of store.list(partitionPrefix(id)))
+    return store.put(leftOutKey(id, after, leaderEpoch), Buffer.from('Keeps what a restore has left out.\n'));
+}
+
+/** Makes sure that the store of this cluster has the manifest that the first head names. */
 async function prepareHead(
   { store, ownStore, isSameStore, clock, signal }: RestoreTopicOptions,
   { log, stored, leaderEpoch, startOffset, schemas }: PlannedPartition,
@@ -67,8 +114,8 @@ async function prepareHead(
   if (schemas !== undefined) return emptyHead(batchHeader.baseOffset(schemas, 0), leaderEpoch);
   if (log === undefined || stored === undefined) return emptyHead(startOffset, leaderEpoch);
   if (log.kept.length === 0) return firstHead(log, '', leaderEpoch);
-  if (isSameStore && log.appended.length === 0) return firstHead(log, stored.manifestKey, leaderEpoch);
-  if (!isSameStore) await transferSegments(store, ownStore, stored.id, log.kept, signal);
+  if (isSameStore && log.appended.length === 0 && !stored.lost?.length)
+    return firstHead(log, stored.manifestKey, leaderEpoch);
   // Sorts before the manifests of all leaders, so that another attempt still finds the complete one.
   const key = manifestKey(stored.id, { term: 0, counter: counterAt(clock.wallMs()) });
   await ownStore.put(key, encodeManifest(await keptManifest(store, log, signal)), signal);

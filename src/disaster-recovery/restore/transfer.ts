@@ -1,18 +1,21 @@
 import type { LogId } from '../../log/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
 import {
-  abortedIn,
+  decodeSegmentIndex,
   partitionPrefix,
   RemoteFormatError,
   type RemoteSegment,
-  storedBatches,
+  segmentBatches,
 } from '../../tiering/index.ts';
 
-const READ_BYTES = 8_388_608;
+const READ_BYTES = 4_194_304;
+
+/** Why segments are damaged, by their keys. */
+export type DamagedSegments = Map<string, string>;
 
 /**
- * Copies segments of a partition from another store to that of this cluster, under the same keys. Those that are there
- * already and intact are kept, since the other store may be the damaged one. Rejects with ObjectStoreError.
+ * Copies segments of a partition from another store to that of this cluster, under the same keys, and returns those
+ * that are damaged. Those that are there already and intact are kept. Rejects with ObjectStoreError.
  */
 export async function transferSegments(
   from: ObjectStore,
@@ -20,37 +23,54 @@ export async function transferSegments(
   id: LogId,
   segments: readonly RemoteSegment[],
   signal: AbortSignal,
-): Promise<void> {
+): Promise<DamagedSegments> {
+  const damaged: DamagedSegments = new Map();
   const present = new Map<string, number>();
   for await (const { key, sizeBytes } of to.list(partitionPrefix(id))) present.set(key, sizeBytes);
   for (const segment of segments) {
     const { key, recordsBytes, indexBytes } = segment;
     const sizeBytes = recordsBytes + indexBytes;
-    if (present.get(key) === sizeBytes && (await isIntact(to, segment, signal))) continue;
-    await to.upload(key, sizeBytes, piecesOf(from, segment, signal), signal);
+    if (present.get(key) === sizeBytes && (await findDamaged(to, [segment], signal)).size === 0) continue;
+    await to.upload(key, sizeBytes, checkedPieces(from, segment, damaged, signal), signal).catch((error: unknown) => {
+      if (!damaged.has(key)) throw error;
+    });
   }
+  return damaged;
 }
 
-async function isIntact(store: ObjectStore, segment: RemoteSegment, signal: AbortSignal): Promise<boolean> {
-  try {
-    // Reading checks the index and the batches.
-    await abortedIn(store, segment);
-    for await (const _batches of storedBatches(store, [segment], 0)) signal.throwIfAborted();
-    return true;
-  } catch (error) {
-    if (error instanceof RemoteFormatError || (error instanceof ObjectStoreError && error.reason === 'invalid'))
-      return false;
-    throw error;
-  }
-}
-
-async function* piecesOf(
+/** Reads the segments completely. Rejects with ObjectStoreError. */
+export async function findDamaged(
   store: ObjectStore,
-  { key, recordsBytes, indexBytes }: RemoteSegment,
+  segments: readonly RemoteSegment[],
+  signal: AbortSignal,
+): Promise<DamagedSegments> {
+  const damaged: DamagedSegments = new Map();
+  for (const segment of segments) {
+    try {
+      for await (const _piece of checkedPieces(store, segment, damaged, signal)) signal.throwIfAborted();
+    } catch (error) {
+      if (!damaged.has(segment.key)) throw error;
+    }
+  }
+  return damaged;
+}
+
+/** The bytes of a segment. Adds it to `found` before it throws because of damage. */
+async function* checkedPieces(
+  store: ObjectStore,
+  segment: RemoteSegment,
+  found: DamagedSegments,
   signal: AbortSignal,
 ): AsyncIterable<Buffer> {
-  const end = recordsBytes + indexBytes;
-  for (let from = 0; from < end; from += READ_BYTES) {
-    yield await store.get(key, { from, to: Math.min(end, from + READ_BYTES) }, signal);
+  const { key, recordsBytes, indexBytes } = segment;
+  const damaged = (message: string): Error => new RemoteFormatError(`${message}.`);
+  try {
+    yield* segmentBatches(store, segment, { pieceBytes: READ_BYTES, damaged, signal });
+    const index = await store.get(key, { from: recordsBytes, to: recordsBytes + indexBytes }, signal);
+    decodeSegmentIndex(index, key);
+    yield index;
+  } catch (error) {
+    if (error instanceof RemoteFormatError) found.set(key, error.message);
+    throw error;
   }
 }

@@ -8,34 +8,35 @@ import {
   parseTopicKey,
   RemoteFormatError,
   type RemoteManifest,
+  type RemoteSegment,
   TOPICS_PREFIX,
   topicPrefix,
 } from '../../tiering/index.ts';
 import type { Watermarks } from '../format/watermarks-copy.ts';
 import { backupNoteKey } from './backups.ts';
+import { type IntactPart, intactPart } from './intact-part.ts';
 
 /** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
 
-/** A partition in the store, by its newest usable manifest. */
-export interface StoredPartition {
+/** A partition in the store, by the manifest that has most of its records. */
+export interface StoredPartition extends IntactPart, Choice {
   readonly id: LogId;
-  readonly manifestKey: string;
   readonly manifest: RemoteManifest;
-  /** Start of the gapless range: the manifest's start offset, or later if objects are missing. */
-  readonly startOffset: Offset;
-  /** The log start by the newest readable manifest, which may be newer than `manifest`, or by the watermarks. */
-  readonly deletedTo: Offset;
-  /** The end of a newer manifest that lacks objects. */
-  readonly passedEnd: Offset | undefined;
   /** The key of the newest manifest, usable or not. */
   readonly newestKey: string;
 }
 
-/** What an earlier attempt of a restore has found in the manifests that the next one does not read. */
-export interface EarlierFindings {
+/** What was chosen for a partition. A restore saves it, since a log that it has begun cannot begin again. */
+export interface Choice {
+  /** '': no manifest. */
+  readonly manifestKey: string;
+  /** The log start by the newest readable manifest, or by the watermarks. */
   readonly deletedTo?: Offset | undefined;
+  /** The end of the newest readable manifest, if the last of its records are lost. */
   readonly passedEnd?: Offset | undefined;
+  /** The base offsets of the segments that are missing or damaged. */
+  readonly lost?: readonly Offset[] | undefined;
 }
 
 /** The objects of one partition as the store lists them. */
@@ -59,31 +60,26 @@ export interface StoredTopics {
 export interface Found extends StoredTopics {
   /** The topics that have the description of a backup. */
   readonly backups: readonly Pick<LogId, 'topic' | 'topicId'>[];
-  /** The partitions that have only manifests after their `lastManifest`. */
-  readonly superseded: readonly LogId[];
 }
 
 interface Selection {
   readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
   /** Partitions whose leader needs nothing in the store. Segments without a manifest are a first upload there. */
   readonly unstored?: ReadonlySet<number>;
-  readonly lastManifest?: (id: LogId) => string | undefined;
-  readonly earlier?: (id: LogId) => EarlierFindings | undefined;
+  readonly earlier?: (id: LogId) => Choice | undefined;
   /** Their log starts may be newer than those of the manifests. */
   readonly watermarks?: Watermarks;
 }
 
 /**
- * Finds the partitions of the topics that `isWanted`, or only those of `topic`. Uses the newest manifest whose objects
- * all exist, but none after the key that `lastManifest` returns. Rejects with ObjectStoreError.
+ * Finds the partitions of the topics that `isWanted`, or only those of `topic`. Rejects with ObjectStoreError.
  */
 export async function findStoredPartitions(
   store: ObjectStore,
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
   selection: Selection = {},
 ): Promise<Found> {
-  const { topic, unstored, lastManifest } = selection;
-  const superseded: LogId[] = [];
+  const { topic, unstored } = selection;
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
   const reads = new Limiter(READS_AT_ONCE);
   const problems: Damage[] = [];
@@ -96,10 +92,7 @@ export async function findStoredPartitions(
       const text = `${id.topic}-${id.partition}: the store has ${segments.size} segments and no manifest, so they cannot be used.`;
       problems.push({ topicId: id.topicId, text });
     }
-    const lastKey = lastManifest?.(id);
-    if (lastKey && manifests.length > 0 && manifests.every((key) => manifestsByAge(key, lastKey) > 0))
-      superseded.push(id);
-    found.push(newestUsable(store, listing, selection, problems).finally(() => reads.leave()));
+    found.push(readPartition(store, listing, selection, problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
   };
   for await (const listing of listPartitions(
@@ -110,7 +103,7 @@ export async function findStoredPartitions(
     if (isWanted(listing.id)) await read(listing);
   }
   const partitions = (await Promise.all(found)).filter((each) => each !== undefined);
-  return { partitions, problems, backups: backups.filter(isWanted), superseded };
+  return { partitions, problems, backups: backups.filter(isWanted) };
 }
 
 /** The store lists keys in order, so the objects of a partition follow each other. Adds to `backups`. */
@@ -137,63 +130,69 @@ async function* listPartitions(
   if (current !== undefined) yield current;
 }
 
-/**
- * Returns the start offset of a restored partition, the number of earlier offsets lost to missing objects, and a
- * sentence about that loss or ''.
- */
-export function startOf(stored: StoredPartition): { startOffset: Offset; lostAtStart: number; problem: string } {
-  const wanted = Math.max(stored.manifest.startOffset, stored.deletedTo);
-  const startOffset = Math.max(stored.startOffset, wanted);
-  const lostAtStart = startOffset - wanted;
-  // Nothing tells which transactions these were, unless they are among the last ones of this partition.
-  const split = stored.manifest.ledger?.isUsed === true ? ' Transactions that wrote there may be visible in part.' : '';
-  const problem = `Objects are missing in the store: offsets ${wanted} to ${startOffset - 1} are lost.${split}`;
-  return { startOffset, lostAtStart, problem: lostAtStart === 0 ? '' : problem };
+interface Candidate {
+  readonly manifestKey: string;
+  readonly manifest: RemoteManifest;
+  readonly lost: readonly RemoteSegment[];
 }
 
-async function newestUsable(
+/** An older manifest replaces an incomplete one if it has as many of the records, as in the objects before a merge. */
+async function readPartition(
   store: ObjectStore,
   { id, manifests, segments }: Listing,
   selection: Selection,
   problems: Damage[],
 ): Promise<StoredPartition | undefined> {
   const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
-  const [lastKey, earlier] = [selection.lastManifest?.(id), selection.earlier?.(id)];
-  const savedStart = selection.watermarks?.get(id.topicId, id.partition)?.startOffset ?? 0;
+  const earlier = selection.earlier?.(id);
   const newestKey = manifests.sort(manifestsByAge).at(-1)!;
-  let partial: StoredPartition | undefined;
-  for (const manifestKey of manifests.toReversed()) {
-    if (lastKey !== undefined && manifestsByAge(manifestKey, lastKey) > 0) continue;
-    try {
-      const manifest = decodeManifest(await store.get(manifestKey), manifestKey);
-      const startOffset = completeFrom(manifest, segments);
-      // Not the highest start of all manifests: that of a deposed leader may never have been committed.
-      const deletedTo = Math.max(earlier?.deletedTo ?? partial?.deletedTo ?? manifest.startOffset, savedStart);
-      const passedEnd = earlier?.passedEnd ?? partial?.manifest.endOffset;
-      const usable: StoredPartition = { id, manifestKey, manifest, startOffset, deletedTo, passedEnd, newestKey };
-      if (partial !== undefined && manifest.endOffset <= deletedTo) continue;
-      // Objects with records that were deleted later are not needed.
-      if (startOffset > Math.max(manifest.startOffset, deletedTo)) {
-        partial ??= usable;
-        continue;
-      }
-      if (partial !== undefined && partial.manifest.endOffset > manifest.endOffset) {
-        const lost = `offsets ${manifest.endOffset} to ${partial.manifest.endOffset - 1} are lost`;
-        report(`objects of ${partial.manifestKey} are missing, so an older manifest is used: ${lost}.`);
-      }
-      return usable;
-    } catch (error) {
-      if (!(error instanceof RemoteFormatError)) throw error;
-      report(error.message);
-    }
+  let deletedTo = earlier?.deletedTo ?? selection.watermarks?.get(id.topicId, id.partition)?.startOffset ?? 0;
+  const isLost = ({ key, baseOffset, nextOffset, recordsBytes, indexBytes }: RemoteSegment): boolean =>
+    nextOffset > deletedTo &&
+    (segments.get(key) !== recordsBytes + indexBytes || earlier?.lost?.includes(baseOffset) === true);
+  let newest: Candidate | undefined;
+  let best: Candidate | undefined;
+  for (const manifestKey of manifests.filter((key) => key === (earlier?.manifestKey ?? key)).reverse()) {
+    const manifest = await readManifest(store, manifestKey, report);
+    if (manifest === undefined) continue;
+    // Not the highest start of all manifests: that of a deposed leader may never have been committed.
+    if (newest === undefined) deletedTo = Math.max(deletedTo, manifest.startOffset);
+    const candidate = { manifestKey, manifest, lost: manifest.segments.filter(isLost) };
+    newest ??= candidate;
+    if (best === undefined || isBetter(candidate, best, deletedTo)) best = candidate;
+    if (candidate.lost.length === 0) break;
   }
-  return partial;
+  if (best === undefined || newest === undefined) return undefined;
+  const part = await intactPart(store, best.manifest, deletedTo, best.lost);
+  const [{ endOffset }, newestEnd] = [part.intact, newest.manifest.endOffset];
+  if (endOffset < newestEnd) {
+    const older = best === newest ? '' : ', so an older manifest is used';
+    report(`objects of ${newest.manifestKey} are missing${older}: offsets ${endOffset} to ${newestEnd - 1} are lost.`);
+  }
+  const passedEnd = earlier?.passedEnd ?? (endOffset < newestEnd ? newestEnd : undefined);
+  return { id, ...best, ...part, lost: best.lost.map(({ baseOffset }) => baseOffset), deletedTo, passedEnd, newestKey };
 }
 
-/** The offset from which all segment objects exist and are complete. */
-function completeFrom(manifest: RemoteManifest, present: ReadonlyMap<string, number>): Offset {
-  const isMissing = ({ key, recordsBytes, indexBytes }: RemoteManifest['segments'][number]): boolean =>
-    present.get(key) !== recordsBytes + indexBytes;
-  const last = manifest.segments.findLast(isMissing);
-  return last === undefined ? manifest.startOffset : Math.max(manifest.startOffset, last.nextOffset);
+async function readManifest(
+  store: ObjectStore,
+  key: string,
+  report: (text: string) => void,
+): Promise<RemoteManifest | undefined> {
+  try {
+    return decodeManifest(await store.get(key), key);
+  } catch (error) {
+    if (!(error instanceof RemoteFormatError)) throw error;
+    report(error.message);
+    return undefined;
+  }
+}
+
+/** With the same records, a complete manifest is better: its ledger knows how the transactions at its end went on. */
+function isBetter(older: Candidate, best: Candidate, deletedTo: Offset): boolean {
+  const countOf = ({ manifest, lost }: Candidate): number =>
+    lost.reduce(
+      (count, { baseOffset, nextOffset }) => count - (nextOffset - Math.max(baseOffset, deletedTo)),
+      manifest.endOffset - Math.max(manifest.startOffset, deletedTo),
+    );
+  return countOf(older) > 0 && countOf(older) + Number(older.lost.length === 0) > countOf(best);
 }

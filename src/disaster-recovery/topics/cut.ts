@@ -71,6 +71,8 @@ export async function findCut(
         return { endOffset, ledger: tracker.ledger, nextMs, leftOut, isOutOfOrder, unverified: [] };
       }
     }
+    const { nextOffset } = segment;
+    if (stored.broken.some(({ gapOffset }) => gapOffset === nextOffset)) tracker.skip(nextOffset, nextOffset + 1);
   }
   return atEnd(manifest, startOffset, point, tracker.ledger);
 }

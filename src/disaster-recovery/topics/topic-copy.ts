@@ -19,7 +19,8 @@ import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import type { TopicToFill } from '../restore/refill.ts';
 import { openTopic } from '../restore/restore-topic.ts';
-import { findStoredPartitions, type StoredPartition, startOf } from '../source/stored-partitions.ts';
+import { describeLoss, lostInGaps } from '../source/intact-part.ts';
+import { findStoredPartitions, type StoredPartition } from '../source/stored-partitions.ts';
 import { type CopiedKeys, copySegments, withEndedSequences } from './copied-partition.ts';
 import { findCut, offsetOf } from './cut.ts';
 import { uploadedEnds } from './uploaded-ends.ts';
@@ -126,7 +127,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       ...{ groups: [], users: 0, acls: 0, quotas: 0, settings: 0 },
     };
     yield { message: `${topic.name} is ready`, done: total, total, report };
-    if (problems.length > 0 || report.partitions.some(({ lostAtStart }) => lostAtStart > 0)) {
+    if (problems.length > 0 || report.partitions.some((each) => each.lostAtStart + each.lostInGaps > 0)) {
       const message = `${topic.name} lacks records, because objects of ${source.name} are missing or damaged: see the report.`;
       throw new ApiError(ErrorCode.INVALID_REQUEST, message);
     }
@@ -185,15 +186,15 @@ async function planCopy(
   const place = { topic: request.as, partition };
   if (stored === undefined) {
     const isEmpty = watermark !== undefined && watermark.startOffset === watermark.highWatermark;
-    const nothing = { startOffset: 0, endOffset: 0, lastKnownEnd: -1, lostAtStart: 0 };
+    const nothing = { startOffset: 0, endOffset: 0, lastKnownEnd: -1, lostAtStart: 0, lostInGaps: 0 };
     return {
       log: undefined,
       report: { ...place, ...nothing, problem: isEmpty ? '' : 'The store has nothing of it.' },
       transactions: { ...place, ledger: EMPTY_LEDGER, missingSinceMs: isEmpty ? undefined : 0 },
     };
   }
-  const { manifest } = stored;
-  const { startOffset, lostAtStart, problem: loss } = startOf(stored);
+  const { intact: manifest, lostAtStart } = stored;
+  const { startOffset } = manifest;
   const { endOffset, ledger, nextMs, leftOut, isOutOfOrder, unverified } = await findCut(
     store,
     manifest,
@@ -202,7 +203,8 @@ async function planCopy(
     signal,
   );
   const topicEnd = watermark?.highWatermark ?? Number.POSITIVE_INFINITY;
-  const problems = [loss];
+  const part = { ...stored, gaps: stored.gaps.filter(([from]) => from < endOffset) };
+  const problems = [describeLoss(part)];
   if (leftOut > 0) problems.push(`The point lies within a batch, which is left out with ${leftOut} earlier records.`);
   if (isOutOfOrder) {
     problems.push(
@@ -217,7 +219,15 @@ async function planCopy(
   const missingSinceMs = nextMs ?? (endOffset < topicEnd ? lastWriteMs(manifest.segments) : undefined);
   return {
     log: planLog({ manifest, startOffset, endOffset, ledger, continueAt: endOffset }, false),
-    report: { ...place, startOffset, endOffset, lastKnownEnd: manifest.endOffset, lostAtStart, problem },
+    report: {
+      ...place,
+      startOffset,
+      endOffset,
+      lastKnownEnd: stored.manifest.endOffset,
+      lostAtStart,
+      lostInGaps: lostInGaps(part),
+      problem,
+    },
     transactions: { ...place, ledger, missingSinceMs, unverified, lostTo: lostAtStart > 0 ? startOffset : undefined },
   };
 }

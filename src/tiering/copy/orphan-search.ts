@@ -1,6 +1,6 @@
 import type { LogId, RemoteHead } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { manifestsPrefix, parseObjectKey, partitionPrefix } from '../format/index.ts';
+import { isLeftOutBy, isLeftOutKey, manifestsPrefix, parseObjectKey, partitionPrefix } from '../format/index.ts';
 import { hasObject } from '../read/store-presence.ts';
 import type { HeadWriter } from './head-writer.ts';
 import type { UnneededObject } from './object-removals.ts';
@@ -53,7 +53,12 @@ export class OrphanSearch {
       // Objects that this leader has uploaded but not yet committed are not orphans.
       const isKnown = (key: string): boolean => heads.isLoose(key) || removals.has(key);
       const { term } = heads;
-      const { orphans, later, missing } = await findOrphans(store, partition.log.id, term, { needed, isKnown }, signal);
+      const {
+        orphans,
+        later,
+        missing,
+        marks = [],
+      } = await findOrphans(store, partition.log.id, term, { needed, isKnown }, signal);
       if (missing === head.manifest) {
         onMissingManifest();
         // A restore would prefer the manifests of later terms that this search has left.
@@ -65,7 +70,9 @@ export class OrphanSearch {
           `the object store lacks ${missing}, so unnamed objects of the partition are kept: they may have its records. See "A manifest is missing" in the runbook`,
         );
       }
-      removals.add(orphans, 0);
+      const isUnwanted = !partition.settings.remoteEnabled && head.manifest === '';
+      const isFree = ({ key }: UnneededObject): boolean => !marks.some((mark) => isLeftOutBy(mark.key, key));
+      removals.add(isUnwanted ? [...orphans, ...marks] : orphans.filter(isFree), 0);
       // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
       if (later.length > 0 && detectsCopies() && (await heads.isLatestLeader())) removals.add(later, 0);
     }
@@ -78,6 +85,8 @@ interface Orphans {
   readonly orphans: readonly UnneededObject[];
   /** Manifests of later terms. */
   readonly later: readonly UnneededObject[];
+  /** The marks of what restores have left out. */
+  readonly marks?: readonly UnneededObject[];
   /** A needed object that the store lacks. No object counts as an orphan then: one may have replaced it. */
   readonly missing?: string;
 }
@@ -92,11 +101,13 @@ async function findOrphans(
 ): Promise<Orphans> {
   const orphans: UnneededObject[] = [];
   const later: UnneededObject[] = [];
+  const marks: UnneededObject[] = [];
   const unlisted = new Set([...needed].filter((key) => key !== ''));
   for await (const { key, sizeBytes } of store.list(partitionPrefix(id))) {
     signal.throwIfAborted();
     const name = parseObjectKey(key);
     unlisted.delete(key);
+    if (isLeftOutKey(key)) marks.push({ key, sizeBytes });
     if (name === undefined || needed.has(key) || isKnown(key)) continue;
     if (name.term <= term) orphans.push({ key, sizeBytes });
     else if (name.baseOffset === undefined) later.push({ key, sizeBytes });
@@ -106,7 +117,7 @@ async function findOrphans(
     const matters = orphans.length + later.length > 0 || key.startsWith(manifestsPrefix(id));
     if (matters && !(await hasObject(store, key, signal))) return { orphans: [], later: [], missing: key };
   }
-  return { orphans, later };
+  return { orphans, later, marks };
 }
 
 /**

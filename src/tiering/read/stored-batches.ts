@@ -42,7 +42,7 @@ export async function abortedIn(store: ObjectStore, segment: RemoteSegment): Pro
 export async function ledgerAtEnd(
   store: ObjectStore,
   segments: readonly RemoteSegment[],
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<Ledger> {
   // Only decided transactions are uploaded, and those that are open at the end were decided after its last record.
   const decidedMs = lastWriteMs(segments) - CLOCK_SKEW_MS;
@@ -51,7 +51,7 @@ export async function ledgerAtEnd(
   for (const segment of segments.slice(first)) {
     tracker.expect(await abortedIn(store, segment));
     for await (const batches of storedBatches(store, [segment], 0)) {
-      signal.throwIfAborted();
+      signal?.throwIfAborted();
       tracker.addAll(batches);
     }
   }
