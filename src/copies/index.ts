@@ -7,6 +7,7 @@ export {
   type RestoredTransactions,
 } from './affected-transactions.ts';
 export { missingIn } from './backup-gaps.ts';
+export { type Finding, verdictOf } from './findings.ts';
 export {
   chooseGeneration,
   type Generation,
@@ -24,6 +25,7 @@ export {
   type Transaction,
   wholeEnd,
 } from './ledger.ts';
+export { nextPointId, PointError, PointFolder, type RecoveryPoint } from './point-folder.ts';
 export { offsetsToSkip, RestoredLog, UNKNOWN_EPOCHS, UNKNOWN_OFFSETS } from './restored-log.ts';
 export {
   COMPACTION_DELAYS,

@@ -1,0 +1,21 @@
+/**
+ * - `note`: the result is complete, and the user should know this;
+ * - `damage`: something is lost or unusable, and another attempt cannot help;
+ * - `failure`: something is not done yet, and another attempt can complete it.
+ */
+type Severity = 'note' | 'damage' | 'failure';
+
+/** Whatever a restore, a backup or a check has to say beside its tables. */
+export interface Finding {
+  readonly severity: Severity;
+  /** What happened, where, and what to do. */
+  readonly text: string;
+  /** Absent if the finding concerns no single topic. */
+  readonly topicId?: string | undefined;
+}
+
+/** The result of a command. Only `complete` has the exit status 0. */
+export function verdictOf(findings: readonly Finding[]): 'complete' | 'damaged' | 'unfinished' {
+  if (findings.some(({ severity }) => severity === 'failure')) return 'unfinished';
+  return findings.some(({ severity }) => severity === 'damage') ? 'damaged' : 'complete';
+}
