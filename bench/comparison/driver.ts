@@ -14,7 +14,7 @@ export class Driver {
   readonly #process: CommandProcess;
 
   constructor(heap = '1G') {
-    const names = ['Driver', 'FixedRate', 'Producers'];
+    const names = ['Backlog', 'Driver', 'FixedRate', 'Producers', 'Records'];
     const sources = names.map((name) => join(repositoryRoot, 'bench', 'load', `${name}.java`));
     execFileSync('javac', ['-proc:none', '-d', this.#classes.path, '-cp', `${clientJars}/*`, ...sources]);
     const classPath = `${this.#classes.path}:${join(cacheRoot, 'java', 'classes')}:${clientJars}/*`;

@@ -21,6 +21,7 @@ export interface Context {
 
 const run = promisify(execFile);
 const KILOBYTE = 1024;
+const JSON_BYTES = 256;
 /** A round has kept up with its rate if its last record, and half of all records, arrive within this time. */
 const BACKLOG_MS_MAX = 250;
 
@@ -28,7 +29,9 @@ const BACKLOG_MS_MAX = 250;
 const CONNECTING_SECONDS = 0.5;
 /** A slow broker ends here, with fewer gigabytes. */
 const SUSTAINED_SECONDS_MAX = 120;
-const CONSUMED_PARTITIONS = 6;
+const CONSUMED_PARTITIONS = 48;
+/** Share of its highest rate at which a producer goes on while a group drains a backlog. */
+const DRAIN_SHARE = 0.7;
 
 /** The topic that each subject's consumer reads. */
 const filled = new WeakMap<Subject, { readonly topic: string; readonly records: number }>();
@@ -61,34 +64,49 @@ export async function withTopic(
   return figures;
 }
 
-/** Java producers with their defaults, which send records of 1 KB as fast as they can. */
-export interface Producers {
+/** Values of 1 KB of random bytes, or with a codec, of 256 bytes of JSON. Figures count bytes before compression. */
+export interface Records {
+  readonly isKeyed?: boolean;
+  readonly codec?: 'lz4' | 'zstd';
+}
+
+function valueBytes({ codec }: Records): number {
+  return codec === undefined ? KILOBYTE : JSON_BYTES;
+}
+
+/** See `load/Records.java`. */
+export function describeRecords(records: Records): string {
+  return [valueBytes(records), records.isKeyed === true, records.codec ?? 'none'].join();
+}
+
+/** Java producers with their defaults. */
+export interface Producers extends Records {
   readonly producers: number;
   readonly partitions: number;
-  readonly isKeyed?: boolean;
   readonly isEncrypted?: boolean;
 }
 
 /** Ends at the first of the two limits. */
 function write({ subject, driver }: Context, topic: string, load: Producers, seconds: number, records = 1e12) {
   const tls = load.isEncrypted ? subject.tls! : undefined;
-  const words = [topic, load.producers, `${load.isKeyed === true}`, seconds, records, ...(tls ? [tls.authority] : [])];
+  const words = [topic, load.producers, describeRecords(load), seconds, records, ...(tls ? [tls.authority] : [])];
   return driver.ask('write', (tls ?? subject).bootstrap, ...words);
 }
 
 function writeRound(
   context: Context,
-  { partitions }: Producers,
+  producers: Producers,
   load: (topic: string) => Promise<Figures>,
 ): Promise<Figures> {
   const { subject, driver } = context;
+  const { partitions } = producers;
   return withTopic(context, partitions, async (topic) => {
     const [{ records, seconds, total }, { cpu, written }] = await withCosts(subject, () => load(topic));
     const { stored } = await driver.ask('count', subject.bootstrap, topic, partitions);
     if (stored !== total) throw new Error(`${subject.kind} acknowledged ${total} records, but its topic has ${stored}`);
-    const bytes = total! * KILOBYTE;
+    const bytes = total! * valueBytes(producers);
     return {
-      throughput: (records! * KILOBYTE) / 1e6 / seconds!,
+      throughput: (records! * valueBytes(producers)) / 1e6 / seconds!,
       cpu: cpu / (bytes / 1e9),
       written: written / bytes,
       memory: memoryOf(subject, 'peak'),
@@ -118,7 +136,8 @@ export async function consume(context: Context, megabytes: number): Promise<Figu
   const wanted = Math.ceil((megabytes * 1e6 * scale) / KILOBYTE);
   if ((filled.get(subject)?.records ?? 0) < wanted) {
     const topic = await createTopic(context, CONSUMED_PARTITIONS);
-    await write(context, topic, { producers: 1, partitions: CONSUMED_PARTITIONS }, SUSTAINED_SECONDS_MAX, wanted);
+    const load = { producers: 1, partitions: CONSUMED_PARTITIONS, isKeyed: true };
+    await write(context, topic, load, SUSTAINED_SECONDS_MAX, wanted);
     await comeToRest(subject);
     filled.set(subject, { topic, records: wanted });
   }
@@ -131,12 +150,26 @@ export async function consume(context: Context, megabytes: number): Promise<Figu
   return { throughput: bytes / 1e6 / seconds!, cpu: cpu / (bytes / 1e9) };
 }
 
-/** One producer and one consumer at a fixed rate. They verify that every record arrives. */
-export function latency(context: Context, megabytesPerSecond: number, duration: number): Promise<Figures> {
+/** The seconds in which a group catches up with a backlog, and the producer's throughput meanwhile. */
+export function drain(context: Context, load: Producers, gigabytes: number): Promise<Figures> {
+  const { subject, driver, scale } = context;
+  return withTopic(context, load.partitions, async (topic) => {
+    const wanted = Math.ceil((gigabytes * 1e9 * scale) / valueBytes(load));
+    const backlog = await write(context, topic, load, SUSTAINED_SECONDS_MAX, wanted);
+    const highestRate = backlog['records']! / backlog['seconds']!;
+    const words = [topic, describeRecords(load), backlog['total']!, DRAIN_SHARE * highestRate];
+    const { seconds, records } = await driver.ask('drain', subject.bootstrap, ...words);
+    const rate = records! / seconds!;
+    return { seconds: seconds!, throughput: (rate * valueBytes(load)) / 1e6, share: (100 * rate) / highestRate };
+  });
+}
+
+/** Producers at a fixed rate, and a group of as many consumers. They verify that every record arrives. */
+export function latency(context: Context, load: Producers, megabytesPerSecond: number, duration: number): Promise<Figures> {
   const { subject, driver } = context;
-  const partitions = 12;
+  const { partitions, producers } = load;
   return withTopic(context, partitions, async (topic) => {
-    await driver.ask('connect', subject.bootstrap, topic, partitions, 1);
+    await driver.ask('connect', subject.bootstrap, topic, partitions, producers, describeRecords(load));
     await driver.ask('rate', subject.bootstrap, megabytesPerSecond * 1e6, CONNECTING_SECONDS);
     return fixedRate(context, megabytesPerSecond, duration);
   });
@@ -146,11 +179,11 @@ export function latency(context: Context, megabytesPerSecond: number, duration: 
 export async function fixedRate(context: Context, megabytesPerSecond: number, duration: number): Promise<Figures> {
   const { subject, driver, scale } = context;
   const planned = duration * scale;
-  const [{ records, seconds, ...latencies }, { cpuUnderLoad }] = await withCosts(subject, () =>
+  const [{ seconds, ...latencies }, { cpuUnderLoad }] = await withCosts(subject, () =>
     driver.ask('rate', subject.bootstrap, megabytesPerSecond * 1e6, planned),
   );
   if (Math.max((seconds! - planned) * 1000, latencies['p50']!) > BACKLOG_MS_MAX)
-    return { behind: 1, throughput: (records! * KILOBYTE) / 1e6 / seconds! };
+    return { behind: 1, throughput: (megabytesPerSecond * planned) / seconds! };
   return { ...latencies, cpu: (100 * cpuUnderLoad) / seconds! };
 }
 

@@ -99,6 +99,7 @@ function latencyRows(name: string): Row[] {
   return [
     [`**${scenarioOf(name).title}**, p50, ms`, name, 'p50'],
     ['p99, ms', name, 'p99'],
+    ['p99.9, ms', name, 'p999'],
     ['CPU, % of a core', name, 'cpu'],
   ];
 }
@@ -176,18 +177,19 @@ function pageSection(results: Results): string {
       ...throughputRows('sustained', "this machine's disk"),
       ['peak memory, MB (Kafka with its default heap of 1 GB)', 'sustained', 'memory'],
       ...throughputRows('limited-disk', LIMITED_DISK),
+      [`**${scenarioOf('drain').title}** beside a producer at 70 % of its maximum, s`, 'drain', 'seconds'],
+      ["the producer's MB/s meanwhile", 'drain', 'throughput'],
     ]),
     '## Bursts',
     'These rounds last a few seconds, so they end before Kafka has to write its page cache. With three nodes, each has a replica of every partition,\nand CPU and bytes are those of all three.',
     comparison(
       results,
-      ['produce-1', 'produce-16', 'cluster-1', 'cluster-16', 'tls', 'consume'].flatMap((name) => throughputRows(name)),
+      ['produce-1', 'produce-16', 'cluster-1', 'cluster-16', 'lz4', 'zstd', 'cluster-lz4', 'tls', 'consume'].flatMap((name) => throughputRows(name)),
     ),
     '## Latency, start and failover',
     'Latency is end to end, and includes up to 5 ms in which the producer fills a batch.',
     comparison(results, [
-      ...latencyRows('latency'),
-      ...latencyRows('cluster-latency'),
+      ...['latency', 'zstd-latency', 'cluster-latency', 'distant-latency'].flatMap(latencyRows),
       ['**start** to the first response, ms', 'start', 'start'],
       ['idle memory, MB', 'start', 'memory'],
       ["**`kill -9` of a leader**, the producer's pause, ms", 'failover', 'gap'],
@@ -223,7 +225,9 @@ function readmeSection(results: Results): string {
       row(`The same on ${LIMITED_DISK}`, 'limited-disk', 'throughput'),
       row('A burst of 16 producers on three nodes', 'cluster-16', 'throughput'),
       row('The same if both sync', 'cluster-16', 'throughput', ['chronik', 'flushing']),
-      row('End-to-end p99 on three nodes', 'cluster-latency', 'p99'),
+      row('Small JSON records with lz4 on one node', 'lz4', 'throughput'),
+      row('End-to-end p99 on one node, 10 MB/s', 'latency', 'p99'),
+      row('End-to-end p99 on three nodes, 1 MB/s of JSON', 'cluster-latency', 'p99'),
     ],
   );
   return figures.includes('†')

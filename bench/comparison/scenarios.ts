@@ -1,7 +1,8 @@
 import { pause } from '../../test/support/system/expect.ts';
 import type { Figures } from '../metrics.ts';
 import { memoryOf } from './costs.ts';
-import { type Context, consume, latency, type Producers, produce, shareGroup, sustain, transactions } from './loads.ts';
+import { ROUND_TRIP_MS } from './distance.ts';
+import { type Context, consume, drain, latency, type Producers, produce, shareGroup, sustain, transactions } from './loads.ts';
 import { failover, moves, trickle } from './replication-loads.ts';
 import type { SetupName } from './setups.ts';
 import type { Side } from './sides.ts';
@@ -43,6 +44,7 @@ export const WARM_UP_SECONDS: Readonly<Record<SetupName, number>> = {
   'growing cluster': 100,
   'limited disk': 90,
   'one node': 330,
+  'distant nodes': 120,
   'three nodes': 460,
 };
 
@@ -58,6 +60,10 @@ const DEFAULTS: readonly Side[] = ['chronik', 'kafka'];
 const ALL_SETTINGS: readonly Side[] = [...DEFAULTS, 'caching', 'flushing'];
 const ONE: Producers = { producers: 1, partitions: 6 };
 const MANY: Producers = { producers: 16, partitions: 48, isKeyed: true };
+const STEADY: Producers = { producers: 1, partitions: 12 };
+const LZ4: Producers = { producers: 1, partitions: 12, isKeyed: true, codec: 'lz4' };
+const ZSTD: Producers = { ...LZ4, codec: 'zstd' };
+const BACKLOG_GIGABYTES = 5;
 /** Six times Kafka's heap, which is the larger memory limit of the two. */
 const SUSTAINED_GIGABYTES = 6;
 
@@ -77,16 +83,29 @@ function burst(name: string, setup: SetupName, producers: Producers, seconds: nu
   };
 }
 
-function fixedRate(name: string, setup: SetupName, megabytesPerSecond: number): Scenario {
+function compressed(name: string, setup: SetupName, producers: Producers): Scenario {
   return {
     name,
-    title: `${setup}, ${megabytesPerSecond} MB/s to a consumer`,
+    title: `${setup}, 1 producer of JSON with ${producers.codec}`,
     setup,
     sides: DEFAULTS,
-    metrics: { p50: LATENCY, p99: LATENCY, cpu: LOAD },
+    metrics: { throughput: THROUGHPUT, cpu: CPU },
+    seconds: 35,
+    warmUp: unthrottled((context) => produce(context, producers, 3)),
+  };
+}
+
+function fixedRate(name: string, setup: SetupName, load: Producers, megabytesPerSecond: number): Scenario {
+  const nodes = setup === 'distant nodes' ? `three nodes with a round trip of ${ROUND_TRIP_MS} ms` : setup;
+  return {
+    name,
+    title: `${nodes}, ${megabytesPerSecond} MB/s${load.codec === undefined ? '' : ` of JSON with ${load.codec}`}`,
+    setup,
+    sides: DEFAULTS,
+    metrics: { p50: LATENCY, p99: LATENCY, p999: LATENCY, cpu: LOAD },
     seconds: 50,
     // The higher percentiles of a short round vary too much to show a trend.
-    warmUp: { settles: ['cpu', 'p50'], round: (context) => latency(context, megabytesPerSecond, 4) },
+    warmUp: { settles: ['cpu', 'p50'], round: (context) => latency(context, load, megabytesPerSecond, 4) },
   };
 }
 
@@ -153,6 +172,8 @@ export const scenarios: readonly Scenario[] = [
   },
   oneProducer,
   burst('produce-16', 'one node', MANY, 3),
+  compressed('lz4', 'one node', LZ4),
+  compressed('zstd', 'one node', ZSTD),
   {
     ...ONE_NODE,
     name: 'tls',
@@ -163,11 +184,21 @@ export const scenarios: readonly Scenario[] = [
   {
     ...ONE_NODE,
     name: 'consume',
-    title: 'one node, 1 consumer',
+    title: 'one node, replay of 48 partitions by 1 consumer',
     seconds: 25,
     warmUp: unthrottled((context) => consume(context, 1_200)),
   },
-  fixedRate('latency', 'one node', 10),
+  fixedRate('latency', 'one node', STEADY, 10),
+  fixedRate('zstd-latency', 'one node', { ...ZSTD, producers: 4, partitions: 24 }, 1),
+  {
+    ...ONE_NODE,
+    name: 'drain',
+    title: `a group catches up with ${BACKLOG_GIGABYTES} GB`,
+    metrics: { seconds: { unit: 's', digits: 1 }, throughput: THROUGHPUT, share: { unit: '%', digits: 0 } },
+    seconds: 90,
+    warmUp: oneProducer.warmUp!,
+    once: (context) => drain(context, ONE, BACKLOG_GIGABYTES),
+  },
   {
     name: 'sustained',
     title: 'sustained',
@@ -195,10 +226,12 @@ export const scenarios: readonly Scenario[] = [
     warmUp: unthrottled((context) => shareGroup(context, 300)),
     isExtra: true,
   },
+  fixedRate('distant-latency', 'distant nodes', LZ4, 1),
   burst('cluster-1', 'three nodes', ONE, 5),
   burst('cluster-16', 'three nodes', MANY, 5),
+  compressed('cluster-lz4', 'three nodes', LZ4),
   // With more requests, three JVMs and the clients use up two cores.
-  fixedRate('cluster-latency', 'three nodes', 3),
+  fixedRate('cluster-latency', 'three nodes', LZ4, 1),
   {
     name: 'failover',
     title: '`kill -9` of a leader',

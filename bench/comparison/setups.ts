@@ -5,9 +5,10 @@ import { Broker, type BrokerKind } from '../../test/support/system/broker.ts';
 import { Cluster } from '../../test/support/system/cluster.ts';
 import { settingsOf } from '../../test/support/system/settings.ts';
 import { temporaryDirectory } from '../../test/support/system/temporary.ts';
+import { separateNodes } from './distance.ts';
 import { mountLimitedDisk, verifyLimit } from './limited-disk.ts';
 
-export type SetupName = 'new node' | 'one node' | 'limited disk' | 'three nodes' | 'growing cluster';
+export type SetupName = 'new node' | 'one node' | 'limited disk' | 'three nodes' | 'distant nodes' | 'growing cluster';
 
 /** A running broker or cluster. */
 export interface Subject {
@@ -65,6 +66,7 @@ export class Setup {
       case 'one node':
         return this.#nodeWithTls(kind, path, changes);
       case 'three nodes':
+      case 'distant nodes':
         return this.#cluster(kind, path, changes);
       case 'growing cluster':
         return this.#cluster(kind, path, { ...changes, settings: { 'balancer.delay.ms': '2000' } }, 1);
@@ -127,6 +129,7 @@ export class Setup {
     const settings = { ...promptDeletion(kind), ...changes.settings };
     const cluster = await Cluster.plan({ kind, directory, settings, joiners, startTimeoutMs: 180_000 });
     for (const node of cluster.nodes) node.program = changes.program;
+    if (this.name === 'distant nodes') this.#undo.push(await separateNodes(cluster));
     this.#undo.push(() => cluster.killAll());
     await cluster.launch();
     return {

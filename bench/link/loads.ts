@@ -3,7 +3,7 @@
 import { alterLink, LATEST, offsetsAt } from '../../src/client/index.ts';
 import { pause } from '../../test/support/system/expect.ts';
 import { comeToRest, memoryOf, withCosts } from '../comparison/costs.ts';
-import { type Context, clear } from '../comparison/loads.ts';
+import { type Context, clear, describeRecords } from '../comparison/loads.ts';
 import type { Figures } from '../metrics.ts';
 import { type Copier, LINK } from './copiers.ts';
 
@@ -77,7 +77,7 @@ export async function connectAcross(source: Context, copier: Copier, partitions:
   const backlog = await createBacklog(source, `steady-${subject.kind}`, partitions);
   await copier.start(backlog.topic, partitions);
   await awaitRecords(copier, backlog, 0);
-  await source.driver.ask('connect', subject.bootstrap, backlog.topic, partitions, 1, source.subject.bootstrap);
+  await source.driver.ask('connect', subject.bootstrap, backlog.topic, partitions, 1, describeRecords({}), source.subject.bootstrap);
 }
 
 /** The peak memory of a new node with a link of many partitions: without records, and after each of two backlogs. */

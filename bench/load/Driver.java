@@ -51,14 +51,18 @@ public final class Driver {
       case "rate": return rates.get(bootstrap).round(Integer.parseInt(words[0]), Double.parseDouble(words[1]));
       case "write":
         // A sixth word names the certificate of the authority, for TLS.
-        try (var producers = new Producers(bootstrap, words[0], Integer.parseInt(words[1]), Boolean.parseBoolean(words[2]), words.length > 5 ? words[5] : null)) {
+        try (var producers = new Producers(bootstrap, words[0], Integer.parseInt(words[1]), new Records(words[2]), words.length > 5 ? words[5] : null)) {
           return producers.write(Double.parseDouble(words[3]), Long.parseLong(words[4]));
+        }
+      case "drain":
+        try (var producers = new Producers(bootstrap, words[0], 1, new Records(words[1]), null)) {
+          return Backlog.drain(bootstrap, words[0], Long.parseLong(words[2]), producers, Double.parseDouble(words[3]));
         }
       case "count": return "{\"stored\":" + count(admin(bootstrap), words[0], Integer.parseInt(words[1])) + "}";
       case "create": create(admin(bootstrap), words); break;
       case "connect":
-        // A fourth word names the cluster that the producers write to, if the topic is copied from there.
-        rates.put(bootstrap, new FixedRate(words.length > 3 ? words[3] : bootstrap, bootstrap, words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2])));
+        // A fifth word names the cluster that the producers write to, if the topic is copied from there.
+        rates.put(bootstrap, new FixedRate(words.length > 4 ? words[4] : bootstrap, bootstrap, words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]), new Records(words[3])));
         break;
       case "clear":
         if (rates.containsKey(bootstrap)) rates.remove(bootstrap).close();

@@ -3,7 +3,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -12,7 +11,6 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -21,7 +19,6 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * it was due, so a producer that is held up adds to the latency instead of hiding it.
  */
 final class FixedRate {
-  private static final int RECORD_BYTES = 1024;
   private static final long TICK_NANOS = 1_000_000;
   private static final long PATIENCE_NANOS = 90_000_000_000L;
 
@@ -31,19 +28,19 @@ final class FixedRate {
   private final AtomicIntegerArray assigned;
   private final Recorder micros = new Recorder(3);
   private final AtomicLong received = new AtomicLong();
-  private final byte[] payload = new byte[RECORD_BYTES];
+  private final Records content;
   private volatile long lastReceivedAt;
   private volatile Exception failure;
   private volatile boolean closed;
 
   /** Connects this many producers and as many consumers, and waits until the group has shared out the partitions. */
-  FixedRate(String producersBootstrap, String bootstrap, String topic, int partitions, int clients) throws Exception {
+  FixedRate(String producersBootstrap, String bootstrap, String topic, int partitions, int clients, Records content) throws Exception {
     this.topic = topic;
-    new Random(1).nextBytes(payload);
+    this.content = content;
     assigned = new AtomicIntegerArray(clients);
     for (int client = 0; client < clients; client++) {
       int number = client;
-      var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", producersBootstrap), new ByteArraySerializer(), new ByteArraySerializer());
+      var producer = new KafkaProducer<>(content.producerSettings(producersBootstrap), new ByteArraySerializer(), new ByteArraySerializer());
       producer.partitionsFor(topic);
       producers.add(producer);
       consumers.add(new Thread(() -> consume(bootstrap, number)));
@@ -88,8 +85,8 @@ final class FixedRate {
 
   /** Sends at the rate, and waits until every record has been received. */
   String round(int bytesPerSecond, double seconds) throws Exception {
-    long count = (long) (bytesPerSecond * seconds / RECORD_BYTES);
-    double interval = 1e9 * RECORD_BYTES / bytesPerSecond;
+    long count = (long) (bytesPerSecond * seconds / content.valueBytes);
+    double interval = 1e9 * content.valueBytes / bytesPerSecond;
     micros.reset();
     received.set(0);
     long began = System.nanoTime();
@@ -103,7 +100,7 @@ final class FixedRate {
     await("records are missing", () -> received.get() >= count);
     if (received.get() > count) throw new IllegalStateException("sent " + count + " records, but received " + received.get());
     Histogram all = micros.getIntervalHistogram();
-    return String.format("{\"records\":%d,\"seconds\":%f,\"p50\":%f,\"p99\":%f,\"p999\":%f}", count, (lastReceivedAt - began) / 1e9,
+    return String.format("{\"seconds\":%f,\"p50\":%f,\"p99\":%f,\"p999\":%f}", (lastReceivedAt - began) / 1e9,
         all.getValueAtPercentile(50) / 1e3, all.getValueAtPercentile(99) / 1e3, all.getValueAtPercentile(99.9) / 1e3);
   }
 
@@ -113,9 +110,9 @@ final class FixedRate {
       for (long record = number; record < count && failure == null; record += producers.size()) {
         long due = began + (long) (record * interval) / TICK_NANOS * TICK_NANOS;
         for (long wait; (wait = due - System.nanoTime()) > 0; ) LockSupport.parkNanos(wait);
-        byte[] value = payload.clone();
+        byte[] value = content.value(record).clone();
         ByteBuffer.wrap(value).putLong(due);
-        producers.get(number).send(new ProducerRecord<>(topic, value), (metadata, error) -> {
+        producers.get(number).send(content.record(topic, record, value), (metadata, error) -> {
           if (error != null) failure = error;
         });
       }

@@ -1,10 +1,7 @@
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -15,26 +12,23 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Producers with default settings that write as fast as they can for a given time, or up to a number of records. */
 final class Producers implements AutoCloseable {
-  private static final int RECORD_BYTES = 1024;
   /** Unacknowledged records that a producer may always have. */
   private static final long PENDING_MIN = 1024;
 
   private final String topic;
-  private final boolean keyed;
+  private final Records content;
   private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
   private final List<Thread> senders = new ArrayList<>();
-  private final AtomicLong acknowledged = new AtomicLong();
-  private final byte[] payload = new byte[RECORD_BYTES];
+  final AtomicLong acknowledged = new AtomicLong();
   private long began;
   private volatile long deadline;
   private volatile Exception failure;
 
   /** Each producer writes one record, so that it is connected and has its id before the time starts. */
-  Producers(String bootstrap, String topic, int count, boolean keyed, String authority) throws Exception {
+  Producers(String bootstrap, String topic, int count, Records content, String authority) throws Exception {
     this.topic = topic;
-    this.keyed = keyed;
-    new Random(1).nextBytes(payload);
-    Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", bootstrap));
+    this.content = content;
+    Map<String, Object> settings = content.producerSettings(bootstrap);
     if (authority != null) settings.putAll(Map.of("security.protocol", "SSL", "ssl.truststore.type", "PEM", "ssl.truststore.location", authority));
     List<Future<?>> firsts = new ArrayList<>();
     for (int number = 0; number < count; number++) {
@@ -47,25 +41,29 @@ final class Producers implements AutoCloseable {
 
   /** The result has the records acknowledged in the measured time, and the total that the topic must hold. */
   String write(double seconds, long records) throws Exception {
-    start(seconds, records / producers.size());
+    start(seconds, records / producers.size(), Double.POSITIVE_INFINITY);
     long total = finish();
     return String.format("{\"records\":%d,\"seconds\":%f,\"total\":%d}", acknowledged.get(), elapsed(), total);
   }
 
   private ProducerRecord<byte[], byte[]> recordOf(long number) {
-    byte[] key = keyed ? ByteBuffer.allocate(Long.BYTES).putLong(number).array() : null;
-    return new ProducerRecord<byte[], byte[]>(topic, key, payload);
+    return content.record(topic, number, content.value(number));
   }
 
-  private double elapsed() {
+  double elapsed() {
     return (System.nanoTime() - began) / 1e9;
   }
 
-  private void start(double seconds, long recordsEach) {
+  void start(double seconds, long recordsEach, double recordsPerSecondEach) {
     began = System.nanoTime();
     deadline = began + (long) (seconds * 1e9);
-    for (KafkaProducer<byte[], byte[]> producer : producers) senders.add(new Thread(() -> send(producer, recordsEach)));
+    for (KafkaProducer<byte[], byte[]> producer : producers) senders.add(new Thread(() -> send(producer, recordsEach, recordsPerSecondEach)));
     senders.forEach(Thread::start);
+  }
+
+  void stop() throws Exception {
+    deadline = System.nanoTime();
+    finish();
   }
 
   /** Waits for every acknowledgement, and returns the number of all records. */
@@ -76,7 +74,7 @@ final class Producers implements AutoCloseable {
   }
 
   /** Buffers no more than the broker will take in the remaining time: a slow broker needs many seconds for full buffers. */
-  private void send(KafkaProducer<byte[], byte[]> producer, long records) {
+  private void send(KafkaProducer<byte[], byte[]> producer, long records, double recordsPerSecond) {
     AtomicLong done = new AtomicLong();
     Callback count = (metadata, error) -> {
       if (error != null) {
@@ -91,7 +89,8 @@ final class Producers implements AutoCloseable {
       for (long now = System.nanoTime(); now - deadline < 0 && sent < records && failure == null; now = System.nanoTime()) {
         long taken = done.get();
         double expected = (double) taken * (deadline - now) / Math.max(1, now - began);
-        if (sent - taken < Math.max(PENDING_MIN, expected)) producer.send(recordOf(sent++), count);
+        boolean isDue = sent < (now - began) / 1e9 * recordsPerSecond;
+        if (isDue && sent - taken < Math.max(PENDING_MIN, expected)) producer.send(recordOf(sent++), count);
         else LockSupport.parkNanos(1_000_000);
       }
       producer.flush();

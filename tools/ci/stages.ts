@@ -376,7 +376,7 @@ export const STAGES: readonly Stage[] = [
     seconds: 210,
     needs: CLIENTS,
     commands: [
-      'node bench/main.ts --quick start single produce-1 produce-16 tls consume latency sustained transactions share-group',
+      'node bench/main.ts --quick start single produce-1 produce-16 lz4 tls consume zstd-latency drain sustained transactions share-group',
     ],
   },
 
@@ -400,7 +400,7 @@ export const STAGES: readonly Stage[] = [
       'node bench/link.ts --quick',
       'node bench/quotas.ts',
       'node bench/moves.ts',
-      'node bench/main.ts --quick --sides chronik,caching steady moves cluster-1 cluster-latency failover',
+      'node bench/main.ts --quick --sides chronik,caching steady moves distant-latency cluster-1 failover',
     ],
   },
   {

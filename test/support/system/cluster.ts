@@ -164,7 +164,7 @@ export class Cluster {
         const node = { ...facts, program, raftPort, settings: { ...facts.settings, ...changes.settings } };
         const named = told.map((each) => (each.id === node.id ? node : each));
         const chronik = alone ? standaloneCommand(node) : chronikCommand(form, node, named);
-        return enter(place, kind === 'kafka' ? kafkaCommand(facts, told, options.kafka) : chronik);
+        return enter(place, kind === 'kafka' ? kafkaCommand(node, told, options.kafka) : chronik);
       });
     });
     if (options.describe !== undefined) for (const node of nodes) node.ask = options.describe;
