@@ -1,9 +1,9 @@
 import { freeMemory } from './free-memory.ts';
 
-/** Sizes are rounded up to a multiple of this, so that a buffer can be reused for requests of similar size. */
+/** Sizes above half of this are rounded up to a multiple of it, so that a buffer can be reused for requests of similar size. */
 const GRAIN_BYTES = 64 * 1024;
 /** Buffers up to this size are pooled only by `copy`: if they are short-lived, the garbage collector frees them at little cost. */
-const UNPOOLED_BYTES_MAX = 32 * 1024;
+const UNPOOLED_BYTES_MAX = 8 * 1024;
 /** Buffers above this size are rare, and freed when they are released. */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 /** A free buffer may exceed the requested size by this share of it, plus one grain. */
@@ -49,6 +49,7 @@ export class BufferPool {
   /** Returns a buffer of at least `sizeBytes`, not cleared. */
   acquire(sizeBytes: number): Buffer {
     if (!this.holds(sizeBytes) || sizeBytes > KEPT_BYTES_MAX) return Buffer.allocUnsafeSlow(sizeBytes);
+    if (sizeBytes <= GRAIN_BYTES / 2) return this.#acquireSmall(sizeBytes);
     const capacity = Math.ceil(sizeBytes / GRAIN_BYTES) * GRAIN_BYTES;
     const largest = capacity + GRAIN_BYTES + sizeBytes * SPARE_SHARE_MAX;
     for (let size = capacity; size <= largest; size += GRAIN_BYTES) {

@@ -7,8 +7,6 @@ export interface StalledReader {
 }
 
 const SLAB_BYTES = 64 * 1024;
-/** Larger frames get memory of their own, because a single reference keeps a whole slab in memory. */
-const SLAB_FRAME_BYTES_MAX = SLAB_BYTES / 8;
 
 /**
  * The memory of all requests of a node: a counter with a limit, and the slabs for small frames.
@@ -57,14 +55,9 @@ export class RequestMemory {
     return this.usedBytes >= this.#bytesMax;
   }
 
-  /** Copies a complete small frame out of a buffer that will be reused for the next read. */
+  /** Copies a complete frame that is too small for the pool out of a buffer that will be reused for the next read. */
   copyFrame(source: Buffer, start: number, end: number): Buffer {
     const sizeBytes = end - start;
-    if (sizeBytes > SLAB_FRAME_BYTES_MAX) {
-      const frame = Buffer.allocUnsafeSlow(sizeBytes);
-      source.copy(frame, 0, start, end);
-      return frame;
-    }
     const produce = sizeBytes >= 2 && source.readInt16BE(start) === ApiKey.Produce;
     const frame = produce ? this.#fromProduceSlab(sizeBytes) : this.#fromOtherSlab(sizeBytes);
     source.copy(frame, 0, start, end);
