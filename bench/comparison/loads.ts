@@ -165,7 +165,12 @@ export function drain(context: Context, load: Producers, gigabytes: number): Pro
 }
 
 /** Producers at a fixed rate, and a group of as many consumers. They verify that every record arrives. */
-export function latency(context: Context, load: Producers, megabytesPerSecond: number, duration: number): Promise<Figures> {
+export function latency(
+  context: Context,
+  load: Producers,
+  megabytesPerSecond: number,
+  duration: number,
+): Promise<Figures> {
   const { subject, driver } = context;
   const { partitions, producers } = load;
   return withTopic(context, partitions, async (topic) => {

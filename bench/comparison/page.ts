@@ -184,7 +184,9 @@ function pageSection(results: Results): string {
     'These rounds last a few seconds, so they end before Kafka has to write its page cache. With three nodes, each has a replica of every partition,\nand CPU and bytes are those of all three.',
     comparison(
       results,
-      ['produce-1', 'produce-16', 'cluster-1', 'cluster-16', 'lz4', 'zstd', 'cluster-lz4', 'tls', 'consume'].flatMap((name) => throughputRows(name)),
+      ['produce-1', 'produce-16', 'cluster-1', 'cluster-16', 'lz4', 'zstd', 'cluster-lz4', 'tls', 'consume'].flatMap(
+        (name) => throughputRows(name),
+      ),
     ),
     '## Latency, start and failover',
     'Latency is end to end, and includes up to 5 ms in which the producer fills a batch.',

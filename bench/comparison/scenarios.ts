@@ -2,7 +2,17 @@ import { pause } from '../../test/support/system/expect.ts';
 import type { Figures } from '../metrics.ts';
 import { memoryOf } from './costs.ts';
 import { ROUND_TRIP_MS } from './distance.ts';
-import { type Context, consume, drain, latency, type Producers, produce, shareGroup, sustain, transactions } from './loads.ts';
+import {
+  type Context,
+  consume,
+  drain,
+  latency,
+  type Producers,
+  produce,
+  shareGroup,
+  sustain,
+  transactions,
+} from './loads.ts';
 import { failover, moves, trickle } from './replication-loads.ts';
 import type { SetupName } from './setups.ts';
 import type { Side } from './sides.ts';

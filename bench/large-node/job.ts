@@ -14,8 +14,8 @@ const UNREAD_MS = 60_000;
 /** After a node is in sync, repeated messages may still be on their way to it. */
 const SETTLE_MS = 3_000;
 const FIRST_FETCHES = 20;
-/** Of the size after the fill. A query gets only the processor time that the nodes leave, a few MB a second on two cores. */
-const SORTED_SHARE = 1 / 20;
+/** Share of the filled bytes that the query sorts. */
+const SORTED_SHARE = 1 / 5;
 
 export interface Size {
   readonly bytes: number;
@@ -135,12 +135,13 @@ export class Job {
   }
 
   async #keepAway(node: ClusterNode): Promise<void> {
+    let query: Promise<void> | undefined;
     const heldBytes = await this.#phase('node away, SQL query', true, async () => {
       await this.#shutDown(node);
       await this.#load.refresh();
       const held = this.#load.storedBytes;
       // In a phase of its own, the query would add gigabytes to each disk.
-      await this.#query(this.#cluster.node(1)).catch((error: Error) => {
+      query = this.#query(this.#cluster.node(1)).catch((error: Error) => {
         this.#figures.failure = error.message;
       });
       await this.#until('the backlog', () => this.#load.storedBytes >= held + this.#size.bytes / 5);
@@ -149,6 +150,8 @@ export class Job {
     await this.#phase('node returns', true, async () => {
       this.#figures.sentForBacklog = await this.#catchUp(node, heldBytes);
     });
+    // By `sql.niceness`, a query gets about 3 % of the processor time of a node that has none to spare.
+    await this.#phase('rest of the query', false, () => query!);
   }
 
   async #query(node: ClusterNode): Promise<void> {

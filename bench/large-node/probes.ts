@@ -1,5 +1,8 @@
 // What the job asks of a running node.
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { text as textOf } from 'node:stream/consumers';
 import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
 import type { ClusterNode } from '../../test/support/system/cluster.ts';
 import { equal, expect, pause, until } from '../../test/support/system/expect.ts';
@@ -9,7 +12,7 @@ import { progress } from './report.ts';
 
 const ANSWER_MS = 30_000;
 const CREATION_MS = 300_000;
-const QUERY_SECONDS = 280;
+const QUERY_SECONDS = 1_800;
 /** Time for reads that a fetch has started and not waited for. */
 const READ_AHEAD_MS = 200;
 
@@ -117,13 +120,12 @@ export async function sortRecords(node: ClusterNode, partitions: number): Promis
   // Without an offset, the engine could leave out the sort.
   const sorted = `select id, left(text, 100) as start from busy where _partition < ${partitions} order by start offset 1`;
   const query = `select count(*) + 1 as records, count(distinct id) + 1 as ids from (${sorted})`;
-  const response = await fetch(sqlUrl(node), {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ query, timeout_secs: QUERY_SECONDS }),
-  });
-  const text = await response.text();
-  expect(response.ok, `the query has failed: ${text}`);
+  // `fetch` gives up after five minutes.
+  const request = httpRequest(sqlUrl(node), { method: 'POST', headers: { 'content-type': 'application/json' } });
+  request.end(JSON.stringify({ query, timeout_secs: QUERY_SECONDS }));
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  const text = await textOf(response);
+  expect(response.statusCode === 200, `the query has failed: ${text}`);
   const { records, ids } = (JSON.parse(text) as { rows: { records: number; ids: number }[] }).rows[0]!;
   equal(ids, records, 'different ids among the sorted records');
   expect(records >= least, `the query has sorted ${records} of ${least} records`);

@@ -77,7 +77,15 @@ export async function connectAcross(source: Context, copier: Copier, partitions:
   const backlog = await createBacklog(source, `steady-${subject.kind}`, partitions);
   await copier.start(backlog.topic, partitions);
   await awaitRecords(copier, backlog, 0);
-  await source.driver.ask('connect', subject.bootstrap, backlog.topic, partitions, 1, describeRecords({}), source.subject.bootstrap);
+  await source.driver.ask(
+    'connect',
+    subject.bootstrap,
+    backlog.topic,
+    partitions,
+    1,
+    describeRecords({}),
+    source.subject.bootstrap,
+  );
 }
 
 /** The peak memory of a new node with a link of many partitions: without records, and after each of two backlogs. */

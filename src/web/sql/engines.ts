@@ -107,7 +107,8 @@ export class Engines {
 
 function timeout(ms: number): SqlError {
   const message = `the query took longer than ${Math.round(ms / 1_000)} s`;
-  const hint = 'raise timeout_secs, or read less: conditions on _timestamp, _offset and _partition limit what is read';
+  const hint =
+    'raise timeout_secs, or read less: conditions on _timestamp, _offset and _partition limit what is read; on a busy node, lower sql.niceness';
   return new SqlError({ status: 504, type: 'Timeout', message, hint });
 }
 
