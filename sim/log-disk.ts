@@ -193,6 +193,7 @@ export class LogDisk implements ReplicaDisk {
         });
       },
       defaultSettings: settings,
+      yieldsToCommits: true,
       tailBytesMax: limits.tailBytesMax,
       walBytesMax: limits.walSlots * limits.walSlotBytes,
       walSlotBytes: limits.walSlotBytes,

@@ -1,6 +1,8 @@
 /** A timer that was set; `cancel` is idempotent, and does nothing after the timer has fired. */
 export interface Timer {
   cancel(): void;
+  /** Keeps the process from ending before the timer has fired. */
+  keepAlive?(): void;
 }
 
 /** Access to time, so that the simulator can replace it. Modules below `server/` never call Date.now or setTimeout. */
@@ -21,7 +23,7 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 /** Cached, because the global is a getter that would be called on every clock read. */
 const timing = performance;
 
-/** The clock of the operating system. Its timers do not keep the process alive. */
+/** The clock of the operating system. Its timers keep the process alive only on request. */
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   monotonicMs: () => timing.now(),
@@ -32,7 +34,7 @@ export const systemClock: Clock = {
   setTimer(delayMs, callback) {
     if (delayMs > DELAY_MS_MAX) return setLongTimer(delayMs, callback);
     const handle = setTimeout(callback, Math.max(0, delayMs)).unref();
-    return { cancel: () => clearTimeout(handle) };
+    return { cancel: () => clearTimeout(handle), keepAlive: () => void handle.ref() };
   },
 };
 

@@ -2,6 +2,8 @@ import './node-version.ts';
 
 export { formatAddress, plainAddress } from './address.ts';
 export { AssertionError, assert } from './assert.ts';
+export type { Lane } from './background/lane.ts';
+export { BackgroundScheduler } from './background/scheduler.ts';
 export { backoffMs } from './backoff.ts';
 export { type BalancerStatus, isReplaced } from './balancer-status.ts';
 export { BufferPool } from './buffer-pool.ts';

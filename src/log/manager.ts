@@ -1,4 +1,4 @@
-import { BufferPool } from '../base/index.ts';
+import { BackgroundScheduler, BufferPool } from '../base/index.ts';
 import { CheckpointWriter } from './checkpoint/checkpoint-writer.ts';
 import type { FormatVersion } from './checkpoint/format-file.ts';
 import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
@@ -65,6 +65,7 @@ const UNSYNCED_COMMIT_FACTOR = 3;
 /** The logs of one node, over one write-ahead log. */
 class NodeLogManager implements LogManager {
   readonly metrics: LogMetrics = newLogMetrics();
+  readonly background: BackgroundScheduler;
   readonly space: DiskSpace;
   readonly damage: DamageReports;
   readonly #options: LogManagerOptions;
@@ -97,6 +98,8 @@ class NodeLogManager implements LogManager {
     if (options.trustsOwnSettings) this.#currentSettings = this.#ownSettings;
     const { disk, walDisk, clock, random, logger } = options;
     const { metrics } = this;
+    const defer = options.defer ?? ((callback) => void setImmediate(callback));
+    this.background = new BackgroundScheduler(clock, defer);
     this.#logs = new LogRegistry(disk);
     this.damage = new DamageReports(clock);
     this.space = new DiskSpace({
@@ -118,6 +121,8 @@ class NodeLogManager implements LogManager {
       clock,
       random,
       metrics,
+      background: this.background,
+      isHurried: () => this.#isHurried || this.#flusher.isAwaited,
       direct: options.bypassPageCache ?? true,
       wholeBlocksBytesMin: this.#flushLogBytes / 4,
       movesEntries: () => this.excludesRelease5,
@@ -147,7 +152,7 @@ class NodeLogManager implements LogManager {
         options.producersPerLogMax ?? LOG_DEFAULTS.producersPerLogMax,
         () => clock.wallMs(),
       ),
-      defer: options.defer ?? ((callback) => void setImmediate(callback)),
+      defer,
       maintain: (log, job) => this.#flusher.maintain(log, job),
       commitsLogStart: options.commitsLogStart ?? (() => false),
       isDiskFull: () => this.space.isFull || this.#flusher.diskFull !== undefined,
@@ -363,6 +368,7 @@ class NodeLogManager implements LogManager {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    this.background.close();
     this.space.stop();
     await this.#periodicTasks?.stop();
     this.#removals.stop();
@@ -473,6 +479,7 @@ class NodeLogManager implements LogManager {
       beforeCommit: directWriter && ((items, scratch) => directWriter.write(items, scratch)),
       shouldGather: () => smallBatches.isDirect,
       onDiskFull: () => this.space.noteFull(this.#flusher.diskFull ? undefined : this.#options.walDisk?.description),
+      onCommitted: this.#options.yieldsToCommits ? (...commit) => this.background.noteCommit(...commit) : undefined,
       onRotated: () => this.#flusher.onWalRotated(),
       onFatal: (error) => this.#onFatal(error),
     });
@@ -524,6 +531,7 @@ class NodeLogManager implements LogManager {
       logger,
       metrics: this.metrics,
       budget: this.#context.budget,
+      syncLane: this.background.lane('checkpoint', { isHurried: () => this.#isHurried }),
       writer: this.#context.writer,
       slots: this.#slots,
       checkpoints: this.#checkpoints,
@@ -551,6 +559,7 @@ class NodeLogManager implements LogManager {
     const { space } = this;
     const settings = (): MaintenanceSettings => this.#maintenanceSettings();
     const { codecs } = this.#options;
+    const lane = this.background.lane('compaction', { isHurried: () => this.#isHurried });
     const tasks = new PeriodicTasks({
       disk,
       clock,
@@ -560,7 +569,7 @@ class NodeLogManager implements LogManager {
       kept: this.#kept,
       space,
       newCompactor: (guard) =>
-        new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard, codecs }),
+        new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard, codecs, lane }),
       logs: this.#logs.byNumber,
       isOpened: (log) => this.#opened.get(logKey(log.id)) === log,
       currentSettings: () => this.#currentSettings(),
@@ -571,6 +580,11 @@ class NodeLogManager implements LogManager {
     });
     tasks.start();
     return tasks;
+  }
+
+  /** The log's own work has no limit, so it waits only to yield. It frees disk space, and a stop waits for it. */
+  get #isHurried(): boolean {
+    return !this.background.isYielding || this.#closed || this.space.isShort;
   }
 
   #maintenanceSettings(): MaintenanceSettings {

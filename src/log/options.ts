@@ -49,6 +49,8 @@ export interface LogManagerOptions {
    * all local segments.
    */
   readonly openRemote?: ((id: LogId, head: () => RemoteHead) => RemoteSegments) | undefined;
+  /** Whether background work yields when commits are late. Default false, for tools that have no clients. */
+  readonly yieldsToCommits?: boolean;
   /** Memory for recent entries of all logs. Default 64 MiB. */
   readonly tailBytesMax?: number;
   /** Size of the write-ahead log on disk. Default 256 MiB. */

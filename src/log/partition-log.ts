@@ -1,3 +1,4 @@
+import type { BackgroundScheduler } from '../base/index.ts';
 import type { LogDamage } from './damage/types.ts';
 import type { DamageReports } from './damage-reports.ts';
 import type { DiskSize } from './disk/disk.ts';
@@ -99,6 +100,8 @@ export type SettingsOf = (id: LogId) => LogSettings | undefined;
 
 /** All logs of a node, which share one write-ahead log. */
 export interface LogManager {
+  /** Paces the background work of the whole node, until `close`. */
+  readonly background: BackgroundScheduler;
   /** Opens the log that the start has found, or creates it with `replicaId`. The same LogId returns the same object. */
   open(id: LogId, settings: LogSettings, replicaId?: number): Promise<PartitionLog>;
   /**

@@ -1,7 +1,6 @@
-import { Limiter } from '../base/index.ts';
+import { type BackgroundScheduler, type Lane, Limiter } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { ReplicationMetrics } from './metrics.ts';
-import { Pace, type PaceOptions } from './pace.ts';
 
 /**
  * Concurrent reads for a follower. Each is sent before it is counted, so their number limits the burst at the start of a
@@ -27,7 +26,9 @@ export interface Throttle {
   readonly bytesPerSecond: number;
 }
 
-export interface MoveThrottleOptions extends PaceOptions {
+export interface MoveThrottleOptions {
+  readonly background: BackgroundScheduler;
+  readonly bytesPerSecondMax: () => number;
   /** A topic that is copied without a limit. */
   readonly exemptTopic: string | undefined;
   /** The throttles of a copy. If it has any, they replace `bytesPerSecondMax`. */
@@ -43,14 +44,14 @@ export class MoveThrottle {
   readonly #options: MoveThrottleOptions;
   /** Apart, so that a repair does not wait behind a slow move, and no copy for the budget of another follower. */
   readonly #reads = { throttled: new Map<NodeId, Limiter>(), others: new Map<NodeId, Limiter>() };
-  readonly #sending: Pace;
-  readonly #fetching: Pace;
-  readonly #throttles = new Map<string, { readonly pace: Pace; bytesPerSecond: number }>();
+  readonly #sending: Lane;
+  readonly #fetching: Lane;
+  readonly #throttles = new Map<string, { readonly lane: Lane; bytesPerSecond: number }>();
 
   constructor(options: MoveThrottleOptions) {
     this.#options = options;
-    this.#sending = new Pace(options);
-    this.#fetching = new Pace(options);
+    this.#sending = options.background.lane('move', options);
+    this.#fetching = options.background.lane('move', options);
   }
 
   appliesTo(topic: string): boolean {
@@ -85,16 +86,16 @@ export class MoveThrottle {
     return Math.max(READS_MIN, Math.min(READS_MAX, Math.floor(wanted)));
   }
 
-  async #take(copy: ReplicaCopy, sizeBytes: number, unthrottled: Pace): Promise<void> {
+  async #take(copy: ReplicaCopy, sizeBytes: number, unthrottled: Lane): Promise<void> {
     this.#options.metrics.moveBytes += sizeBytes;
-    const paces = this.#options.throttlesOf(copy).map((throttle) => this.#paceOf(throttle));
-    await Promise.all((paces.length > 0 ? paces : [unthrottled]).map((pace) => pace.take(sizeBytes)));
+    const lanes = this.#options.throttlesOf(copy).map((throttle) => this.#laneOf(throttle));
+    await Promise.all((lanes.length > 0 ? lanes : [unthrottled]).map((lane) => lane.take(sizeBytes)));
   }
 
-  #paceOf({ key, bytesPerSecond }: Throttle): Pace {
+  #laneOf({ key, bytesPerSecond }: Throttle): Lane {
     const bytesPerSecondMax = (): number => this.#throttles.get(key)!.bytesPerSecond;
-    const pace = this.#throttles.get(key)?.pace ?? new Pace({ ...this.#options, bytesPerSecondMax });
-    this.#throttles.set(key, { pace, bytesPerSecond });
-    return pace;
+    const lane = this.#throttles.get(key)?.lane ?? this.#options.background.lane('move', { bytesPerSecondMax });
+    this.#throttles.set(key, { lane, bytesPerSecond });
+    return lane;
   }
 }

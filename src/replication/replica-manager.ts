@@ -107,9 +107,9 @@ export class ReplicaManager implements PartitionDirectory {
     const peers = (): Iterable<NodeId> => new Set([...this.all()].flatMap(({ replicas }) => replicas));
     const disks = new DiskPressure({ nodeId, space: logs.space, clock, transport, peers, isGone, isInternal });
     const after = (delayMs: number, callback: () => void): void => scheduler.after(delayMs, callback);
+    const { background } = logs;
     const moves = new MoveThrottle({
-      clock,
-      after,
+      background,
       metrics,
       exemptTopic: options.metadataTopic,
       throttlesOf: (copy) => this.#throttlesOf(copy),
@@ -156,6 +156,7 @@ export class ReplicaManager implements PartitionDirectory {
         metrics,
         bytesPerSecondMax,
         isDiskHung: () => this.isDiskHung,
+        background,
         moves,
         after,
       });
@@ -174,7 +175,7 @@ export class ReplicaManager implements PartitionDirectory {
       logger,
       after,
     }).start();
-    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, clock, logger, after });
+    const scrubber = new Scrubber({ partitions: () => this.all(), intervalMs, background, clock, logger, after });
     scrubber.start(transport === undefined ? 'alone' : 'member');
     this.#tasks = new TaskRunner({
       context: this.#context,

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, Steps } from '../base/index.ts';
+import { type BackgroundScheduler, type Clock, type Lane, type Logger, Steps } from '../base/index.ts';
 import { DamagedRecordsError, LogError } from '../log/index.ts';
 import type { RaftPartition } from './raft-partition.ts';
 
@@ -15,6 +15,7 @@ export interface ScrubberOptions {
   readonly partitions: () => Iterable<RaftPartition>;
   /** See ReplicationSettings.scrubIntervalMs. */
   readonly intervalMs: () => number;
+  readonly background: Pick<BackgroundScheduler, 'lane'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Runs a callback after a delay, unless the node was closed. */
@@ -27,6 +28,7 @@ export interface ScrubberOptions {
  */
 export class Scrubber {
   readonly #options: ScrubberOptions;
+  readonly #lane: Lane;
   #round: RaftPartition[] = [];
   /** Fixed for a round, so that it ends also if it takes longer than the interval. */
   #dueBeforeMs = 0;
@@ -35,6 +37,7 @@ export class Scrubber {
 
   constructor(options: ScrubberOptions) {
     this.#options = options;
+    this.#lane = options.background.lane('scrub', { bytesPerSecondMax: () => BYTES_PER_SECOND });
   }
 
   start(kind: 'member' | 'alone'): void {
@@ -57,7 +60,8 @@ export class Scrubber {
     for (let partition = this.#round.at(-1); partition !== undefined; partition = this.#round.at(-1)) {
       const bytes = await this.#checkPiece(partition);
       if (bytes > 0) {
-        this.#options.after((bytes * 1_000) / BYTES_PER_SECOND, () => void this.#checkNext());
+        await this.#lane.take(bytes);
+        this.#options.after(0, () => void this.#checkNext());
         return;
       }
       this.#round.pop();

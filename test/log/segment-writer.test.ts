@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { type Random, systemRandom } from '../../src/base/index.ts';
+import { BackgroundScheduler, type Random, systemRandom } from '../../src/base/index.ts';
 import { FileCache } from '../../src/log/disk/file-cache.ts';
 import { DEFAULT_LOG_SETTINGS, type Disk, type DiskFile, type LogSettings } from '../../src/log/index.ts';
 import { newLogMetrics } from '../../src/log/metrics.ts';
@@ -96,7 +96,8 @@ function newWriter(disk: Disk, files: FileCache, random: Random): SegmentWriter 
   const metrics = newLogMetrics();
   const clock = new ManualClock();
   const limits = { wholeBlocksBytesMin: 4 * BLOCK, ownEntriesMax: 1_000, movesEntries: () => true };
-  return new SegmentWriter({ disk, files, clock, random, metrics, direct: true, ...limits });
+  const pacing = { background: new BackgroundScheduler(clock, setImmediate), isHurried: () => true };
+  return new SegmentWriter({ ...pacing, disk, files, clock, random, metrics, direct: true, ...limits });
 }
 
 test('segments of different logs roll up to segment.jitter.ms earlier than segment.ms, at different times', async () => {

@@ -35,6 +35,7 @@ test('damage that stops the compaction of a large log is found, and so is that o
   const logs = (await writersOf(manager)).map(({ log }) => log);
   let paused = Promise.withResolvers<() => void>();
   new Scrubber({
+    background: { lane: () => ({ take: () => undefined }) },
     partitions: () => logs.map((log) => ({ log }) as RaftPartition),
     intervalMs: () => 86_400_000,
     clock: systemClock,

@@ -32,6 +32,7 @@ test('the scrubber reports a segment that it cannot open, checks those behind it
   let nowMs = Date.now();
   let paused = Promise.withResolvers<() => void>();
   new Scrubber({
+    background: { lane: () => ({ take: () => undefined }) },
     partitions: () => [{ log } as RaftPartition],
     intervalMs: () => 60_000,
     clock: overridden(systemClock, { wallMs: () => ++nowMs }),
@@ -71,6 +72,7 @@ test('a segment that was checked while the clock was ahead is due again', async 
 function scrubOnce(logs: readonly Pick<PartitionLog, 'verifySome'>[], clock: Clock): Promise<void> {
   return new Promise((resolve) =>
     new Scrubber({
+      background: { lane: () => ({ take: () => undefined }) },
       partitions: () => logs.map((log) => ({ log }) as RaftPartition),
       intervalMs: () => 60_000,
       clock,

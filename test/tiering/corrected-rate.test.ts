@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { CopyPace } from '../../src/tiering/copy/copy-pace.ts';
+import { BackgroundScheduler } from '../../src/base/index.ts';
 import { RequestQueue } from '../../src/tiering/read/request-queue.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
@@ -10,11 +10,13 @@ const MEGABYTE = 1 << 20;
 test('a raised rate ends the waits of uploads and reads within a second', async (t) => {
   const clock = new ManualClock();
   let bytesPerSecondMax = 10;
-  const pace = new CopyPace(clock, () => bytesPerSecondMax, queueMicrotask);
+  const lane = new BackgroundScheduler(clock, queueMicrotask).lane('upload', {
+    bytesPerSecondMax: () => bytesPerSecondMax,
+  });
   const queue = new RequestQueue(clock, () => ({ requestsMax: 10, bytesPerSecondMax }) as never);
   const done: string[] = [];
   for (const _ of ['first', 'second']) {
-    void pace.take(MEGABYTE, t.signal).then(() => done.push('upload'));
+    void lane.take(MEGABYTE, t.signal)!.then(() => done.push('upload'));
     void queue.run(async () => done.push('read'), MEGABYTE, { isWanted: true });
   }
   const afterASecond = async (): Promise<string[]> => {

@@ -1,4 +1,4 @@
-import { type Clock, type Random, Steps, withTimeout } from '../../base/index.ts';
+import { type Clock, type Lane, type Random, Steps, withTimeout } from '../../base/index.ts';
 import { Codecs } from '../../codecs/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
@@ -39,6 +39,7 @@ export interface CompactorOptions {
   readonly files: FileCache;
   readonly writer: SegmentWriter;
   readonly flusher: Flusher;
+  readonly lane: Lane;
   readonly space: DiskSpace;
   readonly codecs: Codecs | undefined;
   readonly clock: Clock;
@@ -67,7 +68,7 @@ export class Compactor {
   constructor(options: CompactorOptions) {
     this.#options = options;
     this.#codecs = options.codecs ?? new Codecs();
-    this.#pace = new StepPace(options.clock, options.defer, () => this.#throwIfStopped());
+    this.#pace = new StepPace(options.clock, options.defer, options.lane, () => this.#throwIfStopped());
   }
 
   stop(): void {

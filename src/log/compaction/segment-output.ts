@@ -3,6 +3,8 @@ import type { Segment } from '../segment/segment.ts';
 import type { CompactedBatch } from './batch-compactor.ts';
 
 const WRITE_BYTES = 1 << 20;
+/** One sync for a whole segment would keep the disk from commits for seconds. */
+const SYNC_BYTES = 4 << 20;
 
 /** Writes batches to a new segment file and indexes them. */
 export class SegmentOutput {
@@ -10,6 +12,7 @@ export class SegmentOutput {
   readonly #indexIntervalBytes: number;
   readonly #pending = Buffer.allocUnsafeSlow(WRITE_BYTES);
   #pendingBytes = 0;
+  #syncedBytes = 0;
 
   constructor(target: Segment, indexIntervalBytes: number) {
     this.#target = target;
@@ -32,6 +35,9 @@ export class SegmentOutput {
     if (bytes.length > WRITE_BYTES) await file.write(bytes, 0, bytes.length, position);
     else this.#pendingBytes += bytes.copy(this.#pending, this.#pendingBytes);
     target.sizeBytes += bytes.length;
+    if (position - this.#syncedBytes < SYNC_BYTES) return;
+    this.#syncedBytes = position;
+    await file.sync();
   }
 
   async finish(file: DiskFile): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import type { Clock, Lane } from '../../base/index.ts';
 import { batchHeader, type ScanPace } from '../../protocol/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
@@ -14,18 +14,22 @@ const STEP_MS = 2;
 const UNIT_SHIFT = 8;
 const UNITS_PER_LOOK = 50;
 
-/** Splits background work into steps, with turns of the event loop in between. */
+/** Splits background work into steps, which the node's scheduler paces. */
 export class StepPace implements ScanPace {
+  /** Bytes of the batches that this step has finished. */
+  readBytes = 0;
   readonly #clock: Clock;
   readonly #defer: (callback: () => void) => void;
   readonly #throwIfStopped: () => void;
+  readonly #lane: Lane;
   #units = 0;
   #nextLook = 0;
   #startedMs = 0;
 
-  constructor(clock: Clock, defer: (callback: () => void) => void, throwIfStopped: () => void) {
+  constructor(clock: Clock, defer: (callback: () => void) => void, lane: Lane, throwIfStopped: () => void) {
     this.#clock = clock;
     this.#defer = defer;
+    this.#lane = lane;
     this.#throwIfStopped = throwIfStopped;
   }
 
@@ -37,7 +41,9 @@ export class StepPace implements ScanPace {
   }
 
   async turn(): Promise<void> {
-    await new Promise<void>((resolve) => this.#defer(resolve));
+    const { readBytes } = this;
+    this.readBytes = 0;
+    await (this.#lane.take(readBytes) ?? new Promise<void>((resolve) => this.#defer(resolve)));
     this.#throwIfStopped();
     this.#units = 0;
     this.#nextLook = UNITS_PER_LOOK;
@@ -52,7 +58,7 @@ export class StepPace implements ScanPace {
 export async function passThrough(
   files: FileCache,
   segment: Segment,
-  pace: ScanPace,
+  pace: StepPace,
   visit: (batch: Buffer) => Promise<void> | undefined,
 ): Promise<void> {
   let buffer = Buffer.allocUnsafeSlow(Math.max(1, Math.min(READ_BYTES_MAX, segment.sizeBytes)));
@@ -76,6 +82,7 @@ export async function passThrough(
       const visited = visit(buffer.subarray(at, at + sizeBytes));
       if (visited !== undefined) await visited;
       at += sizeBytes;
+      pace.readBytes += sizeBytes;
       if (pace.isDue(sizeBytes)) await pace.turn();
     }
     position += at;

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import type { Clock, Lane } from '../../base/index.ts';
 import type { CheckpointWriter } from '../checkpoint/checkpoint-writer.ts';
 import type { Disk } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -8,17 +8,17 @@ import type { WalSlots } from '../wal/wal-slots.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 
 export const CHECKPOINTS_PER_WAL = 4;
-/**
- * Files that are synced at the same time, by the number of WAL files that were filled meanwhile. Few at first, since they
- * occupy the I/O threads that acknowledgements wait for. But with a full WAL, these would wait for the whole checkpoint.
- */
-const SYNCS_AT_ONCE = [2, 16, 16, 16, 64];
+/** Files that are synced at the same time. Unless the checkpoint is awaited, they leave I/O threads to commits. */
+const SYNCS_AT_ONCE = { paced: 16, awaited: 64 };
+/** The scheduler counts at most this for a sync. With many files, their syncs share the bytes between two checkpoints. */
+const SYNC_COST_BYTES_MAX = 256 << 10;
 
 export interface CheckpointerOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly metrics: LogMetrics;
   readonly writer: SegmentWriter;
+  readonly syncLane: Lane;
   readonly slots: WalSlots;
   readonly checkpoints: CheckpointWriter;
   readonly salt: Buffer;
@@ -133,10 +133,13 @@ export class Checkpointer {
   }
 
   async #sync(isAwaited: () => boolean): Promise<void> {
-    const before = this.#uncoveredSlots;
-    const atOnce = (): number =>
-      (isAwaited() ? undefined : SYNCS_AT_ONCE[this.#uncoveredSlots - before]) ?? SYNCS_AT_ONCE.at(-1)!;
-    await this.#options.writer.unsynced.sync(atOnce);
+    const { writer, syncLane, slotBytes, slotsPerCheckpoint } = this.#options;
+    const costBytes = (count: number): number =>
+      Math.min(SYNC_COST_BYTES_MAX, (slotBytes * slotsPerCheckpoint) / count);
+    await writer.unsynced.sync(
+      () => SYNCS_AT_ONCE[isAwaited() ? 'awaited' : 'paced'],
+      (count) => (isAwaited() ? undefined : syncLane.take(costBytes(count))),
+    );
     // The checkpoint depends on frames written before it, such as the entry of an applied membership.
     await this.#options.slots.sync();
     // A flush may have failed to sync a folder meanwhile. A second sync succeeds then, but proves nothing.

@@ -15,6 +15,8 @@ import { MaintenanceQueue } from './maintenance-queue.ts';
 const AGED_CHECKPOINTS = 1.5;
 /** Small flushes that run together. Each takes some turns of the event loop, which are long on a busy node. */
 const FLUSHES_AT_ONCE = 32;
+/** Share of the memory for tails from which flushes no longer yield. They begin at a half, and leaders wait at three quarters. */
+const HURRIED_SHARE = 5 / 8;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -103,6 +105,12 @@ export class Flusher {
   /** Set while the last write to a segment or checkpoint found no room. */
   get diskFull(): LogError | undefined {
     return this.#diskFull;
+  }
+
+  /** Whether producers wait for a flush, or soon would. */
+  get isAwaited(): boolean {
+    const { budget } = this.#options;
+    return this.#roomWaiters.length > 0 || budget.unflushedBytes >= budget.bytesMax * HURRIED_SHARE;
   }
 
   /** Runs a job that uses the files of a log, while no checkpoint, no other such job and no flush of that log runs. */

@@ -1,4 +1,4 @@
-import { assert, type Clock, type Random } from '../../base/index.ts';
+import { assert, type BackgroundScheduler, type Clock, type Lane, type Random } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
 import { type Disk, DiskError, type DiskFile } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -21,6 +21,8 @@ const STAGING_STEP_BYTES = 512 << 10;
 const SMALL_BYTES = 64 << 10;
 /** Size of the reusable buffers, one per concurrent flush, for page-cache writes of up to four times this size. */
 const SPARE_BYTES = 256 << 10;
+/** The scheduler counts at least this for a write, for its system calls. */
+const WRITE_COST_BYTES_MIN = 16 << 10;
 
 /** How much of a log to flush: everything, or only whole blocks. */
 export type FlushExtent = 'all' | 'whole-blocks';
@@ -49,6 +51,9 @@ export interface SegmentWriterOptions extends SideFilesOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: LogMetrics;
+  readonly background: BackgroundScheduler;
+  /** Whether writes go out at once and as large as possible, instead of in paced pieces. */
+  readonly isHurried: () => boolean;
   /** Whether logs that grow fast are written past the page cache. */
   readonly direct: boolean;
   /** A smaller write past the page cache is not worth it, and can wait. */
@@ -63,6 +68,7 @@ export class SegmentWriter {
   readonly sideFiles: SideFiles;
   readonly rollPolicy: RollPolicy;
   readonly #options: SegmentWriterOptions;
+  readonly #lane: Lane;
   #staging: Buffer | undefined;
   #stagingBytes = 0;
   readonly #spares: Buffer[] = [];
@@ -72,6 +78,7 @@ export class SegmentWriter {
   readonly #referenced = new Set<Segment>();
   constructor(options: SegmentWriterOptions) {
     this.#options = options;
+    this.#lane = options.background.lane('flush', options);
     this.unsynced = new UnsyncedFiles(options);
     this.sideFiles = new SideFiles(options, this.unsynced);
     this.rollPolicy = new RollPolicy(options.clock, options.random, options.ownEntriesMax);
@@ -356,7 +363,7 @@ export class SegmentWriter {
     this.#options.metrics.segmentBytesWritten += to - from;
   }
 
-  /** Copies the entries to `staging`, and writes it to the file each time it is full. */
+  /** Copies the entries to `staging`, and writes it to the file each time it holds a piece. */
   async #writeThrough(
     staging: Buffer,
     segment: Segment,
@@ -369,8 +376,11 @@ export class SegmentWriter {
       let position = from;
       let filled = 0;
       let entryAt = segment.sizeBytes;
+      let piece = this.#pieceOf(staging);
       const flush = async (): Promise<void> => {
-        await file.write(staging, 0, filled, position);
+        await this.#lane.take(Math.max(filled, WRITE_COST_BYTES_MIN));
+        await file.write(piece, 0, filled, position);
+        piece = this.#pieceOf(staging);
         position += filled;
         filled = 0;
       };
@@ -378,15 +388,20 @@ export class SegmentWriter {
         if (entry.kind !== EntryKind.Data) continue;
         const entryEnd = Math.min(entryAt + entry.sizeBytes, to);
         for (let at = Math.max(entryAt, from); at < entryEnd; ) {
-          const count = entry.data.copy(staging, filled, at - entryAt, entryEnd - entryAt);
+          const count = entry.data.copy(piece, filled, at - entryAt, entryEnd - entryAt);
           filled += count;
           at += count;
-          if (filled === staging.length) await flush();
+          if (filled === piece.length) await flush();
         }
         entryAt += entry.sizeBytes;
       }
       if (filled > 0) await flush();
     });
+  }
+
+  #pieceOf(staging: Buffer): Buffer {
+    const { background, isHurried } = this.#options;
+    return isHurried() ? staging : staging.subarray(0, background.pieceBytes);
   }
 
   /** Adds the entries that end at or before `position` to the segment, and reports them as flushed. */

@@ -47,12 +47,16 @@ export class UnsyncedFiles {
     this.#paths.delete(folder);
   }
 
-  /** Syncs all that have changed before the call. `atOnce` may rise. Errors: DiskError, which must stop the node. */
-  async sync(atOnce: () => number): Promise<void> {
+  /**
+   * Syncs all that have changed before the call. `atOnce` may rise. Each sync waits for `turn`, which gets their number.
+   * Errors: DiskError, which must stop the node.
+   */
+  async sync(atOnce: () => number, turn: (count: number) => Promise<void> | undefined): Promise<void> {
     const paths = [...this.#paths.values()].flatMap((some) => [...some.keys()]);
     const folders = [...this.#folders.keys()];
-    await syncAll(paths, (path) => this.#syncFile(path), atOnce);
-    await syncAll(folders, (folder) => this.#syncName(folder), atOnce);
+    const paced = async (): Promise<void> => turn(paths.length + folders.length);
+    await syncAll(paths, (path) => paced().then(() => this.#syncFile(path)), atOnce);
+    await syncAll(folders, (folder) => paced().then(() => this.#syncName(folder)), atOnce);
   }
 
   /** Like `sync`, for one folder. */

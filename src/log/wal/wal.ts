@@ -84,6 +84,8 @@ export interface WalOptions {
   readonly shouldGather: () => boolean;
   /** Called when a commit has failed for lack of space. */
   readonly onDiskFull: () => void;
+  /** Called after each commit, with its bytes and time, both including direct writes. */
+  readonly onCommitted?: ((bytes: number, tookMs: number) => void) | undefined;
   /** Called after each switch to another WAL file. */
   readonly onRotated: () => void;
   /** Called after a failed write or sync that must stop the node. */
@@ -301,6 +303,7 @@ export class WriteAheadLog implements FrameQueue {
     const refused = this.#failure ?? (items.some((item) => item.type === FrameType.Entry) ? refusal() : undefined);
     if (refused !== undefined) return refused;
     try {
+      const beganMs = clock.monotonicMs();
       const prepared = beforeCommit === undefined ? items : beforeCommit(items, this.#writer.scratch);
       const frames = prepared instanceof Promise ? await prepared : prepared;
       let bytes = COMMIT_HEADER_BYTES + frames.length * FRAME_BYTES;
@@ -327,6 +330,7 @@ export class WriteAheadLog implements FrameQueue {
       slots.noteUsed(slot, this.#position);
       this.#sequence++;
       this.#pace.note(items);
+      this.#options.onCommitted?.(this.#writingBytes, clock.monotonicMs() - beganMs);
       for (const item of items) item.generation = slot.generation;
       return undefined;
     } catch (error) {

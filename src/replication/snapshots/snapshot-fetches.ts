@@ -1,11 +1,10 @@
-import { type Clock, Limiter, type Logger } from '../../base/index.ts';
+import { type BackgroundScheduler, type Clock, type Lane, Limiter, type Logger } from '../../base/index.ts';
 import { LogError, type SnapshotInstall } from '../../log/index.ts';
 import type { Index, NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
 import type { DiskPressure } from '../group/disk-pressure.ts';
 import type { ReplicationMetrics } from '../metrics.ts';
 import type { MoveThrottle, ReplicaCopy } from '../move-throttle.ts';
-import { Pace } from '../pace.ts';
 import {
   DONE_METHOD,
   type DoneRequest,
@@ -53,6 +52,7 @@ export interface SnapshotFetchesOptions {
   readonly metrics: ReplicationMetrics;
   /** Rate limit for all snapshot fetches together. */
   readonly bytesPerSecondMax: () => number;
+  readonly background: BackgroundScheduler;
   readonly moves: MoveThrottle;
   readonly after: (delayMs: number, callback: () => void) => void;
 }
@@ -71,13 +71,13 @@ export class SnapshotFetches {
     moves: new Limiter(FETCHES_AT_ONCE),
     others: new Limiter(FETCHES_AT_ONCE),
   };
-  readonly #pace: Pace;
+  readonly #lane: Lane;
   /** The index of the snapshot for which a group had no room. It may get that far by entries instead. */
   readonly #refused = new WeakMap<SnapshotGroup, Index>();
 
   constructor(options: SnapshotFetchesOptions) {
     this.#options = options;
-    this.#pace = new Pace(options);
+    this.#lane = options.background.lane('catch-up', options);
   }
 
   /** See SnapshotSource.fetch. */
@@ -252,7 +252,7 @@ export class SnapshotFetches {
 
   async #waitForTurn(fetch: Fetch, request: ReadRequest): Promise<void> {
     const { moves } = this.#options;
-    if (fetch.move === undefined) await this.#pace.take(request.length);
+    if (fetch.move === undefined) await this.#lane.take(request.length);
     else {
       const counted = request.length - (request.segment === -1 ? 0 : await this.#takeGrowth(fetch, request.length));
       if (counted > 0) await moves.fetch(fetch.move, counted);

@@ -79,7 +79,7 @@ export async function startServices(
 /** Starts the uploads of segments, metadata and offsets, if there is an object store. */
 async function startUploads(
   { nodeId, config, clock, random, loggerOf, disposers }: NodeContext,
-  { tiering }: StoragePart,
+  { tiering, logs: { background } }: StoragePart,
   { link, cluster, replicas, node }: ClusterPart,
   { groups }: Coordinators,
 ): Promise<NodeRestores | undefined> {
@@ -104,7 +104,9 @@ async function startUploads(
   const confirmSettings = async (): Promise<boolean> => (await node.settings.confirm()) !== undefined;
   const confirmedMs = (): number => node.settings.confirmedMs();
   const { ownedStore } = recovery;
-  disposers.defer(tiering.copy({ nodeId, partitions: replicas, metadata, ownedStore, confirmSettings, confirmedMs }));
+  disposers.defer(
+    tiering.copy({ nodeId, partitions: replicas, background, metadata, ownedStore, confirmSettings, confirmedMs }),
+  );
   link.serveAdmin(() => ({ ...cluster.operations, recovery }));
   return recovery;
 }

@@ -48,6 +48,7 @@ export async function openLogs(disk: Disk, config: ServerConfig, dependencies: L
       disk,
       walDisk: walDisk === disk ? undefined : walDisk,
       defaultSettings: config.topicSettings(new Map()),
+      yieldsToCommits: true,
       sync: config.boolean('wal.sync.enable'),
       walSlotBytes: config.number('wal.file.bytes'),
       walBytesMax: config.number('wal.bytes'),

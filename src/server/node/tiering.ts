@@ -1,5 +1,5 @@
 import type { CopyState } from '../../api/index.ts';
-import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
+import type { BackgroundScheduler, Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
@@ -34,6 +34,7 @@ export interface TieringDependencies {
 export interface TieredNode {
   readonly nodeId: number;
   readonly partitions: ReplicaManager;
+  readonly background: BackgroundScheduler;
   readonly metadata: Metadata;
   readonly ownedStore: OwnedStore;
   readonly confirmSettings: () => Promise<boolean>;
@@ -84,12 +85,13 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     families,
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
-    copy({ nodeId, partitions, metadata, ownedStore, confirmSettings, confirmedMs }) {
+    copy({ nodeId, partitions, background, metadata, ownedStore, confirmSettings, confirmedMs }) {
       // A new cluster keeps its first level until all founders have registered, and cannot claim its store before.
       const mayCopy = (): boolean =>
         metadata.featureLevel > NODE_ZERO_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
       const copier = new RemoteCopier({
         store: ownedStore,
+        background,
         clock,
         random,
         logger,

@@ -1,10 +1,9 @@
 import type { CopyError } from '../../api/index.ts';
-import { runInSteps, type Timer, withTimeout } from '../../base/index.ts';
+import { type BackgroundScheduler, runInSteps, type Timer, withTimeout } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { counterAt, RemoteFormatError } from '../format/index.ts';
 import { CopyMetrics } from './copy-metrics.ts';
-import { CopyPace } from './copy-pace.ts';
 import { DeletedTopics, type DeletedTopicsSource } from './deleted-topics.ts';
 import { ManifestCache } from './manifest-cache.ts';
 import { ObjectRemovals } from './object-removals.ts';
@@ -39,6 +38,7 @@ export interface RemoteCopierOptions
   readonly mayDelete: () => boolean;
   /** Whether another cluster owns the store. */
   readonly isReplaced: () => boolean;
+  readonly background: BackgroundScheduler;
   /** Runs a callback in a later turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -64,7 +64,7 @@ export class RemoteCopier {
 
   constructor(options: RemoteCopierOptions) {
     this.#options = options;
-    const { store, clock, random, logger, settings, defer } = options;
+    const { store, clock, random, logger, settings, background } = options;
     const health = new StoreHealth(clock, random, logger, store.description);
     const metrics = new CopyMetrics();
     let counter = 0;
@@ -77,7 +77,7 @@ export class RemoteCopier {
       check: new StoreCheck(store, options.partitions, options.hasTopic),
       health,
       metrics,
-      pace: new CopyPace(clock, () => settings().bytesPerSecondMax, defer),
+      lane: background.lane('upload', { bytesPerSecondMax: () => settings().bytesPerSecondMax }),
       manifests: new ManifestCache(),
       removals: new ObjectRemovals(store, clock, health, metrics),
     };

@@ -60,7 +60,7 @@ export async function uploadSegments(
 async function* piecesOf(
   copy: UploadedRecords,
   walk: BatchWalk,
-  { pace }: CopyServices,
+  { lane }: CopyServices,
   signal: AbortSignal,
 ): AsyncIterable<Buffer> {
   for (let position = 0; position < copy.sizeBytes; ) {
@@ -70,7 +70,8 @@ async function* piecesOf(
       const { length } = chunk.bytes;
       for (let at = 0; at < length; at += PIECE_BYTES) {
         const piece = chunk.bytes.subarray(at, at + PIECE_BYTES);
-        await pace.take(piece.length, signal);
+        await lane.take(piece.length, signal);
+        signal.throwIfAborted();
         walk.add(piece);
         yield piece;
       }

@@ -1,11 +1,10 @@
-import type { Clock, Logger, Random } from '../../base/index.ts';
+import type { Clock, Lane, Logger, Random } from '../../base/index.ts';
 import type { TopicSettings } from '../../config/index.ts';
 import type { Ledger } from '../../copies/index.ts';
 import type { LeaderEpoch, LogId, Offset, PartitionLog, RemoteHead, SegmentCopy } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { AbortedTransactionRange, RemoteSegment } from '../format/index.ts';
 import type { CopyMetrics } from './copy-metrics.ts';
-import type { CopyPace } from './copy-pace.ts';
 import type { ManifestCache } from './manifest-cache.ts';
 import type { ObjectRemovals } from './object-removals.ts';
 import type { StoreHealth } from './store-health.ts';
@@ -119,7 +118,7 @@ export interface CopyServices {
   /** See ObjectWriter. Shared, because a partition can get a second uploader in one term. */
   readonly nextCounter: () => number;
   readonly health: StoreHealth;
-  readonly pace: CopyPace;
+  readonly lane: Lane;
   readonly manifests: ManifestCache;
   readonly removals: ObjectRemovals;
   readonly metrics: CopyMetrics;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { BackgroundScheduler } from '../../../src/base/index.ts';
 import type { TopicSettings } from '../../../src/config/index.ts';
 import { ServerConfig } from '../../../src/config/index.ts';
 import type { RemoteHead, SegmentCopies, SegmentCopy } from '../../../src/log/index.ts';
@@ -223,6 +224,7 @@ export function newCopier(
     mayDelete: () => true,
     isReplaced: () => false,
     defer: (callback) => void setImmediate(callback),
+    background: new BackgroundScheduler(clock, setImmediate),
     hasTopic: () => true,
     deletedTopics: { list: () => [], forget: async () => {} },
     ...options,
