@@ -531,7 +531,7 @@ class NodeLogManager implements LogManager {
       logger,
       metrics: this.metrics,
       budget: this.#context.budget,
-      syncLane: this.background.lane('checkpoint', { isHurried: () => this.#isHurried }),
+      syncLane: this.background.lane('checkpoint', { isHurried: () => this.#isHurried || this.#flusher.isAwaited }),
       writer: this.#context.writer,
       slots: this.#slots,
       checkpoints: this.#checkpoints,

@@ -100,7 +100,7 @@ export type SettingsOf = (id: LogId) => LogSettings | undefined;
 
 /** All logs of a node, which share one write-ahead log. */
 export interface LogManager {
-  /** Paces the background work of the whole node, until `close`. */
+  /** Paces the background work of this event loop, until `close`. */
   readonly background: BackgroundScheduler;
   /** Opens the log that the start has found, or creates it with `replicaId`. The same LogId returns the same object. */
   open(id: LogId, settings: LogSettings, replicaId?: number): Promise<PartitionLog>;

@@ -1,3 +1,6 @@
+/** Waiting pieces make up for this much time that long turns of the event loop have cost them. */
+const CREDIT_SECONDS_MAX = 1;
+
 export interface Lane {
   /** Counts a piece of work. Resolves when the earlier pieces are paid for with time, or at once if `signal` aborts. */
   take(bytes: number, signal?: AbortSignal): Promise<void> | undefined;
@@ -27,9 +30,11 @@ export class LaneQueue {
     return this.#pieces.size === 0;
   }
 
-  add(bytes: number, nowMs: number, signal: AbortSignal | undefined): Promise<void> {
-    // Idle time earns no credit, which would be spent in a burst.
-    if (this.isEmpty && this.delayMs(nowMs) <= 0) this.#debtBytes = 0;
+  limitCredit(creditMs: number, nowMs: number): void {
+    if (this.delayMs(nowMs) < -creditMs) this.#debtBytes = (-creditMs * this.#bytesPerSecond(nowMs)) / 1_000;
+  }
+
+  add(bytes: number, signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve) => {
       const start = (): void => {
         this.#pieces.delete(piece);
@@ -47,9 +52,8 @@ export class LaneQueue {
     const rate = this.#bytesPerSecond(nowMs);
     const elapsedMs = nowMs - this.#paidMs;
     this.#paidMs = nowMs;
-    // Credit makes up only for the last wait, which a long turn of the event loop may have stretched.
     if (rate === Number.POSITIVE_INFINITY) this.#debtBytes = 0;
-    else if (elapsedMs > 0) this.#debtBytes = Math.max(0, this.#debtBytes) - (elapsedMs * rate) / 1_000;
+    else this.#debtBytes = Math.max(this.#debtBytes - (elapsedMs * rate) / 1_000, -CREDIT_SECONDS_MAX * rate);
     return (this.#debtBytes * 1_000) / rate;
   }
 

@@ -31,12 +31,14 @@ const RECHECK_MS = 100;
 interface LaneOptions {
   /** Called at each use, because settings can change. */
   readonly bytesPerSecondMax?: () => number;
+  /** Idle time that the lane may make up for, unless it yields. Default: none, since that causes a burst. */
+  readonly creditMs?: number;
   /** While this is true, the pieces of the lane wait for nothing. */
   readonly isHurried?: () => boolean;
 }
 
 /**
- * Paces all background work of a node. The work asks its lane before each piece. A lane runs at its own limit until
+ * Paces all background work of an event loop. The work asks its lane before each piece. A lane runs at its own limit until
  * commits are late, and then yields for a while. A piece holds nothing while it runs, so one that hangs blocks no other.
  */
 export class BackgroundScheduler {
@@ -68,7 +70,8 @@ export class BackgroundScheduler {
     this.#commits.note(bytes, tookMs, this.#clock.monotonicMs());
   }
 
-  lane(kind: keyof typeof YIELDING_RATES, { bytesPerSecondMax, isHurried = () => false }: LaneOptions = {}): Lane {
+  lane(kind: keyof typeof YIELDING_RATES, options: LaneOptions = {}): Lane {
+    const { bytesPerSecondMax, creditMs = 0, isHurried = () => false } = options;
     const rate = (nowMs: number): number => {
       const limit = bytesPerSecondMax?.() ?? Number.POSITIVE_INFINITY;
       if (!this.#commits.isDelayed(nowMs)) return limit;
@@ -80,7 +83,8 @@ export class BackgroundScheduler {
         if (isHurried() || signal?.aborted === true) return undefined;
         this.#waiting.add(queue);
         this.#dispatchSoon();
-        return queue.add(bytes, this.#clock.monotonicMs(), signal);
+        if (queue.isEmpty) queue.limitCredit(this.isYielding ? 0 : creditMs, this.#clock.monotonicMs());
+        return queue.add(bytes, signal);
       },
     };
   }

@@ -8,8 +8,11 @@ import type { WalSlots } from '../wal/wal-slots.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 
 export const CHECKPOINTS_PER_WAL = 4;
-/** Files that are synced at the same time. Unless the checkpoint is awaited, they leave I/O threads to commits. */
-const SYNCS_AT_ONCE = { paced: 16, awaited: 64 };
+/**
+ * Files that are synced at the same time, by the number of WAL files that were filled meanwhile. Few at first, since they
+ * occupy the I/O threads that acknowledgements wait for. But with a full WAL, these would wait for the whole checkpoint.
+ */
+const SYNCS_AT_ONCE = [2, 16, 16, 16, 64];
 /** The scheduler counts at most this for a sync. With many files, their syncs share the bytes between two checkpoints. */
 const SYNC_COST_BYTES_MAX = 256 << 10;
 
@@ -136,10 +139,10 @@ export class Checkpointer {
     const { writer, syncLane, slotBytes, slotsPerCheckpoint } = this.#options;
     const costBytes = (count: number): number =>
       Math.min(SYNC_COST_BYTES_MAX, (slotBytes * slotsPerCheckpoint) / count);
-    await writer.unsynced.sync(
-      () => SYNCS_AT_ONCE[isAwaited() ? 'awaited' : 'paced'],
-      (count) => (isAwaited() ? undefined : syncLane.take(costBytes(count))),
-    );
+    const before = this.#uncoveredSlots;
+    const atOnce = (): number =>
+      (isAwaited() ? undefined : SYNCS_AT_ONCE[this.#uncoveredSlots - before]) ?? SYNCS_AT_ONCE.at(-1)!;
+    await writer.unsynced.sync(atOnce, (count) => syncLane.take(costBytes(count)));
     // The checkpoint depends on frames written before it, such as the entry of an applied membership.
     await this.#options.slots.sync();
     // A flush may have failed to sync a folder meanwhile. A second sync succeeds then, but proves nothing.

@@ -107,10 +107,11 @@ export class Flusher {
     return this.#diskFull;
   }
 
-  /** Whether producers wait for a flush, or soon would. */
+  /** Whether producers or the callers of `queue` wait for a flush or checkpoint, or soon would. */
   get isAwaited(): boolean {
     const { budget } = this.#options;
-    return this.#roomWaiters.length > 0 || budget.unflushedBytes >= budget.bytesMax * HURRIED_SHARE;
+    if (this.#roomWaiters.length > 0 || this.queue.hasCallers) return true;
+    return budget.unflushedBytes >= budget.bytesMax * HURRIED_SHARE;
   }
 
   /** Runs a job that uses the files of a log, while no checkpoint, no other such job and no flush of that log runs. */

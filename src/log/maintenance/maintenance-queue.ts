@@ -15,6 +15,7 @@ export class MaintenanceQueue {
   readonly #options: MaintenanceQueueOptions;
   readonly #jobs: { readonly job: Job; readonly reject?: (error: LogError) => void }[] = [];
   #running: Promise<void> | undefined;
+  #callers = 0;
   #isWorking = false;
   #isStopped = false;
   /** The error that ended the queue; later jobs are rejected with it. */
@@ -28,15 +29,23 @@ export class MaintenanceQueue {
     return this.#failure;
   }
 
+  /** Whether a call of `run` has not ended yet. */
+  get hasCallers(): boolean {
+    return this.#callers > 0;
+  }
+
   /** Runs `job` in its turn; resolves or rejects as it does. */
   run<T>(job: () => Promise<T>): Promise<T> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    this.#callers++;
     return new Promise((resolve, reject) => {
       const settling: Job = () =>
-        job().then(resolve, (error: unknown) => {
-          reject(error);
-          if (isFatal(error)) throw error;
-        });
+        job()
+          .finally(() => this.#callers--)
+          .then(resolve, (error: unknown) => {
+            reject(error);
+            if (isFatal(error)) throw error;
+          });
       this.#jobs.push({ job: settling, reject });
       this.wake();
     });

@@ -77,7 +77,8 @@ export class RemoteCopier {
       check: new StoreCheck(store, options.partitions, options.hasTopic),
       health,
       metrics,
-      lane: background.lane('upload', { bytesPerSecondMax: () => settings().bytesPerSecondMax }),
+      // The credit makes up for the time in which a part is sent, and nothing is read.
+      lane: background.lane('upload', { bytesPerSecondMax: () => settings().bytesPerSecondMax, creditMs: 1_000 }),
       manifests: new ManifestCache(),
       removals: new ObjectRemovals(store, clock, health, metrics),
     };
