@@ -32,7 +32,7 @@ function newNode() {
 
 function assertNear(rates: number[], expected: number[]) {
   assert.ok(
-    rates.every((rate, at) => Math.abs(rate - expected[at]) <= 2),
+    rates.every((rate, at) => Math.abs(rate - expected[at]!) <= 2),
     `${rates} MiB/s, not ${expected}`,
   );
 }
@@ -46,7 +46,7 @@ test('lanes yield while commits are late, and return to their limits when commit
     const lanes = [5, 40, 80].map((limit) => scheduler.lane('move', { bytesPerSecondMax: () => limit * MIB }));
     assertNear(await second(lanes, 3), [5, 40, 80]);
     assertNear(await second(lanes, 30), [5, 12, 20]);
-    for (let count = 0; count < seconds; count++) await second(lanes, laterMs);
+    for (let count = 0; count < seconds!; count++) await second(lanes, laterMs);
     assertNear(await second(lanes, laterMs), [5, 40, 80]);
   }
 });
@@ -65,7 +65,7 @@ test('a turn of the event loop starts one piece of each lane, and further ones b
   const started: string[] = [];
   for (const kind of ['upload', 'flush'] as const) {
     const lane = scheduler.lane(kind);
-    for (let count = 0; count < 5; count++) void lane.take(MIB / 8).then(() => started.push(kind));
+    for (let count = 0; count < 5; count++) void lane.take(MIB / 8)!.then(() => started.push(kind));
   }
   clock.advance(1);
   await turn();
@@ -77,7 +77,7 @@ test('waiting pieces start when their lane is hurried, also at a stop', async ()
     const { clock, scheduler } = newNode();
     let [isHurried, started] = [false, 0];
     const lane = scheduler.lane('flush', { bytesPerSecondMax: () => 1, isHurried: () => isHurried });
-    for (let count = 0; count < 3; count++) void lane.take(MIB).then(() => started++);
+    for (let count = 0; count < 3; count++) void lane.take(MIB)!.then(() => started++);
     clock.advance(1_000);
     await turn();
     assert.equal(started, 1);

@@ -265,7 +265,7 @@ export const clusterSettings: readonly Setting[] = [
   long(
     'replica.move.max.bytes.per.second',
     52_428_800,
-    'Rate at which each node copies existing records for replicas that are moved or rebuilt. New records do not count.',
+    'Highest rate at which each node copies existing records for replicas that are moved or rebuilt. New records do not count.',
     { min: 1_048_576, update: 'cluster-wide' },
   ),
   ...['leader', 'follower'].map((role) =>
