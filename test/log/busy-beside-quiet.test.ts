@@ -89,3 +89,28 @@ test('readers that take turns in many logs get each byte from the disk once', as
   });
   assert.equal(readBytes, 20 * 16 * batchBytes);
 });
+
+test('after a late commit, a flush goes out in paced pieces, until memory is short or the node stops', async () => {
+  for (const end of ['memory', 'stop']) {
+    const sizes = { tailBytesMax: 16 << 20, walBytesMax: 256 << 20 };
+    const node = await new CountedNode({}, { ...THROUGH_WAL, ...sizes, yieldsToCommits: true }).open();
+    await node.fill(1, 100);
+    node.delay = (_operation, path) => void (path.endsWith('.wal') && node.clock.advance(30));
+    await node.fill(1, 100);
+    node.delay = () => undefined;
+    const pieces = () =>
+      settle().then(() => node.disk.contents('orders-0/00000000000000000000.log').length / (256 << 10));
+    await node.fill(30, 50_000);
+    assert.equal(await pieces(), 1);
+    node.clock.advance(15);
+    assert.equal(await pieces(), 2);
+    if (end === 'stop') await node.manager.close();
+    else {
+      await node.fill(280, 50_000);
+      node.clock.advance(15);
+      assert.ok((await pieces()) > 20);
+    }
+    await node.restart('power loss');
+    assert.equal((await readAll(node.log)).length, end === 'stop' ? 32 : 312);
+  }
+});
