@@ -347,6 +347,27 @@ test('a promotion gives a running group the offsets that it lacks, and waits for
   assert.deepEqual(await shareOffsets(here.client, 'jobs'), [{ topic: 'payments', partition: 0, committed: 6 }]);
 });
 
+for (const [state, committed, start] of [
+  ['without lag', 10, 4],
+  ['with lag', 7, 0],
+  ['without any commit', undefined, 0],
+] as const)
+  test(`a promotion gives a running group ${state} an offset where it has no commit`, async () => {
+    await using pair = await linkedPair({}, NO_SYNC);
+    const { source, here } = pair;
+    await source.topic('orders', 10);
+    await source.topic('refunds', 4);
+    if (committed !== undefined) await source.commit('billing', 'orders', committed);
+    const old = await joined(PROTOCOLS.consumer, source, 'billing', 'refunds');
+    await pair.create();
+    const { stdout } = await here.done('link promote move --quiet-seconds 0');
+    assert.match(stdout, new RegExp(`billing .* begins here in refunds-0 at ${start}`));
+    await here.send('refunds', 5);
+    await old.leave();
+    await joined(PROTOCOLS.consumer, here, 'billing', 'refunds');
+    assert.equal(await startOf(here, 'refunds'), start);
+  });
+
 test('a group that reads on at the source below the offset of a trial is held, and fails the promotion', () =>
   withFolder(async (folder) => {
     await using pair = await linkedPair({}, { storage: { folder } });

@@ -17,6 +17,7 @@ import {
 } from './offset-copy.ts';
 import type { PresentTopics, Sides } from './sides.ts';
 import { dropStaleOffsets } from './stale-offsets.ts';
+import { startOffsets } from './start-offsets.ts';
 
 const GROUPS_AT_ONCE = 8;
 const OFFSETS_SHOWN = 10;
@@ -25,6 +26,8 @@ interface SourceGroup extends GroupName {
   readonly isActive: boolean;
   readonly isClassic: boolean;
   readonly offsets: readonly CommittedOffset[];
+  /** Those of `offsets` that the link has chosen, because the source has no commit. */
+  readonly starts: readonly CommittedOffset[];
   /** The departure as stored before the offsets were read. */
   readonly departure: Departure;
 }
@@ -83,9 +86,11 @@ export class GroupSync {
       try {
         const isActive = name.isActive ?? (await hasMembers(sides.source, name));
         const all = await offsetsOf(sides.source, name, isActive ? undefined : finalTopics);
-        const offsets = linkedOffsets(all, topics);
+        const committed = linkedOffsets(all, topics);
+        const starts = isActive && !name.isShare ? await startOffsets(sides, name.group, committed, topics) : [];
+        const offsets = [...committed, ...starts];
         return offsets.length > 0
-          ? [{ ...name, isActive, offsets, departure: new Departure(sides, name, stored) }]
+          ? [{ ...name, isActive, offsets, starts, departure: new Departure(sides, name, stored) }]
           : [];
       } catch (error) {
         return fail(name.group, error);
@@ -188,7 +193,9 @@ export class GroupSync {
       group,
       offsets.filter(({ isShort }) => !isShort),
     );
-    const finding = message === undefined ? [] : [{ kind: 'group', subject: group.group, message }];
+    const finding = [message, startsText(group, offsets)].flatMap((text) =>
+      text === undefined ? [] : [{ kind: 'group', subject: group.group, message: text }],
+    );
     return { offsets, findings: obstacle === undefined ? finding : [obstacle, ...finding] };
   }
 
@@ -228,7 +235,18 @@ function lossText(departure: Departure, offsets: readonly BasedOffset[]): string
     return `its offsets in ${lost.topic} were deleted with the earlier copy, so it repeats the records since its move, unless you reset it`;
   const atRisk = offsets.filter(({ isStopped, isAhead }) => isStopped && isAhead);
   if (atRisk.length === 0) return undefined;
-  const listed = atRisk.slice(0, OFFSETS_SHOWN).map(({ topic, partition, own }) => `${topic}-${partition} at ${own}`);
-  const more = atRisk.length > OFFSETS_SHOWN ? ', …' : '';
-  return `deleting a stopped copy would discard its progress here (${listed.join(', ')}${more}): note its offsets first, and reset it to them afterwards`;
+  const listed = offsetsText(atRisk.map((each) => ({ ...each, offset: each.own })));
+  return `deleting a stopped copy would discard its progress here (${listed}): note its offsets first, and reset it to them afterwards`;
+}
+
+function startsText({ starts }: SourceGroup, offsets: readonly WrittenOffset[]): string | undefined {
+  const keys = new Set(starts.map(partitionKey));
+  const given = offsets.filter((each) => each.own < 0 && keys.has(partitionKey(each)));
+  if (given.length === 0) return undefined;
+  return `it has committed nothing in some partitions at the source, and begins here in ${offsetsText(given)}`;
+}
+
+function offsetsText(offsets: readonly WrittenOffset[]): string {
+  const texts = offsets.map(({ topic, partition, offset }) => `${topic}-${partition} at ${offset}`);
+  return texts.slice(0, OFFSETS_SHOWN).join(', ') + (texts.length > OFFSETS_SHOWN ? ', …' : '');
 }

@@ -94,7 +94,11 @@ class Sync implements LinkSync {
       const needed = validates ? [...names, this.#sides.scope.schemasTopic] : names;
       const uncopied = missing.find(({ subject }) => isWhole || needed.includes(subject));
       if (uncopied !== undefined) return text(uncopied);
-      const { failure, groups } = await this.#groups.run(names);
+      const { failure, groups, findings: latest } = await this.#groups.run(names);
+      // The command prints the problems when the promotion ends, which can be before the next round.
+      const subjects = new Set(latest.map(({ subject }) => subject));
+      this.#groupFindings = [...latest, ...this.#groupFindings.filter(({ subject }) => !subjects.has(subject))];
+      this.#report('groups', this.#groupFindings);
       // Copy ACLs, quotas and group settings now, because they are not copied after the promotion.
       return failure === undefined ? this.#access(groups) : text(failure);
     });
