@@ -9,6 +9,7 @@ import { neededSchemas } from './needed-schemas.ts';
 import { anyPattern } from './source/scope.ts';
 import { type LinkCall, linkStatus, type Probe } from './status.ts';
 import type { LinkStore } from './store.ts';
+import { recordedMoves } from './sync/move.ts';
 import { ACTIONS, chosenTopics, invalid, transition } from './transitions.ts';
 import type { Link, LinkedTopic, LinkServices } from './types.ts';
 import { refuseTakenNames, refuseUncopied } from './uncopied.ts';
@@ -75,6 +76,7 @@ export class LinkAdmin {
         state: stateOf(link, status.topics),
         options: Object.entries(link.options).map(([name, value]) => ({ name, value })),
         topics: status.topics.map((topic) => ({ ...topic, promotedMs: topic.promotion?.promotedMs ?? -1 })),
+        moves: includePartitions ? recordedMoves(store.values(link.name), status.topics) : [],
       };
     });
     return { links: await Promise.all(described) };

@@ -48,7 +48,7 @@ export interface Link extends SourceAddress {
   /** The source's cluster id; '' if it has none. */
   readonly sourceClusterId: string;
   readonly createdMs: number;
-  /** Whether the link has stored the departure of every group that has moved. Missing if created by release 0.3.0. */
+  /** Whether the link has stored the move of every group that has moved. Missing if created by release 0.3.0. */
   readonly hasDepartures?: boolean;
   readonly isPaused: boolean;
   /** Promotion state of all topics without a state of their own. A link that has `ended` mirrors no new topics. */

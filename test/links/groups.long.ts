@@ -269,7 +269,7 @@ test('an offset that was set back here stays, also if the group reads on at the 
   await pair.create();
   await here.reaches('billing', 8);
   await here.commit('billing', 'orders', 1);
-  await here.reports(/^group billing: it keeps an offset that was committed here/);
+  await here.recordsMove('billing');
   const member = await joined(PROTOCOLS.consumer, here, 'billing');
   assert.equal(await here.offset('billing'), 1);
   await source.commit('billing', 'orders', 9);
@@ -277,7 +277,8 @@ test('an offset that was set back here stays, also if the group reads on at the 
   await here.reports(/^group billing: it has members on both sides/);
   assert.equal(await here.offset('billing'), 1);
   await member.leave();
-  await here.reports(/^group billing: it keeps an offset that was committed here, although the source has 9/);
+  await here.reports(/^diverged billing: it would go back from offset 9 to 1 of orders-0/);
+  assert.match((await here.run('link promote move --quiet-seconds 0')).stderr, /the group billing: .* goes on copying/);
   assert.equal(await here.offset('billing'), 1);
   await deleteGroup(here.client, 'billing');
   await here.reaches('billing', 9);
@@ -288,14 +289,14 @@ test('a group that was tried here waits at its real move until it is deleted her
   const { source, here } = pair;
   await source.topic('orders', 10);
   await pair.create();
-  await here.commit('billing', 'orders', 1);
   await source.commit('billing', 'orders', 8);
   const old = await joined(PROTOCOLS.consumer, source, 'billing');
   await here.done('link promote move --quiet-seconds 0');
+  await here.commit('billing', 'orders', 1);
   await isHeld(PROTOCOLS.consumer, here, /still has members/);
   await old.leave();
-  await isHeld(PROTOCOLS.consumer, here, /it keeps an offset that was committed here, although the source has 8/);
-  await here.reports(/^group billing: it keeps an offset that was committed here/);
+  await isHeld(PROTOCOLS.consumer, here, /it would go back from offset 8 to 1/);
+  await here.reports(/^diverged billing: it would go back/);
   await deleteGroup(here.client, 'billing');
   await joined(PROTOCOLS.consumer, here, 'billing');
   assert.equal(await here.offset('billing'), 8);
@@ -392,6 +393,59 @@ test('a group that reads on at the source below the offset of a trial is held, a
     assert.equal(await here.offset('billing'), 3);
     here.client.close();
   }));
+
+test('a trial in a partition without an offset at the source fails the promotion once the group reads on', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  for (const topic of ['orders', 'refunds']) await source.topic(topic, 10);
+  await source.commit('billing', 'orders', 2);
+  await pair.create();
+  await here.commit('billing', 'refunds', 6);
+  await here.recordsMove('billing');
+  await source.commit('billing', 'orders', 3);
+  const { stderr } = await here.run('link promote move --quiet-seconds 0');
+  assert.match(stderr, /the group billing: it could skip the offsets before 6 of refunds-0.* goes on copying/);
+  await deleteGroup(here.client, 'billing');
+  await here.done('link promote move --quiet-seconds 0');
+});
+
+test('a promotion stops for a moved group with members at the source, and names one that rests there', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 2);
+  await pair.create();
+  await (await joined(PROTOCOLS.consumer, here, 'billing')).leave();
+  await here.commit('billing', 'orders', 8);
+  const old = await joined(PROTOCOLS.consumer, source, 'billing');
+  const promote = 'link promote move --quiet-seconds 0';
+  assert.match((await here.run(promote)).stderr, /the group billing: it has members at the source.* goes on copying/);
+  await old.leave();
+  assert.match((await here.done(promote)).stderr, /count as moved, and continue at their offsets here: billing\./);
+  await deleteGroup(here.client, 'billing');
+  await here.reaches('billing', 2);
+});
+
+for (const error of ['GROUP_AUTHORIZATION_FAILED', 'COORDINATOR_NOT_AVAILABLE'] as const)
+  test(`a source that answers ${error} holds neither a moved group nor one of promoted topics`, async (t) => {
+    await using pair = await linkedPair();
+    const { source, here } = pair;
+    for (const topic of ['orders', 'refunds']) await source.topic(topic, 10);
+    for (const group of ['moved', 'billing']) await source.commit(group, 'orders', 2);
+    await pair.create();
+    await here.reaches('moved', 2);
+    await here.commit('moved', 'orders', 2);
+    await here.done('link promote move --topics refunds --quiet-seconds 0');
+    await here.recordsMove('moved');
+    changeResponses(t, source, (api, _, response) => {
+      if (api === 'OffsetFetch') Object.assign(response as object, { errorCode: ErrorCode[error] });
+    });
+    await Promise.all([
+      joined(PROTOCOLS.consumer, here, 'moved'),
+      joined(PROTOCOLS.consumer, here, 'new', 'refunds'),
+      isHeld(PROTOCOLS.consumer, here, /state at the source is not known/),
+    ]);
+  });
 
 async function wholeRound(t: TestContext): Promise<void> {
   const rounds = t.mock.method(GroupSync.prototype, 'run');

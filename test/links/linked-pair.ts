@@ -70,6 +70,11 @@ export class Side {
     await eventually(async () => (await this.offset(group)) === offset, `offset ${offset} of ${group}`);
   }
 
+  async recordsMove(group: string): Promise<void> {
+    const moves = async () => (await describeLinks(this.client, null)).flatMap((link) => link.moves);
+    await eventually(async () => (await moves()).some((move) => move.group === group), `the move of ${group}`);
+  }
+
   /** Waits until a link has a problem that matches, as `kind subject: message`. */
   async reports(pattern: RegExp): Promise<void> {
     await eventually(async () => (await this.problems()).some((each) => pattern.test(each)), `the problem ${pattern}`);

@@ -1,40 +1,64 @@
 import { type Clock, withTimeout } from '../../base/index.ts';
-import { type CommittedOffset, LATEST, offsetsAt, partitionKey, type TopicPartition } from '../../client/index.ts';
+import {
+  type CommittedOffset,
+  KafkaError,
+  LATEST,
+  offsetsAt,
+  partitionKey,
+  type TopicPartition,
+} from '../../client/index.ts';
 import type { FirstJoin, FirstRead } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { reasonOf } from '../reason.ts';
 import { anyPattern, type Finding } from '../source/scope.ts';
 import { type GroupName, hasMembers, offsetsOf } from '../source/source-group.ts';
 import { deadLettersToCopy } from './dead-letters.ts';
-import { Departure, divergedText, NO_BASE, needsDeparture } from './departure.ts';
+import { divergedText, Move } from './move.ts';
 import {
   copyEnds,
-  keptText,
   linkedOffsets,
   offsetsHere,
   placeOffsets,
+  unmatchedOffset,
   withinLog,
   writeOffsets,
 } from './offset-copy.ts';
-import type { PresentTopic, Sides } from './sides.ts';
+import type { PresentTopic, PresentTopics, Sides } from './sides.ts';
 import { dropStaleOffsets } from './stale-offsets.ts';
 
 /** Maximum delay of a join's response; the client's retry finds the decision. */
 const ANSWER_MS = 2_000;
 /** How long a decision is reused, so that repeated requests share one query to the source. */
 const DECISION_MS = 500;
+/** How long a group that has moved waits for the source. Longer than `offsetsOf` waits for a transaction. */
+const SOURCE_MS = 5_000;
 /** How long groups that can do without an unreachable source skip waiting for it. */
 const SOURCE_GONE_MS = 30_000;
 /** A group that nobody has tried to join for this long is not waiting any more. */
 const FORGET_MS = 30_000;
 const GROUPS_MAX = 10_000;
 
+/** A group without members at the source. */
+interface AtSource {
+  readonly committed: readonly CommittedOffset[];
+  /** The link's topics of these offsets. */
+  readonly topics: PresentTopics;
+  /** A partition with an offset that has no mirror yet. */
+  readonly uncopied: TopicPartition | undefined;
+  /** The move as stored before the offsets were read. */
+  readonly move: Move;
+}
+
 /** A join or offset read that the gate holds. */
 interface Request extends GroupName {
-  /** Whether the client may continue with the local offsets if the source does not respond. */
-  isIndependent(): boolean;
-  /** Copies the group's offsets from the source. Resolves with the reason to wait, if any. */
-  takeOver(waiting: Waiting): Promise<string | undefined>;
+  /** Whether the client continues with the local offsets unless the source contradicts in time. */
+  hasMoved(): boolean;
+  /** Set if the client also continues while the source is unreachable. */
+  readonly mayBeMonitor?: boolean;
+  /** Reads the group's offsets at the source. Resolves with undefined while it has members there. */
+  read(): Promise<readonly CommittedOffset[] | undefined>;
+  /** Copies the offsets. Resolves with the reason to wait, if any. */
+  takeOver(found: AtSource, waiting: Waiting): Promise<string | undefined>;
   /** A reason to wait that does not depend on the source. */
   obstacle?(): string | undefined;
 }
@@ -92,8 +116,9 @@ export class GroupGate {
   hold(join: FirstJoin): Promise<string | undefined> {
     return this.#hold(JSON.stringify([join.group]), {
       ...join,
-      isIndependent: () => !this.#awaitsCopy(join) && this.#haveMoved(join, this.#topicsOf(join)),
-      takeOver: (waiting) => this.#takeOver(join, waiting),
+      hasMoved: () => !this.#awaitsCopy(join) && this.#haveMoved(join, this.#topicsOf(join)),
+      read: () => this.#lastOffsets(join),
+      takeOver: (found, waiting) => this.#takeOver(join, found, waiting),
       obstacle: () => (join.isShare ? deadLettersToCopy(this.#sides, join.group) : undefined),
     });
   }
@@ -115,13 +140,13 @@ export class GroupGate {
     return this.#hold(JSON.stringify([read.group, read.hasMembers, ...keys]), {
       ...name,
       // Lag monitoring tools send the same request, and are needed most while the source is down.
-      isIndependent: () => !read.hasMembers || (!isNew && this.#haveMoved(name, topics)),
-      takeOver: async (waiting) => {
+      mayBeMonitor: !read.hasMembers,
+      hasMoved: () => !isNew && this.#haveMoved(name, topics),
+      read: async () => {
         if (isNew) await controller.catchUp();
-        const departure = new Departure(sides, name);
-        const asked = (await offsetsOf(sides.source, name)).filter((each) => keys.has(partitionKey(each)));
-        return this.#copyOffsets(name, asked, departure, [], waiting);
+        return (await offsetsOf(sides.source, name)).filter((each) => keys.has(partitionKey(each)));
       },
+      takeOver: (found, waiting) => this.#copyOffsets(name, found, [], waiting),
     });
   }
 
@@ -182,31 +207,25 @@ export class GroupGate {
 
   /** Whether the group has left the source in all these topics, by itself or with their promotion. */
   #haveMoved(name: GroupName, topics: readonly PresentTopic[]): boolean {
-    const departure = new Departure(this.#sides, name);
-    return topics.every((each) =>
-      each.promotion === undefined ? departure.hasMoved(each) : !departure.hasDiverged(each),
-    );
+    const move = new Move(this.#sides, name);
+    return topics.every((each) => (each.promotion === undefined ? move.hasMoved(each) : !move.hasDiverged(each)));
   }
 
   async #decide(request: Request, waiting: Waiting): Promise<string | undefined> {
     const [{ logger }, link] = [this.#sides.services, this.#sides.link.name];
     const { group } = request;
     let reason = request.obstacle?.();
-    let isReached = false;
+    let validMs = DECISION_MS;
     waiting.copied = [];
     try {
-      if (reason === undefined && (this.#clock.monotonicMs() >= this.#goneUntilMs || !request.isIndependent())) {
-        await this.#sides.reach();
-        isReached = true;
-        reason = await request.takeOver(waiting);
+      if (reason === undefined) {
+        const found = await this.#ask(request, waiting);
+        if (found === 'unknown') validMs = SOURCE_MS;
+        else if (found === 'active') [waiting.hadMembers, reason] = [true, 'it still has members at the source'];
+        else reason = await request.takeOver(found, waiting);
       }
     } catch (error) {
-      const unknown = `its state at the source is not known: ${reasonOf(error)}`;
-      if (isReached || !request.isIndependent()) reason = `${unknown}; "chronik link update --groups" can leave it out`;
-      else {
-        logger.warn({ link, group }, `A group goes on with the offsets that were copied last: ${unknown}`);
-        this.#goneUntilMs = this.#clock.monotonicMs() + SOURCE_GONE_MS;
-      }
+      reason = `its state at the source is not known: ${reasonOf(error)}; "chronik link update --groups" can leave it out`;
     }
     if (reason !== undefined && waiting.reason === undefined)
       logger.info({ link, group }, `The members of a group wait: ${reason}`);
@@ -214,22 +233,54 @@ export class GroupGate {
       logger.info({ link, group }, 'The members of a group may join now.');
     waiting.reason = reason;
     waiting.hadMembers &&= reason !== undefined;
-    waiting.validUntilMs = this.#clock.monotonicMs() + DECISION_MS;
+    waiting.validUntilMs = this.#clock.monotonicMs() + validMs;
     return reason;
   }
 
-  /** Resolves with the reason why the group cannot be taken over yet. */
-  async #takeOver(join: FirstJoin, waiting: Waiting): Promise<string | undefined> {
+  /** Asks the source about a group. Resolves with `unknown` after a failure that the client need not wait for. */
+  async #ask(request: Request, { hadMembers }: Waiting): Promise<AtSource | 'active' | 'unknown'> {
     const sides = this.#sides;
-    const departure = new Departure(sides, join);
-    if (await hasMembers(sides.source, join)) {
-      waiting.hadMembers = true;
-      return 'it still has members at the source';
+    const isIndependent = (): boolean => request.mayBeMonitor === true || request.hasMoved();
+    if (this.#clock.monotonicMs() < this.#goneUntilMs && isIndependent()) return 'unknown';
+    let isReached = false;
+    const read = async (): Promise<AtSource | 'active'> => {
+      await sides.reach();
+      isReached = true;
+      const move = new Move(sides, request);
+      const committed = await request.read();
+      if (committed === undefined) return 'active';
+      const uncopied = await this.#withoutCopy(committed);
+      return { committed, move, uncopied, topics: await sides.topicsAtSource(committed.map(({ topic }) => topic)) };
+    };
+    const hasMoved = (): boolean => !hadMembers && request.hasMoved();
+    try {
+      if (!hasMoved()) return await read();
+      return await withTimeout(this.#clock, SOURCE_MS, read(), () => {
+        throw new Error(`no answer within ${SOURCE_MS / 1000} s`);
+      });
+    } catch (error) {
+      const isCommitting = error instanceof KafkaError && error.is(ErrorCode.UNSTABLE_OFFSET_COMMIT);
+      if (isCommitting || !(isReached ? hasMoved() : isIndependent())) throw error;
+      sides.services.logger.warn(
+        { link: sides.link.name, group: request.group },
+        `A group goes on with its offsets here, because its state at the source is not known: ${reasonOf(error)}`,
+      );
+      if (!isReached) this.#goneUntilMs = this.#clock.monotonicMs() + SOURCE_GONE_MS;
+      return 'unknown';
     }
+  }
+
+  async #lastOffsets(join: FirstJoin): Promise<readonly CommittedOffset[] | undefined> {
+    const sides = this.#sides;
+    if (await hasMembers(sides.source, join)) return undefined;
     const read = [...this.#topicsOf(join).map(({ name }) => name), ...(join.topics?.filter(sides.awaited()) ?? [])];
-    const committed = await offsetsOf(sides.source, join, read);
-    if (!join.isShare) await dropStaleOffsets(sides, join.group, committed);
-    const reason = await this.#copyOffsets(join, committed, departure, this.#topicsOf(join), waiting);
+    return offsetsOf(sides.source, join, read);
+  }
+
+  /** Resolves with the reason why the group cannot be taken over yet. */
+  async #takeOver(join: FirstJoin, found: AtSource, waiting: Waiting): Promise<string | undefined> {
+    if (!join.isShare) await dropStaleOffsets(this.#sides, join.group, found.committed);
+    const reason = await this.#copyOffsets(join, found, this.#topicsOf(join), waiting);
     // With all offsets here, no client repeats a read that was held.
     if (reason === undefined)
       for (const [key, other] of this.#waiting)
@@ -237,24 +288,21 @@ export class GroupGate {
     return reason;
   }
 
-  /** Commits the source's offsets here, and stores the group's departure. Resolves with the reason to wait, if any. */
+  /** Commits the source's offsets here, and stores the group's move. Resolves with the reason to wait, if any. */
   async #copyOffsets(
     name: GroupName,
-    committed: readonly CommittedOffset[],
-    departure: Departure,
+    { committed, topics, uncopied, move }: AtSource,
     taken: readonly PresentTopic[],
     waiting: Waiting,
   ): Promise<string | undefined> {
     const sides = this.#sides;
     const { hadMembers } = waiting;
-    const uncopied = await this.#withoutCopy(committed);
     if (uncopied !== undefined)
       return `it has an offset in ${uncopied.topic}-${uncopied.partition}, which has no copy yet`;
-    const topics = await sides.topicsAtSource(committed.map(({ topic }) => topic));
     const offsets = linkedOffsets(committed, topics);
     if (offsets.length === 0) return undefined;
     const ends = await copyEnds(sides, topics, offsets);
-    const placed = await withinLog(sides, departure, placeOffsets(offsets, topics, ends));
+    const placed = await withinLog(sides, move, placeOffsets(offsets, topics, ends));
     const lost = placed.find(({ isAfterLoss }) => isAfterLoss);
     if (lost !== undefined)
       return `the source has lost the records of ${lost.topic}-${lost.partition} from offset ${lost.offset} on, and the copy is stopped`;
@@ -274,21 +322,14 @@ export class GroupGate {
     waiting.copied = changes;
     const refused = written.offsets.find(({ isRefused }) => isRefused);
     if (refused !== undefined) return `its offset in ${refused.topic}-${refused.partition} is not copied yet`;
-    // Unless members have just left the source, a lower offset here may be a deliberate reset.
-    const kept = hadMembers ? written.offsets.find(({ isKept }) => isKept) : undefined;
-    if (kept !== undefined) return keptText(kept);
-    const based = written.offsets.map((each) => {
-      if (!each.isAhead) return { ...each, base: each.committed };
-      if (hadMembers && !name.isShare) return { ...each, base: NO_BASE };
-      const isTrusted = name.isShare || !needsDeparture(sides, each);
-      return { ...each, base: departure.baseOf(each) ?? (isTrusted ? each.committed : undefined) };
-    });
+    const unmatched = unmatchedOffset(written, committed, new Map(taken.map((each) => [each.name, each])));
+    const based = written.offsets.map((each) => move.atJoin(each, hadMembers, unmatched));
     // Only the sync knows the offset that the source had when the group got its own.
     const unknown = based.find(({ base }) => base === undefined);
     if (unknown !== undefined)
       return `its own offset in ${unknown.topic}-${unknown.partition} is not compared with the source yet`;
-    const diverged = based.find((each) => departure.isDiverged(each));
-    const isStored = await departure.store(based, diverged === undefined ? taken : []);
+    const diverged = based.find((each) => move.isDiverged(each));
+    const isStored = await move.store(based, diverged === undefined ? taken : []);
     if (diverged !== undefined) return divergedText(diverged);
     return isStored ? undefined : 'its move is being recorded';
   }

@@ -3,14 +3,14 @@ import { type CommittedOffset, partitionKey } from '../../client/index.ts';
 import { reasonOf } from '../reason.ts';
 import type { Finding } from '../source/scope.ts';
 import { type GroupName, hasMembers, offsetsOf, selectedGroups } from '../source/source-group.ts';
-import { type BasedOffset, Departure, divergedText, NO_BASE, needsDeparture } from './departure.ts';
+import { type BasedOffset, divergedText, Move } from './move.ts';
 import {
   type CopyEnds,
   copyEnds,
-  keptText,
   linkedOffsets,
   offsetsHere,
   placeOffsets,
+  unmatchedOffset,
   type WrittenOffset,
   withinLog,
   writeOffsets,
@@ -28,8 +28,8 @@ interface SourceGroup extends GroupName {
   readonly offsets: readonly CommittedOffset[];
   /** Those of `offsets` that the link has chosen, because the source has no commit. */
   readonly starts: readonly CommittedOffset[];
-  /** The departure as stored before the offsets were read. */
-  readonly departure: Departure;
+  /** The move as stored before the offsets were read. */
+  readonly move: Move;
 }
 
 /** The offset of a partition at the source in the last round. */
@@ -40,8 +40,6 @@ interface Synced {
   readonly isFollowed: boolean;
   /** The offset here after the round that first saw the group, if that was active; else -1. */
   readonly found: number;
-  /** Whether the group keeps a lower offset here, and would repeat records that it has read at the source. */
-  readonly isBehind: boolean;
 }
 
 export interface GroupRound {
@@ -89,9 +87,7 @@ export class GroupSync {
         const committed = linkedOffsets(all, topics);
         const starts = isActive && !name.isShare ? await startOffsets(sides, name.group, committed, topics) : [];
         const offsets = [...committed, ...starts];
-        return offsets.length > 0
-          ? [{ ...name, isActive, offsets, starts, departure: new Departure(sides, name, stored) }]
-          : [];
+        return offsets.length > 0 ? [{ ...name, isActive, offsets, starts, move: new Move(sides, name, stored) }] : [];
       } catch (error) {
         return fail(name.group, error);
       }
@@ -107,7 +103,7 @@ export class GroupSync {
       try {
         const { offsets, findings } = await this.#copy(group, topics, ends, finalTopics);
         const final = offsets.filter(({ topic }) => finalTopics?.includes(topic) ?? false);
-        const obstacle = obstacleOf(group, final);
+        const obstacle = obstacleOf(group, final) ?? runningAgain(group, final);
         if (obstacle !== undefined) obstacles.push(obstacle);
         return findings;
       } catch (error) {
@@ -148,9 +144,9 @@ export class GroupSync {
     finalTopics: readonly string[] | undefined,
   ): Promise<{ readonly offsets: readonly BasedOffset[]; readonly findings: Finding[] }> {
     const sides = this.#sides;
-    const { departure, isActive } = group;
+    const { move, isActive } = group;
     const before = this.#synced.get(group.group);
-    const changes = (await withinLog(sides, departure, placeOffsets(group.offsets, topics, ends))).map((each) => {
+    const changes = (await withinLog(sides, move, placeOffsets(group.offsets, topics, ends))).map((each) => {
       const known = before?.get(partitionKey(each));
       const last = known?.topicId === each.topicId ? known : undefined;
       const hasMoved = last !== undefined && each.committed !== last.committed;
@@ -164,63 +160,48 @@ export class GroupSync {
       return { ...each, last, hasMoved, goesBack: isSetBack || each.isAfterLoss, isShort };
     });
     const written = await writeOffsets(sides, group, changes);
-    const offsets = written.offsets.map((each) => {
-      // After a promotion, a lower offset of a group that is idle at the source is a deliberate reset.
-      const isBehind = each.isKept && (!each.isPromoted || each.hasMoved || isActive || each.last?.isBehind === true);
-      return { ...each, isBehind, base: this.#baseOf(group, each, each.last, written.hasMembers) };
-    });
-    if (!(await departure.store(offsets))) {
+    const chosen = new Set(group.starts);
+    const unmatched = unmatchedOffset(
+      written,
+      group.offsets.filter((each) => !chosen.has(each)),
+      topics,
+    );
+    const sighting = { runsAtSource: isActive, runsHere: written.hasMembers, unmatched };
+    const offsets = written.offsets.map((each) =>
+      move.inRound(each, each.last?.isFollowed === true ? each.last.committed : undefined, sighting),
+    );
+    if (!(await move.store(offsets))) {
       if (finalTopics === undefined) return { offsets, findings: [] };
       throw new Error('its members are moving right now');
     }
-    const isNew = isActive && offsets.some(({ last }) => last === undefined);
+    const isNew = isActive && changes.some(({ last }) => last === undefined);
     const present = isNew ? await offsetsHere(sides, group) : undefined;
     const synced = offsets.map((each) => {
-      const [key, { topicId, committed, isBehind, isAhead, isRefused }] = [partitionKey(each), each];
+      const [key, { topicId, committed, isAhead, isRefused }] = [partitionKey(each), each];
       const found = present?.get(key) ?? -1;
-      return [key, { topicId, committed, found, isBehind, isFollowed: !isAhead && !isRefused }] as const;
+      return [key, { topicId, committed, found, isFollowed: !isAhead && !isRefused }] as const;
     });
     this.#synced.set(group.group, new Map(synced));
     const isOnBothSides = written.hasMembers && isActive && (await hasMembers(sides.source, group));
-    const behind = written.hasMembers ? undefined : offsets.find(({ isBehind }) => isBehind);
     const isLate = isActive && !written.hasMembers && offsets.some(({ isPromoted }) => isPromoted);
     const message = isOnBothSides
       ? 'it has members on both sides, which get the same records: stop those at the source'
-      : (lossText(departure, offsets) ??
-        (behind && keptText(behind)) ??
+      : (lossText(move, offsets) ??
         (isLate ? 'it still has members at the source: keep the link until they have moved' : undefined));
     const obstacle = obstacleOf(
       group,
-      offsets.filter(({ isShort }) => !isShort),
+      offsets.filter((_, at) => !changes[at]!.isShort),
     );
     const finding = [message, startsText(group, offsets)].flatMap((text) =>
       text === undefined ? [] : [{ kind: 'group', subject: group.group, message: text }],
     );
     return { offsets, findings: obstacle === undefined ? finding : [obstacle, ...finding] };
   }
-
-  /** Returns the source offset from which the group's local offset continues, or will continue. */
-  #baseOf(group: SourceGroup, each: WrittenOffset, last: Synced | undefined, runsHere: boolean): number | undefined {
-    const { departure, isActive } = group;
-    const stored = departure.baseOf(each);
-    if (!each.isAhead) {
-      if (isActive) return undefined;
-      if (departure.restsAt(stored, each)) return stored;
-      return runsHere && !each.isRefused ? each.committed : undefined;
-    }
-    if (stored !== undefined) return stored;
-    const mustKnow = needsDeparture(this.#sides, each);
-    // A start offset that was copied can be above the one that the source reports now.
-    if (group.isShare) return runsHere && mustKnow ? NO_BASE : undefined;
-    if (isActive) return NO_BASE;
-    if (last?.isFollowed === true) return last.committed;
-    return mustKnow ? NO_BASE : each.committed;
-  }
 }
 
 /** Why the group could skip records of these partitions. */
-function obstacleOf({ group, departure }: SourceGroup, offsets: readonly BasedOffset[]): Finding | undefined {
-  const diverged = offsets.find((each) => departure.isDiverged(each));
+function obstacleOf({ group, move }: SourceGroup, offsets: readonly BasedOffset[]): Finding | undefined {
+  const diverged = offsets.find((each) => move.isDiverged(each));
   if (diverged !== undefined) return { kind: 'diverged', subject: group, message: divergedText(diverged) };
   const refused = offsets.find(({ isRefused }) => isRefused);
   if (refused === undefined) return undefined;
@@ -228,9 +209,17 @@ function obstacleOf({ group, departure }: SourceGroup, offsets: readonly BasedOf
   return { kind: 'group', subject: group, message };
 }
 
+/** Members at the source contradict a move even before they commit, and a promotion cannot wait for that. */
+function runningAgain({ group, isActive, isShare }: SourceGroup, offsets: readonly BasedOffset[]): Finding | undefined {
+  const own = isActive && !isShare ? offsets.find(({ difference }) => difference !== undefined) : undefined;
+  if (own === undefined) return undefined;
+  const message = `it has members at the source, and with the offsets that were committed here ${own.difference}. Delete the group here if that was a trial, or else stop those members`;
+  return { kind: 'diverged', subject: group, message };
+}
+
 /** Warns of group offsets that were, or would be, deleted with their mirror topic. */
-function lossText(departure: Departure, offsets: readonly BasedOffset[]): string | undefined {
-  const lost = offsets.find((each) => departure.isCopiedAgain(each) && each.own < 0);
+function lossText(move: Move, offsets: readonly BasedOffset[]): string | undefined {
+  const lost = offsets.find((each) => move.isCopiedAgain(each) && each.own < 0);
   if (lost !== undefined)
     return `its offsets in ${lost.topic} were deleted with the earlier copy, so it repeats the records since its move, unless you reset it`;
   const atRisk = offsets.filter(({ isStopped, isAhead }) => isStopped && isAhead);

@@ -9,9 +9,9 @@ import { groupsNotListed, mayOnCluster, missingUsers } from '../source/source-ac
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkedTopic, LinkProblem, LinkServices, LinkSync, TopicStatus } from '../types.ts';
 import { syncAcls, ValueSync } from './access-sync.ts';
-import { isDepartureKey } from './departure.ts';
 import { GroupSync } from './group-sync.ts';
 import { lateWrites } from './late-writes.ts';
+import { isMoveKey } from './move.ts';
 import { Sides } from './sides.ts';
 import { TopicSync } from './topic-sync.ts';
 
@@ -62,8 +62,8 @@ class Sync implements LinkSync {
     this.#values = new ValueSync(this.#sides);
     const intervalMs = (): number => config.number('link.sync.interval.ms');
     this.#task = new IntervalTask({ clock, intervalMs, run: () => this.#oneAtATime.run(() => this.#round()) });
-    // Ignore departures: a group that moves does not require a full round.
-    const settings = (): string => [...store.values(link.name)].filter(([key]) => !isDepartureKey(key)).join();
+    // Ignore moves: a group that moves does not require a full round.
+    const settings = (): string => [...store.values(link.name)].filter(([key]) => !isMoveKey(key)).join();
     let known = { link, settings: settings() };
     this.#stopListening = metadata.onChange(() => {
       const before = known;

@@ -52,6 +52,8 @@ export interface WrittenOffset extends PlacedOffset {
 export interface Written<Change> {
   readonly hasMembers: boolean;
   readonly offsets: readonly (Change & WrittenOffset)[];
+  /** The group's own offsets in all topics, if its coordinator tells. */
+  readonly committedHere?: readonly CommittedOffset[];
 }
 
 /**
@@ -141,10 +143,10 @@ export function placeOffsets(
  */
 export async function withinLog(
   { source }: Sides,
-  departure: { isCopiedAgain(offset: PlacedOffset): boolean },
+  move: { isCopiedAgain(offset: PlacedOffset): boolean },
   offsets: readonly PlacedOffset[],
 ): Promise<readonly PlacedOffset[]> {
-  const old = offsets.filter((each) => departure.isCopiedAgain(each) && !each.isPromoted);
+  const old = offsets.filter((each) => move.isCopiedAgain(each) && !each.isPromoted);
   if (old.length === 0) return offsets;
   const starts = await offsetsAt(source, old, EARLIEST);
   return offsets.map((each) => {
@@ -162,9 +164,14 @@ export async function offsetsHere(
   return new Map((await offsetsOf(here, name)).map((each) => [partitionKey(each), each.committed]));
 }
 
-/** The message for an offset with `isKept`. */
-export function keptText({ topic, partition, committed }: PlacedOffset): string {
-  return `it keeps an offset that was committed here, although the source has ${committed} in ${topic}-${partition}: delete the group here to get those of the source`;
+/** Returns an offset that was committed here, in a partition of the link in which the source has none. */
+export function unmatchedOffset(
+  { committedHere = [] }: Written<unknown>,
+  atSource: readonly TopicPartition[],
+  topics: PresentTopics,
+): CommittedOffset | undefined {
+  const keys = new Set(atSource.map(partitionKey));
+  return linkedOffsets(committedHere, topics).find((each) => each.committed > 0 && !keys.has(partitionKey(each)));
 }
 
 /** Commits the offsets of the source where the group has none of its own. */
@@ -188,7 +195,8 @@ export async function writeOffsets<Change extends OffsetChange>(
   const { own, hasMembers = result.errorCode === ErrorCode.NON_EMPTY_GROUP } = result;
   if (own === undefined) return asFound(changes, await offsetsHere(sides, name), hasMembers);
   const offsets = changes.map((each, at) => written(each, own[at]!, hasMembers && each.isShort && own[at]! < 0));
-  return { hasMembers, offsets };
+  const committedHere = (result.committedHere ?? []).map(({ offset, ...at }) => ({ ...at, committed: offset }));
+  return { hasMembers, offsets, committedHere };
 }
 
 /** Writes a share group's start offsets. They only advance, because copied ones cannot be told from its own. */

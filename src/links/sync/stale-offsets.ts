@@ -2,7 +2,7 @@ import { KafkaError, partitionKey, type TopicPartition } from '../../client/inde
 import type { UnusedOffset } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { offsetsOf } from '../source/source-group.ts';
-import { Departure } from './departure.ts';
+import { Move } from './move.ts';
 import type { Sides } from './sides.ts';
 
 /**
@@ -38,11 +38,11 @@ export async function dropStaleOffsets(
 /** Keeps the offsets that still follow the source: their topic is being mirrored, and the group has not moved. */
 function followed(sides: Sides, group: string, offsets: readonly UnusedOffset[]): UnusedOffset[] {
   if (offsets.length === 0) return [];
-  const [copies, departure] = [sides.topics(), new Departure(sides, { group, isShare: false })];
+  const [copies, move] = [sides.topics(), new Move(sides, { group, isShare: false })];
   return offsets.filter(({ topic, topicId }) => {
     const copy = copies.get(topic);
     const isCopying = copy?.image.id === topicId && (copy.state === 'copying' || copy.state === 'promoting');
-    return isCopying && !departure.hasMoved(copy);
+    return isCopying && !move.hasMoved(copy);
   });
 }
 

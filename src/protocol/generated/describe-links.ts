@@ -102,6 +102,18 @@ export interface DescribeLinksResponseTopicInput {
   readonly partitions: readonly DescribeLinksResponsePartitionInput[];
 }
 
+export interface DescribeLinksResponseMove {
+  readonly group: string;
+  readonly topic: string;
+  readonly sourceOffsets: readonly number[];
+}
+
+export interface DescribeLinksResponseMoveInput {
+  readonly group: string;
+  readonly topic: string;
+  readonly sourceOffsets: readonly (number | bigint)[];
+}
+
 export interface DescribeLinksResponseLink {
   readonly name: string;
   readonly state: string;
@@ -116,6 +128,7 @@ export interface DescribeLinksResponseLink {
   readonly waitingFor: string | null;
   readonly problems: readonly DescribeLinksResponseProblem[];
   readonly topics: readonly DescribeLinksResponseTopic[];
+  readonly moves: readonly DescribeLinksResponseMove[];
 }
 
 export interface DescribeLinksResponseLinkInput {
@@ -132,6 +145,7 @@ export interface DescribeLinksResponseLinkInput {
   readonly waitingFor?: string | null | undefined;
   readonly problems: readonly DescribeLinksResponseProblemInput[];
   readonly topics: readonly DescribeLinksResponseTopicInput[];
+  readonly moves?: readonly DescribeLinksResponseMoveInput[] | undefined;
 }
 
 /** Versions 0 to 0. */
@@ -196,6 +210,16 @@ function readDescribeLinksResponseTopic(reader: Reader, version: number): Descri
   return { name, state, sourceTopicId, promotedMs, isFailover, partitions };
 }
 
+function readDescribeLinksResponseMove(reader: Reader, _version: number): DescribeLinksResponseMove {
+  const group = reader.compactString();
+  const topic = reader.compactString();
+  const sourceOffsetsLength = reader.compactArrayLength(8);
+  const sourceOffsets: number[] = [];
+  for (let i = 0; i < sourceOffsetsLength; i++) sourceOffsets.push(reader.int64());
+  reader.skipTags();
+  return { group, topic, sourceOffsets };
+}
+
 function readDescribeLinksResponseLink(reader: Reader, version: number): DescribeLinksResponseLink {
   const name = reader.compactString();
   const state = reader.compactString();
@@ -220,8 +244,23 @@ function readDescribeLinksResponseLink(reader: Reader, version: number): Describ
   const topicsLength = reader.compactArrayLength(29);
   const topics: DescribeLinksResponseTopic[] = [];
   for (let i = 0; i < topicsLength; i++) topics.push(readDescribeLinksResponseTopic(reader, version));
-  reader.skipTags();
-  return { name, state, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options, sourceClusterId, createdMs, waitingFor, problems, topics };
+  let moves: DescribeLinksResponseMove[] = [];
+  for (let tags = reader.tagCount(); tags > 0; tags--) {
+    const tag = reader.uvarint();
+    const end = reader.tagEnd();
+    switch (tag) {
+      case 0: {
+        const movesLength = reader.compactArrayLength(4);
+        moves = [];
+        for (let i = 0; i < movesLength; i++) moves.push(readDescribeLinksResponseMove(reader, version));
+        break;
+      }
+      default:
+        reader.skipTo(end);
+    }
+    reader.expectTagEnd(end);
+  }
+  return { name, state, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options, sourceClusterId, createdMs, waitingFor, problems, topics, moves };
 }
 
 export function readDescribeLinksResponse(reader: Reader, version: number): DescribeLinksResponse {
@@ -278,6 +317,15 @@ function writeDescribeLinksResponseTopic(writer: Writer, value: DescribeLinksRes
   writer.uvarint(0);
 }
 
+function writeDescribeLinksResponseMove(writer: Writer, value: DescribeLinksResponseMoveInput, _version: number): void {
+  writer.compactString(value.group);
+  writer.compactString(value.topic);
+  const sourceOffsets = value.sourceOffsets;
+  writer.compactArrayLength(sourceOffsets.length);
+  for (const element of sourceOffsets) writer.int64(element);
+  writer.uvarint(0);
+}
+
 function writeDescribeLinksResponseLink(writer: Writer, value: DescribeLinksResponseLinkInput, version: number): void {
   writer.compactString(value.name);
   writer.compactString(value.state);
@@ -302,7 +350,15 @@ function writeDescribeLinksResponseLink(writer: Writer, value: DescribeLinksResp
   const topics = value.topics;
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeDescribeLinksResponseTopic(writer, element, version);
-  writer.uvarint(0);
+  const movesSet = value.moves !== undefined && value.moves.length > 0;
+  writer.uvarint(movesSet ? 1 : 0);
+  if (movesSet) {
+    const mark = writer.beginTag(0);
+    const moves = value.moves ?? [];
+    writer.compactArrayLength(moves.length);
+    for (const element of moves) writeDescribeLinksResponseMove(writer, element, version);
+    writer.endTag(mark);
+  }
 }
 
 export function writeDescribeLinksResponse(writer: Writer, value: DescribeLinksResponseInput, version: number): void {

@@ -2,7 +2,7 @@ import type { LinkPlan } from '../../../sim/links/index.ts';
 import { TransactionTracker } from '../../../src/copies/index.ts';
 import { CopyLog } from '../../../src/links/copier/copy-log.ts';
 import { PartitionMirror } from '../../../src/links/copier/partition-mirror.ts';
-import { Departure } from '../../../src/links/sync/departure.ts';
+import { Move } from '../../../src/links/sync/move.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { batchHeader, buildEmptyBatch } from '../../../src/protocol/index.ts';
 import { patch } from './cluster-mutant.ts';
@@ -80,7 +80,7 @@ export const linkMutants: readonly LinkMutant[] = [
     invariant: 'no group skips a record after a promotion',
     action: 'resume',
     groupActions: ['trial', 'move'],
-    sabotage: method(Departure.prototype, 'isDiverged', () => () => false),
+    sabotage: method(Move.prototype, 'isDiverged', () => () => false),
   },
   {
     name: 'abort every open transaction at a failover',

@@ -17,7 +17,7 @@ import { StepProgress } from '../../output/progress.ts';
 import { terminal } from '../../output/terminal.ts';
 import { counted } from './link-changes.ts';
 import { confirm } from './link-options.ts';
-import { describeLink, known, lagText, printProblems, type Topic } from './link-status.ts';
+import { describeLink, known, lagText, movedGroups, printProblems, type Topic } from './link-status.ts';
 
 const POLL_MS = 200;
 /** Minimum interval between progress lines without a terminal; they contain offsets, which change constantly. */
@@ -233,6 +233,14 @@ class Promotion {
         ? `No further topic of the link ${name} was opened: ${counted(earlierTopics.length, 'topic')} took writes already`
         : `${counted(opened.length, 'topic')} of the link ${name} ${opened.length === 1 ? 'takes' : 'take'} writes now${already}`;
     note(`${state}. Start the producers with the address of this cluster.${hasFailover ? ` ${PRODUCERS_PAUSE}` : ''}`);
+    const moved = movedGroups(
+      this.#link,
+      topics.filter(({ isFailover }) => !isFailover),
+    );
+    if (moved.length > 0)
+      note(
+        `These groups count as moved, and continue at their offsets here: ${moved.join(', ')}. If one was only tried here, it would skip records: delete it here ("chronik group delete"), and it gets the offsets of the source again.`,
+      );
     if (output === 'json') {
       printJson({
         name,
@@ -243,6 +251,7 @@ class Promotion {
         lagMs,
         splitTransactions,
         transactionalTopics: transactional,
+        movedGroups: moved,
         problems,
       });
       return;

@@ -16,6 +16,12 @@ export async function describeLink(client: KafkaClient, name: string): Promise<D
   return (await describeLinks(client, [name]))[0]!;
 }
 
+/** The groups whose move the link has recorded in one of these topics. */
+export function movedGroups({ moves }: DescribedLink, topics: readonly Topic[]): string[] {
+  const names = new Set(topics.map(({ name }) => name));
+  return [...new Set(moves.filter(({ topic }) => names.has(topic)).map(({ group }) => group))].sort();
+}
+
 export function known(value: number): number | null {
   return value < 0 ? null : value;
 }
@@ -33,7 +39,8 @@ export function linkJson(link: DescribedLink) {
     ),
   }));
   const options = Object.fromEntries(link.options.map(({ name, value }) => [name, value]));
-  return { ...link, options, ...linkTotals(link.topics), topics };
+  const moves = link.moves.map((move) => ({ ...move, sourceOffsets: move.sourceOffsets.map(known) }));
+  return { ...link, options, ...linkTotals(link.topics), topics, moves };
 }
 
 export async function list(options: GlobalOptions): Promise<void> {
@@ -66,6 +73,11 @@ export function showStatus(
       printLine();
       if (options.partitions === true) printPartitions(link.topics);
       else printTopics(link.topics);
+      const moved = movedGroups(link, link.topics);
+      if (moved.length > 0) {
+        printHeading('Groups that have moved');
+        printLine(moved.join(', '));
+      }
       printProblems(problemsOf(link));
     }),
   );

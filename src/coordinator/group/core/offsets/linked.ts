@@ -41,6 +41,8 @@ export interface LinkedResult {
    */
   readonly own?: readonly number[];
   readonly hasMembers?: boolean;
+  /** All offsets that were committed here, also in other partitions. Release 0.5.0 does not tell. */
+  readonly committedHere?: readonly Pick<LinkedOffset, 'topic' | 'partition' | 'offset'>[];
   /** Set by `dropLinkedOffsets`. Release 0.4.0 does not tell. */
   readonly unused?: readonly UnusedOffset[];
 }
@@ -90,8 +92,12 @@ export function commitLinkedOffsets(
     const value = { offset, leaderEpoch: LINKED_EPOCH, metadata, commitTimestampMs, expireTimestampMs: -1, topicId };
     records.push({ kind: 'offset-commit', groupId, topic, partition, value });
   }
-  if (records.length === 0) reply({ errorCode: ErrorCode.NONE, kept, own, hasMembers });
-  else core.persist(records, (errorCode) => reply({ errorCode, kept, own, hasMembers }));
+  const committedHere = [...core.offsets.ofGroup(groupId)]
+    .filter(({ value }) => value.leaderEpoch !== LINKED_EPOCH)
+    .map(({ topic, partition, value: { offset } }) => ({ topic, partition, offset }));
+  const result = { kept, own, hasMembers, committedHere };
+  if (records.length === 0) reply({ errorCode: ErrorCode.NONE, ...result });
+  else core.persist(records, (errorCode) => reply({ errorCode, ...result }));
 }
 
 /** Deletes those of `stale` that are still unused, and replies with all unused offsets from before the deletion. */
