@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BrokerConnection, commitOffsets, committedOffsets, sendRecords } from '../../src/client/index.ts';
+import {
+  BrokerConnection,
+  changeSettings,
+  commitOffsets,
+  committedOffsets,
+  ResourceType,
+  sendRecords,
+} from '../../src/client/index.ts';
 import type { ListOffsetsResponse } from '../../src/protocol/index.ts';
+import { eventually } from '../support/patience.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
 import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
 
@@ -84,6 +92,53 @@ test('before the promotion only the offsets of groups go back', async () => {
   const { stderr } = await here.done('link return move --yes');
   assert.match(stderr, /No records had to go back.*Start the clients there\.\n$/);
   assert.equal(await source.offset('billing'), 7);
+});
+
+test('a reset goes back, and a group that has read on at the source stays there', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await source.commit('unmoved', 'orders', 1);
+  await here.reaches('unmoved', 1);
+  await here.commit('billing', 'orders', 0);
+  await source.commit('unmoved', 'orders', 2);
+  await here.done('link return move --yes');
+  assert.deepEqual([await source.offset('billing'), await source.offset('unmoved')], [0, 2]);
+  await source.commit('billing', 'orders', 2);
+  assert.deepEqual([(await here.run('link return move --yes')).code, await source.offset('billing')], [1, 2]);
+});
+
+test('a deleted key goes back after compaction has removed its tombstone, and no other key is deleted', async () => {
+  const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
+  await using pair = await linkedPair({}, { settings });
+  const { source, here } = pair;
+  const put = ({ client }: Side, key: string, value: string | null) =>
+    sendRecords(client, { topic: 'orders', partition: 0 }, [
+      { key: Buffer.from(key), value: value === null ? null : Buffer.from(value), timestamp: Date.now() },
+    ]);
+  const state = async (side: Side): Promise<Record<string, string | null>> => {
+    const lines = (await side.done('consume orders --format json')).stdout.trim().split('\n');
+    return Object.fromEntries(lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value]));
+  };
+  await source.topic('orders', 0, { 'cleanup.policy': 'compact' });
+  for (const key of ['kept', 'deleted', 'changed', 'late', 'kept']) await put(source, key, 'old');
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  const eager = { 'delete.retention.ms': '1', 'segment.ms': '20', 'min.cleanable.dirty.ratio': '0' };
+  await changeSettings(
+    here.client,
+    { resourceType: ResourceType.Topic, resourceName: 'orders' },
+    Object.entries(eager),
+    [],
+  );
+  for (const key of ['late', 'deleted']) await put(here, key, null);
+  await put(source, 'late', 'new');
+  await eventually(async () => {
+    await put(here, 'changed', 'new');
+    return !('deleted' in (await state(here)));
+  }, 'the removal of the tombstones');
+  assert.match((await here.done('link return move --yes')).stdout, /sent 1 tombstone that/);
+  assert.doesNotMatch((await here.done('link return move --yes')).stdout, /tombstone/);
+  assert.deepEqual(await state(source), { kept: 'old', deleted: null, changed: 'new', late: 'new' });
 });
 
 test('the way back fails, and leaves the groups alone, if the source does not return what it has taken', async (t) => {

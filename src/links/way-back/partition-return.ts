@@ -18,6 +18,8 @@ export interface ReturnedPartition extends TopicPartition {
   readonly to: number;
   /** False if the source gives each record the time of its arrival. */
   readonly keepsTimestamps: boolean;
+  /** Whether the source compacts the topic. */
+  readonly isCompacted: boolean;
   /** Records that fail this test do not count on either side. */
   readonly counts: (record: KafkaRecord) => boolean;
   readonly signal: AbortSignal | undefined;
@@ -71,15 +73,20 @@ export async function match(task: ReturnedPartition, sourceEnd: number, asked: r
   };
 }
 
-/** Sends the committed records from an offset on to the same partition of the source. Returns their number. */
-export async function send(task: ReturnedPartition, from: number): Promise<number> {
-  let [batch, batchBytes, sent] = [[] as KafkaRecord[], 0, 0];
+export type SentRecord = Pick<KafkaRecord, 'key' | 'value' | 'headers' | 'timestamp'>;
+
+/** Sends records to the same partition of the source. Returns their number. */
+export async function send(
+  task: ReturnedPartition,
+  records: AsyncIterable<SentRecord> | Iterable<SentRecord>,
+): Promise<number> {
+  let [batch, batchBytes, sent] = [[] as SentRecord[], 0, 0];
   const flush = async (): Promise<void> => {
     const inputs = batch.map(({ key, value, headers, timestamp }) => ({ key, value, headers, timestamp }));
     sent += (await sendRecords(task.clients.source, task, inputs)).length;
     [batch, batchBytes] = [[], 0];
   };
-  for await (const record of recordsBetween(task, 'copy', from, task.to)) {
+  for await (const record of records) {
     const bytes = [record, ...record.headers].reduce(
       (sum, { key, value }) => sum + FIELD_BYTES + Buffer.byteLength(key ?? '') + (value?.length ?? 0),
       0,
@@ -88,7 +95,7 @@ export async function send(task: ReturnedPartition, from: number): Promise<numbe
     batch.push(record);
     batchBytes += bytes;
   }
-  await flush();
+  if (batch.length > 0) await flush();
   return sent;
 }
 
@@ -97,7 +104,7 @@ export async function hasLaterRecords(task: ReturnedPartition, end: number): Pro
   return (await recordsBetween(task, 'copy', task.to, end).next()).done !== true;
 }
 
-async function* recordsBetween(
+export async function* recordsBetween(
   { clients, topic, topicIds, partition, counts, signal }: ReturnedPartition,
   side: Side,
   from: number,

@@ -1,45 +1,49 @@
 import { Limiter, sleep } from '../../base/index.ts';
 import {
-  addedPartitions,
   type CommittedOffset,
-  commitOffsets,
   EARLIEST,
   existingTopics,
   findOffsets,
-  isRedriveProgress,
   type KafkaClient,
   KafkaError,
   LATEST,
   partitionKey,
   ResourceType,
-  shareGroupState,
-  shareProgress,
   type TopicPartition,
-  writeShareOffsets,
 } from '../../client/index.ts';
 import { ErrorCode, type KafkaRecord } from '../../protocol/index.ts';
 import type { Side } from '../inspect/compare.ts';
 import type { VerifiedTopic } from '../inspect/verify.ts';
 import { reasonOf } from '../reason.ts';
 import type { Scope } from '../source/scope.ts';
-import { type GroupName, hasMembers, offsetsOf, type SelectedGroup, selectedGroups } from '../source/source-group.ts';
+import { offsetsOf, type SelectedGroup, selectedGroups } from '../source/source-group.ts';
 import { settingsOf } from '../source/source-settings.ts';
 import { isOtherTopic } from '../source/source-topics.ts';
-import { hasLaterRecords, type Matching, match, type ReturnedPartition, send } from './partition-return.ts';
+import { deletedKeys } from './deleted-keys.ts';
+import {
+  type GroupHere,
+  type GroupReturnOptions,
+  type Returned,
+  type ReturnedOffset,
+  returnGroup,
+} from './group-return.ts';
+import {
+  hasLaterRecords,
+  type Matching,
+  match,
+  type ReturnedPartition,
+  recordsBetween,
+  send,
+} from './partition-return.ts';
 
 const AT_ONCE = 4;
 const POLL_MS = 200;
+const WRITTEN = 'it has got more records meanwhile: stop its producers';
 const PLACES = { source: 'at the source', copy: 'here' } as const;
 
-export interface WayBackOptions {
-  readonly clients: Readonly<Record<Side, KafkaClient>>;
+export interface WayBackOptions extends GroupReturnOptions {
   readonly topics: readonly VerifiedTopic[];
   readonly scope: Scope;
-  /** The groups whose offsets here do not continue those of the source. */
-  readonly diverged: ReadonlySet<string>;
-  /** How long open transactions may take to end. */
-  readonly waitMs: number;
-  readonly signal: AbortSignal | undefined;
 }
 
 export interface ReturnedRecords extends TopicPartition {
@@ -54,30 +58,10 @@ export interface ReturnedRecords extends TopicPartition {
   readonly message: string | null;
 }
 
-export interface ReturnedOffset extends TopicPartition {
-  readonly group: string;
-  readonly here: number;
-  /** The source's offset before and after the return. */
-  readonly before: number | null;
-  readonly after: number | null;
-  readonly result: 'set' | 'unchanged' | 'failed';
-  readonly message: string | null;
-}
-
 export interface WayBack {
   readonly partitions: readonly ReturnedRecords[];
   /** Empty if a partition has failed. */
   readonly groups: readonly ReturnedOffset[];
-}
-
-interface GroupHere extends GroupName {
-  readonly offsets: readonly CommittedOffset[];
-}
-
-/** A partition whose records the source has. */
-interface Returned {
-  readonly task: ReturnedPartition;
-  readonly matching: Matching;
 }
 
 /**
@@ -104,17 +88,24 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       `both registries have new schemas, so an id can name different ones: register those of this cluster at the source, encode their records again, and leave out ${scope.schemasTopic} with --topics`,
     );
   const returned = new Map<string, Returned>();
+  const isWritten = async (task: ReturnedPartition): Promise<boolean> =>
+    hasLaterRecords(task, await stableEnd(options, 'copy', task, deadlineMs));
   const returnOne = async ({ task, before }: (typeof planned)[number]): Promise<ReturnedRecords> => {
     const { topic, partition, from, to } = task;
     const row = { topic, partition, from, to, records: before.found, sent: 0 };
     try {
-      if (before.lacking !== undefined) row.sent = await send(task, before.lacking);
+      if (before.lacking !== undefined) row.sent = await send(task, recordsBetween(task, 'copy', before.lacking, to));
       const after = before.lacking === undefined ? before : await matchAt(task);
       row.records = after.found;
       if (after.lacking !== undefined) throw new Error(`the source lacks the record of offset ${after.lacking}`);
       returned.set(partitionKey(task), { task, matching: after });
       const start = await offsetAt(clients.copy, task, EARLIEST);
+      const tombstones = await deletedKeys(task, after.found, () => stableEnd(options, 'source', task, deadlineMs));
+      // A record that has arrived meanwhile, and not a tombstone, may have replaced a key.
+      if (tombstones.length > 0 && (await isWritten(task))) throw new Error(WRITTEN);
+      const deleted = await send(task, tombstones);
       const remarks = [
+        deleted > 0 && `sent ${deleted} ${deleted === 1 ? 'tombstone' : 'tombstones'} that compaction had removed here`,
         start > from && `offsets ${from} to ${start - 1} were deleted here before`,
         after.others > 0 &&
           `the source also has ${after.others} other new ${after.others === 1 ? 'record' : 'records'}`,
@@ -136,9 +127,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     );
   const partitions = await each(rows, async (row): Promise<ReturnedRecords> => {
     const task = tasks.find(({ topic, partition }) => topic === row.topic && partition === row.partition)!;
-    const isWritten = await hasLaterRecords(task, await stableEnd(options, 'copy', task, deadlineMs));
-    if (!isWritten) return row;
-    return { ...row, result: 'failed', message: 'it has got more records meanwhile: stop its producers' };
+    return (await isWritten(task)) ? { ...row, result: 'failed', message: WRITTEN } : row;
   });
   if (partitions.some(({ result }) => result === 'failed')) return { partitions, groups: [] };
   return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, returned))).flat() };
@@ -197,6 +186,7 @@ async function planTopic(
     topic,
     topicIds: { source: theirs!.topicId, copy: ours!.topicId },
     keepsTimestamps: !settings.some(({ name, value }) => name === 'message.timestamp.type' && value !== 'CreateTime'),
+    isCompacted: settings.some(({ name, value }) => name === 'cleanup.policy' && value?.includes('compact')),
     // Ignore NOOP records, which registries write for ordering even when no schema changes.
     counts: ({ key }: KafkaRecord) => topic !== scope.schemasTopic || key?.includes('"keytype":"NOOP"') !== true,
     signal,
@@ -245,73 +235,4 @@ async function waitForTransaction(
 
 async function offsetAt(client: KafkaClient, { topic, partition }: TopicPartition, timestamp: number): Promise<number> {
   return (await findOffsets(client, topic, [partition], timestamp, true)).get(partition)!.offset;
-}
-
-/** Moves a group's offsets to the source. They only advance, and never past a record that only the source has. */
-async function returnGroup(
-  { clients, diverged }: WayBackOptions,
-  name: GroupHere,
-  returned: ReadonlyMap<string, Returned>,
-): Promise<ReturnedOffset[]> {
-  const { source } = clients;
-  const { group, isShare } = name;
-  const read = async (): Promise<ReadonlyMap<string, CommittedOffset>> =>
-    new Map((await offsetsOf(source, name)).map((each) => [partitionKey(each), each]));
-  let before: ReadonlyMap<string, CommittedOffset> = new Map();
-  const rowOf = ({ topic, partition, committed: here }: CommittedOffset) => {
-    const known = before.get(partitionKey({ topic, partition }))?.committed ?? null;
-    return { group, topic, partition, here, before: known, after: known };
-  };
-  try {
-    before = await read();
-    const targets = name.offsets.map((each) => {
-      const { task, matching } = returned.get(partitionKey(each)) ?? {};
-      const same = matching?.offsetAtSource(each.committed) ?? each.committed;
-      const { committed: known, metadata: knownMetadata } = before.get(partitionKey(each)) ?? {};
-      const after = Math.min(same, matching?.otherFrom(known ?? 0) ?? same);
-      // Keep the metadata only for an unchanged offset, since it describes the position in this cluster.
-      const metadata = after === each.committed && !namesChangedRecord(each, task) ? (each.metadata ?? '') : '';
-      const advances = after > (known ?? -1) || (after === known && metadata !== '' && metadata !== knownMetadata);
-      return { ...each, after, metadata, isHeldBack: after < same, advances };
-    });
-    const advancing = targets.filter(({ advances }) => advances);
-    if (advancing.length > 0 && diverged.has(group))
-      throw new Error('its offsets here do not continue those of the source: delete the group here, or reset it there');
-    if (advancing.length > 0 && (await hasMembers(source, name))) throw new Error('it has members at the source');
-    for (const [topic, rows] of Map.groupBy(advancing, (each) => each.topic)) {
-      if (!isShare) await commitOffsets(source, group, topic, rows);
-      else await writeShareOffsets(source, group, topic, [...rows, ...(await addedStarts(clients, group, topic))]);
-    }
-    const stored = advancing.length === 0 ? before : await read();
-    return targets.map((each) => {
-      const row = { ...rowOf(each), after: stored.get(partitionKey(each))?.committed ?? null };
-      if ((row.after ?? -1) < each.after) return { ...row, result: 'failed', message: 'the source has not stored it' };
-      const message = each.isHeldBack ? 'it repeats records, to read those that only the source has' : null;
-      return { ...row, result: each.advances ? 'set' : 'unchanged', message };
-    });
-  } catch (error) {
-    return name.offsets.map((each) => ({ ...rowOf(each), result: 'failed', message: reasonOf(error) }));
-  }
-}
-
-/** If the topic is new to the group at the source, `share.auto.offset.reset` would apply to {@link addedPartitions}. */
-async function addedStarts(
-  { copy, source }: WayBackOptions['clients'],
-  group: string,
-  topic: string,
-): Promise<{ readonly partition: number; readonly after: number }[]> {
-  const theirs = (await shareGroupState(source, group)) === undefined ? [] : await shareProgress(source, group);
-  const listed = [...theirs, ...(await shareProgress(copy, group))];
-  const { partitions } = (await existingTopics(source, [topic]))[0]!;
-  const starts = partitions.map((_, partition) => ({ topic, partition, after: 0 }));
-  return addedPartitions(listed, starts);
-}
-
-/** A redrive that finds its last letter with another timestamp starts over. Without metadata it trusts the offset. */
-function namesChangedRecord(
-  { committed, metadata = '' }: CommittedOffset,
-  task: ReturnedPartition | undefined,
-): boolean {
-  if (task === undefined || task.keepsTimestamps) return false;
-  return committed > task.from && isRedriveProgress(metadata, task.topicIds.copy);
 }

@@ -7,8 +7,8 @@ import { note, printHeading, printJson, printTable } from '../../output/output.t
 import { terminal } from '../../output/terminal.ts';
 import { counted } from './link-changes.ts';
 import { confirm } from './link-options.ts';
-import { chosenTopics, divergedGroups, type FileOption, settingsOfLink, withSourceOf } from './link-source.ts';
-import { describeLink } from './link-status.ts';
+import { chosenTopics, type FileOption, settingsOfLink, withSourceOf } from './link-source.ts';
+import { describeLink, movedGroups } from './link-status.ts';
 
 const REPEAT = 'repeat the command, which sends only what the source lacks';
 
@@ -27,8 +27,17 @@ export async function returnToSource(name: string, options: ReturnOptions): Prom
     const opening = topics.find(({ state }) => state === 'promoting' || state === 'stopping');
     if (opening !== undefined)
       throw new CommandError(`${opening.name} is being promoted: wait for that, or cancel it first`);
+    const groups = movedGroups(link, topics).join(', ');
+    if (groups !== '')
+      note(`These groups count as moved, so the source gets their offsets, even those of a trial: ${groups}`);
     await confirm(`Write the new records and group offsets of this cluster to ${link.bootstrapServers}?`, options);
-    const common = { topics, scope: scopeOf(settingsOfLink(link)), diverged: divergedGroups(link), signal };
+    const common = {
+      topics,
+      scope: scopeOf(settingsOfLink(link)),
+      link,
+      describe: () => describeLink(copy, name),
+      signal,
+    };
     return withSourceOf(link, options, (source) =>
       goBack({ ...common, clients: { source, copy }, waitMs: options.wait * 1_000 }).catch((error: Error) => {
         if (signal?.aborted === true) throw new InterruptedError(`interrupted; ${REPEAT}`);
