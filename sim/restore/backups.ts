@@ -109,7 +109,7 @@ export class Backups {
         .map(([from, to]) => [from, Math.min(to, deletedTo - 1)] as const)
         .filter(([from, to]) => from <= to);
       // `--with-deleted` also brings back what was saved before the topic became compacted.
-      const id = { topic: topic.name, topicId: topic.id, partition };
+      const id = { topic: topic.name, topicId: topic.id, partition, endOffset: reported.endOffset };
       const keptTo = withoutDeleted ? 0 : ((await readUncompacted(this.place.store, id))?.endOffset ?? 0);
       const archive = topic.wasCompacted ? { deletedTo: Math.max(deletedTo, keptTo) } : {};
       restored.push({ ...reported, ...archive, missing, model, topic: topic.name, seen });

@@ -5,6 +5,7 @@ import {
   EARLIEST,
   existingTopics,
   type KafkaClient,
+  KafkaError,
   LATEST,
   offsetsAt,
   partitionKey,
@@ -13,15 +14,16 @@ import {
   SOURCE_TOPIC,
   type TopicPartition,
 } from '../client/index.ts';
-import { orderAfter, RETENTION_SETTINGS } from '../copies/index.ts';
+import { type Finding, orderAfter, RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
 import { isBackupKey } from '../tiering/index.ts';
-import { otherGenerations, partitionsIn } from './catalog.ts';
-import { anotherBackup, BackupError, isDamage, REPAIR } from './errors.ts';
+import { anotherBackup, BackupError, DamageError, isDamage, REPAIR } from './errors.ts';
+import { otherGenerations, partitionsIn } from './importer.ts';
 import { refuseClusterStore, storeOfCluster } from './location.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { copyRemaining, startRaiser } from './moving-start.ts';
+import { NextPoint } from './next-point.ts';
 import {
   confirmTopicNote,
   type GroupNote,
@@ -33,6 +35,7 @@ import {
   topicsOfGroup,
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
+import { type BackupPoint, topicKey } from './points.ts';
 import { checkSameLog } from './same-log.ts';
 import { hasAttachedSource, isBeingRestored, KEEPS_EVERYTHING, portable } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
@@ -66,11 +69,17 @@ export interface BackedUpTopic {
 }
 
 export interface Backup {
+  /** The id of the recovery point that ends the run; null if it has saved no topic. */
+  readonly point: string | null;
+  /** What is in `failed`, and the groups that are not saved. */
+  readonly findings: readonly Finding[];
   readonly topics: readonly BackedUpTopic[];
   readonly groups: readonly { readonly group: string; readonly partitions: number }[];
   /** Topics that were not saved, or whose backup is damaged. The latter can also be in `topics`. */
   readonly failed: readonly { readonly topic: string; readonly error: string }[];
 }
+
+type NewGroupNote = Required<GroupNote> & { readonly topic: string };
 
 /** Fails only the partition's topic if `error` is damage in its backup, and throws any other error. */
 type LeaveOut = (source: PartitionSource, error: unknown) => void;
@@ -86,16 +95,14 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const topics = await chosenTopics(client, options.topics);
     const savedMs = options.clock.wallMs();
     // Read group offsets before the partitions' end offsets, so that no group is ahead of the saved records.
-    const committed = await Promise.all(
-      options.groups.map((group) => groupNotes(client, store, group, topics, savedMs)),
-    );
+    const { committed, unsaved } = await readGroups(client, store, options.groups, topics, savedMs);
     const described = await topicNotes(client, topics, savedMs);
     // The settings are read before the offsets, so a restore that has ended by now is within the ranges.
     const unfinished = described.filter(({ configs }) => isBeingRestored(configs));
-    const groupsOf = Map.groupBy(committed.flat(), ({ topicId }) => topicId);
+    const groupsOf = Map.groupBy(committed.flat(), ({ topic }) => topic);
     const wanted = described
       .filter((note) => !unfinished.includes(note))
-      .map((note) => withGroups(withSavedSettings(note, options), groupsOf.get(note.topicId)));
+      .map((note) => withGroups(withSavedSettings(note, options), groupsOf.get(note.topic)));
     const found = await findSources(client, await asNewest(store, wanted, options));
     await checkIds(client, found.notes);
     const failed = unfinished.map(({ topic }) => ({ topic, error: UNFINISHED }));
@@ -107,39 +114,33 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
       leftOut.add(topicId);
       failed.push({ topic, error: withRepair(error.message) });
     };
-    const { saved, losses, damage } = await continuedCopies(clients, store, found, options, leaveOut);
+    const next = new NextPoint(store, options);
+    const recorded = await next.readLast();
+    const { saved, losses, damage } = await continuedCopies(clients, store, { ...found, recorded }, options, leaveOut);
     const [notes, sources] = [found.notes.filter(isKept), found.sources.filter(isKept)];
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
+    await next.begin();
     const groupWrites = [];
     for (const note of committed.flat().filter(isKept))
       groupWrites.push({ ...note, write: await groupNoteWriter(store, note, options.clock) });
     for (const note of notes) await replaceTopicNote(store, note, options.clock);
-    const context = { store, ...options, raiseStart: startRaiser(store, notes, options.clock) };
-    const copied = new Map<PartitionSource, CopiedPartition>();
-    // The largest first, so that the last one does not keep the others waiting.
-    const largestFirst = sources.toSorted((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));
-    await inParallel(options.parallel, largestFirst, async (source, worker) => {
-      options.signal.throwIfAborted();
-      const onDamage = (error: string) => failed.push({ topic: source.topic, error });
-      try {
-        copied.set(source, await copyRemaining(clients[worker]!, source, saved.get(source), { ...context, onDamage }));
-      } catch (error) {
-        leaveOut(source, error);
-      }
-    });
+    const onDamage = (topic: string, error: string) => failed.push({ topic, error });
+    const copies = await copyTopics(clients, store, { notes, sources, saved }, { ...options, leaveOut, onDamage });
     // The copy of a partition reports missing segments too.
     failed.push(...damage.filter(({ topic }) => !failed.some((each) => each.topic === topic)), ...losses);
     for (const { write } of groupWrites.filter(isKept)) await write();
     const groups = committed.map((ofTopics) => ofTopics.filter(isKept)).filter(({ length }) => length > 0);
     await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
-    const byTopic = Map.groupBy(sources, ({ topic }) => topic);
+    const complete = copies
+      .filter(({ note }) => isKept(note))
+      .map((each) => ({ ...each, groups: groupsOf.get(each.note.topic) ?? [] }));
+    const names = new Set(complete.map(({ note }) => note.topic));
     return {
-      topics: notes.filter(isKept).map(({ topic, topicId }) => ({
-        topic,
-        topicId,
-        partitions: byTopic.get(topic)!.map((each) => copied.get(each)!),
-        pendingRecords: found.pending.get(topic) ?? 0,
-      })),
+      point: complete.length === 0 ? null : await next.end(notes[0]!.clusterId, savedMs, complete),
+      findings: [...failed.map((each) => findingOf(each, names.has(each.topic))), ...unsaved],
+      topics: complete.map(({ note: { topic, topicId }, partitions }) => {
+        return { topic, topicId, partitions, pendingRecords: found.pending.get(topic) ?? 0 };
+      }),
       groups: groups.map((ofTopics) => ({
         group: ofTopics[0]!.group,
         partitions: ofTopics.reduce((sum, { offsets }) => sum + offsets.length, 0),
@@ -151,6 +152,48 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   }
 }
 
+function findingOf({ topic, error }: Backup['failed'][number], isPartial: boolean): Finding {
+  const text = `${topic} is not backed up${isPartial ? ' completely' : ''}: ${error}`;
+  return { severity: error === UNFINISHED ? 'failure' : 'damage', text };
+}
+
+/** The topics of a run, and their partitions. */
+interface Sources {
+  readonly notes: readonly TopicNote[];
+  readonly sources: readonly PartitionSource[];
+}
+
+/** Returns each topic's final note, and its results and manifests by partition. A topic that is left out lacks some. */
+async function copyTopics(
+  clients: readonly KafkaClient[],
+  store: ObjectStore,
+  { notes, sources, saved }: Sources & { readonly saved: ReadonlyMap<PartitionSource, StoredManifest> },
+  options: BackupOptions & { readonly leaveOut: LeaveOut; onDamage(topic: string, error: string): void },
+) {
+  const current = new Map(notes.map((note) => [note.topic, note]));
+  const raiseStart = startRaiser(store, current, options.clock);
+  const copies = new Map(
+    notes.map(({ topic }) => [topic, { partitions: [] as CopiedPartition[], manifestKeys: [] as string[] }]),
+  );
+  // The largest first, so that the last one does not keep the others waiting.
+  const largestFirst = sources.toSorted((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));
+  await inParallel(options.parallel, largestFirst, async (source, worker) => {
+    options.signal.throwIfAborted();
+    const { partitions, manifestKeys } = copies.get(source.topic)!;
+    const onDamage = (error: string): void => options.onDamage(source.topic, error);
+    const onManifest = (key: string): void => {
+      manifestKeys[source.partition] = key;
+    };
+    try {
+      const context = { ...options, store, raiseStart, onDamage, onManifest };
+      partitions[source.partition] = await copyRemaining(clients[worker]!, source, saved.get(source), context);
+    } catch (error) {
+      options.leaveOut(source, error);
+    }
+  });
+  return Array.from(copies, ([topic, copy]) => ({ ...copy, note: current.get(topic)! }));
+}
+
 /**
  * Reads the existing manifests of the partitions. Checks them before any write, so that a refusal changes nothing.
  * `losses`: offsets that the last run has found, and that neither a manifest nor the topic has now. `damage`: in
@@ -159,7 +202,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
 async function continuedCopies(
   clients: readonly KafkaClient[],
   store: ObjectStore,
-  { notes, sources }: { readonly notes: readonly TopicNote[]; readonly sources: readonly PartitionSource[] },
+  { notes, sources, recorded }: Sources & { readonly recorded: BackupPoint['topics'] },
   options: BackupOptions,
   leaveOut: LeaveOut,
 ): Promise<{
@@ -184,7 +227,7 @@ async function continuedCopies(
       );
     }
     if (earlier !== undefined && earlier.clusterId !== note.clusterId) fromOtherCluster.add(note.topicId);
-    earlierRanges.set(note.topicId, earlier?.ranges);
+    earlierRanges.set(note.topic, earlier?.ranges);
   });
   const saved = new Map<PartitionSource, StoredManifest>();
   const losses: Backup['failed'][number][] = [];
@@ -192,13 +235,18 @@ async function continuedCopies(
   const check = async (source: PartitionSource, worker: number): Promise<void> => {
     const found = await newestManifest(store, source, signal);
     if (found === undefined) {
-      const { topic, topicId, partition, startOffset } = source;
-      const from = earlierRanges.get(topicId)?.[partition]?.startOffset ?? startOffset;
+      const { topic, partition, startOffset } = source;
+      const from = earlierRanges.get(topic)?.[partition]?.startOffset ?? startOffset;
       if (from >= startOffset) return;
       const error = `${store.description} had no manifest of ${topic}-${partition}: it was lost, or the first run was interrupted. The backup lacks offsets ${from} to ${startOffset - 1}, which the topic has deleted since, and all earlier ones. If you have a good copy, keep it in another folder`;
       losses.push({ topic, error });
       return;
     }
+    const named = recorded.get(topicKey(source))?.manifestKeys[source.partition];
+    if (named !== undefined && named > found.keys.at(-1)! && found.manifest.endOffset < source.startOffset)
+      throw new DamageError(
+        `${store.description}/${named} is missing, and the topic has deleted records that only it names`,
+      );
     const uploaded = found.keys.find((key) => !isBackupKey(key));
     if (uploaded !== undefined) throw storeOfCluster(store, uploaded);
     const reader = new SourceReader(new RawPartition(clients[worker]!, source, source.topicId), source, options);
@@ -226,15 +274,44 @@ async function chosenTopics(
   return topics.filter(({ isInternal }) => !isInternal);
 }
 
+/** Returns the notes of each group. One that cannot be saved keeps its earlier offsets, and stops nothing else. */
+async function readGroups(
+  client: KafkaClient,
+  store: ObjectStore,
+  groups: readonly string[],
+  topics: readonly MetadataResponseTopic[],
+  savedMs: number,
+): Promise<{ readonly committed: NewGroupNote[][]; readonly unsaved: readonly Finding[] }> {
+  const unsaved: Finding[] = [];
+  const reads = groups.map((group) =>
+    groupNotes(client, store, group, topics, savedMs).catch((error: unknown) => {
+      if (!(error instanceof BackupError || error instanceof KafkaError)) throw error;
+      const reason = error instanceof KafkaError ? `group ${group} cannot be read: ${error.message}` : error.message;
+      unsaved.push({
+        severity: 'failure',
+        text: `${reason}. The run has gone on without it; if the group is retired, remove it from --groups`,
+      });
+      return [];
+    }),
+  );
+  return { committed: await Promise.all(reads), unsaved };
+}
+
 async function groupNotes(
   client: KafkaClient,
   store: ObjectStore,
   group: string,
   topics: readonly MetadataResponseTopic[],
   savedMs: number,
-): Promise<Required<GroupNote>[]> {
+): Promise<NewGroupNote[]> {
   const committed = Map.groupBy(await committedOffsets(client, group), ({ topic }) => topic);
-  const notes = topics.map(({ name, topicId }) => ({ group, topicId, savedMs, offsets: committed.get(name!) ?? [] }));
+  const notes = topics.map(({ name, topicId }) => ({
+    group,
+    topic: name!,
+    topicId,
+    savedMs,
+    offsets: committed.get(name!) ?? [],
+  }));
   if (notes.every(({ offsets }) => offsets.length === 0))
     throw new BackupError(`group ${group} has no committed offsets of these topics`);
   // An empty note replaces offsets that were deleted since the last backup.

@@ -1,18 +1,12 @@
-import { chooseGeneration, type Generation, generationAt, hasLostName } from '../copies/index.ts';
+import { chooseGeneration, type Generation, hasLostName } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import {
-  type FindTiered,
-  isAttached,
-  readSavedTopic,
-  type SavedGeneration,
-  type SavedTopic,
-  savedGenerations,
-} from './catalog.ts';
 import { BackupError, withoutManifest, withoutNote } from './errors.ts';
+import { type FindTiered, isAttached, type SavedGeneration, type SavedTopic } from './importer.ts';
 import { unnamedSegments } from './manifests.ts';
-import { type DamagedGroupNote, type GroupNote, readGroupNotes, type TopicNote, unsavedGroups } from './notes.ts';
+import type { GroupNote, TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
+import type { Survey } from './survey.ts';
 import { withUncompacted } from './uncompacted.ts';
 
 const NAMED_MAX = 20;
@@ -38,15 +32,18 @@ export interface Choice {
   readonly findTiered?: FindTiered | undefined;
   /** Whether records are to be restored into this very topic. */
   readonly isTarget: (generation: Generation) => Promise<boolean>;
-  readonly signal: AbortSignal;
   readonly onNote: (text: string) => void;
   /** Called for a topic that cannot be read. */
   readonly onFailure: (topic: string, error: unknown) => void;
 }
 
 /** Finds the selected topics. Throws BackupError if the store lacks one of them. */
-export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<readonly ChosenTopic[]> {
-  const found = await savedGenerations(store, choice.topics, choice.signal);
+export async function chooseTopics(
+  store: ObjectStore,
+  survey: Survey,
+  choice: Choice,
+): Promise<readonly ChosenTopic[]> {
+  const found = survey.generations;
   if (found.size === 0) throw new BackupError(`there is no backup in ${store.description}`);
   const names = new Set(choice.topics ?? [...found.keys()].sort());
   const missing = [...names].filter((name) => !found.has(name));
@@ -54,7 +51,6 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     const present = [...found.keys()].sort().slice(0, NAMED_MAX).join(', ');
     throw new BackupError(`${store.description} has no topic ${missing.join(', ')}; it has ${present}`);
   }
-  const { groups, damaged } = await groupsByTopicId(choice.groups ? readGroupNotes(store) : [], found);
   const chosen: ChosenTopic[] = [];
   let tiered: ReturnType<FindTiered> | undefined;
   const findTiered: FindTiered = () => {
@@ -66,7 +62,7 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
     const asked = choice.generation === undefined ? undefined : askedGeneration(store, all, choice.generation);
     try {
       const generation = asked ?? (await currentGeneration(store, all, findTiered, choice));
-      const saved = await withLostManifests(store, await readSavedTopic(store, generation, choice.signal, findTiered));
+      const saved = await withLostManifests(store, await survey.topic(generation, findTiered));
       if (isAttached(saved)) {
         if (choice.topics !== null) throw new BackupError(ATTACHED);
         choice.onNote(`${name} is not restored: ${ATTACHED}`);
@@ -80,11 +76,8 @@ export async function chooseTopics(store: ObjectStore, choice: Choice): Promise<
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
       const topic = await withWantedRecords(store, saved, choice.withoutDeleted, isTable);
       const notes = notesOf(saved, choice.withoutDeleted, isTable);
-      const groupDamage = damaged
-        .filter(({ topicId }) => topicId === undefined || topicId === generation.topicId)
-        .map(({ damage }) => damage);
-      if (choice.groups) groupDamage.push(...(await unsavedGroups(store, saved.note)));
-      chosen.push({ ...topic, groups: [...(groups.get(generation.topicId)?.values() ?? [])], groupDamage, notes });
+      const { groups, damage } = choice.groups ? await survey.groups(saved.note) : { groups: [], damage: [] };
+      chosen.push({ ...topic, groups, groupDamage: damage, notes });
     } catch (error) {
       choice.onFailure(name, error);
     }
@@ -105,7 +98,7 @@ async function withLostManifests(store: ObjectStore, saved: SavedTopic): Promise
   return { ...saved, unreadable, missing: saved.missing.filter((partition) => !unreadable.has(partition)) };
 }
 
-function askedGeneration(store: ObjectStore, all: readonly SavedGeneration[], asked: string): Generation {
+function askedGeneration(store: ObjectStore, all: readonly SavedGeneration[], asked: string): SavedGeneration {
   const chosen = chooseGeneration(all, asked);
   if (chosen?.topicId !== asked) refuseUnknownOrder(all);
   if (chosen !== undefined) return chosen;
@@ -129,7 +122,7 @@ async function currentGeneration(
   all: readonly SavedGeneration[],
   findTiered: FindTiered,
   { isTarget, onNote }: Choice,
-): Promise<Generation> {
+): Promise<SavedGeneration> {
   const { topic } = all[0]!;
   const tiered = all.every(({ hasNote }) => hasNote) ? [] : await findTiered();
   const current = all.filter(({ hasNote, topicId }) => hasNote || !hasLostName(tiered, topic, topicId));
@@ -167,36 +160,6 @@ function listed(all: readonly SavedGeneration[]): string[] {
 
 function savedText({ copiedMs, damage }: SavedGeneration): string {
   return damage === undefined ? `saved ${new Date(copiedMs).toISOString()}` : 'damaged';
-}
-
-/** The newest offsets of each group, by topic id and group. */
-async function groupsByTopicId(
-  notes: ReturnType<typeof readGroupNotes> | [],
-  generations: ReadonlyMap<string, readonly SavedGeneration[]>,
-): Promise<{ readonly groups: Map<string, Map<string, GroupNote>>; readonly damaged: readonly DamagedGroupNote[] }> {
-  const damaged: DamagedGroupNote[] = [];
-  const found = new Map<string, Map<string, GroupNote>>();
-  for await (const note of notes) {
-    if ('damage' in note) {
-      damaged.push(note);
-      continue;
-    }
-    for (const [topic, offsets] of Map.groupBy(note.offsets, (each) => each.topic)) {
-      const ofName = generations.get(topic) ?? [];
-      const topicId = note.topicId ?? generationAt(ofName, note.savedMs)?.topicId;
-      if (topicId === undefined) continue;
-      // Offsets without a topic id may belong to the generation whose time is unknown.
-      const damage = note.topicId === undefined ? ofName.at(-1)?.damage : undefined;
-      if (damage !== undefined) {
-        damaged.push({ topicId, damage });
-        continue;
-      }
-      const groups = found.get(topicId) ?? new Map<string, GroupNote>();
-      found.set(topicId, groups);
-      if (note.savedMs >= (groups.get(note.group)?.savedMs ?? 0)) groups.set(note.group, { ...note, offsets });
-    }
-  }
-  return { groups: found, damaged };
 }
 
 async function withWantedRecords(

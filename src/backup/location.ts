@@ -47,7 +47,11 @@ export async function openSource(location: string, access: BucketAccess, choice:
 
 /** Throws BackupError if a cluster has used the store. One that was restored there reads the segments of the backup. */
 export async function refuseClusterStore(store: ObjectStore): Promise<void> {
-  if (await showsAny(store, CLUSTERS)) throw storeOfCluster(store, CLUSTERS);
+  if (await isClusterStore(store)) throw storeOfCluster(store, CLUSTERS);
+}
+
+export function isClusterStore(store: ObjectStore): Promise<boolean> {
+  return showsAny(store, CLUSTERS);
 }
 
 /** `found`: the key or folder that shows it. */
@@ -57,7 +61,7 @@ export function storeOfCluster(store: ObjectStore, found: string): BackupError {
   );
 }
 
-async function hasAny(store: ObjectStore, prefix: string): Promise<boolean> {
+export async function hasAny(store: ObjectStore, prefix: string): Promise<boolean> {
   for await (const _ of store.list(prefix)) return true;
   return false;
 }

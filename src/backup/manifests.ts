@@ -13,8 +13,6 @@ import {
 import { isDamage, REPAIR } from './errors.ts';
 import { readUncompacted } from './uncompacted.ts';
 
-/** Grace period before objects that no manifest references are removed, since another run may be writing them. */
-const UNNAMED_MS = 60 * 60 * 1_000;
 /** Range of random counter bases, which keep the object names of runs that start in the same second apart. */
 const RUNS_MAX = 1_000_000;
 const OBJECTS_MAX = 100_000;
@@ -32,6 +30,10 @@ export interface PartitionId {
   readonly partition: number;
 }
 
+export async function readManifest(store: ObjectStore, key: string, signal?: AbortSignal): Promise<RemoteManifest> {
+  return decodeManifest(await store.get(key, undefined, signal), key);
+}
+
 /** The newest manifest of a partition; undefined if there is none. */
 export async function newestManifest(
   store: ObjectStore,
@@ -41,7 +43,7 @@ export async function newestManifest(
   const keys = await manifestKeys(store, id);
   const newest = keys.at(-1);
   if (newest === undefined) return undefined;
-  const manifest = decodeManifest(await store.get(newest, undefined, signal), newest);
+  const manifest = await readManifest(store, newest, signal);
   return { manifest, writer: parseObjectKey(newest)!, keys };
 }
 
@@ -66,52 +68,19 @@ export function* objectNames(before: ObjectWriter | undefined, nowMs: number, ra
   for (let counter = Math.floor(random * RUNS_MAX) * OBJECTS_MAX; ; counter++) yield { term, counter };
 }
 
-/**
- * Removes a first segment that `manifest` has replaced, if it begins before the start, which can be within a batch.
- * Once the older manifests, `keys`, are gone, it would look like the remains of a lost one.
- */
-export async function removeReplacedStart(
-  store: ObjectStore,
-  manifest: RemoteManifest,
-  keys: readonly string[],
-): Promise<void> {
-  const { startOffset, segments } = manifest;
-  if (startOffset === 0) return;
-  for (const key of keys) {
-    try {
-      const replaced = decodeManifest(await store.get(key), key);
-      const first = replaced.segments[0];
-      // One that starts earlier was lost and put back, and has the only copy of old records.
-      if (first === undefined || first.key === segments[0]?.key || replaced.startOffset < startOffset) continue;
-      if ((await keptSegments(store, manifest)).has(first.key)) continue;
-      if (first.baseOffset < startOffset && isBackupKey(first.key)) await store.remove([first.key]);
-    } catch (error) {
-      if (!isDamage(error)) throw error;
-    }
-  }
-}
-
-/**
- * Compares the segments in the store with the manifest. Removes those that interrupted or replaced runs left behind,
- * and returns a sentence for each kind of damage.
- */
-export async function reconcileSegments(
-  store: ObjectStore,
-  manifest: RemoteManifest,
-  nowMs: number,
-): Promise<string[]> {
+/** Compares the segments in the store with the manifest, and returns a sentence for each kind of damage. */
+export async function checkSegments(store: ObjectStore, manifest: RemoteManifest): Promise<string[]> {
   const { segments, startOffset } = manifest;
   const lacking = new Map(segments.map(({ key, recordsBytes, indexBytes }) => [key, recordsBytes + indexBytes]));
   const firstOffset = Math.min(startOffset, segments[0]?.baseOffset ?? startOffset);
-  const kept = await keptSegments(store, manifest);
-  const earlier: string[] = [];
-  const unnamed: string[] = [];
-  for await (const { key, sizeBytes, modifiedMs } of store.list(`${partitionPrefix(manifest)}segments/`)) {
-    const namedBytes = lacking.get(key);
-    if (namedBytes === sizeBytes) lacking.delete(key);
-    if (namedBytes !== undefined || kept.has(key) || !isBackupKey(key)) continue;
-    if (parseObjectKey(key)!.baseOffset! < firstOffset) earlier.push(key);
-    else if (modifiedMs < nowMs - UNNAMED_MS) unnamed.push(key);
+  let earlier: string[] = [];
+  for await (const { key, sizeBytes } of store.list(`${partitionPrefix(manifest)}segments/`)) {
+    if (lacking.get(key) === sizeBytes) lacking.delete(key);
+    if (isBackupKey(key) && parseObjectKey(key)!.baseOffset! < firstOffset) earlier.push(key);
+  }
+  if (earlier.length > 0) {
+    const replaced = await replacedStarts(store, manifest);
+    earlier = earlier.filter((key) => !replaced.has(key));
   }
   const named = (keys: readonly string[]): string =>
     `${store.description}/${keys[0]}${keys.length > 1 ? ` and ${keys.length - 1} more` : ''}`;
@@ -126,11 +95,20 @@ export async function reconcileSegments(
       `no manifest names ${named(earlier)}, which may have the only copy of old records: a manifest was lost, or the first run was interrupted. The present records are saved. Keep this folder and back up to another, or delete the segments that begin before offset ${firstOffset}`,
     );
   }
-  // In a damaged backup, segments that no manifest names may be needed for a repair.
-  if (damage.length === 0 && unnamed.length > 0) await store.remove(unnamed);
   return damage;
 }
 
-async function keptSegments(store: ObjectStore, manifest: RemoteManifest): Promise<ReadonlySet<string>> {
-  return new Set((await readUncompacted(store, manifest))?.segments.map(({ key }) => key));
+/** The first segments of the copies that `manifest` has replaced. They begin before its start if that is within a batch. */
+async function replacedStarts(store: ObjectStore, manifest: RemoteManifest): Promise<ReadonlySet<string | undefined>> {
+  const keys = new Set([(await readUncompacted(store, manifest))?.segments[0]?.key]);
+  for (const key of await manifestKeys(store, manifest)) {
+    try {
+      const { startOffset, segments } = await readManifest(store, key);
+      // One that starts earlier was lost and put back, and has the only copy of old records.
+      if (startOffset >= manifest.startOffset) keys.add(segments[0]?.key);
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+    }
+  }
+  return keys;
 }

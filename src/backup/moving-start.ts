@@ -10,14 +10,13 @@ import type { PartitionSource } from './source-reader.ts';
 type RaiseStart = (source: PartitionSource) => Promise<void>;
 
 /** Returns what stores a new log start in the note of its topic. A restore must not bring back what lies before it. */
-export function startRaiser(store: ObjectStore, notes: readonly TopicNote[], clock: Clock): RaiseStart {
-  const byId = new Map(notes.map((note) => [note.topicId, note]));
+export function startRaiser(store: ObjectStore, byName: Map<string, TopicNote>, clock: Clock): RaiseStart {
   let writing = Promise.resolve();
-  return ({ topicId, partition, startOffset, endOffset }) => {
-    const before = byId.get(topicId)!;
+  return ({ topic, partition, startOffset, endOffset }) => {
+    const before = byName.get(topic)!;
     const ranges = before.ranges!.map((range, at) => (at === partition ? { ...range, startOffset, endOffset } : range));
     const note = { ...before, ranges };
-    byId.set(topicId, note);
+    byName.set(topic, note);
     writing = writing.then(() => replaceTopicNote(store, note, clock));
     return writing;
   };

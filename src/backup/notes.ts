@@ -9,6 +9,8 @@ import { anotherBackup, BackupError } from './errors.ts';
 
 const VERSION = 1;
 const GROUPS = 'groups/';
+/** Excludes what file managers leave in a folder, such as `.DS_Store` and `._NAME.json`. */
+const GROUP_KEY = /^groups\/[^./][^/]*\.json$/;
 
 /** Saved metadata of a topic. */
 export interface TopicNote {
@@ -147,6 +149,7 @@ export interface DamagedGroupNote {
 
 export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote | DamagedGroupNote> {
   for await (const { key } of store.list(GROUPS)) {
+    if (!GROUP_KEY.test(key)) continue;
     const note = await read<GroupNote>(store, key).catch((error: unknown) => {
       if (!(error instanceof BackupError)) throw error;
       return { topicId: /\/[0-9a-f]{32}-([\w-]{22})\.json$/.exec(key)?.[1], damage: error.message };

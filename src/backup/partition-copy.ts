@@ -35,6 +35,8 @@ export interface CopyContext {
   readonly transfer: Transfer;
   /** Receives damage in what earlier runs have saved, which has not stopped this one. */
   readonly onDamage?: (text: string) => void;
+  /** Receives the key of the manifest with which the partition is complete. */
+  readonly onManifest?: (key: string) => void;
 }
 
 /**
@@ -73,16 +75,18 @@ class PartitionBackup {
   readonly #source: PartitionSource;
   readonly #transfer: Transfer;
   readonly #onDamage: CopyContext['onDamage'];
+  readonly #onManifest: CopyContext['onManifest'];
   readonly #writer: PartitionWriter;
   readonly #isCompacted: boolean;
   readonly #missing: (readonly [number, number])[] = [];
   #addedRecords = 0;
   #addedBytes = 0;
 
-  constructor(source: PartitionSource, { transfer, onDamage }: CopyContext, writer: PartitionWriter) {
+  constructor(source: PartitionSource, { transfer, onDamage, onManifest }: CopyContext, writer: PartitionWriter) {
     this.#source = source;
     this.#transfer = transfer;
     this.#onDamage = onDamage;
+    this.#onManifest = onManifest;
     this.#writer = writer;
     this.#isCompacted = isCompacted(source.configs);
   }
@@ -107,6 +111,7 @@ class PartitionBackup {
       return undefined;
     }
     for (const text of await writer.finish((offset) => reader.following(offset))) this.#onDamage?.(text);
+    this.#onManifest?.(writer.manifestKey!);
     return {
       partition,
       startOffset: writer.startOffset,

@@ -5,7 +5,6 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import {
   encodeManifest,
-  isBackupKey,
   manifestKey,
   type ObjectWriter,
   partitionPrefix,
@@ -14,14 +13,7 @@ import {
   segmentKey,
 } from '../tiering/index.ts';
 import { anotherBackup } from './errors.ts';
-import {
-  manifestKeys,
-  objectNames,
-  type PartitionId,
-  reconcileSegments,
-  removeReplacedStart,
-  type StoredManifest,
-} from './manifests.ts';
+import { checkSegments, manifestKeys, objectNames, type PartitionId, type StoredManifest } from './manifests.ts';
 import { standsForLost } from './same-log.ts';
 import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
@@ -68,7 +60,9 @@ export class PartitionWriter {
   readonly #epochs: (readonly [number, number])[];
   readonly #segments: RemoteSegment[];
   #manifest: RemoteManifest | undefined;
-  #manifestKeys: readonly string[];
+  #manifestKey: string | undefined;
+  /** Whether this writer has written the manifest, so that no recovery point names it yet. */
+  #isOwnManifest = false;
   #manifestMs: number;
   #nextOffset: number;
   /** A segment must begin here, so that it can follow the kept records of a replaced copy. */
@@ -85,7 +79,7 @@ export class PartitionWriter {
     this.#source = source;
     this.#context = context;
     this.#manifest = found?.manifest;
-    this.#manifestKeys = found?.keys ?? [];
+    this.#manifestKey = found?.keys.at(-1);
     this.#manifestMs = clock.monotonicMs();
     this.#names = objectNames(found?.writer, clock.wallMs(), random.next());
     this.#segments = [...(continued?.segments ?? [])];
@@ -97,6 +91,10 @@ export class PartitionWriter {
   /** Whether the backup overlaps the source's log. If so, an offset gap may hide a tombstone for a saved record. */
   get needsEveryRecord(): boolean {
     return (this.#continued?.endOffset ?? 0) > this.#source.startOffset;
+  }
+
+  get manifestKey(): string | undefined {
+    return this.#manifestKey;
   }
 
   get startOffset(): number {
@@ -206,7 +204,7 @@ export class PartitionWriter {
       throw error;
     }
     await this.#flush();
-    return reconcileSegments(this.#context.store, this.#manifest!, this.#context.clock.wallMs());
+    return checkSegments(this.#context.store, this.#manifest!);
   }
 
   /** After a failure: keeps what was added, so that the next run continues there. */
@@ -220,7 +218,7 @@ export class PartitionWriter {
     return !this.isReplacing && (!this.lacksKeys || endOffset < this.#source.endOffset);
   }
 
-  /** Waits for the running upload. A later run removes its object. */
+  /** Waits for the running upload. A prune removes its object. */
   async abandon(): Promise<void> {
     await this.#upload;
   }
@@ -269,14 +267,12 @@ export class PartitionWriter {
       segments: [...this.#segments],
       ledger,
     };
-    // Each run deletes the segments that its own manifest does not name, so only one of them may go on.
+    // The next run continues the newest manifest, so only one of two overlapping runs may go on.
     const isOvertaken = async (ownKey?: string): Promise<boolean> =>
-      (await manifestKeys(store, this.#source)).findLast((each) => each !== ownKey) !== this.#manifestKeys.at(-1);
+      (await manifestKeys(store, this.#source)).findLast((each) => each !== ownKey) !== this.#manifestKey;
     if (await isOvertaken()) throw anotherBackup(`${topic}-${partition}`);
     const bytes = encodeManifest(manifest);
-    // The run that wrote this manifest may have been interrupted before it removed anything.
-    if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest)))
-      return removeReplacedStart(store, manifest, this.#manifestKeys.slice(0, -1));
+    if (this.#manifest !== undefined && bytes.equals(encodeManifest(this.#manifest))) return;
     const key = manifestKey(this.#source, this.#names.next().value);
     await store.put(key, bytes);
     // Check again after the write, so that at least one of two concurrent backups sees the other's manifest.
@@ -284,10 +280,10 @@ export class PartitionWriter {
       await store.remove([key]);
       throw anotherBackup(`${topic}-${partition}`);
     }
-    await removeReplacedStart(store, manifest, this.#manifestKeys.slice(0, this.isReplacing ? undefined : -1));
-    await store.remove(this.#manifestKeys.filter(isBackupKey));
+    if (this.#isOwnManifest) await store.remove([this.#manifestKey!]);
     this.#manifest = manifest;
-    this.#manifestKeys = [key];
+    this.#manifestKey = key;
+    this.#isOwnManifest = true;
     this.#manifestMs = clock.monotonicMs();
   }
 }

@@ -1,4 +1,4 @@
-import { ZERO_UUID } from '../base/index.ts';
+import { bytesText, ZERO_UUID } from '../base/index.ts';
 import {
   changeSettings,
   createTopics,
@@ -42,6 +42,8 @@ export interface TopicTarget {
   readonly replicationFactor: number;
   /** Age of the oldest records, roughly. */
   readonly ageMs: number;
+  /** Size of the largest partition, roughly. */
+  readonly partitionBytes: number;
   readonly onNote: (text: string) => void;
 }
 
@@ -55,7 +57,7 @@ export interface PreparedTopic {
 
 /** Creates the topic for a backup unless it exists. */
 export async function prepareTopic(client: KafkaClient, note: TopicNote, target: TopicTarget): Promise<PreparedTopic> {
-  const { name, saved, given, ageMs, onNote } = target;
+  const { name, saved, given, onNote } = target;
   const { topics, brokers } = await client.metadata([name]);
   const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
   const isSaved = existing?.topicId === note.topicId;
@@ -93,9 +95,8 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
     ...(existing === undefined ? {} : given),
   };
-  const retentionMs = Number(
-    wanted['retention.ms'] ?? (isRestoring ? defaults['retention.ms'] : present('retention.ms')),
-  );
+  const limit = (setting: string): number =>
+    Number(wanted[setting] ?? (isRestoring ? defaults[setting] : present(setting)));
   const policy = wanted['cleanup.policy'] ?? present('cleanup.policy') ?? 'delete';
   const remove = temporary.filter((setting) => !(setting in wanted));
   // Retention and compaction begin with the first record. Lower limits wait, as they would prevent resuming.
@@ -111,13 +112,25 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   };
   const begin = async (): Promise<void> => {
     refuseReadOnly();
-    if (policy.includes('delete') && retentionMs >= 0 && ageMs > retentionMs)
-      onNote(
-        `${name} keeps records for ${durationText(retentionMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
-      );
+    if (policy.includes('delete')) warnOfRetention(target, limit('retention.ms'), limit('retention.bytes'));
     await change(early, []);
   };
   return { topicId, begin, complete: () => change(late, remove) };
+}
+
+function warnOfRetention(
+  { name, ageMs, partitionBytes, onNote }: TopicTarget,
+  limitMs: number,
+  limitBytes: number,
+): void {
+  if (limitMs >= 0 && ageMs > limitMs)
+    onNote(
+      `${name} keeps records for ${durationText(limitMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
+    );
+  if (limitBytes >= 0 && partitionBytes > limitBytes)
+    onNote(
+      `${name} keeps ${bytesText(limitBytes)} of each partition (retention.bytes), and gets up to ${bytesText(partitionBytes)}: the oldest records are deleted again after the restore. To keep them, add --config retention.bytes=-1`,
+    );
 }
 
 /** The maximum compaction lag that the `added` minimum needs, if the `present` one is too low and none is given. */

@@ -1,4 +1,4 @@
-import { REPLACING } from '../config/index.ts';
+import { REPLACING, RESTORE_POINT } from '../config/index.ts';
 import { RESTORING } from '../metadata/index.ts';
 
 type Settings = Readonly<Record<string, string>>;
@@ -7,8 +7,8 @@ export function isCompacted(settings: Settings): boolean {
   return settings['cleanup.policy']?.includes('compact') === true;
 }
 
-/** Settings that are not restored: they would make the topic read-only, although it holds the records itself. */
-const SOURCES = ['remote.source', 'link.source'];
+/** Settings that are not restored: they say where the saved topic got its records, and can make a topic read-only. */
+const SOURCES = ['remote.source', 'link.source', RESTORE_POINT];
 
 /** Saved for an attached topic. Its source decides which records it has: its own settings and defaults never applied. */
 export const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };

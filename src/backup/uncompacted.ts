@@ -2,22 +2,28 @@
 // when it was last saved, the compaction may be a mistake, and the replaced copy has the only remaining records.
 import { ledgerOf } from '../copies/index.ts';
 import type { LogId } from '../log/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
 import { decodeManifest, encodeManifest, partitionPrefix, type RemoteManifest } from '../tiering/index.ts';
 import { isCompacted } from './saved-settings.ts';
 
-function keyOf(partition: LogId): string {
-  return `${partitionPrefix(partition)}uncompacted`;
+function prefixOf(partition: LogId): string {
+  return `${partitionPrefix(partition)}uncompacted/`;
 }
 
-/** The manifest of the replaced copies of a partition; undefined if none are kept. */
-export async function readUncompacted(store: ObjectStore, current: LogId): Promise<RemoteManifest | undefined> {
-  try {
-    return decodeManifest(await store.get(keyOf(current)), keyOf(current));
-  } catch (error) {
-    if (error instanceof ObjectStoreError && error.reason === 'missing') return undefined;
-    throw error;
-  }
+/** Has the end offset, so that a later replacement changes nothing for earlier recovery points. */
+function keyOf(manifest: RemoteManifest): string {
+  return prefixOf(manifest) + String(manifest.endOffset).padStart(20, '0');
+}
+
+/** The manifest of the copies that were replaced before `current`; undefined if none are kept. */
+export async function readUncompacted(
+  store: ObjectStore,
+  current: LogId & { readonly endOffset: number },
+): Promise<RemoteManifest | undefined> {
+  let last: string | undefined;
+  for await (const { key } of store.list(prefixOf(current)))
+    if (Number(key.slice(prefixOf(current).length)) <= current.endOffset) last = key;
+  return last === undefined ? undefined : decodeManifest(await store.get(last), last);
 }
 
 /** Call before `replaced` is replaced. Returns the offset at which the kept records end, and a new segment must begin. */
@@ -30,7 +36,7 @@ export async function keepUncompacted(store: ObjectStore, replaced: RemoteManife
 /** The kept records, followed by the later ones of `current`. */
 export async function withUncompacted(store: ObjectStore, current: RemoteManifest): Promise<RemoteManifest> {
   const kept = await readUncompacted(store, current);
-  if (kept === undefined || kept.endOffset > current.endOffset) return current;
+  if (kept === undefined) return current;
   const later = current.segments.filter(({ nextOffset }) => nextOffset > kept.endOffset);
   const joint = Math.min(kept.endOffset, later[0]?.baseOffset ?? kept.endOffset);
   const [first, second] = [ledgerOf(kept), ledgerOf(current)];

@@ -1,14 +1,15 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { missedEpoch, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
-import { isAttached, readSavedTopic, type SavedTopic, savedGenerations } from './catalog.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
 import { BackupError, isUnreadable, withoutManifest, withoutNote } from './errors.ts';
+import { isAttached, type SavedTopic } from './importer.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
-import { readGroupNotes, unsavedGroups } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
+import { type Survey, survey } from './survey.ts';
 import type { Transfer } from './transfer.ts';
+import { readUncompacted } from './uncompacted.ts';
 import { inParallel } from './workers.ts';
 
 const ATTEMPTS_MAX = 5;
@@ -16,11 +17,14 @@ const ATTEMPTS_MAX = 5;
 export interface VerifyOptions {
   /** Null: all. */
   readonly topics: readonly string[] | null;
+  /** See SurveyOptions. */
+  readonly point?: string | undefined;
   readonly parallel: number;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
   /** Receives the damage that belongs to no partition. Default: it is thrown. */
   readonly onDamage?: (text: string) => void;
+  readonly onNote?: (text: string) => void;
 }
 
 export interface VerifiedPartition {
@@ -50,22 +54,40 @@ function throwDamage(text: string): void {
   throw new BackupError(text);
 }
 
-/**
- * The topics in a store, by name and generation. `topics`: only those with these names; null: all. `onDamage` is called
- * for each one that cannot be read, and for each damaged manifest of the others.
- */
+type ListOptions = Partial<Pick<VerifyOptions, 'point' | 'signal' | 'onDamage' | 'onNote'>>;
+
+/** The topics in a store, by name and generation. `topics`: only those with these names; null: all. */
 export async function listBackup(
   store: ObjectStore,
   topics: readonly string[] | null,
-  signal?: AbortSignal,
-  onDamage: (text: string, topic: string) => void = throwDamage,
+  options: ListOptions = {},
 ): Promise<readonly ListedTopic[]> {
-  const found = await savedGenerations(store, topics, signal);
+  return listTopics(await reportedSurvey(store, topics, options), topics, options.onDamage ?? throwDamage);
+}
+
+async function reportedSurvey(
+  store: ObjectStore,
+  topics: readonly string[] | null,
+  options: ListOptions,
+): Promise<Survey> {
+  const { onNote, onDamage = throwDamage } = options;
+  const surveyed = await survey(store, { ...options, topics });
+  for (const { severity, text } of surveyed.findings) (severity === 'note' ? onNote : onDamage)?.(text);
+  return surveyed;
+}
+
+/** `onDamage` is called for each topic that cannot be read, and for each damaged manifest of the others. */
+async function listTopics(
+  surveyed: Survey,
+  topics: readonly string[] | null,
+  onDamage: (text: string, topic: string) => void,
+): Promise<readonly ListedTopic[]> {
+  const found = surveyed.generations;
   const listed: ListedTopic[] = [];
   for (const name of [...found.keys()].filter((each) => topics?.includes(each) !== false).sort()) {
     for (const [at, id] of found.get(name)!.entries()) {
       try {
-        const saved = await readSavedTopic(store, id, signal);
+        const saved = await surveyed.topic(id);
         if (saved.damage !== undefined) throw withoutNote(saved.damage);
         listed.push({ ...saved, generation: at + 1 });
       } catch (error) {
@@ -83,7 +105,8 @@ export async function listBackup(
 export async function verifyBackup(store: ObjectStore, options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { topics, parallel, signal, transfer, onDamage = throwDamage } = options;
   const unreadable = new Set<string>();
-  const listed = await listBackup(store, topics, signal, (text, topic) => {
+  const surveyed = await reportedSurvey(store, topics, options);
+  const listed = await listTopics(surveyed, topics, (text, topic) => {
     unreadable.add(topic);
     onDamage(text);
   });
@@ -96,20 +119,20 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   const tiered = new Set(saved.filter(({ note }) => note.savedMs === 0).map(({ note }) => note.topicId));
   const results = new Map<RemoteManifest, Checked>();
   await inParallel(parallel, manifests, async (manifest) => {
-    results.set(manifest, await verifyNewest(store, manifest, tiered.has(manifest.topicId), options));
+    results.set(manifest, await (tiered.has(manifest.topicId) ? verifyTiered : verifySaved)(store, manifest, options));
   });
   for (const manifest of saved.flatMap(({ manifests: each, missing: some }) => some.map((at) => each[at]!))) {
     const error = tiered.has(manifest.topicId) ? await unnamedSegments(store, manifest) : interrupted(store, manifest);
     results.set(manifest, { ...results.get(manifest)!, error });
   }
-  for await (const group of readGroupNotes(store)) {
+  const damage = new Set<string>();
+  for (const { note } of saved) {
     signal.throwIfAborted();
-    if (!('damage' in group)) continue;
-    const { topicId, damage } = group;
-    if (topics === null || topicId === undefined || saved.some(({ note }) => note.topicId === topicId))
-      onDamage(damage);
+    for (const text of (await surveyed.groups(note)).damage) damage.add(text);
+    for (const text of await surveyed.noteDamage(note))
+      damage.add(`${text}. "chronik restore" does not need it, but other readers do: repeat the backup`);
   }
-  for (const { note } of saved) for (const text of await unsavedGroups(store, note)) onDamage(text);
+  for (const text of damage) onDamage(text);
   return saved.flatMap((topic) =>
     readableManifests(topic).map((manifest) => ({
       ...results.get(manifest)!,
@@ -126,15 +149,24 @@ function interrupted(store: ObjectStore, { topic, topicId, partition }: RemoteMa
   return `${withoutManifest(store, topic, partition)}, or remove topics/${topic}/${topicId} if you need none of its partitions`;
 }
 
+/** Also reads the segments that only `--with-deleted` restores. */
+async function verifySaved(store: ObjectStore, manifest: RemoteManifest, options: VerifyOptions): Promise<Checked> {
+  const checked = await verifyPartition(store, manifest, false, options);
+  try {
+    const kept = checked.error === null ? await readUncompacted(store, manifest) : undefined;
+    if (kept === undefined) return checked;
+    options.transfer.expect(kept.endOffset - kept.startOffset);
+    return { ...checked, error: (await verifyPartition(store, kept, false, options)).error };
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    return { ...checked, error: error.message };
+  }
+}
+
 /** Begins again after an error if the cluster that owns the store has replaced segments meanwhile. */
-async function verifyNewest(
-  store: ObjectStore,
-  first: RemoteManifest,
-  isTiered: boolean,
-  options: VerifyOptions,
-): Promise<Checked> {
+async function verifyTiered(store: ObjectStore, first: RemoteManifest, options: VerifyOptions): Promise<Checked> {
   for (let manifest = first, attempt = 1; ; attempt++) {
-    const checked = await verifyPartition(store, manifest, isTiered, options);
+    const checked = await verifyPartition(store, manifest, true, options);
     if (checked.error === null || attempt === ATTEMPTS_MAX) return checked;
     const newest = (await newestManifest(store, manifest, options.signal).catch(() => undefined))?.manifest;
     const named = new Set(newest?.segments.map(({ key }) => key));

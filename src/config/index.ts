@@ -32,6 +32,7 @@ export {
   type LiveConfig,
   type LogSettings,
   REPLACING,
+  RESTORE_POINT,
   ResourceType,
   type TopicSettings,
   type WriteCaching,

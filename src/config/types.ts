@@ -143,3 +143,6 @@ export interface LiveConfig {
 
 /** Value of `remote.source` that closes a topic to producers until it is deleted, or found to have records. */
 export const REPLACING = 'replace';
+
+/** The topic setting with the recovery point of an unfinished `chronik restore`. */
+export const RESTORE_POINT = 'restore.point';

@@ -4,8 +4,9 @@ import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
 import { keysOf } from '../disaster-recovery/disasters.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { withFolder } from '../support/process.ts';
+import { removePoints } from './support.ts';
 
-test('a damaged description of one generation concerns only the topics of that name', (t) =>
+test('without points, a damaged description of one generation concerns only the topics of that name', (t) =>
   withFolder(async (folder) => {
     const cluster = await startCluster(t, memoryStore());
     for (const topic of ['a', 'b']) await done(cluster, `topic create ${topic} --partitions 1`);
@@ -17,6 +18,7 @@ test('a damaged description of one generation concerns only the topics of that n
     await done(cluster, 'topic create a --partitions 1');
     for (const topic of ['a', 'b']) await done(cluster, `produce ${topic}`, 'new\n');
     const { topicId } = JSON.parse(await done(cluster, `backup a b --to ${folder} --json`)).topics[0];
+    await removePoints(store);
 
     const target = await startCluster(t, memoryStore());
     for (const command of ['restore', 'backup list', 'backup verify']) {
@@ -32,7 +34,7 @@ test('a damaged description of one generation concerns only the topics of that n
     for (const topic of ['a', 'b']) assert.equal(await done(target, `consume ${topic}`), 'new\n');
   }));
 
-test('damaged offsets of a group keep nothing else from being restored or checked', (t) =>
+test('without points, damaged offsets of a group keep nothing else from being restored or checked', (t) =>
   withFolder(async (folder) => {
     const cluster = await startCluster(t, memoryStore());
     const store = await openObjectStore(`file://${folder}/backup`);
@@ -43,6 +45,7 @@ test('damaged offsets of a group keep nothing else from being restored or checke
       await done(cluster, `backup ${topic} --to ${folder} --groups of-${topic}`);
       if (topic === 'a') await store.put((await keysOf(store, /^groups/))[0]!, Buffer.from('{'));
     }
+    await removePoints(store);
 
     const target = await startCluster(t, memoryStore());
     await done(target, `backup verify b --from ${folder}`);

@@ -4,7 +4,7 @@ import { Transfer, verifyBackup } from '../../src/backup/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf } from '../disaster-recovery/disasters.ts';
 import { done, startCluster } from '../disaster-recovery/lab.ts';
-import { backupsOf } from './support.ts';
+import { backupsOf, removePoints } from './support.ts';
 
 /** Two runs have each saved one record of both partitions, and the offsets of a group. */
 async function savedTwice(t: TestContext) {
@@ -29,7 +29,7 @@ for (const [name, pattern, isMissing] of [
 ] as const) {
   test(`a ${name} stops the restore of its partition only, until it is put back`, async (t) => {
     const { store, restore, restored } = await savedTwice(t);
-    const key = (await keysOf(store, pattern))[0]!;
+    const key = (await keysOf(store, pattern)).at(name.endsWith('manifest') ? -1 : 0)!;
     const good = await store.get(key);
     await (isMissing ? store.remove([key]) : store.put(key, Buffer.alloc(good.length)));
     const first = await restore({ groups: true });
@@ -62,6 +62,7 @@ test('a topic whose records cannot be compared with a damaged backup gets no oth
 
 test('a partition whose manifest is missing from a store without notes gets no offsets of groups', async (t) => {
   const { store, restore } = await savedTwice(t);
+  await removePoints(store);
   await store.remove(await keysOf(store, /\/0\/manifests|topic.json/));
   const { failed, groups } = await restore({ groups: true, withoutDeleted: false });
   assert.match(failed[0]!.error, /^partition 0 .*no manifest names/);

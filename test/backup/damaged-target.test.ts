@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { planPrune, prune } from '../../src/backup/index.ts';
 import { systemClock } from '../../src/base/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, partitionOf } from '../disaster-recovery/disasters.ts';
 import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { overridden } from '../log/overridden.ts';
 import { backupsOf } from './support.ts';
 
 async function saved(t: TestContext) {
   const cluster = await startCluster(t, memoryStore());
-  // To a backup, all objects look old enough to be removed.
-  const store = memoryStore(Object.create(systemClock, { wallMs: { value: () => 0 } }));
+  const store = memoryStore();
   const backups = backupsOf(t, cluster, store, 'orders');
   await done(cluster, 'topic create orders --partitions 1');
   await done(cluster, 'produce orders', 'old\n');
@@ -34,7 +35,8 @@ test('a backup keeps and reports the only copy of records whose manifest is lost
 test('segments without a manifest are replaced if the topic still has their records', async (t) => {
   const { store, save } = await saved(t);
   await store.remove(await keysOf(store, /manifests/));
-  assert.deepEqual((await save()).failed, []);
+  assert.deepEqual((await save({ clock: overridden(systemClock, { wallMs: () => Date.now() + 2_000 }) })).failed, []);
+  await prune(store, await planPrune(store, { keep: 1, parallel: 1, signal: t.signal }), t.signal);
   assert.equal((await keysOf(store, /segments/)).length, 1);
 });
 
@@ -66,4 +68,13 @@ test('a backup that has lost all objects of a partition reports the offsets that
   const { topics, failed } = await save();
   assert.equal(topics[0]!.partitions[0]!.addedRecords, 1);
   assert.match(failed[0]?.error ?? '', /offsets 0 to 0/);
+});
+
+test('a backup does not continue an older manifest if only the lost one names deleted records', async (t) => {
+  const { cluster, store, save } = await saved(t);
+  await save();
+  await partitionOf(cluster, 'orders').deleteRecordsBefore(2);
+  const lost = (await keysOf(store, /manifests/)).at(-1)!;
+  await store.remove([lost]);
+  assert.ok((await save()).failed[0]?.error.includes(lost));
 });

@@ -13,7 +13,7 @@ test('an existing topic gets settings that keep more before its records, and low
   for (const topic of ['orders', 'copy', 'other'])
     await done(cluster, `topic create ${topic} --partitions 1 --config cleanup.policy=compact,delete`);
   for (const topic of ['orders', 'other']) await done(cluster, `produce ${topic} --key k`, `${topic}\n`);
-  await save();
+  const { point } = await save();
   const keeping = { 'cleanup.policy': 'delete', 'retention.ms': '-1' };
   const settings = { ...keeping, 'retention.bytes': '1000000' };
 
@@ -27,6 +27,6 @@ test('an existing topic gets settings that keep more before its records, and low
     return get(key, ...rest);
   };
   assert.deepEqual((await restore({ settings })).failed, []);
-  assert.deepEqual(meanwhile, keeping);
+  assert.deepEqual(meanwhile, { ...keeping, 'restore.point': point });
   assert.deepEqual(settingsOf('copy'), settings);
 });

@@ -4,8 +4,9 @@ import { memoryStore, openObjectStore } from '../../src/object-store/index.ts';
 import { keysOf, partitionOf } from '../disaster-recovery/disasters.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { withFolder } from '../support/process.ts';
+import { removePoints } from './support.ts';
 
-test('a backup without its description is damaged, and restored only with --with-deleted', (t) =>
+test('a backup without points and description is damaged, and restored only with --with-deleted', (t) =>
   withFolder(async (folder) => {
     const source = await startCluster(t, memoryStore());
     await done(source, 'topic create table --partitions 1 --config cleanup.policy=compact,delete');
@@ -15,6 +16,7 @@ test('a backup without its description is damaged, and restored only with --with
     await partitionOf(source, 'table').deleteRecordsBefore(1);
     await done(source, `backup table --to ${folder}`);
     const store = await openObjectStore(`file://${folder}/backup`);
+    await removePoints(store);
     await store.remove(await keysOf(store, /topic\.json/));
 
     const target = await startCluster(t, memoryStore());

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { planPrune, prune } from '../../src/backup/index.ts';
 import { systemClock } from '../../src/base/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
-import { keysOf, partitionOf } from '../disaster-recovery/disasters.ts';
+import { keysOf, partitionOf, refuse } from '../disaster-recovery/disasters.ts';
 import { done, startCluster } from '../disaster-recovery/lab.ts';
 import { overridden } from '../log/overridden.ts';
 import { eventually } from '../support/patience.ts';
@@ -29,12 +30,13 @@ for (const isInterrupted of [false, true]) {
   test(`the first segment of a replaced backup is no damage${isInterrupted ? ' after an interruption' : ''}`, async (t) => {
     const { cluster, store, save, restore } = await compacted(t, true);
     if (isInterrupted) {
-      const remove = store.remove.bind(store);
-      store.remove = () => Promise.reject(new Error('interrupted'));
-      await assert.rejects(save(), /interrupted/);
-      store.remove = remove;
+      const allow = refuse(store, 'put', /^points/);
+      await assert.rejects(save(), /no answer/);
+      allow();
     }
     for (let run = 0; run < 2; run++) assert.deepEqual((await save()).failed, []);
+    await prune(store, await planPrune(store, { keep: 1, parallel: 1, signal: t.signal }), t.signal);
+    assert.deepEqual([(await keysOf(store, /segments/)).length, (await save()).failed], [1, []]);
     assert.deepEqual((await restore()).failed, []);
     assert.equal(await done(cluster, 'consume copy'), '6\n');
   });

@@ -5,6 +5,7 @@ import { Transfer } from '../../src/backup/transfer.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { nodeClient } from '../../src/client/index.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
+import { keysOf } from '../disaster-recovery/disasters.ts';
 import type { startCluster } from '../disaster-recovery/lab.ts';
 
 /** Saves one topic to a store that the test can intercept, and restores it as `copy`. */
@@ -23,4 +24,13 @@ export function backupsOf(
       backUp(connect, store, { ...common, groups: [], random: systemRandom, ...options }),
     restore: (options: Partial<RestoreOptions> = {}) => restore(connect, store, { ...common, ...target, ...options }),
   };
+}
+
+/** Leaves what releases up to 0.5.0 have written: no recovery points, and one manifest of each partition. */
+export async function removePoints(store: ObjectStore): Promise<void> {
+  const keys = await keysOf(store, /./);
+  const folderOf = (key = ''): string => key.slice(0, key.lastIndexOf('/'));
+  const isReplaced = (key: string, at: number): boolean =>
+    /\/manifests\//.test(key) && folderOf(key) === folderOf(keys[at + 1]);
+  await store.remove(keys.filter((key, at) => key.startsWith('points/') || isReplaced(key, at)));
 }

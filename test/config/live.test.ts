@@ -210,9 +210,9 @@ describe('described settings', () => {
     assert.equal(limits({ 'write.caching': 'false' }), undefined);
   });
 
-  it('all 52 topic settings are described, with documentation', () => {
+  it('all 53 topic settings are described, with documentation', () => {
     const rows = describeTopic(new ServerConfig(), new Map(), null);
-    assert.equal(rows.length, 52);
+    assert.equal(rows.length, 53);
     assert.ok(rows.every((row) => row.documentation.length > 10 && row.source === ConfigSource.Default));
   });
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
@@ -46,6 +46,7 @@ test('a restore says how to get the topics if the offsets of a group are damaged
     await done(cluster, 'produce saved', 'one\n');
     await done(cluster, 'group reset-offsets billing --topic saved --to-latest');
     await done(cluster, `backup saved --to ${folder} --groups billing`);
+    await rm(`${folder}/backup/points`, { recursive: true });
     const [name] = await readdir(`${folder}/backup/groups`);
     await writeFile(`${folder}/backup/groups/${name}`, 'damaged');
     assert.match((await run(cluster, `restore saved --from ${folder} --as copy`)).stderr, /--no-groups restores/);

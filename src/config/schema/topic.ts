@@ -65,6 +65,11 @@ export const topicSettings: readonly Setting[] = [
     '',
     'The link that copies this topic from another cluster, and the id of the topic there. Set by the link; the topic is read-only until it is promoted.',
   ),
+  string(
+    'restore.point',
+    '',
+    'The recovery point of a backup with which a repeated `chronik restore` continues. Set by that command until the topic is complete.',
+  ),
   long(
     'local.retention.bytes',
     -2,

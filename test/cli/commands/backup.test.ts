@@ -331,6 +331,10 @@ test('a backup that did not finish fails its check and its restore, which brings
     cpSync(manifests, join(folder, 'before'), { recursive: true });
     await produce('unfinished', 0, batchOf(3));
     await done('backup', 'unfinished', '--to', folder);
+    const points = join(folder, 'backup', 'points');
+    const [first, second] = readdirSync(points).sort() as [string, string];
+    rmSync(join(points, second));
+    assert.match((await chronik(['backup', 'points', '--from', folder])).stdout, new RegExp(`^${first} `, 'm'));
     rmSync(manifests, { recursive: true });
     renameSync(join(folder, 'before'), manifests);
     const checked = await chronik(['backup', 'verify', '--from', folder]);
@@ -339,6 +343,8 @@ test('a backup that did not finish fails its check and its restore, which brings
     const restored = await chronik(['restore', 'unfinished', '--from', folder, '--as', 'partial']);
     assert.deepEqual([restored.code, (await contents('partial', 0)).length], [1, 1]);
     assert.match(restored.stderr, /partial is not restored completely: its last backup did not finish/);
+    await done('backup', 'verify', '--from', folder, '--point', first);
+    await done('restore', 'unfinished', '--from', folder, '--as', 'partial', '--point', first);
   }));
 
 test('the deleted records of a compacted topic are kept, and restored on request only', () =>

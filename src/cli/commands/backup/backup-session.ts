@@ -1,5 +1,6 @@
 import { BackupError, type BucketAccess, LocationError, openBackup, openSource } from '../../../backup/index.ts';
 import { KafkaClient } from '../../../client/index.ts';
+import { type Finding, verdictOf } from '../../../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../../object-store/index.ts';
 import { RemoteFormatError } from '../../../tiering/index.ts';
 import { bootstrapBrokers } from '../../connection/addresses.ts';
@@ -72,4 +73,11 @@ export async function withBackup<Result>(
     interrupted?.removeEventListener('abort', interrupt);
     await store?.close();
   }
+}
+
+/** Prints the findings, and fails the command unless their verdict is `complete`. */
+export function conclude(findings: readonly Finding[]): void {
+  const last = findings.findLast(({ severity }) => severity !== 'note');
+  for (const each of findings) if (each !== last) note(each.severity === 'note' ? each.text : `chronik: ${each.text}`);
+  if (verdictOf(findings) !== 'complete') throw new CommandError(last!.text);
 }

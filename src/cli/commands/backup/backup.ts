@@ -9,9 +9,10 @@ import {
 } from '../../../backup/index.ts';
 import { bytesText, systemClock, systemRandom } from '../../../base/index.ts';
 import { wholeNumber } from '../../arguments.ts';
-import { CommandError, UsageError } from '../../failure.ts';
+import { UsageError } from '../../failure.ts';
 import { note, printJson, printRecords, printTable } from '../../output/output.ts';
-import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
+import { listPoints, prunePoints } from './backup-points.ts';
+import { clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
 import { withProgress } from './transfer-line.ts';
 
 const PARALLEL = 4;
@@ -21,6 +22,7 @@ const INSTANCE_ROLE = [
   'take the keys for the bucket from the role of this machine at Amazon',
 ] as const;
 const TIERED = ['--tiered', 'read the tiered topics of a cluster, if its store also has a backup'] as const;
+const POINT = ['--point <id>', 'a recovery point, as "chronik backup points" shows; default: the newest'] as const;
 
 const PLACES = `
 FOLDER is a folder of this machine, or s3://BUCKET/PREFIX with the settings of the store behind it, such as
@@ -36,6 +38,7 @@ interface BackupOptions extends StoreOptions {
 
 interface SourceOptions extends StoreOptions {
   readonly from: string;
+  readonly point?: string;
   readonly parallel: number;
 }
 
@@ -61,6 +64,7 @@ Examples:
 
 A repeated backup adds what is new, and keeps what the topic has deleted since. A compacted topic is copied anew when compaction has
 removed records that the backup never saw. An interrupted backup continues. Works with any broker that speaks the Kafka protocol.
+Each run ends with a recovery point, which stays until "chronik backup prune" deletes it.
 ${PLACES}`,
     )
     .action((topics: string[], _: unknown, command: Command) => backUpTopics(topics, command.optsWithGlobals()));
@@ -80,15 +84,34 @@ ${PLACES}`,
     .command('list')
     .description('show the topics of a backup, also earlier ones of the same name')
     .requiredOption('--from <folder>', 'location of the backup')
+    .option(...POINT)
     .option(...TIERED)
     .option(...INSTANCE_ROLE)
     .action((_: unknown, command: Command) => list(command.optsWithGlobals()));
+
+  backup
+    .command('points')
+    .description('show the recovery points of a backup, oldest first')
+    .requiredOption('--from <folder>', 'location of the backup')
+    .option(...INSTANCE_ROLE)
+    .action((_: unknown, command: Command) => listPoints(command.optsWithGlobals()));
+
+  backup
+    .command('prune')
+    .description('delete old recovery points, and the objects that no other point needs')
+    .requiredOption('--from <folder>', 'location of the backup')
+    .requiredOption('--keep <count>', 'how many of the newest points stay', wholeNumber(1))
+    .option('--dry-run', 'only show what would be deleted')
+    .option('-y, --yes', 'do not ask first')
+    .option(...INSTANCE_ROLE)
+    .action((_: unknown, command: Command) => prunePoints(command.optsWithGlobals()));
 }
 
 /** Adds the options of commands that read a backup. */
 export function source(command: Command): Command {
   return command
     .requiredOption('--from <folder>', 'location of the backup')
+    .option(...POINT)
     .option(...TIERED)
     .option('--parallel <count>', 'partitions at a time', parallel, PARALLEL)
     .option(...INSTANCE_ROLE);
@@ -140,18 +163,7 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
         `${topic}: ${replaced} partitions were copied anew, since compaction has removed records after the last backup`,
       );
   }
-  const saved = new Set(result.topics.map(({ topic }) => topic));
-  failWith(
-    result.failed.map(
-      ({ topic, error }) => `${topic} is not backed up${saved.has(topic) ? ' completely' : ''}: ${error}`,
-    ),
-  );
-}
-
-/** Prints the problems, and fails the command if there are any. */
-export function failWith(problems: readonly string[]): void {
-  for (const text of problems.slice(0, -1)) note(`chronik: ${text}`);
-  if (problems.length > 0) throw new CommandError(problems.at(-1)!);
+  conclude(result.findings);
 }
 
 /** Describes the offset ranges that a backup lacks. */
@@ -161,7 +173,7 @@ export function missingNote(topic: string, partition: number, missing: readonly 
   return `${topic}-${partition}: there are no records with offsets ${from} to ${to}${more}: they were deleted before they could be copied`;
 }
 
-function printBackup({ topics, groups }: Backup): void {
+function printBackup({ topics, groups, point }: Backup): void {
   printTable(
     ['TOPIC', 'PARTITIONS', 'ADDED RECORDS', 'ADDED BYTES', 'OFFSETS'],
     topics.map(({ topic, partitions }) => [
@@ -173,6 +185,7 @@ function printBackup({ topics, groups }: Backup): void {
     ]),
   );
   for (const { group, partitions } of groups) note(`saved the offsets of group ${group} in ${partitions} partitions`);
+  if (point !== null) note(`saved the recovery point ${point}`);
 }
 
 async function verify(topics: readonly string[], options: SourceOptions): Promise<void> {
@@ -183,6 +196,8 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
       verifyBackup(store, {
         topics: topics.length === 0 ? null : topics,
         parallel: options.parallel,
+        point: options.point,
+        onNote: note,
         onDamage: (text) => damage.push(text),
         signal,
         transfer,
@@ -195,7 +210,7 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
     const unfinished = `the last backup of ${topic}-${partition} has not finished, and lacks ${uncopiedOffsets} offsets at the end: repeat it`;
     return error !== null ? [error] : uncopiedOffsets > 0 ? [unfinished] : [];
   });
-  failWith([...damage, ...problems]);
+  conclude([...damage, ...problems].map((text) => ({ severity: 'damage', text })));
 }
 
 function stateOf({ error, uncopiedOffsets }: VerifiedPartition): string {
@@ -222,7 +237,7 @@ function printVerified(partitions: readonly VerifiedPartition[]): void {
 async function list(options: SourceOptions): Promise<void> {
   const damage: string[] = [];
   const topics = await withBackup(options.from, options, 'read', (store, signal) =>
-    listBackup(store, null, signal, (text) => damage.push(text)),
+    listBackup(store, null, { point: options.point, signal, onNote: note, onDamage: (text) => damage.push(text) }),
   );
   const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests, generation }) => ({
     topic,
@@ -237,5 +252,5 @@ async function list(options: SourceOptions): Promise<void> {
     generation,
   }));
   printRecords(options.output, rows, ['topic', 'partitions', 'offsets', 'sizeBytes', 'saved', 'id', 'generation']);
-  failWith(damage);
+  conclude(damage.map((text) => ({ severity: 'damage', text })));
 }

@@ -4,13 +4,14 @@ import { bytesText, systemClock } from '../../../base/index.ts';
 import { nameValue, wholeNumber } from '../../arguments.ts';
 import { UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
-import { failWith, missingNote, source } from './backup.ts';
-import { clientsOf, type StoreOptions, withBackup } from './backup-session.ts';
+import { missingNote, source } from './backup.ts';
+import { clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
 import { transactionNotes } from './transaction-notes.ts';
 import { withProgress } from './transfer-line.ts';
 
 interface RestoreOptions extends StoreOptions {
   readonly from: string;
+  readonly point?: string;
   readonly as?: string;
   readonly generation?: string;
   readonly withoutDeleted?: boolean;
@@ -46,7 +47,8 @@ Examples:
   chronik restore orders --from s3://backups/kafka --as orders-copy --config retention.ms=-1
   chronik restore orders --from /mnt/backup --generation 1 --as orders-before-deletion
 
-Records go to a new topic, or one that has never had any. A restore that was interrupted or has failed continues with the same command.
+Records go to a new topic, or one that has never had any. A restore that was interrupted or has failed continues with the same command,
+and the same recovery point.
 A group keeps its current offset in a partition that already had records. Also reads the bucket of a cluster with tiered topics.
 Needs Chronik: other brokers give records new offsets. With ACLs, it needs Create, Describe, DescribeConfigs, AlterConfigs, Read, Write
 and Alter on the topic, and Read on the groups.`,
@@ -63,6 +65,7 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
     withProgress('restored', transfer, () =>
       restore(clientsOf(options), store, {
         topics: topics.length === 0 ? null : topics,
+        point: options.point,
         as,
         generation,
         withoutDeleted: withDeleted === true ? false : withoutDeleted,
@@ -82,16 +85,7 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
   if (options.output === 'json') printJson(result);
   else printRestore(result);
   for (const text of [...notesOf(result), ...transactionNotes(result.transactions)]) note(text);
-  const failures = [
-    ...result.failed.map(({ topic, error }) => {
-      const isPartial = result.topics.some((each) => each.topic === topic);
-      return `${topic} is not restored${isPartial ? ' completely' : ''}: ${error}`;
-    }),
-    ...result.groups.flatMap(({ group, error }) =>
-      error === null ? [] : [`the offsets of group ${group} are not restored: ${error}; the same command tries again`],
-    ),
-  ];
-  failWith(failures);
+  conclude(result.findings);
 }
 
 function notesOf({ topics, groups }: Restore): string[] {
@@ -109,7 +103,7 @@ function notesOf({ topics, groups }: Restore): string[] {
   return notes;
 }
 
-function printRestore({ topics, groups }: Restore): void {
+function printRestore({ topics, groups, point, savedUntil }: Restore): void {
   if (topics.length === 0) return;
   printTable(
     ['TOPIC', 'PARTITIONS', 'RESTORED RECORDS', 'RESTORED BYTES'],
@@ -120,6 +114,10 @@ function printRestore({ topics, groups }: Restore): void {
       bytesText(partitions.reduce((sum, { addedBytes }) => sum + addedBytes, 0)),
     ]),
   );
+  if (savedUntil !== null)
+    note(
+      `${point === null ? 'the backup' : `the recovery point ${point}`} may lack whatever was written after ${savedUntil}`,
+    );
   for (const { group, partitions } of groups)
     if (partitions > 0) note(`restored the offsets of group ${group} in ${partitions} partitions`);
 }

@@ -1,5 +1,8 @@
+// Reads what no recovery point records from listings and notes: backups of releases up to 0.5.0, the topics of a run
+// that has not ended, and the tiered topics of a cluster.
 import {
   type Generation,
+  generationAt,
   generationsByName,
   lastCopiedMs,
   outdatedPolicyNotes,
@@ -18,12 +21,21 @@ import {
 } from '../tiering/index.ts';
 import { BackupError, isUnreadable } from './errors.ts';
 import { manifestKeys, newestManifest } from './manifests.ts';
-import { readTopicNote, type TopicNote, topicNoteKey } from './notes.ts';
+import {
+  type DamagedGroupNote,
+  type GroupNote,
+  readGroupNotes,
+  readTopicNote,
+  type TopicNote,
+  topicNoteKey,
+  unsavedGroups,
+} from './notes.ts';
+import { type RecordedTopic, topicKey } from './points.ts';
 import { inParallel } from './workers.ts';
 
 /** Sorts after every character of a key. */
 const LAST = '~';
-const MANIFESTS_AT_ONCE = 8;
+export const MANIFESTS_AT_ONCE = 8;
 
 interface TopicId {
   readonly topic: string;
@@ -61,23 +73,89 @@ async function* savedTopics(store: ObjectStore, prefix = TOPICS_PREFIX): AsyncGe
   }
 }
 
-/** The topics in a store by name, oldest first. Times are only read for the names in `wanted`; null: for all. */
-export async function savedGenerations(
+/** The topics in a store. Times are only read for the names in `wanted`; null: for all. */
+export async function importGenerations(
   store: ObjectStore,
   wanted: readonly string[] | null,
   signal?: AbortSignal,
-): Promise<Map<string, SavedGeneration[]>> {
-  const found: TopicId[] = [];
-  for await (const id of savedTopics(store)) found.push(id);
-  const ids = Map.groupBy(found, ({ topic }) => topic);
+): Promise<SavedGeneration[]> {
+  // In a file system that ignores case, two names share a folder, and only the notes tell them apart.
+  const folders = wanted && new Set(wanted.map((name) => name.toLowerCase()));
   const all: SavedGeneration[] = [];
-  for (const [topic, ofName] of ids) {
-    for (const id of ofName) {
-      const isWanted = wanted === null || wanted.includes(topic);
-      all.push(isWanted ? await readGeneration(store, id, signal) : { ...id, copiedMs: 0, hasNote: false });
+  for await (const id of savedTopics(store)) {
+    const isWanted = folders?.has(id.topic.toLowerCase()) ?? true;
+    all.push(isWanted ? await readGeneration(store, id, signal) : { ...id, copiedMs: 0, hasNote: false });
+  }
+  return all;
+}
+
+/** The topics of a backup that have their note, all manifests and all groups, as a point records them. */
+export async function importPoint(store: ObjectStore, signal: AbortSignal): Promise<RecordedTopic[]> {
+  const all = await importGenerations(store, null, signal);
+  const importGroups = groupImporter(store, generationsByName(all));
+  const topics: RecordedTopic[] = [];
+  await inParallel(MANIFESTS_AT_ONCE, all, async (id) => {
+    const note = id.damage === undefined ? await readTopicNote(store, id) : undefined;
+    if (note === undefined) return;
+    const keys: string[] = [];
+    for (let partition = 0; partition < note.partitions; partition++)
+      keys.push(...(await manifestKeys(store, { ...id, partition })).slice(-1));
+    const { groups, damage } = await importGroups(note);
+    if (keys.length === note.partitions && damage.length === 0) topics.push({ note, manifestKeys: keys, groups });
+  });
+  return topics;
+}
+
+export interface SavedGroups {
+  /** With the offsets of one topic only. */
+  readonly groups: readonly GroupNote[];
+  /** Why offsets that may belong to the topic cannot be read. */
+  readonly damage: readonly string[];
+}
+
+/** Returns what finds the groups of a topic. The first call reads the notes of all groups. */
+export function groupImporter(
+  store: ObjectStore,
+  generations: ReadonlyMap<string, readonly SavedGeneration[]>,
+): (note: TopicNote) => Promise<SavedGroups> {
+  let reading: ReturnType<typeof groupsByTopic> | undefined;
+  return async (note) => {
+    reading ??= groupsByTopic(readGroupNotes(store), generations);
+    const { groups, damaged } = await reading;
+    const own = damaged.filter(({ topicId }) => topicId === undefined || topicId === note.topicId);
+    const damage = [...own.map((each) => each.damage), ...(await unsavedGroups(store, note))];
+    return { groups: [...(groups.get(topicKey(note))?.values() ?? [])], damage };
+  };
+}
+
+/** The newest offsets of each group, by `topicKey` and group. */
+async function groupsByTopic(
+  notes: ReturnType<typeof readGroupNotes>,
+  generations: ReadonlyMap<string, readonly SavedGeneration[]>,
+): Promise<{ readonly groups: Map<string, Map<string, GroupNote>>; readonly damaged: readonly DamagedGroupNote[] }> {
+  const damaged: DamagedGroupNote[] = [];
+  const found = new Map<string, Map<string, GroupNote>>();
+  for await (const note of notes) {
+    if ('damage' in note) {
+      damaged.push(note);
+      continue;
+    }
+    for (const [topic, offsets] of Map.groupBy(note.offsets, (each) => each.topic)) {
+      const ofName = generations.get(topic) ?? [];
+      const topicId = note.topicId ?? generationAt(ofName, note.savedMs)?.topicId;
+      if (topicId === undefined) continue;
+      // Offsets without a topic id may belong to the generation whose time is unknown.
+      const damage = note.topicId === undefined ? ofName.at(-1)?.damage : undefined;
+      if (damage !== undefined) {
+        damaged.push({ topicId, damage });
+        continue;
+      }
+      const groups = found.get(topicKey({ topic, topicId })) ?? new Map<string, GroupNote>();
+      found.set(topicKey({ topic, topicId }), groups);
+      if (note.savedMs >= (groups.get(note.group)?.savedMs ?? 0)) groups.set(note.group, { ...note, offsets });
     }
   }
-  return generationsByName(all);
+  return { groups: found, damaged };
 }
 
 /** The other topics in a store that have had the name of this one, without damaged ones. */
@@ -96,8 +174,9 @@ export async function otherGenerations(
 async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSignal): Promise<SavedGeneration> {
   try {
     const note = await readTopicNote(store, id);
-    if (note !== undefined) return { ...id, copiedMs: note.savedMs, orderMs: note.orderMs, hasNote: true };
-    const { manifests, damage, unreadable } = await readSavedTopic(store, id, signal);
+    if (note !== undefined)
+      return { ...id, topic: note.topic, copiedMs: note.savedMs, orderMs: note.orderMs, hasNote: true };
+    const { manifests, damage, unreadable } = await importTopic(store, id, signal);
     if (damage !== undefined) throw new BackupError(damage);
     if (unreadable.size > 0) throw new RemoteFormatError([...unreadable.values()][0]!);
     return { ...id, copiedMs: lastCopiedMs(manifests), hasNote: false };
@@ -112,7 +191,7 @@ async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSig
 export type FindTiered = () => Promise<readonly TieredTopic[]>;
 
 /** Reads a topic's note and manifests from the store. Throws RemoteFormatError if all its manifests are damaged. */
-export async function readSavedTopic(
+export async function importTopic(
   store: ObjectStore,
   id: TopicId,
   signal?: AbortSignal,
@@ -147,16 +226,6 @@ export async function readSavedTopic(
   const uploaded = lastUploaded(found)?.configs ?? {};
   const isOnlyBackup = isBackup && !isTiered;
   const configs = known ?? withoutOutdated(uploaded, isOnlyBackup);
-  const nothing = {
-    version: 1,
-    topic,
-    topicId,
-    configs,
-    startOffset: 0,
-    endOffset: 0,
-    epochs: [],
-    segments: [],
-  } as const;
   return {
     // A cluster that tiers into this store writes no notes.
     note: note ?? {
@@ -169,13 +238,20 @@ export async function readSavedTopic(
       clusterId: '',
       savedMs: 0,
     },
-    manifests: partitions.map((partition) => found[partition] ?? { ...nothing, partition }),
+    manifests: partitions.map((partition) => found[partition] ?? emptyManifest({ topic, topicId, configs }, partition)),
     missing: partitions.filter((partition) => found[partition] === undefined && !unreadable.has(partition)),
     unreadable,
     isUnfinished: tiered?.isUnfinished === true,
     policyNotes: known === undefined ? outdatedPolicyNotes(topic, uploaded, isOnlyBackup) : [],
     damage: isOnlyBackup && written === undefined ? `${store.description}/${topicNoteKey(id)} is missing` : undefined,
   };
+}
+
+export function emptyManifest(
+  { topic, topicId, configs }: Pick<TopicNote, 'topic' | 'topicId' | 'configs'>,
+  partition: number,
+): RemoteManifest {
+  return { version: 1, topic, topicId, partition, configs, startOffset: 0, endOffset: 0, epochs: [], segments: [] };
 }
 
 /** An attached topic has only duplicates of its source's manifests here; the records are in the source's store. */

@@ -1,0 +1,53 @@
+import { BackupError, BackupPoints, planPrune, prune } from '../../../backup/index.ts';
+import { bytesText } from '../../../base/index.ts';
+import type { Finding } from '../../../copies/index.ts';
+import { note, printRecords, report } from '../../output/output.ts';
+import { confirm } from '../link/link-options.ts';
+import { conclude, type StoreOptions, withBackup } from './backup-session.ts';
+
+interface PruneOptions extends StoreOptions {
+  readonly from: string;
+  readonly keep: number;
+  readonly parallel: number;
+  readonly dryRun?: boolean;
+  readonly yes?: boolean;
+}
+
+export function listPoints(options: StoreOptions & { readonly from: string }): Promise<void> {
+  return withBackup(options.from, options, 'read', async (store, signal) => {
+    const points = new BackupPoints(store);
+    const findings: Finding[] = [];
+    const rows = [];
+    for (const id of await points.ids()) {
+      signal.throwIfAborted();
+      const point = await points.read(id);
+      if (point instanceof BackupError) findings.push({ severity: 'damage', text: point.message });
+      else
+        rows.push({
+          id,
+          time: new Date(point.timeMs).toISOString(),
+          topics: point.topics.size,
+          cluster: point.clusterId,
+        });
+    }
+    printRecords(options.output, rows, ['id', 'time', 'topics', 'cluster']);
+    if (rows.length === 0)
+      note(`${store.description} has no recovery points: each run of "chronik backup" ends with one`);
+    conclude(findings);
+  });
+}
+
+export function prunePoints(options: PruneOptions): Promise<void> {
+  const { from, keep, parallel, dryRun = false } = options;
+  return withBackup(from, options, 'write', async (store, signal) => {
+    const plan = await planPrune(store, { keep, parallel, signal });
+    const { points, bytes, findings } = plan;
+    conclude(findings);
+    const what = `${points.length} recovery ${points.length === 1 ? 'point' : 'points'} and ${bytesText(bytes)}`;
+    if (!dryRun) {
+      await confirm(`Delete ${what} in ${store.description}?`, options);
+      await prune(store, plan, signal);
+    }
+    report(options.output, { points, bytes, dryRun }, `${dryRun ? 'would delete' : 'deleted'} ${what}`);
+  });
+}
