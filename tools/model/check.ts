@@ -12,9 +12,13 @@ interface Search {
   readonly without?: { readonly rules: readonly string[]; readonly violates: RegExp };
 }
 
-const MOVES = { N: 3, FIRST: 3, ENTRIES: 5, TERMS: 2, EPOCHS: 2, WIPES: 1, WRITES: 0 };
+const MOVES = { N: 3, FIRST: 3, ENTRIES: 5, TERMS: 2, EPOCHS: 2, WIPES: 1, ABSENCES: 0, WRITES: 0 };
 const CACHING = { ...MOVES, TERMS: 3, EPOCHS: 0, WIPES: 0, WRITES: 2 };
 const CACHING_AND_MOVE = { ...CACHING, TERMS: 2, EPOCHS: 1, WRITES: 1 };
+/** A folder that stays absent covers a lost disk. */
+const PAIR = { N: 2, FIRST: 2, ENTRIES: 4, TERMS: 3, EPOCHS: 3, MOVES: 0, WIPES: 0, ABSENCES: 2, WRITES: 1 };
+const THREE_TO_TWO = { ...MOVES, ENTRIES: 4, EPOCHS: 3, MOVES: 1 };
+const PAIR_AND_MOVE = { ...MOVES, FIRST: 2, ENTRIES: 4, TERMS: 3, WIPES: 0, ABSENCES: 1 };
 /** The assertions of `replicate` and `acknowledge`, and that of `checkVoters`, as Spin prints them. */
 const LOSS = /\.commit|acknowledged/;
 const DELETED_VOTER = /wiped/;
@@ -23,6 +27,24 @@ const SEARCHES: readonly Search[] = [
   { name: 'moves and a lost disk', bounds: MOVES },
   { name: 'write caching', bounds: CACHING },
   { name: 'write caching and a move', bounds: CACHING_AND_MOVE },
+  { name: 'two replicas, lost and returning folders, and write caching', bounds: PAIR },
+  { name: 'two replicas, a lost folder and a move', bounds: PAIR_AND_MOVE },
+  { name: 'a move from three replicas to two, and a lost disk', bounds: THREE_TO_TWO },
+  {
+    name: 'without a look at other holders, a removed voter leads beside the remaining one',
+    bounds: THREE_TO_TWO,
+    without: { rules: ['NO_THIRD'], violates: LOSS },
+  },
+  {
+    name: 'without doubt, a folder that has returned continues alone',
+    bounds: { ...PAIR, WRITES: 0 },
+    without: { rules: ['NO_DOUBT'], violates: LOSS },
+  },
+  {
+    name: 'without a look at uncommitted changes, one of three voters continues alone',
+    bounds: PAIR_AND_MOVE,
+    without: { rules: ['NO_PENDING'], violates: LOSS },
+  },
   {
     name: 'with the rules of 0.4.0, an emptied replica elects a former member',
     bounds: { ...MOVES, WIPES: 0 },

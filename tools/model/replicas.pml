@@ -3,14 +3,19 @@
  * moves, and write caching. docs/internals/model.md says what it leaves out; check.ts sets the bounds:
  *
  *   N nodes, the first FIRST of them voters; at most ENTRIES entries, TERMS terms, EPOCHS changes of the assignment,
- *   WIPES lost disks and WRITES cached records.
+ *   of which the first MOVES may be new targets; WIPES lost disks, ABSENCES folders that count as lost and may
+ *   return, and WRITES cached records.
  *
  * Each of these switches removes one rule, so that the search must find a violation:
- *   NO_IDS, NO_EPOCHS, NO_UNCERTAINTY
+ *   NO_IDS, NO_EPOCHS, NO_UNCERTAINTY, NO_DOUBT, NO_PENDING, NO_THIRD
  * FORMER_MEMBER lets only first voters campaign, which narrows the search to one loss of release 0.4.0.
  *
  * Sets of nodes are bit masks. Spin needs a `skip` between a loop and the start or end of a d_step.
  */
+
+#ifndef MOVES
+#define MOVES EPOCHS
+#endif
 
 #define IN(node, set) (((set) >> (node)) & 1)
 #define ONLY(node) (1 << (node))
@@ -60,13 +65,13 @@ Replica r[N];
 #define IS(n, ids) (r[n].exists && r[n].id == ID(ids, n))
 #endif
 
-/* The metadata: the wanted members and replica ids of each epoch, and the present assignment. */
-byte wanted[EPOCHS + 1], wantedIds[EPOCHS + 1];
+/* The metadata: the wanted members, replica ids, holders, lost replicas and `doubtEpoch` of each epoch, and the present assignment. */
+byte wanted[EPOCHS + 1], wantedIds[EPOCHS + 1], holdersIn[EPOCHS + 1], lostIn[EPOCHS + 1], doubtIn[EPOCHS + 1];
 byte epoch, target, holders, lost;
 
 /* Known to no node: what was acknowledged to clients, what is committed, and which disks were lost. */
 int history[ENTRIES + 1];
-byte acknowledged, committed, wiped, wipes, writes;
+byte acknowledged, committed, wiped, wipes, absences, writes;
 
 hidden int entry;
 hidden byte i, k, some, certain, top;
@@ -234,6 +239,49 @@ inline changeMembers(n) {
   advance(n)
 }
 
+/* --- One of two voters removes the other, which is lost, without a quorum (lost-voter.ts) --- */
+
+#define OTHER(n) (VOTERS(CONFIG(n)) & ~ONLY(n))
+#define IS_LEFT_ALONE(n) (MAY_CAMPAIGN(n) && r[n].term < TERMS && COUNT(OTHER(n)) == 1 && IN(n, VOTERS(CONFIG(n)) & ~lostIn[r[n].view]) && (OTHER(n) & lostIn[r[n].view]))
+#ifdef NO_DOUBT
+#define IS_TRUSTED(n) 1
+#else
+#define IS_TRUSTED(n) (EPOCH(CONFIG(n)) >= doubtIn[r[n].view])
+#endif
+#ifdef NO_THIRD
+#define MAY_HAVE_VOTED(n, third) 0
+#else
+#define MAY_HAVE_VOTED(n, third) (IN(third, holdersIn[r[n].view]) && (ID(wantedIds[r[n].view], third) == 0 || ID(wantedIds[r[n].view], third) < EPOCH(CONFIG(n))))
+#endif
+#ifdef NO_PENDING
+#define CHECKED_TO(n) r[n].commit
+#else
+#define CHECKED_TO(n) r[n].last
+#endif
+
+/* A crash can come between the entry and its commit. */
+inline removeLost(n, commits) {
+  certain = IS_TRUSTED(n);
+  for (i : 0 .. N - 1) { certain = certain && (IN(i, VOTERS(CONFIG(n))) -> ID(IDS(CONFIG(n)), i) == ID(wantedIds[r[n].view], i) : !MAY_HAVE_VOTED(n, i)) }
+  for (i : r[n].commit .. CHECKED_TO(n)) {
+    entry = r[n].log[i];
+    certain = certain && OUTGOING(entry) == 0 && (VOTERS(entry) & ~OTHER(n)) == ONLY(n) && EPOCH(entry) <= r[n].view
+  }
+  if
+  :: certain ->
+    stepDown(n);
+    r[n].term++; r[n].marked = 0; r[n].ledTerm = 0;
+    r[n].uncertain = (r[n].uncertain > 0 -> r[n].term : 0);
+    entry = ENTRY(r[n].term, ONLY(n), 0, EPOCH(LAST(n)), IDS(LAST(n)));
+    append(n, entry);
+    if
+    :: commits -> top = r[n].last; r[n].commit = top; committed = (top > committed -> top : committed); acknowledge(n, top)
+    :: else
+    fi
+  :: else
+  fi
+}
+
 /* --- The controller (assignment.ts, leader-report-handler.ts) --- */
 
 /* The nodes in `emptied` get the new epoch as their replica id. */
@@ -242,6 +290,9 @@ inline nextEpoch(emptied) {
   epoch++;
   for (i : 0 .. N - 1) { top = (IN(i, emptied) -> WITH_ID(top, i, epoch) : top) }
   wantedIds[epoch] = top;
+  holdersIn[epoch] = holders;
+  lostIn[epoch] = lost;
+  doubtIn[epoch] = doubtIn[epoch - 1];
   wanted[epoch] = target & ~lost
 }
 
@@ -267,7 +318,7 @@ inline crash(n) {
   certain = 1; some = 0;
   for (i : 0 .. N - 1) {
     certain = certain && (i == n || r[i].uncertain == 0);
-    some = some || (i != n && IN(i, VOTERS(history[committed])) && r[i].log[acknowledged] == history[acknowledged])
+    some = some || (i != n && IN(i, VOTERS(history[committed]) & ~lost) && r[i].log[acknowledged] == history[acknowledged])
   }
   if
   :: certain && some ->
@@ -275,10 +326,15 @@ inline crash(n) {
     top = r[n].durable;
     truncate(n, top);
     r[n].commit = MIN(r[n].commit, top);
-    r[n].uncertain = r[n].term; r[n].ledTerm = 0; r[n].marked = 0
+    r[n].uncertain = r[n].term; r[n].ledTerm = 0; r[n].marked = 0;
+    /* A node that has started removes no voter before its metadata is current. */
+    r[n].view = (lostIn[r[n].view] != 0 -> epoch : r[n].view)
   :: else
   fi
 }
+
+/* While another node has lost its memory, this one may have the only copy of a cached record. */
+#define MAY_LOSE(n) (epoch < EPOCHS && r[n].exists && IN(n, holders & ~lost) && (target & ~lost & ~ONLY(n)) != 0 && r[0].uncertain + r[1].uncertain + r[N - 1].uncertain * (N > 2) == r[n].uncertain)
 
 /* No voter of the newest committed membership has deleted its log, unless its disk was lost. */
 inline checkVoters() {
@@ -317,17 +373,26 @@ active proctype cluster() {
       writes++; r[n].log[r[n].last + 1] = LAST(n); r[n].last++; r[n].marked = 1; advance(n)
     }
     :: d_step { r[n].leads && r[n].marked -> r[n].durable = r[n].last; r[n].marked = 0; advance(n) }
-    :: n == 0 && epoch < EPOCHS ->
+    :: n == 0 && epoch < MOVES ->
       select (other : 1 .. (1 << N) - 1);
       skip;
       d_step { if :: (other & ~lost) != 0 -> target = other; some = other & ~holders; holders = holders | other; nextEpoch(some) :: else fi }
-    :: d_step { REPORTS(n) && lost == 0 -> holders = target }
-    :: d_step { REPORTS(n) && lost != 0 && epoch < EPOCHS -> some = lost; lost = 0; nextEpoch(some) }
+    :: d_step {
+      REPORTS(n) && lost == 0 ->
+      some = holders; holders = target;
+      if :: some != target && COUNT(target) == 2 && epoch < EPOCHS -> nextEpoch(0); doubtIn[epoch] = epoch :: else fi
+    }
+    :: d_step { REPORTS(n) && lost != 0 && epoch < EPOCHS -> some = lost; lost = 0; nextEpoch(some); doubtIn[epoch] = epoch }
     :: d_step { reconcile(n) }
     :: d_step {
-      wipes < WIPES && epoch < EPOCHS && r[n].exists && IN(n, holders) && (target & ~lost & ~ONLY(n)) != 0 ->
+      wipes < WIPES && MAY_LOSE(n) ->
       wipes++; erase(n); wiped = wiped | ONLY(n); lost = lost | ONLY(n); nextEpoch(0)
     }
+    /* The process with the former folder may even go on running. */
+    :: d_step { absences < ABSENCES && MAY_LOSE(n) -> absences++; lost = lost | ONLY(n); nextEpoch(0) }
+    :: d_step { IN(n, lost & ~wiped) && epoch < EPOCHS -> lost = lost & ~ONLY(n); nextEpoch(0); doubtIn[epoch] = epoch }
+    :: d_step { IS_LEFT_ALONE(n) -> removeLost(n, 1) }
+    :: d_step { IS_LEFT_ALONE(n) -> removeLost(n, 0) }
     :: d_step { r[n].marked -> crash(n) }
     fi;
     n = 0;
