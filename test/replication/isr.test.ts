@@ -212,3 +212,14 @@ test('a new leader counts a replica as in sync only if the previous one did, or 
   await cluster.until(() => cluster.partition(2)!.status.isr.length === 3, 20_000);
   assert.equal(cluster.metrics(2).isrShrinks, 0);
 });
+
+test('a new leader takes writes at once, although the ISR that it inherits is outdated', async () => {
+  const cluster = new TestCluster(21, { nodes: [1, 2, 3], settings: { minInsyncReplicas: 2 } });
+  await cluster.until(() => cluster.leader() === 1);
+  await cluster.append(['a']);
+  cluster.nodes.get(2)!.replicas.inheritIsr(() => [2]);
+  void cluster.partition(1)!.transferLeadership(2);
+  await cluster.until(() => cluster.leader() === 2);
+  assert.deepEqual(cluster.partition(2)!.status.isr, [2]);
+  assert.equal((await cluster.append(['b'])).errorCode, NONE);
+});

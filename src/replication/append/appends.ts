@@ -238,7 +238,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   }
 
   get #minInSync(): number {
-    return Math.min(this.#partition.settings.minInsyncReplicas, this.#replicas.target.replicationFactor);
+    const { replicationFactor, epoch } = this.#replicas.target;
+    // A voter that has removed the other of two is a quorum, but not the majority of the replicas that acks=all promises.
+    const least = this.#isReplicated || epoch === undefined ? 1 : 2;
+    return Math.min(Math.max(least, this.#partition.settings.minInsyncReplicas), replicationFactor);
   }
 
   get #isReplicated(): boolean {
@@ -270,10 +273,10 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     if (!isLeader) return NOT_LEADER;
     if (origin === 'client' && this.#partition.settings.remoteSource !== '') return READ_ONLY;
     const { isr } = this.#replicas;
-    if (acks === -1 && isr.length < this.#minInSync) {
+    if (acks === -1 && !this.#replicas.hasInSync(this.#minInSync)) {
       return {
         errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
-        errorMessage: `${isr.length} replicas are in sync, and min.insync.replicas is ${this.#minInSync}; try again when more are`,
+        errorMessage: `${isr.length} replicas are in sync, and acks=all needs ${this.#minInSync} (a majority, or min.insync.replicas); try again when more are`,
       };
     }
     if (this.#isReplicated && this.#uncommitted.lacksQuorum) {

@@ -23,6 +23,8 @@ export interface IsrListener {
 
 /** A member whose process is certainly gone is out of sync after this time instead of `replica.lag.time.max.ms`. */
 const DEAD_LAG_MS_MAX = 1_000;
+/** After this time, a new leader has checked the ISR that it took from the metadata. */
+const INHERITED_ISR_MS = 1_000;
 
 /**
  * The replicas of a partition: those that the metadata wants, the voters, and, on the leader, the ISR. From these
@@ -72,6 +74,16 @@ export class ReplicaSet implements StateListener {
   /** Whether the members are those that the metadata wants. */
   get isAsWanted(): boolean {
     return isReached(this.#group.membership, this.#target);
+  }
+
+  /**
+   * Whether a write may wait for `count` replicas. An inherited ISR may be outdated, whereas a majority has just elected
+   * this leader, and nothing is acknowledged without one.
+   */
+  hasInSync(count: number): boolean {
+    if (this.#isr.length >= count) return true;
+    const ledMs = this.#context.clock.monotonicMs() - this.#group.metrics.leaderSinceMs;
+    return count <= this.quorum && ledMs < INHERITED_ISR_MS;
   }
 
   /** Returns true if the wanted voters, their order or the epoch have changed. */
