@@ -39,7 +39,7 @@ export interface ClusterNode {
   readonly partition: Partition;
   readonly election: ControllerElection;
   readonly calls: NodeCalls;
-  readonly settings: Pick<CurrentSettings, 'confirm' | 'confirmedMs'>;
+  readonly settings: Pick<CurrentSettings, 'confirm' | 'confirmedMs' | 'compareClocks'>;
 }
 
 export interface ClusterComponents extends ClusterNode {
@@ -88,7 +88,7 @@ export function createComponents(
           onDamaged: (replica, isOpen) => damageReporter.report(replica, isOpen),
         }),
   });
-  const settings = new CurrentSettings({ node, metadata, partition, config, calls, clock, logger });
+  const settings = new CurrentSettings({ node, metadata, partition, config, calls, clock, time: options.time, logger });
   logs.setCurrentSettings(
     () => settings.confirm(),
     () => settings.confirmedMs(),

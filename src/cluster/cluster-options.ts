@@ -5,6 +5,7 @@ import type { Metadata } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Transport } from '../transport/index.ts';
 import type { NodeState } from './data-folder/node-state.ts';
+import type { MajorityClock } from './replicas/majority-clock.ts';
 import type { ReplicaOpener } from './replicas/replica-opener.ts';
 
 export interface ClusterOptions {
@@ -22,6 +23,7 @@ export interface ClusterOptions {
   /** The node to which this additional event loop belongs; undefined for a node's first event loop. */
   readonly owner?: NodeId | undefined;
   readonly clock: Clock;
+  readonly time: MajorityClock;
   /** Runs a callback in the next turn of the event loop. Default: setImmediate. */
   readonly defer?: ((callback: () => void) => void) | undefined;
   readonly random: Random;

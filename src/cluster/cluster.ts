@@ -190,6 +190,7 @@ export class Cluster {
       else disposers.defer(() => acceptance.close());
       await acceptance.start();
       await this.#catchUp(components);
+      await components.settings.compareClocks();
     }
     await replicasOpen;
     if (node.record.wasCalledOld === true) await node.update({ wasCalledOld: false });

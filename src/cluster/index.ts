@@ -44,3 +44,4 @@ export {
 export { intactBatches } from './majority-loss/stored-logs.ts';
 export { SurvivorRecovery } from './majority-loss/survivor-recovery.ts';
 export type { NodeCalls } from './node-calls.ts';
+export { MajorityClock } from './replicas/majority-clock.ts';

@@ -407,7 +407,7 @@ class NodeLogManager implements LogManager {
       disk,
       walDisk,
       this.#checkpoints,
-      (facts) => !isExpired(facts, seenAfterMs),
+      (facts) => this.#options.hasPeers === true || !isExpired(facts, seenAfterMs),
       () => random.bytes(SALT_BYTES),
     );
     const salt = Buffer.from(checkpoint.head.salt, 'hex');

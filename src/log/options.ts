@@ -13,6 +13,8 @@ export interface LogManagerOptions {
   /** Opens the folder in which the write-ahead log was before; undefined if it is missing. Default: none is found. */
   readonly findFolder?: (path: string) => Promise<Disk | undefined>;
   readonly clock: Clock;
+  /** Other nodes must confirm the time, so the start expires no producers. */
+  readonly hasPeers?: boolean;
   readonly random: Random;
   readonly logger: Logger;
   /**

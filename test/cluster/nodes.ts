@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { SimulatedDisk } from '../../sim/disk.ts';
 import { SimWorld } from '../../sim/index.ts';
 import { BufferPool, type Clock, type Logger, silentLogger } from '../../src/base/index.ts';
-import { Cluster, type ClusterNode, diskNodeStateStore, NodeState } from '../../src/cluster/index.ts';
+import { Cluster, type ClusterNode, diskNodeStateStore, MajorityClock, NodeState } from '../../src/cluster/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
 import { DEFAULT_MAINTENANCE, LOG_DEFAULTS } from '../../src/log/options.ts';
@@ -189,6 +189,7 @@ export class TestNodes {
     const given = { ...SETTINGS, ...options.settings };
     const config = new ServerConfig(new Map(Object.entries(given)));
     const clock: Clock = { ...this.#clock, wallMs: () => this.#clock.wallMs() + (this.aheadMs.get(nodeId) ?? 0) };
+    const time = new MajorityClock(nodeId, clock);
     const { random } = this.#world.machine(nodeId);
     const defer = (callback: () => void): void => void clock.setTimer(0, callback);
     const lines: string[] = [];
@@ -255,6 +256,7 @@ export class TestNodes {
     const portOf = (id: number): number => (id === nodeId ? raftPort : id);
     const peers = new Map(alone ? [] : members.map((id) => [id, { host: `raft${id}`, port: portOf(id) }] as const));
     const cluster = new Cluster({
+      time,
       node: state,
       transport,
       peers,

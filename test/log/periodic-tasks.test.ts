@@ -110,6 +110,23 @@ test('many producers expire in steps', async () => {
   await manager.close();
 });
 
+for (const hasPeers of [false, true])
+  test(`a start ${hasPeers ? 'in a cluster expires no' : 'of a single node expires'} producers by its own clock`, async () => {
+    const disk = newDisk();
+    const options = { clock: new ManualClock(), hasPeers, maintenance: () => ({ producerExpirationMs: 1_000 }) };
+    const first = await openOn(disk.mount(), options);
+    const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0, partitionLeaderEpoch: 1 };
+    const { log } = await Writer.open(first);
+    log.append([dataEntry(1, buildBatch([{ value: null, timestamp: options.clock.wallMs() }], producer))]);
+    await settle();
+    log.commitTo(1);
+    await first.close();
+    options.clock.advance(2_000);
+    const second = await openOn(disk.mount(), options);
+    assert.equal((await Writer.open(second)).log.producers.list().length, Number(hasPeers));
+    await second.close();
+  });
+
 test('compaction looks at each log a few times, however many have to be compacted', async () => {
   const manager = await openOn(newDisk().mount(), { clock: new ManualClock() });
   const logs = 30;

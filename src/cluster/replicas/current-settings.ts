@@ -7,7 +7,7 @@ import type { Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';
 import type { NodeState } from '../data-folder/node-state.ts';
 import type { NodeCalls } from '../node-calls.ts';
-import { MajorityClock } from './majority-clock.ts';
+import type { MajorityClock } from './majority-clock.ts';
 
 const METHOD = 'cluster.settings-end';
 const TIMEOUT_MS = 1_000;
@@ -16,6 +16,9 @@ const WARN_EVERY_MS = 60_000;
 
 /** Reading the time asks the voters again if their answers are older than this. */
 const TIME_AGE_MS_MAX = 1_000;
+/** After these retries at a start, the rounds of retention and compaction ask for the time. */
+const FIRST_RETRY_MS = 125;
+const LAST_RETRY_MS = 8_000;
 
 /** Offsets in the metadata log of a voter, and its time. */
 interface Ends {
@@ -34,6 +37,7 @@ export interface CurrentSettingsOptions {
   readonly config: LiveConfig;
   readonly calls: NodeCalls;
   readonly clock: Clock;
+  readonly time: MajorityClock;
   readonly logger: Logger;
 }
 
@@ -48,7 +52,8 @@ export class CurrentSettings {
   readonly #options: CurrentSettingsOptions;
   readonly #time: MajorityClock;
   #askedMs = Number.NEGATIVE_INFINITY;
-  readonly close: () => void;
+  readonly #stopListening: () => void;
+  #isClosed = false;
   /** By the topic's own settings, since all partitions of a topic ask in each round. */
   #resolved = new WeakMap<ReadonlyMap<string, string>, TopicSettings>();
   /** Undefined while the settings are confirmed. */
@@ -56,9 +61,9 @@ export class CurrentSettings {
 
   constructor(options: CurrentSettingsOptions) {
     this.#options = options;
-    this.#time = new MajorityClock(options.node.record.nodeId, options.clock);
+    this.#time = options.time;
     options.calls.serve(METHOD, () => this.#ownEnds());
-    this.close = options.config.onChange(() => {
+    this.#stopListening = options.config.onChange(() => {
       this.#resolved = new WeakMap();
     });
   }
@@ -80,6 +85,22 @@ export class CurrentSettings {
     return undefined;
   }
 
+  /** Asks the voters for their time, and again for a while if some are still starting. */
+  async compareClocks(retryMs = FIRST_RETRY_MS): Promise<void> {
+    const { partition, clock } = this.#options;
+    const { voters } = partition.status.membership;
+    const { size } = await this.#askAll(voters);
+    if (size === voters.length || retryMs > LAST_RETRY_MS) return;
+    clock.setTimer(retryMs, () => {
+      if (!this.#isClosed) void this.compareClocks(2 * retryMs);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopListening();
+  }
+
   /** The time by which data may expire now. */
   confirmedMs(): TimestampMs {
     const { partition, clock } = this.#options;
@@ -97,6 +118,7 @@ export class CurrentSettings {
       this.#time.note(id, answer.wallMs);
     };
     await Promise.all(voters.map((id) => ask(id).catch(() => this.#time.forget(id))));
+    this.#time.adjustStamps(voters);
     return ends;
   }
 

@@ -38,7 +38,7 @@ export async function joinCluster(
   const replicas = new ReplicaManager({
     logs,
     nodeId,
-    clock,
+    clock: context.time.forStamps,
     random,
     logger: loggerOf('replication'),
     buffers,
@@ -65,6 +65,7 @@ export async function joinCluster(
     rack: config.string('broker.rack') || null,
     owner: options.owner,
     clock,
+    time: context.time,
     defer,
     random,
     logger: loggerOf('cluster'),
@@ -83,7 +84,13 @@ export async function joinCluster(
   dependencies.hooks?.onJoin?.(() => cluster.close());
   const node = await orStartError(cluster.start());
   const { metadata, controller } = node;
-  const audit = new AuditLog({ nodeId, metadata, controller, clock, logger: loggerOf('audit') });
+  const audit = new AuditLog({
+    nodeId,
+    metadata,
+    controller,
+    clock: context.time.forStamps,
+    logger: loggerOf('audit'),
+  });
   disposers.defer(() => audit.close());
   disposers.defer(auditMembers(audit, metadata, nodeId));
   node.balancer.onMove((move) => auditBalancerMove(audit, move));

@@ -12,6 +12,7 @@ import {
   systemRandom,
 } from '../../base/index.ts';
 import type { MakeClientListener } from '../../broker/index.ts';
+import { MajorityClock } from '../../cluster/index.ts';
 import { Codecs, CodecThreads } from '../../codecs/index.ts';
 import { codecThreadsMax, memoryPlan, ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
@@ -92,6 +93,7 @@ export interface NodeContext {
   readonly nodeId: number;
   readonly config: ServerConfig;
   readonly clock: Clock;
+  readonly time: MajorityClock;
   readonly random: Random;
   /**
    * One pool for all components: a batch arrives from a client or a leader, is held by the log and is sent to
@@ -126,6 +128,7 @@ export function nodeContext(options: ServerOptions, dependencies: ServerDependen
     nodeId: options.nodeId,
     config,
     clock,
+    time: new MajorityClock(options.nodeId, clock),
     random,
     buffers,
     codecs: new Codecs(threads),

@@ -34,7 +34,7 @@ export async function startServices(
     metadata,
     controller,
     config,
-    clock,
+    clock: context.time.forStamps,
     skippedMs: () => dependencies.hooks?.expiryClock?.skippedMs ?? 0,
     confirmedMs: () => dependencies.hooks?.expiryClock?.wallMs() ?? node.settings.confirmedMs(),
     defer: defer ?? ((callback) => void setImmediate(callback)),

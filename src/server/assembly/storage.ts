@@ -38,7 +38,8 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
   let features = { featureLevel: 0 };
   const logs = await openLogs(disk, config, {
     logger: loggerOf('log'),
-    clock,
+    clock: context.time.forStamps,
+    hasPeers: options.mode !== 'standalone',
     random,
     buffers,
     codecs,

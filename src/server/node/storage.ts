@@ -23,6 +23,7 @@ export async function openDisk(dataDir: string, inMemory: boolean, logger: Logge
 
 export interface LogDependencies {
   readonly clock: Clock;
+  readonly hasPeers?: boolean;
   readonly random: Random;
   readonly logger: Logger;
   readonly buffers: BufferPool;
