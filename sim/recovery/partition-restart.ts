@@ -122,6 +122,7 @@ export class PartitionRestart {
 
   private async loseReplicas(): Promise<void> {
     const { plan, driver, cluster } = this;
+    cluster.withholdRefills(plan.holders.at(-1)!);
     for (const id of plan.holders) {
       const isLast = id === plan.holders.at(-1);
       cluster.kill(id);

@@ -2,7 +2,7 @@ import { AssertionError, BufferPool, type LogFields, type Logger } from '../../s
 import type { RecoveryPlan } from '../../src/cluster/index.ts';
 import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
 import { EntryKind, MessageType } from '../../src/raft/index.ts';
-import type { Partition, RaftPartition } from '../../src/replication/index.ts';
+import type { Partition, RaftPartition, ReplicaManager } from '../../src/replication/index.ts';
 import { type Server, StartError, startServer } from '../../src/server/index.ts';
 import type { LogEndings } from '../../src/server/recover/log-endings.ts';
 import { recoverFolders } from '../../src/server/recover/recover-folders.ts';
@@ -121,6 +121,11 @@ export class RecoveryCluster {
       if (last?.kind === EntryKind.Data) mayEnd = mayBeLast(last.data);
       step(message, release);
     };
+  }
+
+  /** Keeps a node from refilling the other of two replicas until it stops, as if both had failed together. */
+  withholdRefills(id: number): void {
+    (this.servers.get(id)!.partitions as ReplicaManager).mayRemoveLostVoter = () => false;
   }
 
   leaderOf(topic: string): number | undefined {

@@ -26,6 +26,12 @@ export interface Assignment {
   readonly hasInitialVoters: boolean;
   /** Counts the changes that the group must follow, from feature level 8 on. Missing if 0. */
   readonly epoch?: number;
+  /**
+   * One of two voters continues alone only if it has committed this epoch. Before it, entries may have been committed
+   * without that voter: its folder was away or is an old copy, or a third voter did not know of its own removal.
+   * From feature level 9 on; missing if 0.
+   */
+  readonly doubtEpoch?: number;
   /** The id of each holder's replica: the epoch in which it was assigned. Missing if all are 0. */
   readonly replicaIds?: ReplicaIds;
 }
@@ -107,10 +113,23 @@ export function isOvertaken({ target, lost }: Assignment, replicas: readonly Nod
 
 export function completed(from: Assignment, replicas: readonly NodeId[]): Assignment {
   const hasInitialVoters = from.hasInitialVoters && from.lost.length === 0 && sameSet(from.replicas, replicas);
-  const { epoch } = from;
+  const { epoch, doubtEpoch } = from;
   const identities =
     epoch === undefined ? {} : { epoch, ...replicaIdsField(replicas, (node) => replicaIdOf(from, node)) };
-  return { replicas, target: undefined, holders: replicas, lost: [], hasInitialVoters, ...identities };
+  return {
+    replicas,
+    target: undefined,
+    holders: replicas,
+    lost: [],
+    hasInitialVoters,
+    ...identities,
+    ...(doubtEpoch && { doubtEpoch }),
+  };
+}
+
+/** Whether the group may consist of two voters, and of learners that have never voted. */
+export function mayBePair(assignment: Assignment): boolean {
+  return assignment.holders.length > 1 && (replicationFactorOf(assignment) <= 2 || !assignment.hasInitialVoters);
 }
 
 /** Marks the replica of a node as lost. */

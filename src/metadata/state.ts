@@ -6,6 +6,7 @@ import {
   type Assignment,
   completed,
   isOvertaken,
+  mayBePair,
   reassigned,
   withDamaged,
   withLost,
@@ -13,7 +14,7 @@ import {
   withoutLost,
 } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
-import { OVERTAKEN_MOVES_LEVEL, SAFETY_LEVEL } from './feature-level.ts';
+import { OVERTAKEN_MOVES_LEVEL, SAFETY_LEVEL, SCALE_LEVEL } from './feature-level.ts';
 import { type Member, Members, type MetadataMembers } from './members.ts';
 import { PrivateResource } from './private-resources.ts';
 import { METADATA_TOPIC_ID } from './topic-names.ts';
@@ -173,7 +174,7 @@ export class MetadataState {
         return [
           ...BROKERS_CHANGED,
           ...this.#topics.removeLeader(event.nodeId),
-          ...this.#topics.loseReplicas(event.nodeId, this.#next),
+          ...this.#topics.assignAll((from) => this.#next(from, withLost(from, event.nodeId))),
         ];
       case 'replica-damaged':
         if (event.id !== METADATA_TOPIC_ID) {
@@ -182,7 +183,8 @@ export class MetadataState {
           return this.#topics.assign(event.id, [event.partition], (from) => this.#next(from, lose(from, event.nodeId)));
         }
         this.#members.loseMetadata(event.nodeId);
-        return BROKERS_CHANGED;
+        // The node may run on an old copy of its folder, whose logs it keeps in groups of two.
+        return [...BROKERS_CHANGED, ...this.#doubtPairs(event.nodeId)];
       case 'broker-draining':
         this.#members.setDraining(event.nodeId, event.draining);
         return BROKERS_CHANGED;
@@ -204,20 +206,26 @@ export class MetadataState {
       case 'reassignment-completed':
         return this.#topics.assign(event.id, [event.partition], (assignment) => {
           const mayIgnore = this.#featureLevel >= OVERTAKEN_MOVES_LEVEL;
-          return mayIgnore && isOvertaken(assignment, event.replicas)
-            ? assignment
-            : completed(assignment, event.replicas);
+          if (mayIgnore && isOvertaken(assignment, event.replicas)) return assignment;
+          const after = completed(assignment, event.replicas);
+          const leavesPair = after.holders.length === 2 && assignment.holders.length > 2;
+          return leavesPair ? this.#nextInDoubt(after, after) : after;
         });
       case 'lost-replicas-left':
         return this.#topics.assign(event.id, [event.partition], (from) => {
           const emptied = event.isBack === true ? [] : event.nodes.filter((node) => from.lost.includes(node));
-          return this.#next(from, withoutLost(from, event.nodes), emptied);
+          const changed = withoutLost(from, event.nodes);
+          return changed === from ? from : this.#nextInDoubt(from, changed, emptied);
         });
       case 'partition-restarted':
         return this.#topics.restart(event, this.#next);
       case 'partition-assignment': {
-        const { replicas, target, holders, lost, founding = false, epoch, replicaIds } = event;
-        const identities = { ...(epoch && { epoch }), ...(replicaIds && { replicaIds }) };
+        const { replicas, target, holders, lost, founding = false, epoch, doubtEpoch, replicaIds } = event;
+        const identities = {
+          ...(epoch && { epoch }),
+          ...(doubtEpoch && { doubtEpoch }),
+          ...(replicaIds && { replicaIds }),
+        };
         const assignment = {
           replicas,
           target: target ?? undefined,
@@ -228,9 +236,11 @@ export class MetadataState {
         };
         return this.#topics.assign(event.id, [event.partition], () => assignment);
       }
-      case 'feature-level':
+      case 'feature-level': {
+        const hasRecordedDoubts = this.#featureLevel >= SCALE_LEVEL;
         this.#featureLevel = event.level;
-        return BROKERS_CHANGED;
+        return hasRecordedDoubts ? BROKERS_CHANGED : [...BROKERS_CHANGED, ...this.#doubtPairs()];
+      }
       case 'confirmed':
         return [];
       case 'topic-created':
@@ -273,6 +283,20 @@ export class MetadataState {
       const resourceName = key.slice(separator + 1);
       yield { kind: 'configs-changed', resourceType, resourceName, changes: Object.fromEntries(configs) };
     }
+  }
+
+  /** Like `#next`, and makes the new epoch the `doubtEpoch`. */
+  #nextInDoubt(from: Assignment, changed: Assignment, emptied?: readonly NodeId[]): Assignment {
+    const doubtEpoch = (from.epoch ?? 0) + 1;
+    return this.#next(from, this.#featureLevel < SCALE_LEVEL ? changed : { ...changed, doubtEpoch }, emptied);
+  }
+
+  /** Makes groups that may have two voters commit a new `doubtEpoch`: those with a replica on `nodeId`, or all. */
+  #doubtPairs(nodeId?: NodeId): readonly MetadataChange[] {
+    return this.#topics.assignAll((from) => {
+      const isDoubted = mayBePair(from) && (nodeId === undefined || from.holders.includes(nodeId));
+      return isDoubted ? this.#nextInDoubt(from, from) : from;
+    });
   }
 
   #changeConfigs(

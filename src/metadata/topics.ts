@@ -8,7 +8,6 @@ import {
   removingReplicas,
   sameOrder,
   visibleReplicas,
-  withLost,
   type withNextEpoch,
 } from './assignment.ts';
 import type { LeaderTuple, MetadataEvent } from './events.ts';
@@ -174,11 +173,11 @@ export class Topics {
     });
   }
 
-  /** Marks all replicas of a node as lost. */
-  loseReplicas(nodeId: NodeId, next: NextEpoch): readonly MetadataChange[] {
+  /** Changes the assignments of all partitions. */
+  assignAll(change: (assignment: Assignment) => Assignment): readonly MetadataChange[] {
     return [...this.#topics.values()].flatMap(({ id, partitions }) => {
       const numbers = partitions.map(({ partition }) => partition);
-      return this.assign(id, numbers, (from) => next(from, withLost(from, nodeId)));
+      return this.assign(id, numbers, change);
     });
   }
 

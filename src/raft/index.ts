@@ -1,6 +1,7 @@
 export { initialLog } from './bootstrap.ts';
 export { decodeConfChange, encodeConfChange } from './conf-change-codec.ts';
 export type { RaftConfig } from './config.ts';
+export { reconfigure } from './configuration.ts';
 export { changesToSoleVoter } from './forced-membership.ts';
 export { Inflights } from './inflights.ts';
 export {

@@ -12,6 +12,7 @@ import { HeldMessages } from './group/held-messages.ts';
 import { NodeScheduler } from './group/node-scheduler.ts';
 import { groupNodeFactory } from './group/open-node.ts';
 import { StoppingPeers } from './group/stopping-peers.ts';
+import { type Losses, lostVoterOf } from './members/lost-voter.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import { MoveThrottle, type ReplicaCopy, type Throttle } from './move-throttle.ts';
@@ -269,6 +270,12 @@ export class ReplicaManager implements PartitionDirectory {
   /** Sets the members that the metadata wants. The leader changes the membership accordingly. */
   setTarget(topic: string, partition: number, target: MembershipTarget): void {
     this.#directory.get(topic, partition)?.setTarget(target);
+  }
+
+  /** Whether an open replica would remove a lost voter if it were opened again with these losses. */
+  mayRemoveLostVoter({ topic, partition }: LogId, losses: Losses): boolean {
+    const log = this.#directory.get(topic, partition)?.log;
+    return log !== undefined && lostVoterOf(log, this.#options.nodeId, losses) !== undefined;
   }
 
   /** Whether a peer has announced that it is about to stop. */

@@ -20,6 +20,7 @@ import {
 } from '../raft/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import type { HeldMessages } from './group/held-messages.ts';
+import { type Losses, lostVoterOf, removalEntry } from './members/lost-voter.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { OpeningTurns } from './opening-turns.ts';
 import type { PeriodicTasks } from './periodic-tasks.ts';
@@ -60,6 +61,8 @@ export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'holder
   readonly mayBeOutdated?: boolean;
   /** The first voters, also by outdated metadata. They only complete a log that has some of its first entries. */
   readonly founders?: readonly NodeId[];
+  /** Lets one of two voters remove the other, if that is lost. */
+  readonly losses?: Losses | undefined;
 }
 
 /** Opens the replicas of a node: their logs, and their Raft groups. */
@@ -79,7 +82,7 @@ export class ReplicaOpener {
     settings: PartitionSettings,
     target: MembershipTarget,
     initialVoters: readonly NodeId[],
-    { firstHead, leaderEpoch = 0, mayBeOutdated = false, founders = initialVoters }: OpenDetails,
+    { firstHead, leaderEpoch = 0, mayBeOutdated = false, founders = initialVoters, losses }: OpenDetails,
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
     await this.#turns.take();
@@ -102,6 +105,7 @@ export class ReplicaOpener {
     else if (log.failure === undefined && log.lastIndex === 0 && log.hardState.term < leaderEpoch) {
       await appendDurably(log, [], { term: leaderEpoch, vote: 0, commit: 0 });
     }
+    if (losses !== undefined) await this.#removeLostVoter(log, losses);
     if (this.#closed) throw new LogError('closed', 'the node is stopping');
     const partition = new RaftPartition({
       log,
@@ -126,6 +130,23 @@ export class ReplicaOpener {
       partition.elections.begin(target.voters[0]!);
     }
     return partition;
+  }
+
+  /** Commits the whole log, since the lost voter may have led, and acknowledged any of its entries. */
+  async #removeLostVoter(log: PartitionLog, losses: Losses): Promise<void> {
+    const { nodeId, logger } = this.#options.context;
+    const voter = lostVoterOf(log, nodeId, losses);
+    if (voter === undefined) return;
+    const entry = removalEntry(log, voter);
+    const { term, index } = entry;
+    // The mark of write caching stays, so that the next leader skips the offsets of records that a crash has taken.
+    await appendDurably(log, [entry], { ...log.hardState, term, vote: 0, commit: log.commitIndex });
+    log.commitTo(index);
+    const { topic, partition } = log.id;
+    logger.warn(
+      { topic, partition, term, index },
+      `${topic}-${partition} continues from its only copy, since node ${voter} has lost its replica. Writes with acks=all resume when there is a second one`,
+    );
   }
 
   /** See ReplicaManager.rebuild. */

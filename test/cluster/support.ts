@@ -56,6 +56,10 @@ export class FakeOpener implements ReplicaOpener {
     this.opened.delete(`${id.topic}-${id.partition}`);
   }
 
+  mayRemoveLostVoter(): boolean {
+    return false;
+  }
+
   retire(id: LogId): void {
     this.retired.push(`${id.topic}-${id.partition}`);
     this.opened.delete(`${id.topic}-${id.partition}`);

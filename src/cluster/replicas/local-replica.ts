@@ -28,6 +28,8 @@ export interface LocalReplicaEvents {
   readonly onDamaged: ((partition: Partition, isOpen: () => boolean) => Promise<void>) | undefined;
   /** Called when the group has given up the damaged replica, so that it can be rebuilt. */
   readonly onReleased: (partition: Partition) => void;
+  /** Called when a replica was opened, and when its members have changed. */
+  readonly onMembers: (partition: Partition) => void;
 }
 
 /** The members that the group of a partition should have; undefined if all its replicas are lost. */
@@ -71,6 +73,7 @@ export class LocalReplica {
     this.#events = events;
     this.#stopWatching = this.#watch();
     this.#checkDamage();
+    events.onMembers(partition);
   }
 
   get isDamaged(): boolean {
@@ -97,7 +100,7 @@ export class LocalReplica {
 
   #watch(): () => void {
     const { partition } = this;
-    const { metadata, onLed } = this.#events;
+    const { metadata, onLed, onMembers } = this.#events;
     let before = partition.status;
     return partition.onStateChange(() => {
       this.#checkDamage();
@@ -106,9 +109,11 @@ export class LocalReplica {
         now.leaderEpoch === before.leaderEpoch && now.leaderId === before.leaderId && now.isLeader === before.isLeader;
       if (hasSameLeader && now.isr === before.isr && now.membership === before.membership) return;
       const isLocal = before.isLeader || now.isLeader;
+      const hasOtherMembers = now.membership !== before.membership;
       before = now;
       metadata.observeLeaders(partition.topicId, [leaderStateOf(partition)]);
       if (isLocal) onLed?.(partition);
+      if (hasOtherMembers) onMembers(partition);
     });
   }
 

@@ -1,7 +1,14 @@
 import type { TopicSettings } from '../../config/index.ts';
 import type { LogId } from '../../log/index.ts';
 import type { NodeId, ReplicaId } from '../../raft/index.ts';
-import type { MembershipTarget, OpenDetails, Partition, ReplicaCopy, Throttle } from '../../replication/index.ts';
+import type {
+  Losses,
+  MembershipTarget,
+  OpenDetails,
+  Partition,
+  ReplicaCopy,
+  Throttle,
+} from '../../replication/index.ts';
 
 /** Opens and deletes the replicas of this node; implemented by the replica manager. */
 export interface ReplicaOpener {
@@ -15,6 +22,8 @@ export interface ReplicaOpener {
   ): Promise<Partition>;
   /** Sets the members that the group should have; its leader makes the changes. Without voters, it keeps its members. */
   setTarget(topic: string, partition: number, target: MembershipTarget): void;
+  /** See ReplicaManager.mayRemoveLostVoter. */
+  mayRemoveLostVoter(id: LogId, losses: Losses): boolean;
   /** Stops taking part in the group at once. The log stays. */
   retire(id: LogId): void;
   /** Like `retire`, and replaces the damaged log with an empty one. See ReplicaManager.rebuild. */

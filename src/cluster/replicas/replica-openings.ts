@@ -3,7 +3,7 @@ import type { TopicSettings } from '../../config/index.ts';
 import { type LogId, logKey } from '../../log/index.ts';
 import type { TopicImage } from '../../metadata/index.ts';
 import type { NodeId, Term } from '../../raft/index.ts';
-import type { Partition } from '../../replication/index.ts';
+import type { Losses, Partition } from '../../replication/index.ts';
 import type { ReplicaTarget } from './local-replica.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 
@@ -18,6 +18,7 @@ export interface ReplicaToOpen extends ReplicaTarget {
   readonly leaderEpoch: Term;
   readonly mayBeOutdated: boolean;
   readonly founders: readonly NodeId[];
+  readonly losses: Losses | undefined;
 }
 
 export interface ReplicaOpeningsOptions {
@@ -68,7 +69,7 @@ export class ReplicaOpenings {
     settings: TopicSettings,
   ): Promise<readonly [Partition, Replica] | undefined> {
     const { opener, logger } = this.#options;
-    const { partition, target, initialVoters, firstHead, leaderEpoch, mayBeOutdated, founders } = replica;
+    const { partition, target, initialVoters, firstHead, leaderEpoch, mayBeOutdated, founders, losses } = replica;
     const id: LogId = { topic, topicId, partition };
     try {
       const opened = await opener.open(id, settings, target.voters, initialVoters, {
@@ -77,6 +78,7 @@ export class ReplicaOpenings {
         leaderEpoch,
         mayBeOutdated,
         founders,
+        losses,
       });
       if (this.#failed.size > 0) this.#failed.delete(logKey(id));
       return [opened, replica];

@@ -8,6 +8,7 @@ import {
   METADATA_TOPIC,
   type Metadata,
   type MetadataChange,
+  SCALE_LEVEL,
   type TopicImage,
 } from '../../metadata/index.ts';
 import { type NodeId, type ReplicaId, replicaIdOf } from '../../raft/index.ts';
@@ -87,6 +88,7 @@ export class ReplicaReconciler {
       metadata,
       onLed: options.onLed,
       onDamaged: options.onDamaged,
+      onMembers: (replica) => this.#checkLostVoter(idOf(replica)),
       onReleased: ({ topicId }) => {
         const topic = metadata.state.topicById(topicId);
         if (topic !== undefined) void this.#schedule(topic);
@@ -286,11 +288,32 @@ export class ReplicaReconciler {
       mayBeOutdated: !this.#isUpToDate,
       founders: initialVotersFor(assignment, this.#options.nodeId),
       initialVoters,
+      losses: this.#lossesOf(assignment),
       mayStartGroup: initialVoters.length > 0,
       firstHead: state.firstHead(topicId, partition),
       // Before the metadata is current, an empty log may still get its initial voters, which need the first term.
       leaderEpoch: this.#isUpToDate ? (state.topicById(topicId)?.partitions[partition]?.leaderEpoch ?? 0) : 0,
     };
+  }
+
+  /** Below `SCALE_LEVEL`, the metadata does not record which logs are in doubt. */
+  #lossesOf(assignment: Assignment | undefined): Assignment | undefined {
+    const isKnown = this.#isUpToDate && this.#options.metadata.state.featureLevel >= SCALE_LEVEL;
+    return isKnown && assignment?.lost.length !== 0 ? assignment : undefined;
+  }
+
+  #mayRemoveLostVoter(id: LogId): boolean {
+    const { metadata, opener } = this.#options;
+    const losses = this.#lossesOf(metadata.state.assignment(id.topicId, id.partition));
+    return losses !== undefined && opener.mayRemoveLostVoter(id, losses);
+  }
+
+  #checkLostVoter(id: LogId): void {
+    if (!this.#mayRemoveLostVoter(id)) return;
+    const { metadata, clock } = this.#options;
+    const topic = metadata.state.topicById(id.topicId)!;
+    // A group must not be closed while it reports a change.
+    clock.setTimer(0, () => void this.#schedule(topic, id.partition));
   }
 
   #mayOpen(id: LogId): boolean {
@@ -299,8 +322,8 @@ export class ReplicaReconciler {
 
   /**
    * Closes a replica that has to be opened again, and returns whether it did: one that the metadata has replaced by a
-   * later one, a damaged one that its group has removed or whose partition was restarted, and one that was opened with
-   * an empty log before it was known whether it may start its group.
+   * later one, a damaged one that its group has removed or whose partition was restarted, one that was opened with
+   * an empty log before it was known whether it may start its group, and one of two voters that has lost the other.
    */
   async #closedToReopen(replica: LocalReplica, assignment: Assignment, topic: TopicImage): Promise<boolean> {
     const { metadata, nodeId, opener } = this.#options;
@@ -315,7 +338,7 @@ export class ReplicaReconciler {
     if (formerEpoch === replica.formerEpoch) {
       if (replica.isDamaged) return replica.mustBeRebuilt && this.#rebuild(replica, topic, replicaId);
       const isSucceeded = this.#isUpToDate && replica.partition.status.replicaId < replicaId;
-      if (!isSucceeded && !this.#mayStartGroupNow(replica, assignment)) return false;
+      if (!isSucceeded && !this.#mayStartGroupNow(replica, assignment) && !this.#mayRemoveLostVoter(id)) return false;
     }
     this.#forget(id);
     opener.retire(id);

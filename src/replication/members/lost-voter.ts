@@ -1,0 +1,71 @@
+import type { PartitionLog } from '../../log/index.ts';
+import {
+  ConfChangeOp,
+  ConfChangeTransition,
+  decodeConfChange,
+  type Entry,
+  EntryKind,
+  encodeConfChange,
+  type MembershipConfig,
+  type NodeId,
+  type ReplicaIds,
+  reconfigure,
+  replicaIdOf,
+} from '../../raft/index.ts';
+
+// A group of two voters cannot commit the removal of one that has lost its data. But it has committed nothing and
+// elected nobody without the other, which may therefore commit that removal alone. tools/model/replicas.pml checks this.
+
+/** What the metadata says about a partition with lost replicas; see Assignment. */
+export interface Losses {
+  readonly holders: readonly NodeId[];
+  readonly lost: readonly NodeId[];
+  readonly epoch?: number;
+  readonly doubtEpoch?: number;
+  readonly replicaIds?: ReplicaIds;
+}
+
+export type VoterLog = Pick<
+  PartitionLog,
+  'failure' | 'replicaId' | 'membership' | 'membershipIndex' | 'commitIndex' | 'confChangesAfter'
+>;
+
+/** Returns the lost voter that `self` may remove without a quorum, if there is one. */
+export function lostVoterOf(log: VoterLog, self: NodeId, losses: Losses): NodeId | undefined {
+  const { holders, lost, epoch = 0, doubtEpoch = 0 } = losses;
+  if (log.failure !== undefined || lost.includes(self) || log.replicaId !== replicaIdOf(losses, self)) return undefined;
+  const possible = possibleMemberships(log);
+  const [committed] = possible;
+  const other = committed?.voters.find((id) => lost.includes(id));
+  if (committed === undefined || other === undefined) return undefined;
+  const pair = [self, other];
+  if (pair.some((id) => replicaIdOf(committed, id) !== replicaIdOf(losses, id))) return undefined;
+  if ((committed.epoch ?? 0) < doubtEpoch) return undefined;
+  // A voter that this membership has removed may not know it, and may have been elected by the lost one. A replica's id
+  // is the epoch of its assignment, and no change of that epoch removes it.
+  const isNewcomer = (id: NodeId): boolean => replicaIdOf(losses, id) >= (committed.epoch ?? 1);
+  if (!holders.every((id) => pair.includes(id) || isNewcomer(id))) return undefined;
+  // The lost voter may have committed any change in this log, and then more entries together with a third voter.
+  const needsSelf = ({ voters, votersOutgoing }: MembershipConfig): boolean =>
+    votersOutgoing.length === 0 && voters.includes(self) && voters.every((id) => pair.includes(id));
+  // A later epoch in the log shows that this node's metadata is outdated: the other folder may be back.
+  return possible.every((each) => needsSelf(each) && (each.epoch ?? 0) <= epoch) ? other : undefined;
+}
+
+/** The entry that removes `voter`. No other node can have led its term, which would have needed the vote of this one. */
+export function removalEntry({ lastIndex, lastTerm, hardState }: PartitionLog, voter: NodeId): Entry {
+  const changes = [{ op: ConfChangeOp.Remove, id: voter }];
+  const data = encodeConfChange({ transition: ConfChangeTransition.Auto, changes, context: Buffer.alloc(0) });
+  return { index: lastIndex + 1, term: Math.max(hardState.term, lastTerm) + 1, kind: EntryKind.ConfChange, data };
+}
+
+/** The last membership that is known to be committed, followed by the later ones in the log. */
+function possibleMemberships(log: VoterLog): readonly MembershipConfig[] {
+  let possible = [log.membership];
+  for (const { index, data } of log.confChangesAfter(log.membershipIndex)) {
+    const next = reconfigure(possible.at(-1)!, decodeConfChange(data));
+    if (!next.ok) return [];
+    possible = index <= log.commitIndex ? [next.membership] : [...possible, next.membership];
+  }
+  return possible;
+}
