@@ -40,6 +40,8 @@ export const REORDERED_MESSAGES_MAX = 1024;
 interface Link {
   /** Number of faults that keep the link shut; 0: open. */
   shutBy: number;
+  /** Larger segments of a connection are dropped, as with a wrong MTU. */
+  segmentBytesMax: number;
   /** 0: not slowed. */
   bytesPerMs: number;
   /** When a slowed link has sent everything queued. */
@@ -104,9 +106,10 @@ export class SimNetwork<Message> {
     return true;
   }
 
-  /** Whether no fault shuts the link in this direction. */
-  isOpen(from: number, to: number): boolean {
-    return this.link(from, to).shutBy === 0;
+  /** Whether no fault shuts the link in this direction, for a segment of this size. */
+  isOpen(from: number, to: number, sizeBytes = 0): boolean {
+    const { shutBy, segmentBytesMax } = this.link(from, to);
+    return shutBy === 0 && sizeBytes <= segmentBytesMax;
   }
 
   /** Draws the transit time of a message under the current conditions. */
@@ -134,6 +137,15 @@ export class SimNetwork<Message> {
     };
   }
 
+  /** Drops segments above `bytesMax`. Each stalls its connection, while other connections go on. */
+  dropLarge(from: number, to: number, bytesMax: number): Release {
+    const link = this.link(from, to);
+    link.segmentBytesMax = bytesMax;
+    return () => {
+      link.segmentBytesMax = Infinity;
+    };
+  }
+
   /** Limits the link to `bytesPerMs`; messages beyond a small queue are dropped. */
   slowDown(from: number, to: number, bytesPerMs: number): Release {
     const link = this.link(from, to);
@@ -150,6 +162,7 @@ export class SimNetwork<Message> {
     for (const row of this.links.values()) {
       for (const link of row.values()) {
         link.shutBy = 0;
+        link.segmentBytesMax = Infinity;
         this.open(link);
       }
     }
@@ -166,7 +179,14 @@ export class SimNetwork<Message> {
     const known = this.links.get(to)?.get(from);
     if (known !== undefined) return known;
     assert(Math.max(from, to) <= this.nodeMax, `nodes ${from} and ${to} are on this network`);
-    const link: Link = { shutBy: 0, bytesPerMs: 0, busyUntilUs: 0, lastArrivalUs: 0, inTransit: 0 };
+    const link: Link = {
+      shutBy: 0,
+      segmentBytesMax: Infinity,
+      bytesPerMs: 0,
+      busyUntilUs: 0,
+      lastArrivalUs: 0,
+      inTransit: 0,
+    };
     const row = this.links.get(to) ?? new Map<number, Link>();
     this.links.set(to, row.set(from, link));
     return link;

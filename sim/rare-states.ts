@@ -46,6 +46,7 @@ const CLUSTER = [
   'damaged records are repaired',
   'a damaged replica is rebuilt',
   'a disk is lost during a move',
+  'one of two voters continues alone',
   'a node returns with its former data folder',
   'a node starts on a nearly full disk',
   'retention removes records',

@@ -107,8 +107,8 @@ export class SimStreams {
     this.open.get(endpoint.machine.id)?.delete(endpoint);
   }
 
-  isOpen(from: number, to: number): boolean {
-    return this.network.isOpen(from, to);
+  isOpen(from: number, to: number, sizeBytes = 0): boolean {
+    return this.network.isOpen(from, to, sizeBytes);
   }
 
   /** Draws the transit time of one segment, which is sent again if it is lost. */
@@ -138,7 +138,7 @@ class Endpoint implements SimStream {
   private isWaiting = false;
   private unreadBytes = 0;
   /** Segments in transit, oldest first. The window limits them, as far as the sender respects it. */
-  private readonly underway: (() => void)[] = [];
+  private readonly underway: { readonly sizeBytes: number; readonly action: () => void }[] = [];
   /** When the newest segment arrives at the peer; later ones arrive after it. */
   private lastArrivalUs: TimeUs = 0;
 
@@ -206,7 +206,7 @@ class Endpoint implements SimStream {
     const { scheduler } = this.streams;
     const arrivalUs = Math.max(this.lastArrivalUs, scheduler.nowUs + this.streams.transitUs());
     this.lastArrivalUs = arrivalUs;
-    this.underway.push(action);
+    this.underway.push({ sizeBytes, action });
     scheduler.after(arrivalUs - scheduler.nowUs, () => this.arrive(scheduler.nowUs + RESET_US));
   }
 
@@ -214,7 +214,7 @@ class Endpoint implements SimStream {
   private arrive(giveUpUs: TimeUs): void {
     const { peer, streams } = this;
     const { scheduler } = streams;
-    const isOpen = streams.isOpen(this.machine.id, peer.machine.id);
+    const isOpen = streams.isOpen(this.machine.id, peer.machine.id, this.underway[0]?.sizeBytes);
     if (isOpen && peer.machine.isPowered && (peer.isGone() || !peer.machine.isUp)) {
       this.end(peer.events === undefined ? 'refused' : 'reset');
       return;
@@ -224,7 +224,7 @@ class Endpoint implements SimStream {
       else scheduler.after(RETRANSMIT_US, () => this.arrive(giveUpUs));
       return;
     }
-    const action = this.underway.shift();
+    const action = this.underway.shift()?.action;
     peer.machine.run(() => {
       if (!peer.isClosed) action?.();
     });

@@ -56,13 +56,16 @@ export const MOVE_SHARE_MIN = 'server/node/node-link.ts MOVE_SHARE_MIN';
 /** Lowered so that calls between nodes wait for their turn. */
 export const CALLS_MAX = 'transport/limits.ts defaultLimits.callsMax';
 
+/** Raised so that a few active groups space their heartbeats as hundreds do. */
+export const MS_PER_GROUP = 'replication/group/heartbeat-pace.ts MS_PER_GROUP';
+
 const SOURCES = new URL('../src/', import.meta.url).href;
 /** By threshold: sets it, and returns its former value. Filled by the modules as they load. */
 export const exchanges = new Map<string, (value: number) => number>();
 
 /** Makes the thresholds variable. Must be called before the product is loaded, which has no option for them. */
 export function exposeThresholds(): void {
-  const all = [...Object.keys(THRESHOLDS), FEATURE_LEVEL_MAX, MOVE_SHARE_MIN, CALLS_MAX];
+  const all = [...Object.keys(THRESHOLDS), FEATURE_LEVEL_MAX, MOVE_SHARE_MIN, CALLS_MAX, MS_PER_GROUP];
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);

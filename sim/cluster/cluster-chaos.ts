@@ -357,11 +357,15 @@ export class ClusterChaos {
       if (choice === 0) near.push(client);
       if (choice === 1) far.push(client);
     }
+    const { network } = this.world;
+    const bytesMax = fault.kind === 'one-way' ? fault.bytesMax : undefined;
+    const shut = (from: number, to: number): Release =>
+      bytesMax === undefined ? network.shut(from, to) : network.dropLarge(from, to, bytesMax);
     const releases: Release[] = [];
     for (const from of near.filter((id) => id >= 0)) {
       for (const to of far) {
-        if (fault.kind !== 'one-way' || !fault.isInbound) releases.push(this.world.network.shut(from, to));
-        if (fault.kind !== 'one-way' || fault.isInbound) releases.push(this.world.network.shut(to, from));
+        if (fault.kind !== 'one-way' || !fault.isInbound) releases.push(shut(from, to));
+        if (fault.kind !== 'one-way' || fault.isInbound) releases.push(shut(to, from));
       }
     }
     this.until(fault.forMs, () => releaseAll(releases));

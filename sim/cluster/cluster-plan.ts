@@ -77,6 +77,8 @@ export type ClusterFault = {
       readonly kind: 'one-way';
       readonly from: readonly ClusterTarget[];
       readonly isInbound: boolean;
+      /** Only larger packets are dropped. */
+      readonly bytesMax?: number;
       readonly forMs: number;
     }
   | { readonly kind: 'cut-link'; readonly node: ClusterTarget; readonly peer: ClusterTarget; readonly forMs: number }

@@ -1,13 +1,14 @@
 import { EVENTS, EXPIRING, LATEST } from '../client/topic-names.ts';
 import { SeededRandom } from '../random.ts';
 import type { RareState } from '../rare-states.ts';
-import { CALLS_MAX } from '../thresholds.ts';
+import { CALLS_MAX, MS_PER_GROUP } from '../thresholds.ts';
 import {
   type ClusterFault,
   type ClusterPlan,
   EXPIRING_LEADER,
   FOR_GOOD_MS,
   type NodesPlan,
+  PARTITION_LEADER,
   type RetentionPlan,
   TRIGGERING,
 } from './cluster-plan.ts';
@@ -45,8 +46,10 @@ const TRIGGERED: readonly ServerFaultKind[] = [
 /** Time for the last faults of a story to have their effect. */
 const AFTERMATH_MS = 1_000;
 const BACKLOG_PERMILLE = 80;
-const REPLACEMENT_PERMILLE = 50;
+const REPLACEMENT_PERMILLE = 100;
 const WRONG_CLOCK_PERMILLE = 100;
+const LARGE_PACKETS_PERMILLE = 40;
+const PACED_PERMILLE = 150;
 const SHORT_RETENTION: RetentionPlan = { defaultMs: 1_500, policy: 'delete', ownMs: null };
 
 /** Adds some stories to the plan. In some runs they replace its faults, which often interrupt them. */
@@ -71,11 +74,16 @@ export function withStories(drawn: ClusterPlan): ClusterPlan {
     plan = { ...plan, ...needs, faults: [...plan.faults, ...faults] };
   }
   if (drawn.nodes.replicationFactor >= 3 && random.permille(BACKLOG_PERMILLE)) plan = withBacklog(random, drawn);
-  else if (drawn.nodes.nodes >= 3 && random.permille(REPLACEMENT_PERMILLE)) plan = withReplacedNode(random, drawn);
+  else if (drawn.nodes.nodes >= 3 && random.permille(REPLACEMENT_PERMILLE))
+    plan = random.pick([withLossOfOneOfTwo, withLossOfOneOfTwo, withReplacedNode])(random, drawn);
   if (plan.retention !== undefined && random.permille(WRONG_CLOCK_PERMILLE)) {
     const jump = { atMs: 1_000, kind: 'wall-jump', node: EXPIRING_LEADER, byMs: 600_000 } as const;
     plan = { ...plan, faults: [...plan.faults, jump] };
   }
+  if (drawn.nodes.replicationFactor >= 3 && random.permille(LARGE_PACKETS_PERMILLE))
+    plan = withoutLargePackets(random, drawn);
+  if (random.permille(PACED_PERMILLE))
+    plan = { ...plan, thresholds: { ...plan.thresholds, [MS_PER_GROUP]: random.pick([50, 500]) } };
   // With a raised retention, a busy partition grows beyond what the limit for moves can copy within a run.
   if (plan.retention?.isBusy === true && plan.faults.some(({ kind }) => kind === 'retention')) {
     plan = { ...plan, retention: { ...plan.retention, isBusy: false } };
@@ -106,6 +114,27 @@ function withBacklog(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
     settings: { ...settings, 'log.segment.bytes': 65_536 },
     faults,
   };
+}
+
+/** The pings of a leader get through, but not its entries. Other faults would soon end its leadership. */
+function withoutLargePackets(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
+  const atMs = random.between(500, 1_500);
+  const drop = { isInbound: random.permille(250), bytesMax: random.pick([250, 400]), forMs: 10_000 };
+  const fault: ClusterFault = { atMs, kind: 'one-way', from: [PARTITION_LEADER], ...drop };
+  return { ...plan, faults: [fault, elect(atMs + 9_000)] };
+}
+
+/** One of two replicas loses its disk, for good or for a while, and the other fails when it has just removed it. */
+function withLossOfOneOfTwo(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
+  const { 'balancer.enable': _, ...settings } = plan.settings ?? {};
+  const nodes = { ...plan.nodes, replicationFactor: 2, minInsyncReplicas: random.pick([1, 2]) };
+  const at = { atMs: random.between(500, 2_500), node: random.between(1, nodes.nodes) };
+  const loss: ClusterFault = random.permille(700)
+    ? { ...at, kind: 'wipe', downMs: random.pick([0, 1_000]) }
+    : { ...at, kind: 'absent-disk', forMs: random.between(100, 1_500) };
+  const when = { state: 'one of two voters continues alone', afterMs: random.pick([0, 2, 50, 500]) } as const;
+  const strike = { ...makeFault(random, random.pick(TRIGGERED), at.atMs, nodes), node: TRIGGERING, when };
+  return { ...plan, nodes, settings, faults: [loss, strike as ClusterFault, elect(at.atMs + 2_500)] };
 }
 
 /** A node is removed, which may leave too few, and joins again. The many calls of that wait for each other. */

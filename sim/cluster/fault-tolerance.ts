@@ -1,4 +1,4 @@
-import { METADATA_TOPIC } from '../../src/metadata/index.ts';
+import { METADATA_TOPIC, SCALE_LEVEL } from '../../src/metadata/index.ts';
 import type { MembershipConfig } from '../../src/raft/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { SimWorld } from '../host.ts';
@@ -55,7 +55,18 @@ export class FaultTolerance {
 
   /** Each of these methods returns whether the fault is tolerable, and if so expects it to happen. */
   admitsWipe(node: BrokerNode): boolean {
-    return this.admitsDiskLoss({ node, isOver: () => this.isRebuilt(node) });
+    const loss = { node, isOver: () => this.isRebuilt(node) };
+    return this.admitsDiskLoss(loss) || this.admitsLossOfOneOfTwo(loss);
+  }
+
+  /** The other of two replicas continues alone, unless the voters are just changing. */
+  private admitsLossOfOneOfTwo(loss: Loss): boolean {
+    const isFirst = this.losses.length === 0 && this.damaged.size === 0 && !this.isPlacing;
+    if (!isFirst || this.plan.nodes.nodes < 3 || this.leastFactor !== 2) return false;
+    if (this.watch.metadata!.state.featureLevel < SCALE_LEVEL) return false;
+    this.losses.push(loss);
+    this.damaged.add(loss.node);
+    return true;
   }
 
   /** `folder`: that of one partition. Nobody knows when the damage is found. */

@@ -8,6 +8,7 @@ const STATES: readonly (readonly [text: string, RareState])[] = [
   ['deleting the log of', 'a moved replica is deleted'],
   [' from a copy', 'damaged records are repaired'],
   ['is rebuilt from the others', 'a damaged replica is rebuilt'],
+  ['continues from its only copy', 'one of two voters continues alone'],
   ['came back with its former data folder', 'a node returns with its former data folder'],
   ['the write-ahead log was moved', 'the write-ahead log is moved'],
   ['the upgrade is finalized', 'an upgrade is finalized'],
