@@ -64,13 +64,20 @@ withImage(import.meta.filename, (work) => {
     for (let attempt = 0; attempt < 60 && pod.probes()[1] !== '200'; attempt++) await sleep(500);
     assert.deepEqual(pod.probes(), ['200', '200']);
   };
-  /** The hook of the chart would wait for a kubelet, so it is run from here. */
-  const setUsers = (release: string): void => {
-    const job = resourcesOf(api.run('helm', ['get', 'hooks', release])).find(({ metadata }) =>
-      metadata.name.endsWith('-users'),
+  const hookOf = (release: string, name: string): Resource =>
+    resourcesOf(api.run('helm', ['get', 'hooks', release])).find(
+      ({ metadata }) => metadata.name === `${release}-${name}`,
     );
+  /** No controller runs here that would count the ready pods. */
+  const markReady = (release: string): void => {
+    const patch = JSON.stringify({ status: { replicas: 3, readyReplicas: 3 } });
+    api.run('kubectl', ['patch', 'statefulset', release, '--subresource=status', '--type=merge', '-p', patch]);
+  };
+  /** A hook of the chart would wait for a kubelet, so it is run from here. */
+  const runHook = (release: string, name: string): void => {
+    const job = hookOf(release, name);
     api.apply(job, '--dry-run=server');
-    new Pod(api, work, `${release}-users`, NODES.length, job.spec.template).run();
+    new Pod(api, work, job.metadata.name, NODES.length, job.spec.template).run();
   };
 
   test('without a cluster, rendering is repeatable or refused', () => {
@@ -114,19 +121,21 @@ withImage(import.meta.filename, (work) => {
     assert.equal(pods[0]!.environment['CHRONIK_SSL_PRINCIPAL_MAPPING_RULES'], rule);
     assert.equal(pods[0]!.environment['CHRONIK_LOG_RETENTION_MS'], '604800000');
     await eventuallyReady(pods[0]!);
-    setUsers('events');
+    runHook('events', 'users');
     assert.match(admin(pods[0]!, 'user list'), /alice/);
     admin(pods[0]!, 'topic create kept');
     assert.match(admin(pods[0]!, 'topic list'), /^kept +3 /m);
     admin(pods[0]!, 'produce kept', 'before\n');
     assert.match(kafkaTopics('events.kafka.svc.cluster.local:9092', first['admin.properties']!), /^kept$/m);
 
+    markReady('events');
     const addresses = NODES.map((id) => `out-${id}.example:9094`);
     helm('upgrade events --no-hooks', { ...values, zones: { enabled: true }, external: { addresses } });
     assert.equal(
       api.get('service', 'events-2-external').spec.selector['statefulset.kubernetes.io/pod-name'],
       'events-2',
     );
+    runHook('events', 'check');
     for (const id of NODES.toReversed()) {
       assert.equal(await nodes[id]!.stop(), 0);
       pods[id] = podOf('events', id);
@@ -162,6 +171,17 @@ withImage(import.meta.filename, (work) => {
     assert.equal(api.get('statefulset', 'large').spec.replicas, 3);
   });
 
+  test('an upgrade of a serving cluster begins with a check, unless it is skipped or the size changes', () => {
+    const isChecked = (values: object): boolean => {
+      helm('upgrade gated --no-hooks --reset-values', values);
+      return hookOf('gated', 'check') !== undefined;
+    };
+    helm('install gated');
+    assert.equal(isChecked({}), false);
+    markReady('gated');
+    assert.deepEqual([{}, { skipUpgradeCheck: true }, { replicas: 4 }].map(isChecked), [true, false, false]);
+  });
+
   test('a secret of the first chart keeps its authority and password, and gets what it lacked', () => {
     helm('install old');
     const before = api.secret('old-security');
@@ -195,7 +215,7 @@ withImage(import.meta.filename, (work) => {
     const nodes = pods.map((pod) => running.use(pod.start()));
     await Promise.all(nodes.map(({ started }) => started));
     await eventuallyReady(pods[2]!);
-    setUsers('managed');
+    runHook('managed', 'users');
     assert.match(admin(pods[0]!, 'user list'), /bob/);
     assert.match(admin(pods[0]!, 'cluster status'), /managed-2/);
   });

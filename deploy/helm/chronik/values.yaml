@@ -2,6 +2,8 @@
 replicas: 3
 # To lower replicas, list the ids that fall away. The upgrade first moves their partitions to the other nodes.
 removedNodes: []
+# An upgrade waits until the cluster can spare a node. Set this for an upgrade that repairs the cluster.
+skipUpgradeCheck: false
 
 image:
   # Build it with deploy/Dockerfile.
