@@ -48,3 +48,18 @@ describe('a node with the folder of a standalone server', () => {
     assert.deepEqual(growing.fatal, []);
   });
 });
+
+it('a node waits for its cluster although the address of a removed peer refuses it', async (t) => {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const [one, two, three] = await nodes.found(THREE.members);
+  await three!.kill();
+  await nodes.sleep(3_000);
+  for await (const _ of one!.running.admin.removeNode(3, new AbortController().signal));
+  await nodes.sleep(3_000);
+  await Promise.all([one!.kill(), two!.kill()]);
+  const between = nodes.network.between.bind(nodes.network);
+  nodes.network.between = (from, to) =>
+    to === 3 ? { state: 'refused', reason: 'this is node 4, not node 3' } : between(from, to);
+  await Promise.all([nodes.restart(1, THREE), nodes.sleep(20_000).then(() => nodes.restart(2, THREE))]);
+});

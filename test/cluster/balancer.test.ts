@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
 import { ResourceType } from '../../src/config/index.ts';
-import { MetadataState, type NewTopic, SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { MetadataState, type NewTopic, SAFETY_LEVEL, wantedFactor } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import { type NodeOptions, type TestNode, TestNodes } from './nodes.ts';
 
@@ -123,6 +123,16 @@ describe('the balancer', () => {
     assert.equal(factors(), '2,2,2,2 2 2');
     await join();
     await nodes.until(() => factors() === '3,2,3,3 3 2' && isSettled(), 'the replicas are back');
+  });
+
+  it('does not grow a new partition to the factor of a move that was running at its creation', async () => {
+    await threeWith(topic({ numPartitions: 1, replicationFactor: 1 }));
+    const dead = await killFollower();
+    const { controller, metadata } = nodes.controller();
+    await controller.reassign([{ topic: 't', partition: 0, replicas: [1, 2, 3] }]);
+    await controller.createPartitions('t', 2, null, now);
+    assert.ok(layout()[0]!.includes(dead));
+    assert.equal(wantedFactor(metadata.state, metadata.state.topic('t')!.id, 1), 1);
   });
 
   it('a replaced node does not count towards majorities, until it returns', async () => {

@@ -46,6 +46,7 @@ test('a process that is paused again and again hands over, and leads again later
 
 for (const [name, fault] of [
   ['all nodes are paused again and again', (cluster: TestCluster) => stutter(cluster, [1, 2, 3], 30_000)],
+  ['all nodes are overloaded, each at its own rhythm', overload],
   ['a node is paused once', (cluster: TestCluster) => stutter(cluster, [1], 500)],
   ['all disks take 6 s for a write', (cluster: TestCluster) => slowWrites(cluster, [1, 2, 3], 6_000)],
   ["the followers' disks take 6 s for a write", (cluster: TestCluster) => slowWrites(cluster, [2, 3], 6_000)],
@@ -53,11 +54,20 @@ for (const [name, fault] of [
 ] as const) {
   test(`leadership stays if ${name}`, async () => {
     const cluster = await ledByNode1(2);
+    const term = () => cluster.partition(1)!.status.leaderEpoch;
+    const before = term();
     await fault(cluster);
     await cluster.runFor(20_000);
     assert.equal(cluster.nodes.get(1)!.replicas.metrics.leadershipTransfers, 0);
+    assert.equal(term(), before);
     assert.deepEqual(leaders(cluster), [1, 1]);
   });
+}
+
+async function overload(cluster: TestCluster): Promise<void> {
+  for (const node of [1, 2, 3]) cluster.world.machine(node).slownessUs = 400_000;
+  for (let count = 0; count < 100; count++) assert.equal((await cluster.append(['a'])).errorCode, NONE);
+  for (const node of [1, 2, 3]) cluster.world.machine(node).slownessUs = 0;
 }
 
 async function slowWrites(cluster: TestCluster, nodes: readonly number[], ms: number): Promise<void> {
