@@ -32,6 +32,11 @@ export interface Assignment {
    * From feature level 9 on; missing if 0.
    */
   readonly doubtEpoch?: number;
+  /**
+   * From this epoch on, a sole voter may promote a second one, and commit further entries alone in the same write. A
+   * `doubtEpoch` replaces it when the leader has reported both voters. From feature level 9 on.
+   */
+  readonly growthEpoch?: number;
   /** The id of each holder's replica: the epoch in which it was assigned. Missing if all are 0. */
   readonly replicaIds?: ReplicaIds;
 }
@@ -107,8 +112,24 @@ export function reassigned(from: Assignment, target: readonly NodeId[]): Assignm
  * another target or the loss of a replica precedes it in the log, the group continues to change, and no log may be
  * deleted and no lost replica forgotten yet.
  */
-export function isOvertaken({ target, lost }: Assignment, replicas: readonly NodeId[]): boolean {
-  return target === undefined || !sameOrder(target, replicas) || lost.length > 0;
+export function isOvertaken(assignment: Assignment, replicas: readonly NodeId[]): boolean {
+  const target = awaitedReplicas(assignment);
+  return target === undefined || !sameOrder(target, replicas) || assignment.lost.length > 0;
+}
+
+/** The replicas that the leader has yet to report: the target, or two replicas of which one is being refilled. */
+export function awaitedReplicas({ replicas, target, growthEpoch }: Assignment): readonly NodeId[] | undefined {
+  return target ?? (growthEpoch !== undefined && replicas.length === 2 ? replicas : undefined);
+}
+
+/** Whether a group that was to have at most one voter may now get a second one, also on its way to another node. */
+export function beginsGrowth(from: Assignment, changed: Assignment): boolean {
+  return changed !== from && changed.holders.length > 1 && (wantedMembers(from)?.length ?? 0) <= 1;
+}
+
+/** Makes the next epoch the `growthEpoch`, unless there is one. */
+export function withGrowth(from: Assignment): Assignment {
+  return { growthEpoch: (from.epoch ?? 0) + 1, ...from };
 }
 
 export function completed(from: Assignment, replicas: readonly NodeId[]): Assignment {

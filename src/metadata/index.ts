@@ -1,6 +1,7 @@
 export {
   type Assignment,
   addingReplicas,
+  awaitedReplicas,
   holds,
   initialVotersFor,
   isMajority,

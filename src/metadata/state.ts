@@ -4,11 +4,13 @@ import type { RemoteHead } from '../log/index.ts';
 import type { NodeId, ReplicaIds } from '../raft/index.ts';
 import {
   type Assignment,
+  beginsGrowth,
   completed,
   isOvertaken,
   mayBePair,
   reassigned,
   withDamaged,
+  withGrowth,
   withLost,
   withNextEpoch,
   withoutLost,
@@ -42,8 +44,11 @@ export class MetadataState {
   readonly #configs = new Map<string, ReadonlyMap<string, string>>();
   readonly #topicsWithObjects = new Map<Uuid, string>();
   /** A recovery can leave an epoch in metadata whose level is from before the upgrade. */
-  readonly #next: NextEpoch = (from, changed, emptied) =>
-    this.#featureLevel >= SAFETY_LEVEL || from.epoch !== undefined ? withNextEpoch(from, changed, emptied) : changed;
+  readonly #next: NextEpoch = (from, changed, emptied) => {
+    if (this.#featureLevel < SAFETY_LEVEL && from.epoch === undefined) return changed;
+    const grows = this.#featureLevel >= SCALE_LEVEL && beginsGrowth(from, changed);
+    return withNextEpoch(from, grows ? withGrowth(changed) : changed, emptied);
+  };
 
   get clusterId(): string {
     return this.#clusterId;
@@ -208,8 +213,8 @@ export class MetadataState {
           const mayIgnore = this.#featureLevel >= OVERTAKEN_MOVES_LEVEL;
           if (mayIgnore && isOvertaken(assignment, event.replicas)) return assignment;
           const after = completed(assignment, event.replicas);
-          const leavesPair = after.holders.length === 2 && assignment.holders.length > 2;
-          return leavesPair ? this.#nextInDoubt(after, after) : after;
+          const hasOtherVoters = assignment.holders.length > 2 || assignment.growthEpoch !== undefined;
+          return hasOtherVoters && after.holders.length === 2 ? this.#nextInDoubt(after, after) : after;
         });
       case 'lost-replicas-left':
         return this.#topics.assign(event.id, [event.partition], (from) => {
@@ -220,10 +225,11 @@ export class MetadataState {
       case 'partition-restarted':
         return this.#topics.restart(event, this.#next);
       case 'partition-assignment': {
-        const { replicas, target, holders, lost, founding = false, epoch, doubtEpoch, replicaIds } = event;
+        const { replicas, target, holders, lost, founding = false, epoch, doubtEpoch, growthEpoch, replicaIds } = event;
         const identities = {
           ...(epoch && { epoch }),
           ...(doubtEpoch && { doubtEpoch }),
+          ...(growthEpoch && { growthEpoch }),
           ...(replicaIds && { replicaIds }),
         };
         const assignment = {
@@ -237,9 +243,9 @@ export class MetadataState {
         return this.#topics.assign(event.id, [event.partition], () => assignment);
       }
       case 'feature-level': {
-        const hasRecordedDoubts = this.#featureLevel >= SCALE_LEVEL;
+        const beginsDoubts = this.#featureLevel < SCALE_LEVEL && event.level >= SCALE_LEVEL;
         this.#featureLevel = event.level;
-        return hasRecordedDoubts ? BROKERS_CHANGED : [...BROKERS_CHANGED, ...this.#doubtPairs()];
+        return beginsDoubts ? [...BROKERS_CHANGED, ...this.#doubtEarlierPairs()] : BROKERS_CHANGED;
       }
       case 'confirmed':
         return [];
@@ -291,12 +297,16 @@ export class MetadataState {
     return this.#next(from, this.#featureLevel < SCALE_LEVEL ? changed : { ...changed, doubtEpoch }, emptied);
   }
 
-  /** Makes groups that may have two voters commit a new `doubtEpoch`: those with a replica on `nodeId`, or all. */
-  #doubtPairs(nodeId?: NodeId): readonly MetadataChange[] {
-    return this.#topics.assignAll((from) => {
-      const isDoubted = mayBePair(from) && (nodeId === undefined || from.holders.includes(nodeId));
-      return isDoubted ? this.#nextInDoubt(from, from) : from;
-    });
+  /** Makes the groups that may have two voters, one of them on `nodeId`, commit a new `doubtEpoch`. */
+  #doubtPairs(nodeId: NodeId): readonly MetadataChange[] {
+    return this.#topics.assignAll((from) =>
+      mayBePair(from) && from.holders.includes(nodeId) ? this.#nextInDoubt(from, from) : from,
+    );
+  }
+
+  /** Below `SCALE_LEVEL`, nothing has recorded how a group came to have two voters. */
+  #doubtEarlierPairs(): readonly MetadataChange[] {
+    return this.#topics.assignAll((from) => (mayBePair(from) ? this.#nextInDoubt(from, withGrowth(from)) : from));
   }
 
   #changeConfigs(

@@ -38,6 +38,7 @@ async function refilledEnd(ids = [4, 5]): Promise<number> {
   const isWhole = ({ membership: { voters }, status }: RaftPartition): boolean =>
     `${voters.toSorted()}` === `${ids}` && status.highWatermark === nodes.leader('t')!.status.logEndOffset;
   await nodes.until(() => ids.map(replica).every(isWhole), 'both replicas have all records');
+  await nodes.sleep(1_000);
   return nodes.leader('t')!.status.logEndOffset;
 }
 
@@ -116,7 +117,8 @@ for (const hasMet of [false, true])
     assert.equal(nodes.said(4, ALONE), hasMet);
     const copy = new MetadataState();
     for (const event of node(1).metadata.state.snapshot()) copy.apply(event);
-    assert.equal(copy.assignment(replica(4).topicId, 0)!.doubtEpoch, hasMet ? 4 : 2);
+    const { topicId } = replica(4);
+    assert.deepEqual(copy.assignment(topicId, 0), node(1).metadata.state.assignment(topicId, 0));
   });
 
 /** Waits until node 4 has committed the assignment's `doubtEpoch`, which must be this one. */
@@ -133,10 +135,29 @@ it('after a move, the two voters commit an entry that the former one lacks, and 
   assert.equal(await refilledEnd([3, 4]), 20);
 });
 
+it('a second voter is confirmed after its promotion, in a move and in a refill', async () => {
+  await withRecords();
+  await moveTo(4);
+  await nodes.sleep(1_000);
+  await moveTo(4, 5);
+  await confirmed(3);
+  await replaceDisk(5);
+  await confirmed(6);
+});
+
+it('the move of a single replica counts as growth until it ends', async () => {
+  await withRecords();
+  await moveTo(4);
+  await nodes.sleep(1_000);
+  await node(5).kill();
+  await moveTo(5);
+  assert.equal(node(1).metadata.state.assignment(replica(4).topicId, 0)!.growthEpoch, 2);
+});
+
 it('two voters of an earlier release confirm their group when the feature level rises', async () => {
   await withRecords({}, { ...FIVE, featureLevel: { min: 1, max: SCALE_LEVEL - 1 } });
   for (const id of FIVE.members) await nodes.restart(id, FIVE);
-  await confirmed(1);
+  await confirmed(2);
   await replaceDisk(5);
   assert.equal(await refilledEnd(), 20);
 });

@@ -58,3 +58,9 @@ test('a lost voter stays while the last committed change may have removed a thir
   assert.equal(lostVoterOf(log, 1, withThird(1)), undefined);
   assert.equal(lostVoterOf(log, 1, withThird(2)), 2);
 });
+
+test('a lost voter stays while it may have committed the last change, and more, as the only voter', () => {
+  const log = { ...logWith([{ op: AddVoter, id: 1 }]), commitIndex: 6 };
+  assert.equal(lostVoterOf(log, 1, { ...LOSSES, growthEpoch: 1 }), undefined);
+  assert.equal(lostVoterOf(log, 1, { ...LOSSES, growthEpoch: 2 }), 2);
+});

@@ -17,6 +17,7 @@ const CACHING = { ...MOVES, TERMS: 3, EPOCHS: 0, WIPES: 0, WRITES: 2 };
 const CACHING_AND_MOVE = { ...CACHING, TERMS: 2, EPOCHS: 1, WRITES: 1 };
 /** A folder that stays absent covers a lost disk. */
 const PAIR = { N: 2, FIRST: 2, ENTRIES: 4, TERMS: 3, EPOCHS: 3, MOVES: 0, WIPES: 0, ABSENCES: 2, WRITES: 1 };
+const ONE_TO_TWO = { ...PAIR, FIRST: 1, ENTRIES: 5, MOVES: 1, ABSENCES: 1 };
 const THREE_TO_TWO = { ...MOVES, ENTRIES: 4, EPOCHS: 3, MOVES: 1 };
 const PAIR_AND_MOVE = { ...MOVES, FIRST: 2, ENTRIES: 4, TERMS: 3, WIPES: 0, ABSENCES: 1 };
 /** The assertions of `replicate` and `acknowledge`, and that of `checkVoters`, as Spin prints them. */
@@ -34,6 +35,12 @@ const SEARCHES: readonly Search[] = [
     name: 'without a look at other holders, a removed voter leads beside the remaining one',
     bounds: THREE_TO_TWO,
     without: { rules: ['NO_THIRD'], violates: LOSS },
+  },
+  { name: 'a move from one replica to two, a lost folder and write caching', bounds: ONE_TO_TWO },
+  {
+    name: 'without a confirmation, a new voter lacks what the first one has committed alone',
+    bounds: ONE_TO_TWO,
+    without: { rules: ['NO_GROWTH'], violates: LOSS },
   },
   {
     name: 'without doubt, a folder that has returned continues alone',

@@ -7,7 +7,7 @@
  *   return, and WRITES cached records.
  *
  * Each of these switches removes one rule, so that the search must find a violation:
- *   NO_IDS, NO_EPOCHS, NO_UNCERTAINTY, NO_DOUBT, NO_PENDING, NO_THIRD
+ *   NO_IDS, NO_EPOCHS, NO_UNCERTAINTY, NO_DOUBT, NO_PENDING, NO_THIRD, NO_GROWTH
  * FORMER_MEMBER lets only first voters campaign, which narrows the search to one loss of release 0.4.0.
  *
  * Sets of nodes are bit masks. Spin needs a `skip` between a loop and the start or end of a d_step.
@@ -65,15 +65,15 @@ Replica r[N];
 #define IS(n, ids) (r[n].exists && r[n].id == ID(ids, n))
 #endif
 
-/* The metadata: the wanted members, replica ids, holders, lost replicas and `doubtEpoch` of each epoch, and the present assignment. */
-byte wanted[EPOCHS + 1], wantedIds[EPOCHS + 1], holdersIn[EPOCHS + 1], lostIn[EPOCHS + 1], doubtIn[EPOCHS + 1];
+/* The metadata: the wanted members, replica ids, holders, lost replicas, `doubtEpoch` and `growthEpoch` of each epoch, and the present assignment. */
+byte wanted[EPOCHS + 1], wantedIds[EPOCHS + 1], holdersIn[EPOCHS + 1], lostIn[EPOCHS + 1], doubtIn[EPOCHS + 1], growthIn[EPOCHS + 1];
 byte epoch, target, holders, lost;
 
 /* Known to no node: what was acknowledged to clients, what is committed, and which disks were lost. */
 int history[ENTRIES + 1];
 byte acknowledged, committed, wiped, wipes, absences, writes;
 
-hidden int entry;
+hidden int entry, applied;
 hidden byte i, k, some, certain, top;
 
 inline stepDown(n) {
@@ -110,6 +110,8 @@ inline acknowledge(n, index) {
 
 /* The leader commits what a quorum has on disk, and acknowledges what a quorum has in memory after a committed entry of its term. */
 inline advance(n) {
+  /* Entries that are committed together with a change need only the former quorum. */
+  applied = CONFIG(n);
   for (i : 1 .. ENTRIES) {
     some = 0; certain = 0;
     for (k : 0 .. N - 1) {
@@ -119,11 +121,11 @@ inline advance(n) {
     if
     :: i > r[n].commit && i <= r[n].last && TERM(r[n].log[i]) == r[n].term ->
       if
-      :: QUORUM(certain, CONFIG(n)) ->
+      :: QUORUM(certain, applied) ->
         r[n].commit = i;
         committed = (i > committed -> i : committed);
         acknowledge(n, i)
-      :: !QUORUM(certain, CONFIG(n)) && QUORUM(some, CONFIG(n)) && r[n].log[i] == CONFIG(n) -> acknowledge(n, i)
+      :: !QUORUM(certain, applied) && QUORUM(some, CONFIG(n)) && r[n].log[i] == CONFIG(n) -> acknowledge(n, i)
       :: else
       fi
     :: else
@@ -216,7 +218,7 @@ inline replicate(n, f, to, inMemory) {
 #define HAS_COMMITTED_TARGET(n) (EPOCH(CONFIG(n)) == epoch)
 #endif
 
-inline changeMembers(n) {
+inline changeMembers(n, withRecord) {
   entry = CONFIG(n);
   some = wanted[r[n].view] | ONLY(n);
   top = IDS(entry);
@@ -233,7 +235,8 @@ inline changeMembers(n) {
   :: OUTGOING(entry) != 0 -> append(n, ENTRY(r[n].term, VOTERS(entry), 0, EPOCH(entry), IDS(entry)))
   :: OUTGOING(entry) == 0 && MAY_FOLLOW(n) && certain && (some != VOTERS(entry) || r[n].view > EPOCH(entry)) ->
     i = (COUNT(some ^ VOTERS(entry)) > 1 -> VOTERS(entry) : 0);
-    append(n, ENTRY(r[n].term, some, i, r[n].view, top))
+    append(n, ENTRY(r[n].term, some, i, r[n].view, top));
+    if :: withRecord -> entry = LAST(n); append(n, entry) :: else fi
   :: else
   fi;
   advance(n)
@@ -248,6 +251,11 @@ inline changeMembers(n) {
 #else
 #define IS_TRUSTED(n) (EPOCH(CONFIG(n)) >= doubtIn[r[n].view])
 #endif
+#ifdef NO_GROWTH
+#define MAY_HAVE_GROWN(n) 0
+#else
+#define MAY_HAVE_GROWN(n) (growthIn[r[n].view] != 0 && EPOCH(CONFIG(n)) >= growthIn[r[n].view])
+#endif
 #ifdef NO_THIRD
 #define MAY_HAVE_VOTED(n, third) 0
 #else
@@ -261,7 +269,7 @@ inline changeMembers(n) {
 
 /* A crash can come between the entry and its commit. */
 inline removeLost(n, commits) {
-  certain = IS_TRUSTED(n);
+  certain = IS_TRUSTED(n) && !MAY_HAVE_GROWN(n);
   for (i : 0 .. N - 1) { certain = certain && (IN(i, VOTERS(CONFIG(n))) -> ID(IDS(CONFIG(n)), i) == ID(wantedIds[r[n].view], i) : !MAY_HAVE_VOTED(n, i)) }
   for (i : r[n].commit .. CHECKED_TO(n)) {
     entry = r[n].log[i];
@@ -293,7 +301,8 @@ inline nextEpoch(emptied) {
   holdersIn[epoch] = holders;
   lostIn[epoch] = lost;
   doubtIn[epoch] = doubtIn[epoch - 1];
-  wanted[epoch] = target & ~lost
+  wanted[epoch] = target & ~lost;
+  growthIn[epoch] = (growthIn[epoch - 1] == 0 && COUNT(wanted[epoch - 1]) == 1 && COUNT(holders) > 1 -> epoch : growthIn[epoch - 1])
 }
 
 #define REPORTS(n) (r[n].leads && OUTGOING(CONFIG(n)) == 0 && VOTERS(CONFIG(n)) == wanted[epoch] && HAS_COMMITTED_TARGET(n))
@@ -367,7 +376,8 @@ active proctype cluster() {
       :: d_step { REACHES(n, other) && MAY_CACHE(n, other) -> top = r[n].last; replicate(n, other, top, 1) }
       :: true
       fi
-    :: d_step { SETTLED(n) && r[n].last < ENTRIES -> changeMembers(n) }
+    :: d_step { SETTLED(n) && r[n].last < ENTRIES -> changeMembers(n, 0) }
+    :: d_step { SETTLED(n) && r[n].last + 1 < ENTRIES && VOTERS(CONFIG(n)) == ONLY(n) -> changeMembers(n, 1) }
     :: d_step {
       r[n].leads && writes < WRITES && r[n].last < ENTRIES && LAST(n) == CONFIG(n) ->
       writes++; r[n].log[r[n].last + 1] = LAST(n); r[n].last++; r[n].marked = 1; advance(n)
@@ -380,7 +390,10 @@ active proctype cluster() {
     :: d_step {
       REPORTS(n) && lost == 0 ->
       some = holders; holders = target;
-      if :: some != target && COUNT(target) == 2 && epoch < EPOCHS -> nextEpoch(0); doubtIn[epoch] = epoch :: else fi
+      if
+      :: (some != target || growthIn[epoch] != 0) && COUNT(target) == 2 && epoch < EPOCHS -> nextEpoch(0); doubtIn[epoch] = epoch; growthIn[epoch] = 0
+      :: else
+      fi
     }
     :: d_step { REPORTS(n) && lost != 0 && epoch < EPOCHS -> some = lost; lost = 0; nextEpoch(some); doubtIn[epoch] = epoch }
     :: d_step { reconcile(n) }

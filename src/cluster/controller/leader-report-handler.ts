@@ -5,6 +5,7 @@ import {
   ApiError,
   type Assignment,
   assignmentKey,
+  awaitedReplicas,
   forgetFolder,
   holds,
   isMajority,
@@ -230,7 +231,8 @@ function damageEvents(id: Uuid, partition: number, assignment: Assignment, nodeI
 }
 
 function nextStep(id: Uuid, partition: number, assignment: Assignment, group: KnownGroup): MetadataEvent | undefined {
-  const { target, lost } = assignment;
+  const { lost } = assignment;
+  const target = awaitedReplicas(assignment);
   if ((target === undefined && lost.length === 0) || group.joint || group.learners.length > 0) return undefined;
   // An older membership proves nothing: a leader may still change it towards an earlier target.
   if (group.epoch < (assignment.epoch ?? 0)) return undefined;

@@ -22,6 +22,7 @@ export interface Losses {
   readonly lost: readonly NodeId[];
   readonly epoch?: number;
   readonly doubtEpoch?: number;
+  readonly growthEpoch?: number;
   readonly replicaIds?: ReplicaIds;
 }
 
@@ -32,7 +33,7 @@ export type VoterLog = Pick<
 
 /** Returns the lost voter that `self` may remove without a quorum, if there is one. */
 export function lostVoterOf(log: VoterLog, self: NodeId, losses: Losses): NodeId | undefined {
-  const { holders, lost, epoch = 0, doubtEpoch = 0 } = losses;
+  const { holders, lost, epoch = 0, doubtEpoch = 0, growthEpoch = Number.POSITIVE_INFINITY } = losses;
   if (log.failure !== undefined || lost.includes(self) || log.replicaId !== replicaIdOf(losses, self)) return undefined;
   const possible = possibleMemberships(log);
   const [committed] = possible;
@@ -40,7 +41,8 @@ export function lostVoterOf(log: VoterLog, self: NodeId, losses: Losses): NodeId
   if (committed === undefined || other === undefined) return undefined;
   const pair = [self, other];
   if (pair.some((id) => replicaIdOf(committed, id) !== replicaIdOf(losses, id))) return undefined;
-  if ((committed.epoch ?? 0) < doubtEpoch) return undefined;
+  const { epoch: committedEpoch = 0 } = committed;
+  if (committedEpoch < doubtEpoch || committedEpoch >= growthEpoch) return undefined;
   // A voter that this membership has removed may not know it, and may have been elected by the lost one. A replica's id
   // is the epoch of its assignment, and no change of that epoch removes it.
   const isNewcomer = (id: NodeId): boolean => replicaIdOf(losses, id) >= (committed.epoch ?? 1);
