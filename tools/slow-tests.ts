@@ -56,6 +56,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/disaster-recovery/earlier-restores.test.ts',
   'test/disaster-recovery/later-losses.test.ts',
   'test/disaster-recovery/log-starts.test.ts',
+  'test/disaster-recovery/recovery-points.test.ts',
   'test/disaster-recovery/restore-target.test.ts',
   'test/disaster-recovery/restore.test.ts',
   'test/disaster-recovery/retention.test.ts',

@@ -1,5 +1,5 @@
 import { batchHeader, iterateBatches, readRecords, validateBatch } from '../../src/protocol/index.ts';
-import { type RemoteSegment, TOPICS_PREFIX } from '../../src/tiering/index.ts';
+import { isLeftOutBy, isLeftOutKey, type RemoteSegment, TOPICS_PREFIX } from '../../src/tiering/index.ts';
 import type { ClusterHistory } from '../client/history.ts';
 import { printOf } from '../client/reader.ts';
 import type { PartitionHistory } from '../client/record-history.ts';
@@ -23,7 +23,11 @@ export function findDisorder(
   world: SimWorld,
 ): string | undefined {
   const { bucket, expectedKeys } = storeCheck;
-  const orphan = bucket.keys.find((key) => key.startsWith(TOPICS_PREFIX) && !expectedKeys.has(key));
+  const marks = bucket.keys.filter(isLeftOutKey);
+  const isLeftOut = (key: string): boolean =>
+    marks.includes(key) ||
+    marks.some((mark) => key.startsWith(mark.slice(0, mark.lastIndexOf('/') + 1)) && isLeftOutBy(mark, key));
+  const orphan = bucket.keys.find((key) => key.startsWith(TOPICS_PREFIX) && !expectedKeys.has(key) && !isLeftOut(key));
   if (orphan !== undefined) return `${orphan} is in the store, but no committed head names it`;
   for (const { replica, nodeId } of storeCheck.replicas()) {
     const { topic, partition, status } = replica;

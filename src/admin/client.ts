@@ -138,7 +138,8 @@ export class AdminClient {
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncGenerator<RestoreStep> {
-    for await (const step of this.#stream(methods.RestoreCluster, request, signal)) yield stepFromReply(step);
+    for await (const step of this.#stream(methods.RestoreCluster, { point: '', ...request }, signal))
+      yield stepFromReply(step);
   }
 
   async *restoreTopic({ topic, as, to }: TopicRestoreRequest, signal: AbortSignal): AsyncGenerator<RestoreStep> {

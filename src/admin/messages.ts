@@ -128,7 +128,12 @@ export const ReassignReply = { outcomes: messages(1, Outcome) } satisfies Messag
 export type ReassignReply = Decoded<typeof ReassignReply>;
 
 /** `clusterId` '': the only one in the store. */
-export const RestoreClusterRequest = { from: text(1), clusterId: text(2), dryRun: flag(3) } satisfies MessageType;
+export const RestoreClusterRequest = {
+  from: text(1),
+  clusterId: text(2),
+  dryRun: flag(3),
+  point: text(4),
+} satisfies MessageType;
 
 /** `offset` and `timestampMs` 0: not given; without both, everything is restored. */
 export const RestoreTopicRequest = {
@@ -160,6 +165,8 @@ const AffectedTransaction = {
   state: text(6),
 } satisfies MessageType;
 
+const Finding = { severity: text(1), text: text(2) } satisfies MessageType;
+
 const RestoreReport = {
   clusterId: text(1),
   copiedMs: int(2),
@@ -171,6 +178,9 @@ const RestoreReport = {
   settings: int(8),
   notes: texts(9),
   transactions: messages(10, AffectedTransaction),
+  point: text(11),
+  pointMs: int(12),
+  findings: messages(13, Finding),
 } satisfies MessageType;
 
 /** `reports`: one in the last step. */

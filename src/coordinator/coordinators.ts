@@ -6,6 +6,7 @@ import { groupHandlers } from './group/handlers/index.ts';
 import { shareFamilies } from './share-metrics.ts';
 import { ShareStateClient } from './share-state/client.ts';
 import { shareStateHandlers } from './share-state/handlers.ts';
+import { type ShareStarts, shareStartsOf } from './share-state/share-starts.ts';
 import { createShareStateRuntime, type ShareStateRuntime } from './share-state/share-state-coordinator.ts';
 import { transactionHandlers } from './transaction/handlers/index.ts';
 import {
@@ -25,6 +26,7 @@ export class Coordinators {
   readonly transactionParticipant: TransactionParticipant;
   /** Stores the progress of share groups, for the leaders of their partitions. */
   readonly shareStates: ShareStateClient;
+  readonly shareStarts: ShareStarts;
   /** The handlers of all their APIs. They handle no requests before `start`. */
   readonly handlers: readonly AnyApiHandler[];
   readonly #shareStates: ShareStateRuntime;
@@ -34,6 +36,7 @@ export class Coordinators {
     const shareStates = createShareStateRuntime(options);
     this.#shareStates = shareStates;
     this.shareStates = new ShareStateClient({ ...options, find: (key) => shareStates.find(key) });
+    this.shareStarts = shareStartsOf(shareStates, this.shareStates, options.metadata);
     this.groups = new GroupCoordinator({ ...options, shareStates: this.shareStates });
     this.transactions = new TransactionCoordinator(options);
     const locators = new Map<number, CoordinatorLocator>([

@@ -5,6 +5,7 @@ export type { FirstJoin, FirstRead, JoinGate } from './group/join-gate.ts';
 export { isDeletedGroup, type LagLimits, measureLags, type TopicLag } from './group/lag-measurement.ts';
 export type { CoordinatedGroups, CopiedOffset, GroupOffsets } from './group/offset-copies.ts';
 export { type ShareGroupSettings, shareGroupSettings } from './group/share-settings.ts';
+export type { ShareStarts } from './share-state/share-starts.ts';
 export { StoredProgress } from './stored-progress.ts';
 export { isEnding } from './transaction/core/index.ts';
 export { isCoordinatorBusy, type TransactionParticipant } from './transaction/participant/index.ts';

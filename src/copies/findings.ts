@@ -14,6 +14,10 @@ export interface Finding {
   readonly topicId?: string | undefined;
 }
 
+export function finding(severity: Severity, text: string, topicId?: string): Finding {
+  return { severity, text, topicId };
+}
+
 /** The result of a command. Only `complete` has the exit status 0. */
 export function verdictOf(findings: readonly Finding[]): 'complete' | 'damaged' | 'unfinished' {
   if (findings.some(({ severity }) => severity === 'failure')) return 'unfinished';

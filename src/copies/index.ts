@@ -7,7 +7,7 @@ export {
   type RestoredTransactions,
 } from './affected-transactions.ts';
 export { missingIn } from './backup-gaps.ts';
-export { type Finding, verdictOf } from './findings.ts';
+export { type Finding, finding, verdictOf } from './findings.ts';
 export {
   chooseGeneration,
   type Generation,

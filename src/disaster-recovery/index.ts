@@ -3,5 +3,8 @@ export { AttachedSources } from './attached/attached-sources.ts';
 export { AttachedTopics, type AttachedTopicsOptions } from './attached/attached-topics.ts';
 export { ClusterCopies, type ClusterCopiesOptions } from './copies/cluster-copies.ts';
 export { OwnedStore } from './copies/owned-store.ts';
+export { drill } from './restore/drill.ts';
 export { Restores, type RestoresOptions } from './restores.ts';
+export { asApiError } from './source/api-error.ts';
+export { readPoints } from './source/source-point.ts';
 export { findTieredTopics } from './source/tiered-topic.ts';

@@ -1,19 +1,12 @@
-import type { Clock, Logger, Random } from '../base/index.ts';
-import type {
-  ClusterRecovery,
-  ClusterRestoreRequest,
-  NodeCalls,
-  RestoreStep,
-  TopicRestoreRequest,
-} from '../cluster/index.ts';
-import type { LiveConfig } from '../config/index.ts';
+import type { Random } from '../base/index.ts';
+import type { ClusterRecovery, ClusterRestoreRequest, RestoreStep, TopicRestoreRequest } from '../cluster/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
-import { ApiError, type Controller, type Metadata, type NewTopic } from '../metadata/index.ts';
+import { ApiError } from '../metadata/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { PartitionDirectory } from '../replication/index.ts';
 import type { AttachedSources } from './attached/attached-sources.ts';
-import { ClusterRestore } from './restore/cluster-restore.ts';
+import { ClusterRestore, type ClusterRestoreOptions } from './restore/cluster-restore.ts';
 import { type RefilledPartitions, serveRefill } from './restore/refill.ts';
 import { serveOffsets } from './restore/restore-offsets.ts';
 import { serveLogEnds } from './restore/target-check.ts';
@@ -21,22 +14,13 @@ import { asApiError } from './source/api-error.ts';
 import { copyTopic } from './topics/topic-copy.ts';
 import { serveUploadedEnds } from './topics/uploaded-ends.ts';
 
-export interface RestoresOptions {
-  readonly store: ObjectStore;
-  /** The same store, for deletions. */
+export interface RestoresOptions extends Omit<ClusterRestoreOptions, 'source' | 'request' | 'signal'> {
+  /** The store of this cluster, for deletions. */
   readonly ownedStore: ObjectStore;
   readonly sources: AttachedSources;
-  readonly metadata: Metadata;
-  readonly controller: Controller;
-  /** Completes a topic with `remote.source`. */
-  readonly attachTopic: (topic: NewTopic) => Promise<NewTopic>;
-  readonly calls: NodeCalls;
   readonly partitions: RefilledPartitions & Pick<PartitionDirectory, 'all'>;
   readonly groups: Pick<GroupCoordinator, 'findNode' | 'restoreOffsets'>;
-  readonly config: LiveConfig;
-  readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
 }
 
 /**

@@ -3,7 +3,7 @@
  * it. No Kafka request can name them: Kafka has no type 0, and its types fit into a signed byte. Never reuse a number.
  */
 export const PrivateResource = {
-  /** One resource, with the token that tells a cluster from its copies. */
+  /** Two resources: the token that tells a cluster from its copies, and the id of its object store. */
   StoreToken: 0,
   /** By resource pattern; each key is an ACL. */
   Acl: 1001,

@@ -156,10 +156,12 @@ function place(
     );
   }
   const asked = replicationFactor === -1 ? defaults.replicationFactor : replicationFactor;
-  // Internal topics, and topics without a given replication factor, must work on a single node too: they have at most
-  // as many replicas as there are members.
+  // Internal and restored topics, and those without a given replication factor, must work on a single node too: they
+  // have at most as many replicas as there are members.
   const factor =
-    internal || replicationFactor === -1 ? Math.max(1, Math.min(asked, countNodes(usableNodes(state)))) : asked;
+    internal || topic.isRestored === true || replicationFactor === -1
+      ? Math.max(1, Math.min(asked, countNodes(usableNodes(state))))
+      : asked;
   const count = numPartitions === -1 ? defaults.partitions : numPartitions;
   if (topic.isRestored !== true) checkPartitionCount(count);
   return placeOnLive(state, count, factor, start);

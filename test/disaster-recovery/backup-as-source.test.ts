@@ -138,7 +138,9 @@ test('neither following nor a restore shows a state of a backup that topic attac
     // The problem must outlast an attempt that fails at its end.
     const put = store.put.bind(store);
     store.put = (key, body, signal) =>
-      String(body) === 'done\n' ? Promise.reject(new ObjectStoreError('busy', 'no answer')) : put(key, body, signal);
+      String(body).startsWith('done')
+        ? Promise.reject(new ObjectStoreError('busy', 'no answer'))
+        : put(key, body, signal);
     assert.match((await run(restored, 'cluster restore')).stderr, /no answer/);
     store.put = put;
     const { code, stdout, stderr } = await run(restored, 'cluster restore');
@@ -201,7 +203,7 @@ test('a cluster that was restored in the folder of a backup is not judged by tha
     await lost.stop();
     await store.remove(await keysOf(store, /\/(manifests|segments)\//));
     const cluster = await startCluster(t, store);
-    const report = await done(cluster, 'cluster restore');
+    const { stdout: report } = await run(cluster, 'cluster restore');
     await cluster.stop();
     assert.match(report, /^orders /m);
   }));

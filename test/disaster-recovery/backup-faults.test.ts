@@ -43,7 +43,7 @@ for (const [partitions, changed] of [
   [2, 0],
   [2, 1],
 ] as const) {
-  test(`cluster restore refuses a begun topic after a backup has replaced partition ${changed} of ${partitions}`, (t) =>
+  test(`cluster restore begins no damaged topic, so it goes on after a backup has changed partition ${changed} of ${partitions}`, (t) =>
     withFolder(async (folder) => {
       const source = await startCluster(t, memoryStore());
       await done(source, 'topic create other --partitions 1');
@@ -59,10 +59,8 @@ for (const [partitions, changed] of [
       writeFileSync(path, good);
       await done(source, `produce a --key later --partition ${changed}`, 'later\n');
       await done(source, `backup a other --to ${folder}`);
-      for (let attempt = 0; attempt < 2; attempt++)
-        assert.match((await run(cluster, restore)).stderr, /topic a could not be restored. The store no longer has/);
-      await done(cluster, 'topic delete a');
       await done(cluster, restore);
+      assert.match(await done(cluster, 'consume a'), /later/);
     }));
 }
 

@@ -79,7 +79,9 @@ test('a cluster restore reports the losses of an attempt that has ended without 
   const cluster = await partlyRestored(t, store);
   const put = store.put.bind(store);
   store.put = (key, body, signal) =>
-    String(body) === 'done\n' ? Promise.reject(new ObjectStoreError('busy', 'no answer')) : put(key, body, signal);
+    String(body).startsWith('done')
+      ? Promise.reject(new ObjectStoreError('busy', 'no answer'))
+      : put(key, body, signal);
   assert.equal((await run(cluster, 'cluster restore')).code, 1);
   store.put = put;
 

@@ -52,7 +52,7 @@ test('the report names a damaged snapshot of the schemas, and says if schemas ar
   }
   for (const length of [second, 0, undefined]) {
     await (length === undefined ? store.remove([key]) : store.put(key, body.subarray(0, length)));
-    assert.match(await done(cluster, 'cluster restore --dry-run'), /^_schemas .* Schemas are missing/m);
+    assert.match((await run(cluster, 'cluster restore --dry-run')).stdout, /^_schemas .* Schemas are missing/m);
   }
 });
 
@@ -71,7 +71,7 @@ for (const policy of ['compact', 'delete']) {
     const { store, key } = await lose(t, `--config cleanup.policy=${policy} ${TIERED}`);
     const cluster = await beginRestore(t, store);
     await store.remove([key]);
-    await done(cluster, 'cluster restore');
+    assert.match((await run(cluster, 'cluster restore')).stderr, /The rest is restored/);
     assert.equal(await done(cluster, 'consume _schemas --format %v,'), 'first,second,');
   });
 }

@@ -126,8 +126,8 @@ test('neither a copy of a store nor a rehearsal in it is restored beside the run
   withSource(async (source, from) => {
     const store = memoryStore();
     const original = await startOriginal(t, store);
-    for (const key of await keysOf(store, /^(?!.*\/alive\/)/)) {
-      // The original removes old snapshots meanwhile.
+    for (const key of await keysOf(store, /^(?!.*\/(alive|points)\/)/)) {
+      // The original removes old snapshots meanwhile, which a point would show as damage.
       const body = await store.get(key).catch(() => undefined);
       if (body !== undefined) await source.put(key, body);
     }

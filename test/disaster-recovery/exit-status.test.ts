@@ -39,7 +39,7 @@ for (const [name, damage] of Object.entries(damages)) {
     const store = await lostStore();
     await damage(store);
     const cluster = await startCluster(t, store);
-    await done(cluster, 'cluster restore --dry-run');
+    assert.equal((await run(cluster, 'cluster restore --dry-run')).code, 1);
 
     const { code, stdout, stderr } = await run(cluster, 'cluster restore');
     assert.equal(code, 1, stdout + stderr);
@@ -56,7 +56,9 @@ test('a repeated cluster restore is no success if an earlier attempt has met dam
   const cluster = await startCluster(t, store);
   const put = store.put.bind(store);
   store.put = (key, body, signal) =>
-    String(body) === 'done\n' ? Promise.reject(new ObjectStoreError('busy', 'no answer')) : put(key, body, signal);
+    String(body).startsWith('done')
+      ? Promise.reject(new ObjectStoreError('busy', 'no answer'))
+      : put(key, body, signal);
   assert.match((await run(cluster, 'cluster restore')).stderr, /no answer/);
   store.put = put;
   // As the search for orphans does.

@@ -28,7 +28,7 @@ test('a topic is restored only after the offsets of its groups', async (t) => {
   const failing = t.mock.method(GroupCoordinator.prototype, 'findNode', () => Promise.reject(new Error('injected')));
   const { code, stderr } = await run(cluster, 'cluster restore');
   assert.notEqual(code, 0);
-  assert.match(stderr, /the topic read\. It waits for the offsets of the group g/);
+  assert.match(stderr, /the topic read could not be restored\. It waits for the offsets of the group g/);
   assert.equal(cluster.servers[0]!.partitions.get('read', 0), undefined);
   assert.equal(await done(cluster, 'consume unread'), 'one\n');
   failing.mock.restore();

@@ -44,13 +44,13 @@ test('a repeated cluster restore reports the end of the older manifest that it h
   assert.match(stdout, /^orders +0 +0 +1 /m);
 });
 
-test('the third attempt of a cluster restore reports the losses of the second', async (t) => {
+test('a compacted topic gets a gap only after an attempt has named the damaged segment', async (t) => {
   const store = await lostStore(t, ['first', 'second'], ['a']);
   const damaged = [await damageLast(store, 'first'), await damageLast(store, 'second')];
   const cluster = await startCluster(t, store);
-  for (const key of damaged) {
-    assert.match((await run(cluster, 'cluster restore')).stderr, /is damaged/);
-    await store.remove([key]);
-  }
-  assert.match((await run(cluster, 'cluster restore')).stdout, /^first .*offsets 0 to 0 are lost/m);
+  const first = await run(cluster, 'cluster restore');
+  for (const key of damaged) assert.match(first.stderr, new RegExp(`could not be restored.*${key}`));
+  const { stdout, stderr } = await run(cluster, 'cluster restore');
+  assert.match(stdout, /^first .*offsets 0 to 0 are lost.*\nsecond .*offsets 0 to 0 are lost/m);
+  assert.match(stderr, /The rest is restored/);
 });

@@ -47,6 +47,6 @@ for (const [name, pattern, notes] of [
   test(`the report says what is missing if the snapshots lack ${name}`, async (t) => {
     const { code, text } = await restoreWithout(t, pattern);
     assert.deepEqual(text.match(/no copy of the \w+ \w+/g) ?? [], notes);
-    assert.equal(code, 0);
+    assert.equal(code, notes.length);
   });
 }

@@ -50,7 +50,9 @@ test('a repeated restore tells of the policy that the first attempt has left out
   const cluster = await startCluster(t, store);
   const put = store.put.bind(store);
   store.put = (key, body, signal) =>
-    String(body) === 'done\n' ? Promise.reject(new ObjectStoreError('busy', 'no answer')) : put(key, body, signal);
+    String(body).startsWith('done')
+      ? Promise.reject(new ObjectStoreError('busy', 'no answer'))
+      : put(key, body, signal);
   assert.match((await run(cluster, 'cluster restore')).stderr, /no answer/);
   store.put = put;
   await eventually(() => (partitionOf(cluster, 'orders').status.remoteHead?.manifest ?? '') !== '', 'the upload');

@@ -12,7 +12,7 @@ import { done, run, startCluster } from './lab.ts';
 /** Leaves what a cluster below level 8 had copied before its first record. */
 async function asBeforeRecords(store: ObjectStore): Promise<void> {
   for await (const { key } of store.list('clusters/')) {
-    if (key.includes('/watermarks/')) await store.remove([key]);
+    if (/\/(watermarks|points)\//.test(key)) await store.remove([key]);
     if (!key.includes('/metadata/')) continue;
     const { state, retentionDefaults } = decodeMetadataCopy(await store.get(key));
     const events = [...state.snapshot()].map((event) =>

@@ -4,10 +4,7 @@ import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, partitionOf, refuse, savedEnd, TIERED, upload } from './disasters.ts';
 import { done, run, startCluster } from './lab.ts';
 
-for (const [partitions, expected] of [
-  [1, /An earlier attempt .* The copy \S+ cannot be used.* empty data folders/],
-  [2, /the topic slow could not be restored. The store no longer has the state/],
-] as const) {
+for (const partitions of [1, 2]) {
   test(`a restore that has begun without a snapshot fails although it is put back: ${partitions} partitions`, async (t) => {
     const store = memoryStore();
     const lost = await startCluster(t, store);
@@ -30,7 +27,7 @@ for (const [partitions, expected] of [
     assert.match((await run(cluster, 'cluster restore')).stderr, /not complete/);
     allow();
     const { code, stderr } = await run(cluster, 'cluster restore');
-    assert.match(stderr, expected);
+    assert.match(stderr, /The copy \S+ cannot be used/);
     assert.equal(code, 1);
   });
 }

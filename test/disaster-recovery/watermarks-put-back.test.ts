@@ -22,6 +22,6 @@ test('later attempts say that the losses were computed without the watermarks', 
   assert.match((await run(cluster, 'cluster restore')).stderr, /not complete/);
   allow();
   const { code, stderr } = await run(cluster, 'cluster restore');
-  assert.match(stderr, /An earlier attempt had no copy of the high watermarks/);
-  assert.equal(code, 0);
+  assert.match(stderr, /no copy of the high watermarks/);
+  assert.equal(code, 1);
 });

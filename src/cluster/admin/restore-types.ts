@@ -1,5 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
-import type { AffectedTransaction } from '../../copies/index.ts';
+import type { AffectedTransaction, Finding } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
 import type { Progress } from './admin-types.ts';
 
@@ -8,6 +8,8 @@ export interface ClusterRestoreRequest {
   readonly from: string;
   /** The lost cluster; '': the only one in the store. */
   readonly clusterId: Uuid;
+  /** The id of a recovery point. Default, or '': the newest one, and what its cluster has stored since. */
+  readonly point?: string;
   /** Only reports what would be restored. */
   readonly dryRun: boolean;
 }
@@ -42,6 +44,12 @@ export interface RestoreReport {
   readonly clusterId: Uuid;
   /** Time of its last metadata snapshot, by the store's clock; -1 if there is none. */
   readonly copiedMs: number;
+  /** The id of the recovery point; '' if the store has none. */
+  readonly point: string;
+  /** The time of that point, after which losses are not known; -1 without one. */
+  readonly pointMs: number;
+  /** The `notes` of a cluster restore, with their severity. */
+  readonly findings: readonly Finding[];
   /** Sorted by topic and partition. */
   readonly partitions: readonly RestoredPartition[];
   /** Committed transactions that are, or may be, only partly visible. */

@@ -9,6 +9,12 @@ export const disasterRecoverySettings: readonly Setting[] = [
     { min: 100, max: 86_400_000, update: 'cluster-wide' },
   ),
   long(
+    'recovery.point.retention.ms',
+    0,
+    'How long earlier recovery points are kept in the object store, with the records that were deleted since. Up to 30 are spread over this time. 0: only the newest one is kept.',
+    { min: 0, max: 2_592_000_000, update: 'cluster-wide' },
+  ),
+  long(
     'remote.source.interval.ms',
     30_000,
     'How often the stores of other clusters are asked for new records of attached topics (remote.source).',

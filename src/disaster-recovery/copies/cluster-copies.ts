@@ -1,15 +1,12 @@
-import { type Clock, IntervalTask, type Logger, withTimeout } from '../../base/index.ts';
-import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
-import type { GroupCoordinator } from '../../coordinator/index.ts';
-import { ApiError, type Metadata } from '../../metadata/index.ts';
+import { IntervalTask, withTimeout } from '../../base/index.ts';
+import type { GroupCoordinator, ShareStarts } from '../../coordinator/index.ts';
+import { ApiError } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
-import type { PartitionDirectory } from '../../replication/index.ts';
 import { CLUSTERS, parseCopyKey } from '../format/keys.ts';
+import { ClusterPoints, type ClusterPointsOptions } from '../points/cluster-points.ts';
 import { ControllerCopies } from './controller-copies.ts';
 import type { ListedKeys, SeriesStore } from './copy-series.ts';
 import { OffsetCopies } from './offset-copies.ts';
-import type { OwnedStore } from './owned-store.ts';
 import { serveRetentionDefaults } from './retention-defaults.ts';
 import { SchemaCopies } from './schema-copies.ts';
 import { serveWatermarks } from './watermark-reports.ts';
@@ -19,27 +16,23 @@ const LAST_WRITE_MS = 2_000;
 /** One round in this many looks for snapshots that were deleted, or written below a disk that was mounted later. */
 const LIST_EVERY_ROUNDS = 5;
 
-export interface ClusterCopiesOptions {
-  readonly store: OwnedStore;
-  readonly metadata: Metadata;
-  readonly election: ControllerElection;
-  readonly calls: NodeCalls;
-  readonly partitions: PartitionDirectory;
+export interface ClusterCopiesOptions extends ClusterPointsOptions {
   readonly groups: Pick<GroupCoordinator, 'coordinatedGroups'>;
-  readonly config: LiveConfig;
-  readonly clock: Clock;
-  readonly logger: Logger;
+  readonly shareStarts: ShareStarts;
 }
 
 /**
  * Keeps snapshots of the metadata and the committed offsets in the object store, from which a lost cluster can be
- * restored. Each node writes those of the groups that it coordinates; the controller writes the rest.
+ * restored. Each node writes those of the groups that it coordinates; the controller writes the rest,
+ * and ends its round with a recovery point.
  */
 export class ClusterCopies {
+  readonly points: ClusterPoints;
   readonly #options: ClusterCopiesOptions;
   /** Adds to `#old` instead of deleting. */
   readonly #seriesStore: SeriesStore;
-  readonly #old: string[] = [];
+  readonly #old = new Set<string>();
+  readonly #shares: OffsetCopies;
   readonly #offsets: OffsetCopies;
   readonly #schemas: SchemaCopies;
   readonly #task: IntervalTask;
@@ -61,7 +54,7 @@ export class ClusterCopies {
       list: (prefix) => store.list(prefix),
       put: (key, body, signal) => store.put(key, body, signal),
       remove: async (keys) => {
-        for (const key of keys) this.#old.push(key);
+        for (const key of keys) this.#old.add(key);
       },
     };
     this.#offsets = new OffsetCopies({ ...options, store: this.#seriesStore });
@@ -69,6 +62,13 @@ export class ClusterCopies {
       ...options,
       store: this.#seriesStore,
       schemaTopic: config.string('kafkastore.topic'),
+    });
+    this.#shares = new OffsetCopies({ ...options, store: this.#seriesStore, groups: options.shareStarts }, 'shares');
+    this.points = new ClusterPoints(options, {
+      snapshots: () =>
+        [this.#controller?.copies, this.#offsets, this.#shares, this.#schemas].flatMap((each) => each?.keys ?? []),
+      isFailing: () => this.#isFailing,
+      hurry: () => this.#task.hurry(),
     });
     serveWatermarks(calls, partitions);
     serveRetentionDefaults(calls, config, metadata);
@@ -96,6 +96,7 @@ export class ClusterCopies {
   async #close(): Promise<void> {
     this.#stopListening();
     this.#options.store.stopWaiting();
+    this.points.stopWaiting();
     await this.#task.close();
     const abort = new AbortController();
     const timer = this.#options.clock.setTimer(LAST_WRITE_MS, () => abort.abort());
@@ -108,15 +109,18 @@ export class ClusterCopies {
   }
 
   async #write(signal: AbortSignal): Promise<void> {
-    const { store, logger } = this.#options;
+    const { store, logger, clock } = this.#options;
     try {
       if ((await store.lookForOwner()) !== undefined || store.isTakingOver) return;
       try {
         if (this.#closed === undefined) await this.#renewToken(signal);
         const listed = await this.#listIfDue();
-        await this.#controllerCopies()?.write(signal, listed);
+        const [timeMs, ofController] = [clock.wallMs(), this.#controllerCopies()];
+        await ofController?.write(signal, listed);
         await this.#offsets.write(signal, listed);
         await this.#schemas.write(signal, listed);
+        if (this.points.isEnabled) await this.#shares.write(signal, listed);
+        if (ofController !== undefined) await this.points.write(timeMs, signal);
         if (listed !== undefined) this.#rounds = 0;
       } finally {
         await this.#removeOld();
@@ -150,7 +154,7 @@ export class ClusterCopies {
     const { store, election, logger } = this.#options;
     if (!election.isActive) return;
     try {
-      this.#old.push(...(await store.renewToken(signal)));
+      for (const key of await store.renewToken(signal)) this.#old.add(key);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       // Snapshots matter most when the metadata cannot be written any more.
@@ -158,10 +162,13 @@ export class ClusterCopies {
     }
   }
 
-  /** One request deletes the old versions of a whole round. After a failure, their series find them again. */
+  /** One request deletes the old versions that no point names. After a failure, their series find them again. */
   async #removeOld(): Promise<void> {
     const { store } = this.#options;
-    if (this.#old.length > 0 && !store.isStarting) await store.remove(this.#old.splice(0));
+    if (this.#old.size === 0 || store.isStarting) return;
+    const keys = await this.points.release([...this.#old].map((key) => ({ key })));
+    for (const key of keys) this.#old.delete(key);
+    if (keys.length > 0) await store.remove(keys);
   }
 
   #controllerCopies(): ControllerCopies | undefined {

@@ -49,6 +49,10 @@ export class ControllerCopies {
     this.#watermarkCopies = series('watermarks');
   }
 
+  get keys(): string[] {
+    return [...this.#metadataCopies.keys, ...this.#watermarkCopies.keys];
+  }
+
   /** Writes the snapshots that have changed or are lost. Rejects with ObjectStoreError. */
   async write(signal: AbortSignal, listed?: ListedKeys): Promise<void> {
     const { metadata, clock, intervalMs } = this.#options;

@@ -92,6 +92,11 @@ export class CopySeries {
     return true;
   }
 
+  /** The key of the current version, if this writer has stored one. */
+  get keys(): string[] {
+    return this.#stored === undefined ? [] : [this.#stored];
+  }
+
   /** Whether the store has no version, by any writer. Rejects with ObjectStoreError. */
   async isEmpty(): Promise<boolean> {
     for await (const _object of this.#store.list(this.#prefix)) return false;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/index.ts';
 import type { CoordinatedGroups, GroupCoordinator } from '../../coordinator/index.ts';
-import { CONSUMER_OFFSETS, type MetadataView } from '../../metadata/index.ts';
+import { CONSUMER_OFFSETS, type MetadataView, SHARE_GROUP_STATE } from '../../metadata/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { copyPrefix } from '../format/keys.ts';
 import { encodeOffsetsCopy } from '../format/offsets-copy.ts';
@@ -14,20 +14,26 @@ export interface OffsetCopiesOptions {
   readonly clock: Clock;
 }
 
-/** The snapshot of one partition of `__consumer_offsets` during a term of its coordinator. */
+/** The snapshot of one partition of the coordinators' topic during a term of its coordinator. */
 interface Copied {
   readonly leaderEpoch: number;
   readonly series: CopySeries;
   highWatermark: number;
 }
 
-/** Writes snapshots of the committed offsets of the groups that this node coordinates. */
+/** Writes snapshots of the committed offsets of groups, or the start offsets of share groups, that this node coordinates. */
 export class OffsetCopies {
   readonly #options: OffsetCopiesOptions;
   readonly #copied = new Map<number, Copied>();
+  readonly #kind: 'offsets' | 'shares';
 
-  constructor(options: OffsetCopiesOptions) {
+  constructor(options: OffsetCopiesOptions, kind: 'offsets' | 'shares' = 'offsets') {
     this.#options = options;
+    this.#kind = kind;
+  }
+
+  get keys(): string[] {
+    return [...this.#copied.values()].flatMap(({ series }) => series.keys);
   }
 
   /** Writes the snapshots that have changed or are lost. Rejects with ObjectStoreError. */
@@ -62,8 +68,13 @@ export class OffsetCopies {
     const known = this.#copied.get(partition);
     if (known?.leaderEpoch === leaderEpoch) return known;
     const { store, metadata, partitions } = this.#options;
-    const writer = leaderOf(partitions, CONSUMER_OFFSETS, partition, leaderEpoch);
-    const series = new CopySeries(store, copyPrefix(metadata.clusterId, 'offsets', partition), writer);
+    const writer = leaderOf(
+      partitions,
+      this.#kind === 'offsets' ? CONSUMER_OFFSETS : SHARE_GROUP_STATE,
+      partition,
+      leaderEpoch,
+    );
+    const series = new CopySeries(store, copyPrefix(metadata.clusterId, this.#kind, partition), writer);
     const copied = { leaderEpoch, series, highWatermark: -1 };
     this.#copied.set(partition, copied);
     return copied;

@@ -31,6 +31,10 @@ export class SchemaCopies {
     this.#options = options;
   }
 
+  get keys(): string[] {
+    return this.#series?.keys ?? [];
+  }
+
   /** Rejects with ObjectStoreError or LogError. */
   async write(signal: AbortSignal, listed?: ListedKeys): Promise<void> {
     const { store, metadata, partitions, schemaTopic } = this.#options;

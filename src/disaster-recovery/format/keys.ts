@@ -5,7 +5,10 @@ import type { StoreToken } from '../../metadata/index.ts';
  * clusters/<cluster id>/metadata/<version>              topics, settings, users, ACLs, quotas
  * clusters/<cluster id>/watermarks/<version>            high watermarks and leader epochs of all partitions
  * clusters/<cluster id>/offsets/<partition>/<version>   committed offsets in one partition of __consumer_offsets
+ * clusters/<cluster id>/shares/<partition>/<version>    start offsets in one partition of __share_group_state
  * clusters/<cluster id>/schemas/<number>/<version>      the batches of the schema registry's topic; see schemasNumber
+ * clusters/<cluster id>/points/<id>                     recovery points, which name these snapshots and all manifests
+ * clusters/<cluster id>/store/<store id>                shows that this is the store which the metadata means
  * clusters/<cluster id>/alive/<version>                 heartbeat, rewritten while the cluster runs
  * clusters/<cluster id>/successors/<cluster id>         another cluster was restored from this one, and owns its topics
  * clusters/<cluster id>/tokens/<generation>-<id>        tells the cluster from copies of its data folders
@@ -14,7 +17,7 @@ import type { StoreToken } from '../../metadata/index.ts';
 /** The folder of all clusters. */
 export const CLUSTERS = 'clusters/';
 
-const KINDS = ['metadata', 'watermarks', 'offsets', 'schemas', 'alive'] as const;
+const KINDS = ['metadata', 'watermarks', 'offsets', 'shares', 'schemas', 'alive'] as const;
 
 export type CopyKind = (typeof KINDS)[number];
 
@@ -74,7 +77,7 @@ const SUCCESSOR = new RegExp(`^${CLUSTERS}([\\w-]+)/${SUCCESSORS}/([\\w-]+)$`);
 export function parseCopyKey(key: string): CopyKey | undefined {
   const [, clusterId, kind, partition, term, counter] = COPY.exec(key) ?? [];
   if (clusterId === undefined) return undefined;
-  if (kind !== 'schemas' && (partition !== undefined) !== (kind === 'offsets')) return undefined;
+  if (kind !== 'schemas' && (partition !== undefined) !== (kind === 'offsets' || kind === 'shares')) return undefined;
   return {
     key,
     clusterId,
@@ -104,4 +107,17 @@ export function tokenKey(clusterId: Uuid, { generation, id }: StoreToken): strin
 export function parseTokenKey(key: string): StoreToken | undefined {
   const [, generation, id] = /\/tokens\/(\d{16})-([\w-]+)$/.exec(key) ?? [];
   return id === undefined ? undefined : { generation: Number(generation), id };
+}
+
+export function pointsPrefix(clusterId: Uuid): string {
+  return `${CLUSTERS}${clusterId}/points/`;
+}
+
+/** The id under which a cluster keeps the point that it is being restored from. It sorts before its own points. */
+export const SOURCE_POINT = '0000000000-00000000';
+
+/** A snapshot or manifest as a part of a point: the folder of all its versions, and its name there. */
+export function partOf(key: string): readonly [folder: string, version: string] {
+  const at = key.lastIndexOf('/') + 1;
+  return [key.slice(0, at), key.slice(at)];
 }

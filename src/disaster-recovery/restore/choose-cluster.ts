@@ -14,7 +14,8 @@ const ONLY_TOPICS: SurveyedCluster = {
 };
 
 /**
- * Chooses the cluster to restore: the requested one, or else the only one that is neither this cluster nor already
+ * Chooses the cluster to restore: the requested one, that of the requested `point`,
+ * or else the only one that is neither this cluster nor already
  * restored into another. A cluster without topics or a completed restore is ignored if another has topics, since it was
  * only started as a restore target. If there is no candidate, returns a cluster of which only the topics are known.
  * Throws ApiError.
@@ -24,7 +25,13 @@ export function chooseCluster(
   ownId: Uuid,
   asked: Uuid,
   store: string,
+  point = '',
 ): SurveyedCluster {
+  if (point !== '') {
+    const writer = [...clusters.values()].find(({ points }) => points?.includes(point))?.clusterId;
+    if (writer !== undefined) return chooseCluster(clusters, ownId, asked || writer, store);
+    throw refuse(`${store} has no recovery point ${point}. "chronik cluster points" lists those that are kept.`);
+  }
   if (asked === ownId) throw refuse(`${asked} is this cluster itself. Name the one that was lost.`);
   const others = [...clusters.values()].filter(({ clusterId, copies }) => clusterId !== ownId && copies.size > 0);
   if (asked !== '') {

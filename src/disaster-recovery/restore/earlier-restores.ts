@@ -1,18 +1,26 @@
 // What earlier restores, of this cluster or of others, mean for a new attempt.
+
 import type { Uuid } from '../../base/index.ts';
 import type { ClusterRestoreRequest } from '../../cluster/index.ts';
+import { type Finding, finding } from '../../copies/index.ts';
 import { ApiError, type Metadata } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
-import { type Attempt, readOwnRestores, unfinishedRestore, wasSameStore } from './succession.ts';
+import { pointIds } from '../source/source-point.ts';
+import {
+  type Attempt,
+  otherSuccessors,
+  readOwnRestores,
+  readSuccession,
+  unfinishedRestore,
+  wasSameStore,
+} from './succession.ts';
 
 interface Stores {
   readonly store: ObjectStore;
-  readonly source: ObjectStore;
   readonly metadata: Metadata;
-  readonly request: ClusterRestoreRequest;
 }
 
 /** By the id of the lost cluster. Refuses after a completed restore: another would bring back what was deleted since. */
@@ -46,35 +54,73 @@ export function refuseOtherSource(
   attempts: ReadonlyMap<Uuid, Attempt>,
   cluster: ListedCluster,
   isSameStore: boolean,
+  point = '',
 ): void {
   const [begunId] = attempts.keys();
   if (begunId === undefined) return;
   const earlier = attempts.get(cluster.clusterId);
-  if (earlier !== undefined && (wasSameStore(earlier, cluster) || !isSameStore)) return;
+  if (earlier !== undefined && ['', earlier.point].includes(point) && (wasSameStore(earlier, cluster) || !isSameStore))
+    return;
   throw new ApiError(
     ErrorCode.INVALID_REQUEST,
-    `This cluster has begun to restore ${begunId || 'topics without their cluster'}. To continue, repeat the command with the same --from${begunId && ` and with --cluster=${begunId}`}. To restore something else, start the nodes with empty data folders.`,
+    `This cluster has begun to restore ${begunId || 'topics without their cluster'}. To continue, repeat the command with the same --from${begunId && ` and with --cluster=${begunId}`}${point && ', without --point'}. To restore something else, start the nodes with empty data folders.`,
   );
 }
 
 /** Refuses a source cluster whose own restore is unfinished, unless the request names it: its objects look complete. */
-export async function inheritedProblems(
-  { source, metadata, request }: Stores,
+export async function inheritedFindings(
+  source: ObjectStore,
+  ownId: Uuid,
+  request: Pick<ClusterRestoreRequest, 'clusterId'>,
   listed: ReadonlyMap<Uuid, ListedCluster>,
   cluster: ListedCluster,
-): Promise<string[]> {
-  const found = await unfinishedRestore(source, listed, cluster, metadata.clusterId);
-  if (found === undefined) return [];
+): Promise<Finding[]> {
+  const found = await unfinishedRestore(source, listed, cluster, ownId);
+  if (found === undefined)
+    return successorFindings(source, cluster.clusterId, otherSuccessors(listed, cluster.clusterId, ownId));
   const problem =
     found.unreadable === undefined
       ? `The cluster ${found.successor} has not finished its restore of ${found.original}, so topics, records and groups may be missing.`
       : `${found.unreadable} If that restore had not finished, topics, records and groups may be missing.`;
   const remedy = `with --cluster=${found.original} and the --from of that restore, if it had one`;
-  if (request.clusterId !== '') return [`${problem} To get them, restore on empty data folders ${remedy}.`];
+  if (request.clusterId !== '')
+    return [finding('damage', `${problem} To get them, restore on empty data folders ${remedy}.`)];
   throw new ApiError(
     ErrorCode.INVALID_REQUEST,
     `${problem} Repeat the command ${remedy}. To restore only the part that is here, add just --cluster=${cluster.clusterId || found.original}.`,
   );
+}
+
+/** Below feature level 9, the uploads of an abandoned restore pass for those of the lost cluster, and hide its losses. */
+async function successorFindings(source: ObjectStore, lost: Uuid, successors: readonly Uuid[]): Promise<Finding[]> {
+  const all: Finding[] = [];
+  for (const id of successors) {
+    const mark = await readSuccession(source, lost, id);
+    if (mark?.state === 'begun' && mark.unreadable !== undefined) all.push(finding('note', mark.unreadable));
+    if ((await pointIds(source, id)).length > 0) {
+      all.push(
+        finding(
+          'note',
+          `The cluster was restored as ${id} before. What was written there is left out; --cluster=${id} restores that instead.`,
+        ),
+      );
+    } else if (mark?.state === 'begun') {
+      const found = (mark.losses?.partitions ?? [])
+        .filter(({ problem }) => problem !== '')
+        .map((each) =>
+          finding(
+            each.lostAtStart > 0 || each.lostInGaps > 0 ? 'damage' : 'note',
+            `${each.topic}-${each.partition}: ${each.problem}`,
+          ),
+        );
+      for (const { severity, text } of [
+        ...found,
+        ...(mark.findings ?? []).filter((each) => each.severity === 'damage'),
+      ])
+        all.push(finding(severity, `The abandoned restore into ${id} has found: ${text}`));
+    }
+  }
+  return all;
 }
 
 /** A cluster with a successor uploads nothing. */

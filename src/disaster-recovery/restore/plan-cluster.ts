@@ -1,17 +1,12 @@
+// The second stage of a restore or drill: decides what the new cluster gets, and what the report says. Pure.
 import type { Uuid } from '../../base/index.ts';
-import type { NodeCalls } from '../../cluster/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
-import { retentionNotes } from '../../copies/index.ts';
-import type { LogId } from '../../log/index.ts';
-import { ApiError, isDeletedRestore, type Metadata } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
+import { type Finding, finding, type RetentionDefaults, retentionNotes } from '../../copies/index.ts';
+import { ApiError, isDeletedRestore, type MetadataState, RESTORING, SHARE_GROUP_STATE } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { isBackupKey } from '../../tiering/index.ts';
-import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
-import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from '../source/backups.ts';
-import { listClusters } from '../source/cluster-listing.ts';
-import { type ClusterSource, missingCopyNotes, readClusterSource } from '../source/cluster-source.ts';
-import { type Damage, type Found, findStoredPartitions, type StoredPartition } from '../source/stored-partitions.ts';
+import type { ClusterSource } from '../source/cluster-source.ts';
+import type { Survey } from '../source/source-survey.ts';
+import { continued, sourceOf } from './continuation.ts';
+import { lossesOf } from './losses.ts';
 import { type PlannedTopic, planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
 import type { Attempt } from './succession.ts';
 
@@ -20,120 +15,113 @@ const UNKNOWN_POLICY =
   'The former default of cleanup.policy is not known. If it was compact, set that before producers continue, or topics without a policy of their own are not compacted, and lose records when they grow beyond retention.bytes.';
 const NO_SCHEMAS =
   'The schemas are missing too: the store has their snapshot, but it cannot be restored without the metadata or uploads of their topic. New schemas may get the ids of the missing ones. To get them, restore from a copy of the store that has the metadata, on empty data folders and with an empty store.';
+const NO_METADATA =
+  'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.';
+const NO_SHARES =
+  'The store has no start offsets of share groups, so they begin where share.auto.offset.reset says, and may skip waiting records. Reset their offsets before their consumers start.';
+const SOURCE_GONE =
+  'The store no longer has the state that it was begun with. Put its objects back, or start the nodes with empty data folders to restore the present state, or delete the topic to go on without it.';
 
-export type Sources = NonNullable<Attempt['sources']>;
-
-interface PlanOptions {
-  readonly source: ObjectStore;
-  readonly metadata: Metadata;
-  readonly calls: NodeCalls;
-  readonly config: LiveConfig;
+/** The cluster that is to be filled. */
+export interface Target {
+  readonly state: MetadataState;
+  readonly schemaTopic: string;
+  /** Its defaults, once the lost cluster's settings are restored. */
+  readonly defaults: RetentionDefaults;
+  /** See PlanOptions. */
+  readonly otherRestores: number;
+  readonly earlier?: Attempt | undefined;
 }
 
-interface ClusterPlan {
-  readonly lost: ClusterSource;
-  readonly plan: RestorePlan;
-  readonly problems: readonly Damage[];
-  readonly notes: readonly string[];
-  /** Notes about the settings that a topic does not get. */
-  readonly topicNotes: readonly Damage[];
+export interface ClusterPlan extends RestorePlan, Required<Pick<Attempt, 'losses' | 'sources' | 'findings'>> {
+  readonly survey: Survey;
+  /** The topics that this attempt creates or completes. */
+  readonly pending: readonly PlannedTopic[];
 }
 
-/** Reads what the source has of a cluster, and plans its restore. Changes nothing. */
-export async function planCluster(
-  options: PlanOptions,
-  clusterId: Uuid,
-  begun: Sources = {},
-  otherRestores = 0,
-): Promise<ClusterPlan> {
-  const { source, config, calls, metadata: own } = options;
-  const schemaTopic = config.string('kafkastore.topic');
-  const listed = clusterId === '' ? undefined : (await listClusters(source, clusterId)).get(clusterId);
-  const cluster = listed ?? { clusterId, copies: new Map(), successors: [] };
-  const lost = await readClusterSource(source, cluster, schemaTopic);
-  const { metadata } = lost;
-  const unknown = new Set<string>();
-  const isWanted = ({ topic, topicId }: Pick<LogId, 'topic' | 'topicId'>): boolean => {
-    if (metadata === undefined || metadata.topicById(topicId) !== undefined) return true;
-    const isOwn = own.topicById(topicId) !== undefined;
-    if (!isOwn && !metadata.topicsWithObjects.has(topicId)) unknown.add(`${topic} (${topicId})`);
-    return false;
-  };
-  const begunWith = ({ topicId, partition }: LogId) => begun[topicId]?.[partition];
-  const selection = { earlier: begunWith, watermarks: lost.watermarks };
-  const found = await findStoredPartitions(source, isWanted, selection);
-  // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
-  const stored =
-    metadata === undefined ? await withCurrentBackups(source, withoutAttached(found)) : { ...found, backups: [] };
-  const nodes = [...own.brokers.keys()];
-  const answers = await Promise.all(nodes.map((nodeId) => askForRetentionDefaults(calls, nodeId, metadata)));
-  const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
-  const ofBackups = await savedDelays(source, stored.backups);
-  const whole = planRestore({ source: lost, stored, schemaTopic, defaults, ofBackups, otherRestores });
-  const deleted = whole.topics.filter(({ id }) => isDeletedRestore(own, id));
-  const leftOut = new Set(deleted.map(({ name }) => name));
-  const refused: Damage[] = [];
+/** A topic that exists keeps the sources, losses and findings with which it was created. Throws ApiError. */
+export function planCluster(survey: Survey, target: Target): ClusterPlan {
+  const { lost, stored, ofBackups } = survey;
+  const { state, earlier } = target;
+  const exists = (id: Uuid | undefined): boolean => id !== undefined && state.topicById(id) !== undefined;
+  const whole = planRestore({ ...target, source: lost, stored, ofBackups });
   const ids = new Map(whole.topics.map(({ name, id }) => [name, id]));
-  const partitionsOf = Map.groupBy(stored.partitions, ({ id }) => id.topicId);
-  for (const backup of stored.backups) {
-    const { topic, topicId } = backup;
-    if ((ids.get(topic) ?? topicId) !== topicId || own.topicById(topicId) !== undefined) continue;
-    const problem = await backupProblem(
-      source,
-      backup,
-      partitionsOf.get(topicId)?.map(({ manifest }) => manifest) ?? [],
-    );
-    if (problem === undefined) continue;
-    refused.push({ topicId, text: `Not restored: ${problem}` });
-    leftOut.add(topic);
-  }
-  const plan = withoutTopics(whole, leftOut);
-  if (metadata === undefined && plan.topics.length === 0 && refused.length > 0)
+  const deleted = whole.topics.filter(({ id }) => isDeletedRestore(state, id));
+  const refused = survey.refused.filter(
+    ({ topic, topicId }) => (ids.get(topic) ?? topicId) === topicId && !exists(topicId),
+  );
+  const plan = withoutTopics(
+    whole,
+    new Set([...deleted.map(({ name }) => name), ...refused.map(({ topic }) => topic)]),
+  );
+  const refusals = refused.map(({ topicId, reason }) => finding('damage', `Not restored: ${reason}`, topicId));
+  const begun = Object.entries(earlier?.sources ?? {}).filter(([id]) => exists(id));
+  if (lost.metadata === undefined && plan.topics.length + begun.length === 0) {
+    const reasons = refusals.slice(0, NAMED_MAX).map(({ text }) => text);
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
-      refused
-        .slice(0, NAMED_MAX)
-        .map(({ text }) => text)
-        .join(' '),
-    );
-  const planned = stored.backups.filter(({ topic, topicId }) => ids.get(topic) === topicId && !leftOut.has(topic));
-  const groupProblems = await savedGroupProblems(source, planned);
-  const notes = missingCopyNotes(cluster, lost);
-  for (const { name, id } of deleted) {
-    notes.push(
-      `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${source.description} --tiered --generation ${id}" restores its records, without the offsets of groups.`,
+      reasons.join(' ') || `${survey.store} has neither a cluster nor topics.`,
     );
   }
-  notes.push(...settingsNotes(plan, lost), ...addedPartitionNotes(plan, lost));
-  if (metadata === undefined) notes.push(missingMetadataNote(source, plan, begun), ...attachedNotes(found));
-  else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
-  if (metadata === undefined && lost.schemas?.length && !ids.has(schemaTopic)) notes.push(NO_SCHEMAS);
-  if (unknown.size > 0) {
-    notes.push(
-      `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${[...unknown].slice(0, NAMED_MAX).join(', ')}${unknown.size > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${source.description} --tiered --generation ID" restores one.`,
-    );
+  const sources = Object.fromEntries([
+    ...plan.topics.map(({ id, partitions }) => [id, partitions.map(sourceOf)] as const),
+    ...begun,
+  ]);
+  const pending = plan.topics.filter(({ id }) => !exists(id));
+  const failures: Finding[] = [];
+  const planned = new Map(plan.topics.map((topic) => [topic.id, topic]));
+  for (const { id, name, configs } of state.topics()) {
+    if (configs.get('remote.source') !== RESTORING || sources[id] === undefined) continue;
+    const topic = planned.has(id) ? continued(state, planned.get(id)!, sources[id]) : undefined;
+    if (topic === undefined) failures.push(failureOf(`the topic ${name}`, SOURCE_GONE));
+    else pending.push(topic);
   }
-  return {
-    lost,
-    plan,
-    problems: [...stored.problems, ...refused, ...groupProblems, ...plannedDamage(plan, lost)],
-    notes,
-    topicNotes: plan.topics.flatMap(droppedSettings),
-  };
+  const found = [...survey.findings, ...refusals, ...unfinishedTopics(plan, lost), ...plan.topics.flatMap(findingsOf)];
+  const notes = [...deleted.map((topic) => deletedNote(survey, topic)), ...clusterNotes(survey, plan, target)];
+  const findings = [
+    ...(earlier?.findings ?? []).filter(({ severity, topicId }) =>
+      topicId === undefined ? severity === 'damage' : exists(topicId),
+    ),
+    ...found.filter(({ topicId }) => topicId === undefined || !(exists(topicId) || isDeletedRestore(state, topicId))),
+    ...notes.map((text) => finding('note', text)),
+    ...failures,
+  ];
+  return { ...plan, survey, pending, sources, findings, losses: lossesOf(lost, plan, exists, earlier?.losses) };
 }
 
-function plannedDamage(plan: RestorePlan, lost: ClusterSource): Damage[] {
-  const ofPartitions = plan.topics.flatMap(({ id, partitions }) =>
-    partitions.flatMap(({ damage }) => (damage === undefined ? [] : [{ topicId: id, text: damage }])),
-  );
-  return [...unfinishedTopics(plan, lost), ...ofPartitions];
+export function failureOf(name: string, reason: string): Finding {
+  return finding('failure', `${name} could not be restored. ${reason}`);
 }
 
-function droppedSettings({ id, name, policyNotes, dropsDeleteOnDisable }: PlannedTopic): Damage[] {
-  const texts = [...policyNotes];
+function findingsOf({ id, name, partitions, policyNotes, dropsDeleteOnDisable }: PlannedTopic): Finding[] {
+  const notes = [...policyNotes];
   if (dropsDeleteOnDisable)
-    texts.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
-  return texts.map((text) => ({ topicId: id, text }));
+    notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
+  const damage = partitions.flatMap((each) => each.damage ?? []);
+  return [...damage.map((text) => finding('damage', text, id)), ...notes.map((text) => finding('note', text, id))];
+}
+
+function deletedNote({ store }: Survey, { name, id }: PlannedTopic): string {
+  return `${name} was deleted after an earlier attempt, and is left out. If the store still has it, "chronik restore ${name} --from ${store} --tiered --generation ${id}" restores its records, without the offsets of groups.`;
+}
+
+function clusterNotes({ store, lost, unknown }: Survey, plan: RestorePlan, { state, schemaTopic }: Target): string[] {
+  const { metadata, schemas, shares } = lost;
+  const notes = [...settingsNotes(plan, lost), ...addedPartitionNotes(plan, lost)];
+  if (metadata === undefined) notes.push(NO_METADATA);
+  else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
+  if (metadata === undefined && schemas?.length && !plan.topics.some(({ name }) => name === schemaTopic))
+    notes.push(NO_SCHEMAS);
+  if (shares === undefined && metadata?.topic(SHARE_GROUP_STATE) !== undefined) notes.push(NO_SHARES);
+  const others = unknown
+    .filter(({ topicId }) => state.topicById(topicId) === undefined)
+    .map(({ topic, topicId }) => `${topic} (${topicId})`);
+  if (others.length > 0) {
+    notes.push(
+      `The store also has topics that the copy of the metadata does not know, perhaps because they were created later: ${others.slice(0, NAMED_MAX).join(', ')}${others.length > NAMED_MAX ? ' and more' : ''}. "chronik restore TOPIC --from ${store} --tiered --generation ID" restores one.`,
+    );
+  }
+  return notes;
 }
 
 function settingsNotes(plan: RestorePlan, lost: ClusterSource): string[] {
@@ -152,36 +140,4 @@ function addedPartitionNotes({ topics }: RestorePlan, { metadata }: ClusterSourc
       `${name} gets ${length} partitions, although the copy of the metadata has ${known}. The others were added just before the disaster, or an earlier recovery had given them up.`,
     ];
   });
-}
-
-function missingMetadataNote(source: ObjectStore, { topics }: RestorePlan, begun: Sources): string {
-  if (topics.length === 0 && Object.keys(begun).length === 0) {
-    throw new ApiError(ErrorCode.INVALID_REQUEST, `${source.description} has neither a cluster nor topics.`);
-  }
-  return 'There is no usable copy of the metadata: topics are restored from what the store has of them, and their retention limits, users, ACLs, quotas and settings of brokers are missing.';
-}
-
-/** An attached topic has duplicates of its source's manifests, which describe another topic. */
-function isAttached({ id, manifest }: StoredPartition): boolean {
-  return manifest.topicId !== id.topicId;
-}
-
-function withoutAttached(found: Found): Found {
-  return { ...found, partitions: found.partitions.filter((each) => !isAttached(each)) };
-}
-
-function attachedNotes({ partitions }: Found): string[] {
-  const names = new Set(partitions.filter(isAttached).map(({ id }) => id.topic));
-  return [...names].map(
-    (name) => `${name} was attached, and is left out since its source is not known: attach it again.`,
-  );
-}
-
-/** Drops the backups that later topics have replaced, and adds those that have lost their description. */
-async function withCurrentBackups(source: ObjectStore, found: Found): Promise<Found> {
-  const ofKeys = found.partitions.filter(({ manifestKey }) => isBackupKey(manifestKey)).map(({ id }) => id);
-  const backups = [...new Map([...ofKeys, ...found.backups].map((each) => [each.topicId, each])).values()];
-  const replaced = await replacedBackups(source, backups);
-  const partitions = found.partitions.filter(({ id }) => !replaced.has(id.topicId));
-  return { ...found, partitions, backups: backups.filter(({ topicId }) => !replaced.has(topicId)) };
 }

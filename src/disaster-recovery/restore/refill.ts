@@ -116,7 +116,7 @@ async function appendBatches(partition: Partition, bytes: Buffer, clock: Clock):
 }
 
 /**
- * An earlier attempt may have appended records that the store no longer has, so that this one knows nothing of them.
+ * An attempt of an earlier release may have appended records of which this one knows nothing.
  * Aborts their open transactions, and skips the lost offsets behind them.
  */
 async function endEarlierAttempt(partition: Partition, continueAt: Offset, clock: Clock): Promise<void> {

@@ -4,6 +4,8 @@ import { isTrue, REPLACING } from '../../config/index.ts';
 import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
 import {
   chooseGeneration,
+  type Finding,
+  finding,
   generationsByName,
   type KeptRetention,
   keptRetention,
@@ -17,12 +19,12 @@ import {
   withoutOutdated,
 } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
-import { RESTORING, SAFETY_LEVEL, withoutLink } from '../../metadata/index.ts';
+import { RESTORING, SAFETY_LEVEL, wantedFactor, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import { isBackupKey, isLeaderKey, parseObjectKey } from '../../tiering/index.ts';
 import { type ClusterSource, schemaSeriesOf } from '../source/cluster-source.ts';
 import { describeLoss, lostInGaps } from '../source/intact-part.ts';
-import type { Damage, StoredPartition, StoredTopics } from '../source/stored-partitions.ts';
+import type { StoredPartition, StoredTopics } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
 
 /** The last known leader epoch and offset range of a partition. */
@@ -56,11 +58,14 @@ export interface PlannedTopic {
   /** The topic's own settings, and those of `retention`. */
   readonly configs: ReadonlyMap<string, string>;
   readonly retention: KeptRetention;
+  readonly isCompacted: boolean;
   /** Whether `remote.log.delete.on.disable` is left out of `configs`. */
   readonly dropsDeleteOnDisable: boolean;
   /** Tells the user if `configs` lack a policy of compaction that may be outdated. */
   readonly policyNotes: readonly string[];
   readonly partitions: readonly PlannedPartition[];
+  /** The start offsets of share groups. */
+  readonly shares: readonly (CopiedOffset & { readonly group: string })[];
 }
 
 export interface RestorePlan {
@@ -120,7 +125,12 @@ export function planRestore(options: PlanOptions): RestorePlan {
   const described = source.metadata === undefined ? topicsOfManifests(partitionsOf) : topicsOfMetadata(source.metadata);
   const facts = withAllPartitions(described, stored, source);
   const groups = offsetsOf(facts, source.groups);
-  const committed = largestCommitted(groups, facts, source);
+  const shares = offsetsOf(facts, source.shares ?? []);
+  const sharesOf = Map.groupBy(
+    shares.flatMap(({ group, offsets }) => offsets.map((each) => ({ ...each, group }))),
+    ({ topicId }) => topicId,
+  );
+  const committed = largestCommitted([...groups, ...shares], facts, source);
   // Programs that restore the clusters of earlier releases rely on their end offsets.
   const keepsEnds = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL;
   const unknownOffsets = keepsEnds ? 0 : (1 + otherRestores) * UNKNOWN_OFFSETS;
@@ -162,27 +172,20 @@ export function planRestore(options: PlanOptions): RestorePlan {
       };
       const ofSegments = planPartition(topic, partition, found.get(partition), last, isCompacted);
       if (name !== schemaTopic || partition !== 0) return ofSegments;
-      if (!source.schemas?.length)
-        return ofSegments.log === undefined && ofSegments.problem !== ''
-          ? { ...ofSegments, problem: NO_SCHEMAS }
-          : ofSegments;
-      // The snapshot may be of another topic with this name, whose offsets are unrelated.
-      const deletedTo = source.schemaSeries === schemaSeriesOf(id) ? ofSegments.stored?.deletedTo : undefined;
-      const passedEnd = ofSegments.stored?.passedEnd;
-      const known = {
-        ...last,
-        startOffset: Math.max(last.startOffset, deletedTo ?? 0),
-        endOffset: Math.max(last.endOffset, passedEnd ?? -1),
-      };
-      const spare = { stored: ofSegments.stored };
-      const ofSnapshot = { ...planSchemas(name, source.schemas, known), ...spare };
-      if (ofSegments.log === undefined || ofSegments.endOffset <= ofSnapshot.endOffset) return ofSnapshot;
-      if (ofSegments.lostAtStart + ofSegments.lostInGaps === 0) return ofSegments;
-      const endOffset = Math.max(ofSegments.endOffset, ofSegments.lastKnownEnd);
-      const damage = `${name}-0: objects are missing, so the older snapshot of the schemas is used: offsets ${ofSnapshot.endOffset} to ${ofSegments.endOffset - 1} are lost.`;
-      return { ...planSchemas(name, source.schemas, { ...known, endOffset }), ...spare, damage };
+      return withSchemas(source, topic, ofSegments, last);
     });
-    return { name, id, replicationFactor, configs, retention, dropsDeleteOnDisable, policyNotes, partitions };
+    return {
+      name,
+      id,
+      replicationFactor,
+      configs,
+      retention,
+      isCompacted,
+      dropsDeleteOnDisable,
+      policyNotes,
+      partitions,
+      shares: sharesOf.get(id) ?? [],
+    };
   });
   return { topics, groups };
 }
@@ -197,10 +200,10 @@ export function withoutTopics({ topics, groups }: RestorePlan, names: ReadonlySe
 }
 
 /** The topics of the plan that a restore was filling or replacing in the lost cluster. Their objects look complete. */
-export function unfinishedTopics({ topics }: RestorePlan, { metadata }: ClusterSource): Damage[] {
+export function unfinishedTopics({ topics }: RestorePlan, { metadata }: ClusterSource): Finding[] {
   return topics.flatMap(({ id, name }) => {
     const problem = UNFINISHED.get(metadata?.topicById(id)?.configs.get('remote.source'));
-    return problem === undefined ? [] : [{ topicId: id, text: `${name} ${problem}` }];
+    return problem === undefined ? [] : [finding('damage', `${name} ${problem}`, id)];
   });
 }
 
@@ -262,6 +265,34 @@ function gapsOf({ manifest, manifestKey }: StoredPartition): string {
   const gaps = isBackupKey(manifestKey) ? missingIn(manifest, 0) : [];
   if (gaps.length === 0) return '';
   return `The backup has no records with offsets ${listed(gaps.map(([from, to]) => `${from} to ${to}`))}.`;
+}
+
+/** The schemas come from their snapshot, unless their segments are newer and complete. */
+function withSchemas(
+  source: ClusterSource,
+  { name, id }: TopicInfo,
+  ofSegments: PlannedPartition,
+  last: LastKnown,
+): PlannedPartition {
+  if (!source.schemas?.length)
+    return ofSegments.log === undefined && ofSegments.problem !== ''
+      ? { ...ofSegments, problem: NO_SCHEMAS }
+      : ofSegments;
+  // The snapshot may be of another topic with this name, whose offsets are unrelated.
+  const deletedTo = source.schemaSeries === schemaSeriesOf(id) ? ofSegments.stored?.deletedTo : undefined;
+  const passedEnd = ofSegments.stored?.passedEnd;
+  const known = {
+    ...last,
+    startOffset: Math.max(last.startOffset, deletedTo ?? 0),
+    endOffset: Math.max(last.endOffset, passedEnd ?? -1),
+  };
+  const spare = { stored: ofSegments.stored };
+  const ofSnapshot = { ...planSchemas(name, source.schemas, known), ...spare };
+  if (ofSegments.log === undefined || ofSegments.endOffset <= ofSnapshot.endOffset) return ofSnapshot;
+  if (ofSegments.lostAtStart + ofSegments.lostInGaps === 0) return ofSegments;
+  const endOffset = Math.max(ofSegments.endOffset, ofSegments.lastKnownEnd);
+  const damage = `${name}-0: objects are missing, so the older snapshot of the schemas is used: offsets ${ofSnapshot.endOffset} to ${ofSegments.endOffset - 1} are lost.`;
+  return { ...planSchemas(name, source.schemas, { ...known, endOffset }), ...spare, damage };
 }
 
 /** The schema snapshot holds the whole log up to its time. */
@@ -354,7 +385,7 @@ function topicsOfMetadata(metadata: NonNullable<ClusterSource['metadata']>): Top
       id,
       configs: settled(configs),
       partitions: partitions.length,
-      replicationFactor: metadata.assignment(id, 0)?.replicas.length ?? 1,
+      replicationFactor: wantedFactor(metadata, id, 0),
       leaderEpochs: partitions.map(({ leaderEpoch }) => leaderEpoch),
     }));
 }

@@ -1,9 +1,10 @@
 import { ResourceType } from '../../config/index.ts';
+import type { ShareStarts } from '../../coordinator/index.ts';
 import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTracker } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
-import { type Controller, countNodes, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
+import { ApiError, type Controller, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { batchHeader } from '../../protocol/index.ts';
+import { batchHeader, ErrorCode } from '../../protocol/index.ts';
 import {
   counterAt,
   encodeManifest,
@@ -11,7 +12,6 @@ import {
   manifestKey,
   parseObjectKey,
   partitionPrefix,
-  RemoteFormatError,
   splitBatches,
 } from '../../tiering/index.ts';
 import type { AttachedTopic } from '../attached/attach-topic.ts';
@@ -28,6 +28,7 @@ export interface RestoreTopicOptions extends FillOptions {
   readonly attachTopic: (topic: NewTopic) => Promise<AttachedTopic>;
   /** Takes a sentence about records that are left out. */
   readonly onProblem: (text: string) => void;
+  readonly shareStarts: ShareStarts;
   readonly ownStore: ObjectStore;
   /** Whether the store of this cluster is the one with the segments. */
   readonly isSameStore: boolean;
@@ -44,27 +45,42 @@ export async function restoreTopic(
   const { metadata, controller, attachTopic } = options;
   const { name, id, configs, partitions } = topic;
   if (metadata.topicById(id) === undefined) {
-    const [damage] = (await fetchSegments(options, topic)).values();
-    if (damage !== undefined) throw new RemoteFormatError(damage);
     const firstHeads: RemoteHead[] = [];
     for (const partition of partitions) {
       if (!configs.has('remote.source')) await markLeftOut(options.ownStore, topic, partition);
       firstHeads.push(await prepareHead(options, partition));
     }
-    const wanted = newTopicOf(topic, firstHeads, metadata);
+    const wanted = newTopicOf(topic, firstHeads);
     const { problem, ...complete }: AttachedTopic = configs.has('remote.source') ? await attachTopic(wanted) : wanted;
     await controller.createTopic(complete, { validateOnly: false });
     if (problem !== undefined) options.onProblem(`${name} is attached again, but records are missing: ${problem}`);
   }
-  if (metadata.topicById(id)?.configs.get('remote.source') !== RESTORING) return [];
+  if (metadata.topicById(id)?.configs.get('remote.source') !== RESTORING) {
+    await restoreShares(options, topic);
+    return [];
+  }
   const unverified: (readonly Transaction[])[] = [];
   for (const planned of partitions) {
     const { partition, log } = planned;
     if (log === undefined) await fillWithoutSegments(options, topic, planned);
     unverified.push(log === undefined ? [] : await fillLog(options, topic, partition, log));
   }
+  await restoreShares(options, topic);
   await openTopic(controller, name);
   return unverified;
+}
+
+async function restoreShares({ shareStarts }: RestoreTopicOptions, { shares }: PlannedTopic): Promise<void> {
+  for (const [group, starts] of Map.groupBy(shares, (each) => each.group)) {
+    const errorCode = (await Promise.all(starts.map((each) => shareStarts.restore(group, each)))).find(
+      (code) => code !== ErrorCode.NONE,
+    );
+    if (errorCode !== undefined)
+      throw new ApiError(
+        errorCode,
+        `The coordinator of the share group ${group} does not take its start offsets (error ${errorCode}).`,
+      );
+  }
 }
 
 /** Lets producers write to a topic whose logs are complete. */
@@ -76,8 +92,8 @@ export async function openTopic(controller: Controller, name: string): Promise<v
  * Copies the segments that stay in the store from another one, and checks those that are to be appended. Damage must
  * be known before the topic is created, since its plan cannot change afterwards.
  */
-async function fetchSegments(
-  { store, ownStore, isSameStore, signal }: RestoreTopicOptions,
+export async function fetchSegments(
+  { store, ownStore, isSameStore, signal }: Omit<RestoreTopicOptions, 'onProblem'>,
   { partitions }: PlannedTopic,
 ): Promise<DamagedSegments> {
   const damaged: DamagedSegments[] = [];
@@ -146,15 +162,13 @@ function ledgerOfSchemas(schemas: Buffer): Ledger {
 function newTopicOf(
   { name, id, configs, partitions, replicationFactor }: PlannedTopic,
   firstHeads: readonly RemoteHead[],
-  metadata: Metadata,
 ): NewTopic {
-  const nodes = countNodes([...metadata.state.members.values()].filter(({ draining }) => !draining));
   return {
     name,
     id,
     configs: configs.has('remote.source') ? configs : new Map([...configs, ['remote.source', RESTORING]]),
     numPartitions: partitions.length,
-    replicationFactor: replicationFactor === -1 ? -1 : Math.min(replicationFactor, nodes),
+    replicationFactor,
     assignments: new Map(),
     firstHeads,
     isRestored: true,

@@ -1,9 +1,9 @@
 import type { Uuid } from '../../base/index.ts';
 import type { RestoreReport } from '../../cluster/index.ts';
+import { type Finding, finding } from '../../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { successorKey } from '../format/keys.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
-import type { Damage } from '../source/stored-partitions.ts';
 import type { LogSource } from './continuation.ts';
 
 /** Placeholder id for a lost cluster of which only topics remain. */
@@ -17,14 +17,13 @@ export interface Attempt {
   readonly losses?: Losses;
   /** By topic id and partition. Absent from release 0.4. */
   readonly sources?: Readonly<Record<Uuid, readonly LogSource[]>>;
-  /** The store no longer shows it once restored topics are uploaded. Absent from release 0.4. */
-  readonly damage?: readonly Damage[];
-  /** Snapshots that were unusable. What is restored without them stays so. Absent from release 0.4. */
-  readonly snapshotProblems?: readonly string[];
-  /** Whether losses were computed without a snapshot of the watermarks. Absent from release 0.4. */
-  readonly lacksWatermarks?: boolean;
-  /** About settings that topics did not get, which their uploads lack too. Absent from release 0.4. */
-  readonly notes?: readonly Damage[];
+  readonly findings?: readonly Finding[];
+  /** The keys of the damaged segments that the user has been told of. */
+  readonly reported?: readonly string[];
+  /** The point that the user has chosen, or ''. Absent before release 0.6. */
+  readonly point?: string;
+  /** The keys of the snapshots that all attempts use. Absent before release 0.6. */
+  readonly snapshots?: readonly string[] | undefined;
   /** Whether the source is the store of the new cluster. Absent from release 0.4. */
   readonly isSameStore?: boolean;
   /** Whether users, ACLs, quotas and settings are restored. Absent from release 0.4. */
@@ -37,19 +36,30 @@ export interface Attempt {
  * Content of a restore's marker object: the state in the first line, followed by the attempt as JSON. One that is begun
  * and has no losses only stops an earlier owner.
  */
-export type Succession = { readonly state: 'done' } | Begun;
+export type Succession = Done | Begun;
+
+interface Done {
+  readonly state: 'done';
+  /** The lost cluster's newest point at that time. A later one shows that it was not lost. */
+  readonly lastPoint?: string | undefined;
+}
 
 interface Begun extends Attempt {
   readonly state: 'begun';
-  /** A sentence, if the object is damaged. It then counts as an unfinished attempt with unknown losses. */
+  /** Error message, if the marker cannot be parsed. It then counts as an unfinished attempt with unknown losses. */
   readonly unreadable?: string;
 }
 
 /** Records in the store that a cluster owns the topics of a lost one, which leaves them alone if it comes back. */
 export function markSuccessor(store: ObjectStore, lost: Uuid, successor: Uuid, succession: Succession): Promise<void> {
-  const { state, losses, ...rest }: Pick<Succession, 'state'> & Attempt = succession;
+  const {
+    state,
+    losses,
+    lastPoint = '',
+    ...rest
+  }: Pick<Succession, 'state'> & Omit<Done, 'state'> & Attempt = succession;
   // Release 0.4 reads the second line as the losses, and ignores the third.
-  const lines = losses === undefined ? '' : `${JSON.stringify(losses)}\n${JSON.stringify(rest)}`;
+  const lines = losses === undefined ? lastPoint : `${JSON.stringify(losses)}\n${JSON.stringify(rest)}`;
   return store.put(successorKey(lost || UNKNOWN, successor), Buffer.from(`${state}\n${lines}`));
 }
 
@@ -135,15 +145,29 @@ export async function readSuccession(store: ObjectStore, lost: Uuid, successor: 
   }
 }
 
+/** How release 0.5 has saved the findings of an attempt. */
+interface FindingsOf05 {
+  readonly damage?: readonly Omit<Finding, 'severity'>[];
+  readonly notes?: readonly Omit<Finding, 'severity'>[];
+  readonly snapshotProblems?: readonly string[];
+}
+
 /** Undefined if the object is damaged. */
 function decodeSuccession(body: Buffer): Succession | undefined {
   const [state, second = '', rest = '{}'] = String(body).split('\n');
   if (state !== 'done' && state !== 'begun') return undefined;
-  if (state === 'done' || second === '') return { state };
+  if (second === '') return { state };
+  if (state === 'done') return { state, lastPoint: second };
   try {
     const losses = JSON.parse(second) as Losses;
     if (!Array.isArray(losses.partitions) || !Array.isArray(losses.transactions)) return undefined;
-    return { ...(JSON.parse(rest) as Attempt), state, losses };
+    const { damage = [], notes = [], snapshotProblems = [], ...attempt } = JSON.parse(rest) as Attempt & FindingsOf05;
+    const findings = [
+      ...snapshotProblems.map((text) => finding('damage', text)),
+      ...damage.map(({ text, topicId }) => finding('damage', text, topicId)),
+      ...notes.map(({ text, topicId }) => finding('note', text, topicId)),
+    ];
+    return { findings, ...attempt, state, losses };
   } catch {
     return undefined;
   }

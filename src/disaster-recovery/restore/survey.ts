@@ -2,6 +2,7 @@ import type { Uuid } from '../../base/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
 import { readMetadataCopy } from '../source/cluster-source.ts';
+import { pointIds } from '../source/source-point.ts';
 import { readSuccession } from './succession.ts';
 
 export interface SurveyedCluster extends ListedCluster {
@@ -12,6 +13,8 @@ export interface SurveyedCluster extends ListedCluster {
   readonly heirs: readonly Uuid[];
   /** The successors whose restore is complete, also those with fewer topics. */
   readonly restoredAs: readonly Uuid[];
+  /** The ids of its recovery points, oldest first. */
+  readonly points?: readonly string[];
   /** Number of topics that the cluster had; undefined if unknown. */
   readonly topics: number | undefined;
 }
@@ -30,10 +33,15 @@ export async function surveyClusters(
   const surveyed = new Map<Uuid, SurveyedCluster>();
   for (const [id, cluster] of clusters) {
     const restoredAs: Uuid[] = [];
-    for (const successor of cluster.successors)
-      if ((await readSuccession(store, id, successor))?.state === 'done') restoredAs.push(successor);
+    const points = await pointIds(store, id);
+    for (const successor of cluster.successors) {
+      const mark = await readSuccession(store, id, successor);
+      // A cluster that has written a point since was not lost: the restore was a drill on a copy of its store.
+      if (mark?.state === 'done' && points.every((point) => point <= (mark.lastPoint ?? '')))
+        restoredAs.push(successor);
+    }
     const heirs = restoredAs.filter((each) => (topics.get(each) ?? Number.POSITIVE_INFINITY) >= (topics.get(id) ?? 0));
-    surveyed.set(id, { ...cluster, heirs, restoredAs, topics: topics.get(id) });
+    surveyed.set(id, { ...cluster, heirs, restoredAs, points, topics: topics.get(id) });
   }
   return surveyed;
 }

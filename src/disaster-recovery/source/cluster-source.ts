@@ -22,6 +22,10 @@ export interface ClusterSource {
   readonly copiedMs: number;
   readonly watermarks: Watermarks;
   readonly groups: readonly GroupOffsets[];
+  /** The start offsets of share groups; absent if the store has no snapshot of them. */
+  readonly shares?: readonly GroupOffsets[] | undefined;
+  /** The keys of the snapshots that were used. */
+  readonly keys?: readonly string[];
   /** The batches of the schema registry's topic. */
   readonly schemas: Buffer | undefined;
   /** The series of `schemas`. */
@@ -37,18 +41,24 @@ export async function readClusterSource(
   schemaTopic: string,
 ): Promise<ClusterSource> {
   const problems: string[] = [];
-  const newest = <Value>(series: string, decode: (body: Buffer) => Value) =>
-    newestUsable(store, cluster.copies.get(series), decode, problems);
-  const metadata = await readMetadataCopy(store, cluster, problems);
+  const keys: string[] = [];
+  const newest = async <Value>(series: string, decode: (body: Buffer) => Value) => {
+    const found = await newestUsable(store, cluster.copies.get(series), decode, problems);
+    if (found !== undefined) keys.push(found.copy.key);
+    return found;
+  };
+  const metadata = await newest('metadata', decodeMetadataCopy);
   // The first round of snapshots has the metadata. A store without any snapshots may just hold backups.
   if (cluster.copies.size > 0 && !cluster.copies.has('metadata'))
     problems.push(`The store has copies of the cluster ${cluster.clusterId}, but none of its metadata.`);
   const state = metadata?.value.state;
   const copiedMs = metadata?.copy.modifiedMs ?? -1;
-  const groups: GroupOffsets[] = [];
-  for (const series of cluster.copies.keys()) {
-    if (series.startsWith('offsets/')) groups.push(...((await newest(series, decodeOffsetsCopy))?.value ?? []));
-  }
+  const groupsIn = async (kind: string): Promise<GroupOffsets[] | undefined> => {
+    const found: (readonly GroupOffsets[])[] = [];
+    for (const series of cluster.copies.keys())
+      if (series.startsWith(kind)) found.push((await newest(series, decodeOffsetsCopy))?.value ?? []);
+    return found.length === 0 ? undefined : found.flat();
+  };
   const ofSchemas = schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs);
   return {
     clusterId: cluster.clusterId,
@@ -56,14 +66,16 @@ export async function readClusterSource(
     retentionDefaults: metadata?.value.retentionDefaults ?? (state === undefined ? {} : dynamicDefaultsOf(state)),
     copiedMs,
     watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
-    groups,
+    groups: (await groupsIn('offsets/')) ?? [],
+    shares: await groupsIn('shares/'),
+    keys,
     schemas: (await newest(ofSchemas, decodeSchemasCopy))?.value,
     schemaSeries: ofSchemas,
     problems,
   };
 }
 
-export const NO_WATERMARKS =
+const NO_WATERMARKS =
   'The store has no copy of the high watermarks, so more records may be lost than the report shows.';
 
 /** Sentences about snapshots that others imply. They need not be lost: the cluster may have ended before their turn. */

@@ -1,9 +1,11 @@
 import { Limiter, type Uuid } from '../../base/index.ts';
+import { type Finding, finding } from '../../copies/index.ts';
 import type { LogId, Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import {
   decodeManifest,
   manifestsByAge,
+  manifestsPrefix,
   parseObjectKey,
   parseTopicKey,
   RemoteFormatError,
@@ -15,6 +17,7 @@ import {
 import type { Watermarks } from '../format/watermarks-copy.ts';
 import { backupNoteKey } from './backups.ts';
 import { type IntactPart, intactPart } from './intact-part.ts';
+import { compareWithPoint, type SourcePoint } from './source-point.ts';
 
 /** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
@@ -25,6 +28,8 @@ export interface StoredPartition extends IntactPart, Choice {
   readonly manifest: RemoteManifest;
   /** The key of the newest manifest, usable or not. */
   readonly newestKey: string;
+  /** The key of the newest manifest that was considered. */
+  readonly readKey: string;
 }
 
 /** What was chosen for a partition. A restore saves it, since a log that it has begun cannot begin again. */
@@ -46,15 +51,9 @@ interface Listing {
   readonly segments: Map<string, number>;
 }
 
-/** A sentence about objects of a topic that are missing or damaged. */
-export interface Damage {
-  readonly topicId: Uuid;
-  readonly text: string;
-}
-
 export interface StoredTopics {
   readonly partitions: readonly StoredPartition[];
-  readonly problems: readonly Damage[];
+  readonly problems: readonly Finding[];
 }
 
 export interface Found extends StoredTopics {
@@ -67,6 +66,11 @@ interface Selection {
   /** Partitions whose leader needs nothing in the store. Segments without a manifest are a first upload there. */
   readonly unstored?: ReadonlySet<number>;
   readonly earlier?: (id: LogId) => Choice | undefined;
+  readonly point?: SourcePoint;
+  /** Whether a cluster's uploads belong to another history, as those of a drill. */
+  readonly isForeign?: (clusterId: Uuid) => boolean;
+  /** Why segments that were read are damaged, by their keys. */
+  readonly damaged?: ReadonlyMap<string, string> | undefined;
   /** Their log starts may be newer than those of the manifests. */
   readonly watermarks?: Watermarks;
 }
@@ -79,18 +83,19 @@ export async function findStoredPartitions(
   isWanted: (topic: Pick<LogId, 'topic' | 'topicId'>) => boolean,
   selection: Selection = {},
 ): Promise<Found> {
-  const { topic, unstored } = selection;
+  const { topic, unstored, point } = selection;
   const backups: Pick<LogId, 'topic' | 'topicId'>[] = [];
   const reads = new Limiter(READS_AT_ONCE);
-  const problems: Damage[] = [];
+  const problems: Finding[] = [];
   const found: Promise<StoredPartition | undefined>[] = [];
   const read = async (listing: Listing): Promise<void> => {
     // Waits before more is listed, so that only a few listings are in memory.
     await reads.enter();
     const { id, manifests, segments } = listing;
-    if (manifests.length === 0 && unstored?.has(id.partition) !== true) {
+    const isFirstUpload = point?.id ? !point.parts.has(manifestsPrefix(id)) : unstored?.has(id.partition) === true;
+    if (manifests.length === 0 && !isFirstUpload) {
       const text = `${id.topic}-${id.partition}: the store has ${segments.size} segments and no manifest, so they cannot be used.`;
-      problems.push({ topicId: id.topicId, text });
+      problems.push(finding('damage', text, id.topicId));
     }
     found.push(readPartition(store, listing, selection, problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
@@ -141,20 +146,23 @@ async function readPartition(
   store: ObjectStore,
   { id, manifests, segments }: Listing,
   selection: Selection,
-  problems: Damage[],
+  problems: Finding[],
 ): Promise<StoredPartition | undefined> {
-  const report = (text: string) => problems.push({ topicId: id.topicId, text: `${id.topic}-${id.partition}: ${text}` });
+  const report = (text: string) => problems.push(finding('damage', `${id.topic}-${id.partition}: ${text}`, id.topicId));
+  const { point, damaged } = selection;
   const earlier = selection.earlier?.(id);
   const newestKey = manifests.sort(manifestsByAge).at(-1)!;
   let deletedTo = earlier?.deletedTo ?? selection.watermarks?.get(id.topicId, id.partition)?.startOffset ?? 0;
   const isLost = ({ key, baseOffset, nextOffset, recordsBytes, indexBytes }: RemoteSegment): boolean =>
     nextOffset > deletedTo &&
-    (segments.get(key) !== recordsBytes + indexBytes || earlier?.lost?.includes(baseOffset) === true);
+    (segments.get(key) !== recordsBytes + indexBytes ||
+      damaged?.has(key) === true ||
+      earlier?.lost?.includes(baseOffset) === true);
+  const isAllowed = (key: string): boolean =>
+    earlier === undefined ? !point?.isExact || compareWithPoint(point, key) <= 0 : key === earlier.manifestKey;
   let newest: Candidate | undefined;
   let best: Candidate | undefined;
-  for (const manifestKey of manifests.filter((key) => key === (earlier?.manifestKey ?? key)).reverse()) {
-    const manifest = await readManifest(store, manifestKey, report);
-    if (manifest === undefined) continue;
+  for await (const [manifestKey, manifest] of ownManifests(store, manifests.filter(isAllowed), selection, report)) {
     // Not the highest start of all manifests: that of a deposed leader may never have been committed.
     if (newest === undefined) deletedTo = Math.max(deletedTo, manifest.startOffset);
     const candidate = { manifestKey, manifest, lost: manifest.segments.filter(isLost) };
@@ -163,6 +171,7 @@ async function readPartition(
     if (candidate.lost.length === 0) break;
   }
   if (best === undefined || newest === undefined) return undefined;
+  for (const { key } of newest.lost) if (damaged?.has(key)) report(damaged.get(key)!);
   const part = await intactPart(store, best.manifest, deletedTo, best.lost);
   const [{ endOffset }, newestEnd] = [part.intact, newest.manifest.endOffset];
   if (endOffset < newestEnd) {
@@ -170,21 +179,49 @@ async function readPartition(
     report(`objects of ${newest.manifestKey} are missing${older}: offsets ${endOffset} to ${newestEnd - 1} are lost.`);
   }
   const passedEnd = earlier?.passedEnd ?? (endOffset < newestEnd ? newestEnd : undefined);
-  return { id, ...best, ...part, lost: best.lost.map(({ baseOffset }) => baseOffset), deletedTo, passedEnd, newestKey };
+  return {
+    id,
+    ...best,
+    ...part,
+    lost: best.lost.map(({ baseOffset }) => baseOffset),
+    deletedTo,
+    passedEnd,
+    newestKey,
+    readKey: newest.manifestKey,
+  };
 }
 
-async function readManifest(
+/** Reads manifests, the newest first. That of another cluster is used only if there is no other, and counts as damage. */
+async function* ownManifests(
   store: ObjectStore,
-  key: string,
+  keys: readonly string[],
+  { point, isForeign }: Selection,
   report: (text: string) => void,
-): Promise<RemoteManifest | undefined> {
-  try {
-    return decodeManifest(await store.get(key), key);
-  } catch (error) {
-    if (!(error instanceof RemoteFormatError)) throw error;
-    report(error.message);
-    return undefined;
+): AsyncIterable<readonly [string, RemoteManifest]> {
+  let foreign: readonly [string, RemoteManifest] | undefined;
+  let hasOwn = false;
+  for (const key of keys.toReversed()) {
+    try {
+      const manifest = decodeManifest(await store.get(key), key);
+      const { clusterId } = manifest;
+      const isNamed = point !== undefined && compareWithPoint(point, key) === 0;
+      // An attached topic has duplicates of the manifests of its source.
+      if (clusterId !== undefined && isForeign?.(clusterId) && !isNamed && key.startsWith(topicPrefix(manifest)))
+        foreign ??= [key, manifest];
+      else {
+        hasOwn = true;
+        yield [key, manifest];
+      }
+    } catch (error) {
+      if (!(error instanceof RemoteFormatError)) throw error;
+      report(error.message);
+    }
   }
+  if (hasOwn || foreign === undefined || (point?.id && !point.parts.has(manifestsPrefix(foreign[1])))) return;
+  report(
+    `the cluster ${foreign[1].clusterId} has replaced its objects, so it is restored with the changes of that cluster.`,
+  );
+  yield foreign;
 }
 
 /** With the same records, a complete manifest is better: its ledger knows how the transactions at its end went on. */

@@ -7,8 +7,10 @@ import {
   ApiError,
   type Controller,
   type Metadata,
+  type NewTopic,
   RESTORING,
   type TopicImage,
+  wantedFactor,
   withoutLink,
 } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
@@ -49,19 +51,7 @@ interface PlannedCopy {
 export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<RestoreStep> {
   const { store, metadata, controller, random, request, signal } = options;
   const source = sourceOf(options);
-  const newTopic = {
-    name: request.as,
-    numPartitions: source.partitions.length,
-    replicationFactor: metadata.state.assignment(source.id, 0)!.replicas.length,
-    assignments: new Map(),
-    isRestored: true,
-    configs: new Map([
-      // A table would outlive the copy, which is often made only for a look.
-      ...[...withoutLink(source.configs)].filter(([name]) => name !== 'iceberg.enable'),
-      ...Object.entries(KEEPS_EVERYTHING),
-      ['remote.source', RESTORING],
-    ]),
-  };
+  const newTopic = newTopicOf(options, source);
   // Refuses a name that is taken before anything is copied.
   await controller.createTopic(newTopic, { validateOnly: true });
   const total = 2 * source.partitions.length + 1;
@@ -121,6 +111,9 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     const report = {
       clusterId: metadata.clusterId,
       copiedMs: -1,
+      point: '',
+      pointMs: -1,
+      findings: [],
       partitions: plans.map((each) => each.report),
       transactions: affectedTransactions(plans.map((each) => each.transactions)),
       notes: [...problems, ...notesOf(options, source, [...found.stored.values()].some(hasGaps))],
@@ -137,6 +130,22 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     const deleting = state === 'created' ? controller.deleteTopic(topic.id) : Promise.resolve();
     if (state !== 'complete') await deleting.then(() => store.remove([...keys.begun])).catch(() => {});
   }
+}
+
+function newTopicOf({ metadata, request }: TopicCopyOptions, source: TopicImage): NewTopic {
+  return {
+    name: request.as,
+    numPartitions: source.partitions.length,
+    replicationFactor: wantedFactor(metadata.state, source.id, 0),
+    assignments: new Map(),
+    isRestored: true,
+    configs: new Map([
+      // A table would outlive the copy, which is often made only for a look.
+      ...[...withoutLink(source.configs)].filter(([name]) => name !== 'iceberg.enable'),
+      ...Object.entries(KEEPS_EVERYTHING),
+      ['remote.source', RESTORING],
+    ]),
+  };
 }
 
 /** Settings are changed by name, and the name of a deleted copy may be that of another unfinished one. */

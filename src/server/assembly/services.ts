@@ -81,7 +81,7 @@ async function startUploads(
   { nodeId, config, clock, random, loggerOf, disposers }: NodeContext,
   { tiering, logs: { background } }: StoragePart,
   { link, cluster, replicas, node }: ClusterPart,
-  { groups }: Coordinators,
+  { groups, shareStarts }: Coordinators,
 ): Promise<NodeRestores | undefined> {
   const { metadata } = node;
   if (tiering === undefined) {
@@ -95,6 +95,7 @@ async function startUploads(
     isNewFolder: link.node.record.restarts === 0,
     partitions: replicas,
     groups,
+    shareStarts,
     config,
     clock,
     random,
@@ -105,7 +106,16 @@ async function startUploads(
   const confirmedMs = (): number => node.settings.confirmedMs();
   const { ownedStore } = recovery;
   disposers.defer(
-    tiering.copy({ nodeId, partitions: replicas, background, metadata, ownedStore, confirmSettings, confirmedMs }),
+    tiering.copy({
+      nodeId,
+      partitions: replicas,
+      background,
+      metadata,
+      ownedStore,
+      points: recovery.points,
+      confirmSettings,
+      confirmedMs,
+    }),
   );
   link.serveAdmin(() => ({ ...cluster.operations, recovery }));
   return recovery;

@@ -1,10 +1,11 @@
 import type { Clock, Logger, Random } from '../../base/index.ts';
 import type { ClusterNode, ClusterRecovery } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import type { GroupCoordinator } from '../../coordinator/index.ts';
+import type { GroupCoordinator, ShareStarts } from '../../coordinator/index.ts';
 import type { OwnedStore } from '../../disaster-recovery/index.ts';
 import type { NewTopic } from '../../metadata/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
+import type { PointServices } from '../../tiering/index.ts';
 import type { Tiering } from './tiering.ts';
 
 export interface NodeRestoresOptions {
@@ -14,6 +15,7 @@ export interface NodeRestoresOptions {
   readonly isNewFolder: boolean;
   readonly partitions: ReplicaManager;
   readonly groups: GroupCoordinator;
+  readonly shareStarts: ShareStarts;
   readonly config: LiveConfig;
   readonly clock: Clock;
   readonly random: Random;
@@ -26,6 +28,7 @@ export interface NodeRestores extends ClusterRecovery {
   attachTopic(topic: NewTopic): Promise<NewTopic>;
   /** The store for everything that deletes objects. */
   readonly ownedStore: OwnedStore;
+  readonly points: PointServices;
   /** See ClusterCopies.finish. */
   finishCopies(): Promise<void>;
   close(): Promise<void>;
@@ -45,12 +48,13 @@ export async function openRestores(options: NodeRestoresOptions): Promise<NodeRe
   const ownedStore = new OwnedStore({ ...services, intervalMs: () => config.number('recovery.copy.interval.ms') });
   const copies = new ClusterCopies({ ...services, store: ownedStore, partitions });
   const attached = new AttachedTopics({ ...services, store: ownedStore, partitions: () => partitions.all() });
-  const recovery = new Restores({ ...services, ownedStore, partitions, attachTopic: attach });
+  const recovery = new Restores({ ...services, ownedStore, points: copies.points, partitions, attachTopic: attach });
   return {
     attachTopic: attach,
     restoreCluster: (request, signal) => recovery.restoreCluster(request, signal),
     restoreTopic: (request, signal) => recovery.restoreTopic(request, signal),
     ownedStore,
+    points: copies.points,
     finishCopies: () => copies.finish(),
     async close() {
       await Promise.all([attached.close(), copies.close()]);

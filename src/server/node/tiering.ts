@@ -12,6 +12,7 @@ import {
 } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
+import type { PointServices } from '../../tiering/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
 import { openConfiguredStore, openOtherStore } from './object-store.ts';
 
@@ -37,6 +38,7 @@ export interface TieredNode {
   readonly background: BackgroundScheduler;
   readonly metadata: Metadata;
   readonly ownedStore: OwnedStore;
+  readonly points: PointServices;
   readonly confirmSettings: () => Promise<boolean>;
   readonly confirmedMs: () => number;
 }
@@ -85,13 +87,14 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     families,
     partitionMetrics: copyPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
-    copy({ nodeId, partitions, background, metadata, ownedStore, confirmSettings, confirmedMs }) {
+    copy({ nodeId, partitions, background, metadata, ownedStore, points, confirmSettings, confirmedMs }) {
       // A new cluster keeps its first level until all founders have registered, and cannot claim its store before.
       const mayCopy = (): boolean =>
         metadata.featureLevel > NODE_ZERO_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
       const copier = new RemoteCopier({
         store: ownedStore,
         background,
+        points,
         clock,
         random,
         logger,

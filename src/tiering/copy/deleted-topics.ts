@@ -17,7 +17,7 @@ export interface DeletedTopicsSource {
 const LATE_UPLOADS_MS = 3_600_000;
 const BATCH_MAX = 1_000;
 
-/** Deletes the objects of deleted topics: at once, at each search for orphans, and when no late upload can follow. */
+/** Deletes the objects of deleted topics: once no recovery point needs them, at each search for orphans, and when no late upload can follow. */
 export class DeletedTopics {
   readonly #source: DeletedTopicsSource;
   readonly #services: CopyServices;
@@ -58,13 +58,14 @@ export class DeletedTopics {
   }
 
   async #clean(topic: Topic): Promise<void> {
-    const { clock, logger, settings } = this.#services;
+    const { clock, logger, settings, points } = this.#services;
     const { topicId } = topic;
     const nowMs = clock.monotonicMs();
     const emptied = this.#emptied.get(topicId);
     const firstMs = emptied?.firstMs ?? nowMs;
     const isFinal = nowMs - firstMs >= LATE_UPLOADS_MS;
     if (emptied !== undefined && !isFinal && nowMs - emptied.lastMs < settings().orphanSearchMs) return;
+    if (emptied === undefined && (await points.release([{ key: topicPrefix(topic) }])).length === 0) return;
     const count = await this.#deleteObjects(topic);
     this.#emptied.set(topicId, { firstMs, lastMs: nowMs });
     if (emptied === undefined) {

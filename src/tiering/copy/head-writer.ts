@@ -116,6 +116,7 @@ export class HeadWriter {
       epochs,
       segments,
       ledger: await this.#ledgerOf(previous, contents, signal),
+      clusterId: this.#services.points.clusterId(),
     };
     const key = staysEmpty ? '' : manifestKey(id, this.#nextWriter());
     // The replacement of a missing manifest has no previous objects to look for.
@@ -217,9 +218,14 @@ export class HeadWriter {
     const partition = this.#partition;
     if (!(await this.commit(basis, head))) return false;
     const unneeded = [...this.#loose.values()].filter(({ key }) => !needed.has(key) && this.#isOwn(key));
-    this.#services.removals.add(unneeded, partition.settings.fileDeleteDelayMs);
+    this.#services.removals.add(unneeded, partition.settings.fileDeleteDelayMs, this.versionOf(head));
     this.#loose.clear();
     return true;
+  }
+
+  /** The key of the current head's manifest; without one, a key between the earlier and the later manifests. */
+  versionOf(head: RemoteHead): string {
+    return head.manifest || manifestKey(this.#partition.log.id, this.#nextWriter());
   }
 
   /** A partition that began as a copy of another one may name objects of that one. */

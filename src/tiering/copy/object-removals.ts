@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import type { CopyMetrics } from './copy-metrics.ts';
+import type { PointServices, Unneeded } from './point-services.ts';
 import type { StoreHealth } from './store-health.ts';
 
 /** More than that are left to the search for orphans. */
@@ -12,16 +13,23 @@ export interface UnneededObject {
   readonly sizeBytes: number;
 }
 
-/** Deletes objects that no manifest will name again. After a restart, the search for orphans finds the rest. */
+interface Waiting extends UnneededObject, Unneeded {
+  readonly firstDueMs: number;
+  dueMs: number;
+}
+
+/** Deletes objects that no manifest will name again, and no recovery point needs. After a restart, the search for orphans finds the rest. */
 export class ObjectRemovals {
   readonly #store: ObjectStore;
   readonly #clock: Clock;
   readonly #health: StoreHealth;
   readonly #metrics: CopyMetrics;
-  readonly #waiting = new Map<string, { readonly sizeBytes: number; readonly dueMs: number }>();
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #points: PointServices;
   #isRunning = false;
 
-  constructor(store: ObjectStore, clock: Clock, health: StoreHealth, metrics: CopyMetrics) {
+  constructor(store: ObjectStore, clock: Clock, health: StoreHealth, metrics: CopyMetrics, points: PointServices) {
+    this.#points = points;
     this.#store = store;
     this.#clock = clock;
     this.#health = health;
@@ -42,12 +50,12 @@ export class ObjectRemovals {
     return this.#waiting.has(key);
   }
 
-  /** `delayMs`: readers that know only the previous manifest still find the objects for that long. */
-  add(objects: Iterable<UnneededObject>, delayMs: number): void {
+  /** `delayMs`: readers that know only the previous manifest still find the objects for that long. `since`: see Unneeded. */
+  add(objects: Iterable<UnneededObject>, delayMs: number, since?: string): void {
     const dueMs = this.#clock.monotonicMs() + delayMs;
     for (const { key, sizeBytes } of objects) {
       if (this.#waiting.size >= WAITING_MAX) return;
-      if (!this.#waiting.has(key)) this.#waiting.set(key, { sizeBytes, dueMs });
+      if (!this.#waiting.has(key)) this.#waiting.set(key, { key, sizeBytes, since, dueMs, firstDueMs: dueMs });
     }
   }
 
@@ -61,9 +69,14 @@ export class ObjectRemovals {
     this.#isRunning = true;
     try {
       const nowMs = this.#clock.monotonicMs();
-      const due = [...this.#waiting].filter(([, { dueMs }]) => dueMs <= nowMs).map(([key]) => key);
+      const due = [...this.#waiting.values()].filter(({ dueMs }) => dueMs <= nowMs);
       for (let at = 0; at < due.length; at += BATCH_MAX) {
-        const keys = due.slice(at, at + BATCH_MAX);
+        const batch = due.slice(at, at + BATCH_MAX);
+        const released = new Set(await this.#points.release(batch.map(({ key, since }) => ({ key, since }))));
+        // Points can be kept for days, so the questions about an object get rarer.
+        for (const each of batch) if (!released.has(each.key)) each.dueMs = nowMs + (nowMs - each.firstDueMs) / 10;
+        const keys = [...released].filter((key) => this.#waiting.has(key));
+        if (keys.length === 0) continue;
         await this.#store.remove(keys);
         this.#health.succeeded();
         this.#metrics.deletions += keys.length;

@@ -72,7 +72,7 @@ export class OrphanSearch {
       }
       const isUnwanted = !partition.settings.remoteEnabled && head.manifest === '';
       const isFree = ({ key }: UnneededObject): boolean => !marks.some((mark) => isLeftOutBy(mark.key, key));
-      removals.add(isUnwanted ? [...orphans, ...marks] : orphans.filter(isFree), 0);
+      removals.add(isUnwanted ? [...orphans, ...marks] : orphans.filter(isFree), 0, heads.versionOf(head));
       // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
       if (later.length > 0 && detectsCopies() && (await heads.isLatestLeader())) removals.add(later, 0);
     }

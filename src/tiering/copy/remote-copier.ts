@@ -29,6 +29,7 @@ export interface RemoteCopierOptions
     | 'confirmedMs'
     | 'detectsCopies'
     | 'hasTakenOver'
+    | 'points'
   > {
   /** All partitions of this node. */
   readonly partitions: () => Iterable<CopiedPartition>;
@@ -74,13 +75,13 @@ export class RemoteCopier {
         counter = Math.max(counter + 1, counterAt(clock.wallMs()));
         return counter;
       },
-      check: new StoreCheck(store, options.partitions, options.hasTopic),
+      check: new StoreCheck(store, options.partitions, options.hasTopic, options.points),
       health,
       metrics,
       // The credit makes up for the time in which a part is sent, and nothing is read.
       lane: background.lane('upload', { bytesPerSecondMax: () => settings().bytesPerSecondMax, creditMs: 1_000 }),
       manifests: new ManifestCache(),
-      removals: new ObjectRemovals(store, clock, health, metrics),
+      removals: new ObjectRemovals(store, clock, health, metrics, options.points),
     };
     this.#deletedTopics = new DeletedTopics(options.deletedTopics, this.#services);
   }

@@ -1,5 +1,6 @@
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { findsManifest } from '../read/store-presence.ts';
+import type { PointServices } from './point-services.ts';
 import type { CopiedPartition } from './types.ts';
 
 /** Several partitions and topics are looked for, since somebody may have deleted the objects of one. */
@@ -7,16 +8,24 @@ const PARTITIONS_PER_TOPIC_MAX = 3;
 const PARTITIONS_MAX = 30;
 
 /**
- * Checks that the store is the one that has this node's older partitions. With a wrong address, or without its disk,
+ * Checks that the store is the one that has this node's older partitions, or else the cluster's store id.
+ * With a wrong address, or without its disk,
  * new partitions would fill another store, and lose their records when the right one is back.
  */
 export class StoreCheck {
   readonly #store: ObjectStore;
   readonly #partitions: () => Iterable<CopiedPartition>;
   readonly #hasTopic: (topicId: string) => boolean;
+  readonly #points: PointServices;
   #isConfirmed = false;
 
-  constructor(store: ObjectStore, partitions: () => Iterable<CopiedPartition>, hasTopic: (topicId: string) => boolean) {
+  constructor(
+    store: ObjectStore,
+    partitions: () => Iterable<CopiedPartition>,
+    hasTopic: (topicId: string) => boolean,
+    points: PointServices,
+  ) {
+    this.#points = points;
     this.#store = store;
     this.#partitions = partitions;
     this.#hasTopic = hasTopic;
@@ -35,6 +44,7 @@ export class StoreCheck {
       if (settings.remoteSource !== '' || remoteHead === undefined || remoteHead.manifest === '') continue;
       if (missing.filter((each) => each.topic === topic).length === PARTITIONS_PER_TOPIC_MAX) continue;
       if (await findsManifest(this.#store, remoteHead.manifest, signal)) {
+        await this.#points.confirmStore(true, signal);
         this.#isConfirmed = true;
         return;
       }
@@ -47,6 +57,7 @@ export class StoreCheck {
       const message = `The store has nothing of ${names.join(', ')}. Is its disk mounted, and is object.store.url right?`;
       throw new ObjectStoreError('missing', message);
     }
+    await this.#points.confirmStore(false, signal);
     this.#isConfirmed = true;
   }
 }

@@ -7,6 +7,7 @@ import type { AbortedTransactionRange, RemoteSegment } from '../format/index.ts'
 import type { CopyMetrics } from './copy-metrics.ts';
 import type { ManifestCache } from './manifest-cache.ts';
 import type { ObjectRemovals } from './object-removals.ts';
+import type { PointServices } from './point-services.ts';
 import type { StoreHealth } from './store-health.ts';
 
 /** The part of RaftPartition that uploads need. */
@@ -110,6 +111,7 @@ export interface CopyServices {
   readonly detectsCopies: () => boolean;
   /** Whether the cluster was given the store, as by a recovery, and no other one has objected since this node started. */
   readonly hasTakenOver: () => boolean;
+  readonly points: PointServices;
   /** See StoreCheck. */
   readonly check: {
     confirm(signal: AbortSignal): Promise<void>;

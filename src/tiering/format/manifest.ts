@@ -45,6 +45,8 @@ export interface RemoteManifest {
   readonly segments: readonly RemoteSegment[];
   /** Absent in manifests of release 0.2, which ignores it: it follows all other fields. */
   readonly ledger?: Ledger;
+  /** The cluster that has uploaded it. Follows the ledger; absent in backups and below feature level 9. */
+  readonly clusterId?: Uuid | undefined;
 }
 
 /** About 25 bytes for each segment. */
@@ -100,6 +102,7 @@ export function encodeManifest(manifest: RemoteManifest): Buffer {
     copiedMs = segment.copiedMs;
   });
   if (manifest.ledger !== undefined) writeLedger(writer, manifest.ledger);
+  if (manifest.ledger !== undefined && manifest.clusterId !== undefined) writer.text(manifest.clusterId);
   return writer.seal(PackedKind.Manifest, VERSION);
 }
 
@@ -147,7 +150,20 @@ export function decodeManifest(bytes: Buffer, key: string): RemoteManifest {
   // Offsets may be missing before, between and after segments: compaction has removed their records.
   if (startOffset > endOffset || offset > endOffset) throw reader.damaged('its offsets contradict each other');
   const ledger = reader.isAtEnd ? {} : { ledger: readLedger(reader) };
-  return { version: 1, topic, topicId, partition, configs, startOffset, endOffset, epochs, segments, ...ledger };
+  const origin = reader.isAtEnd ? {} : { clusterId: reader.text() };
+  return {
+    version: 1,
+    topic,
+    topicId,
+    partition,
+    configs,
+    startOffset,
+    endOffset,
+    epochs,
+    segments,
+    ...ledger,
+    ...origin,
+  };
 }
 
 function list<Item>(reader: PackedReader, bytesMin: number, read: () => Item): Item[] {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { memoryStore } from '../../../src/object-store/index.ts';
 import { StoreCheck } from '../../../src/tiering/copy/store-check.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
-import { FakePartition, newCopier } from './support.ts';
+import { FakePartition, NO_POINTS, newCopier } from './support.ts';
 
 test('a replica that leaves during the check shows that the store is wrong, unless its topic was deleted', async () => {
   const clock = new ManualClock(1_750_000_000_000);
@@ -13,7 +13,7 @@ test('a replica that leaves during the check shows that the store is wrong, unle
   const confirm = (topicStays: boolean) => {
     const partitions = [older];
     const hasTopic = () => partitions.length > 0 || topicStays;
-    const checking = new StoreCheck(memoryStore(clock), () => partitions, hasTopic).confirm(
+    const checking = new StoreCheck(memoryStore(clock), () => partitions, hasTopic, NO_POINTS).confirm(
       new AbortController().signal,
     );
     partitions.pop();

@@ -221,6 +221,7 @@ export function newCopier(
     confirmedMs: () => clock.wallMs(),
     detectsCopies: () => false,
     hasTakenOver: () => false,
+    points: NO_POINTS,
     mayDelete: () => true,
     isReplaced: () => false,
     defer: (callback) => void setImmediate(callback),
@@ -274,3 +275,9 @@ export async function checkCopies(store: ObjectStore, partition: FakePartition):
   }
   return ranges;
 }
+
+export const NO_POINTS: RemoteCopierOptions['points'] = {
+  clusterId: () => undefined,
+  release: async (objects) => objects.map(({ key }) => key),
+  confirmStore: async () => {},
+};

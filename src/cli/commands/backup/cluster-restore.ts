@@ -5,19 +5,23 @@ import { followRestore, printClusterReport } from './restore-report.ts';
 export interface ClusterRestoreOptions extends ClusterOptions {
   readonly from?: string;
   readonly cluster?: string;
+  readonly point?: string;
   readonly dryRun?: boolean;
 }
 
-/** `chronik cluster restore --from URL [--cluster ID] [--dry-run]` */
+/** `chronik cluster restore --from URL [--cluster ID] [--point ID] [--dry-run]` */
 export async function restoreCluster(options: ClusterRestoreOptions): Promise<void> {
-  const { from = '', cluster: clusterId = '', dryRun = false } = options;
+  const { from = '', cluster: clusterId = '', point = '', dryRun = false } = options;
   await withCluster(options, async (client) => {
     const { members, controllerId } = await client.status();
     const controller = members.filter(({ nodeId }) => nodeId === controllerId);
     await client.prefer(controller.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
-    const begin = (signal: AbortSignal) => client.restoreCluster({ from, clusterId, dryRun }, signal);
-    await followRestore(begin, 'interrupted: the same command continues the restore', (report) =>
-      printClusterReport(options.output, report),
+    const begin = (signal: AbortSignal) => client.restoreCluster({ from, clusterId, point, dryRun }, signal);
+    await followRestore(
+      begin,
+      'interrupted: the same command continues the restore',
+      (report) => printClusterReport(options.output, report),
+      dryRun,
     );
   });
 }

@@ -10,6 +10,7 @@ export async function followRestore(
   begin: (signal: AbortSignal) => AsyncIterable<RestoreStep>,
   interrupted: string,
   print: (report: RestoreReport) => void,
+  isPreview = false,
 ): Promise<void> {
   const abort = new AbortController();
   const interrupt = (): void => abort.abort();
@@ -35,7 +36,7 @@ export async function followRestore(
   if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
   if (last!.done < last!.total) {
     throw new CommandError(
-      'objects in the store are missing or damaged, or need "chronik restore": the report says what is left out. The rest is restored and ready',
+      `objects in the store are missing or damaged, or need "chronik restore": the report says what ${isPreview ? 'a restore would leave out' : 'is left out. The rest is restored and ready'}`,
     );
   }
 }
@@ -49,9 +50,25 @@ function lostRecords({ endOffset, lastKnownEnd, lostAtStart, lostInGaps }: Resto
 export function printClusterReport(format: OutputFormat, report: RestoreReport): void {
   const { partitions, groups, users, acls, quotas, settings, transactions, notes, copiedMs, clusterId } = report;
   const copiedAt = copiedMs === -1 ? null : new Date(copiedMs).toISOString();
+  const point = report.point || null;
+  const knownUntil = point && new Date(report.pointMs).toISOString();
   if (format === 'json') {
     const found = partitions.map((each) => ({ ...each, lost: lostRecords(each) }));
-    printJson({ clusterId, copiedAt, partitions: found, groups, users, acls, quotas, settings, transactions, notes });
+    printJson({
+      clusterId,
+      copiedAt,
+      point,
+      knownUntil,
+      findings: report.findings,
+      partitions: found,
+      groups,
+      users,
+      acls,
+      quotas,
+      settings,
+      transactions,
+      notes,
+    });
     return;
   }
   printPartitions(partitions, true);
@@ -64,8 +81,11 @@ export function printClusterReport(format: OutputFormat, report: RestoreReport):
   }
   printLine();
   printTable(
-    ['CLUSTER', 'METADATA OF', 'USERS', 'ACLS', 'QUOTAS', 'OTHER SETTINGS'],
-    [[clusterId || null, copiedAt, users, acls, quotas, settings]],
+    ['CLUSTER', 'METADATA OF', 'USERS', 'ACLS', 'QUOTAS', 'OTHER SETTINGS', 'POINT'],
+    [[clusterId || null, copiedAt, users, acls, quotas, settings, point]],
+  );
+  note(
+    `LOST is a minimum: records that were written after ${knownUntil ?? 'the last snapshot'} may be lost without being counted.`,
   );
   for (const text of [...transactionNotes(transactions), ...notes]) note(text);
 }

@@ -10,6 +10,8 @@ import { addNode, reassign, rebalance, removeNode, restartPartition, transferLea
 import { finalize } from './cluster-finalize.ts';
 import { showStatus } from './cluster-status.ts';
 
+const POINT = ['--point <id>', 'exactly this recovery point; else the newest one and all later uploads'] as const;
+
 const HELP = `
 Any member answers for all. --node takes Raft addresses, tried in turn, as in --node node1:9093,node2:9093. Without it, the
 bootstrap brokers (see chronik --help) supply the Raft addresses.
@@ -23,6 +25,7 @@ Examples:
   chronik cluster transfer-leader orders 0 --to 2
   chronik cluster reassign orders:0=2,3,1 orders:1=3,1,2
   chronik cluster remove-node 4
+  chronik cluster drill --from s3://production
   chronik cluster restore --from s3://production --dry-run
 
 Ctrl-C only stops the waiting: the change continues in the cluster.`;
@@ -97,12 +100,37 @@ export function addClusterCommands(program: Command): void {
     .option('--dry-run', 'only check that all nodes are ready')
     .action((_: unknown, command: Command) => finalize(command.optsWithGlobals()));
 
+  addRecoveryCommands(cluster);
+}
+
+function addRecoveryCommands(cluster: Command): void {
   onNodes(cluster.command('restore'))
     .description('restore a lost cluster from its object store into this new, empty cluster')
     .option('--from <url>', 's3://bucket/prefix or file:///folder; else the object store of this cluster')
     .option('--cluster <id>', 'the lost cluster, if the store has several')
+    .option(...POINT)
     .option('--dry-run', 'only show what would be restored and what is lost')
     .action((_: unknown, command: Command) => restoreCluster(command.optsWithGlobals()));
+
+  const load = () => import('../backup/cluster-drill.ts');
+  onStore(cluster.command('drill'))
+    .description(
+      'read and check all that a restore would use, and print its report; needs no nodes, and changes nothing',
+    )
+    .option('--cluster <id>', 'the cluster, if the store has several')
+    .option(...POINT)
+    .option('--schema-topic <name>', 'kafkastore.topic of the cluster', '_schemas')
+    .action(async (_: unknown, command: Command) => (await load()).drillCluster(command.optsWithGlobals()));
+
+  onStore(cluster.command('points'))
+    .description('list the recovery points in the object store of a cluster')
+    .action(async (_: unknown, command: Command) => (await load()).listPoints(command.optsWithGlobals()));
+}
+
+function onStore(command: Command): Command {
+  return command
+    .requiredOption('--from <url>', 's3://bucket/prefix, or a folder of this machine')
+    .option('--instance-role', 'take the keys for the bucket from the role of this machine at Amazon');
 }
 
 function onNodes(command: Command): Command {

@@ -1,0 +1,170 @@
+import { Limiter, type Logger, Steps } from '../../base/index.ts';
+import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
+import type { RecoveryPoint } from '../../copies/index.ts';
+import { type Controller, SCALE_LEVEL } from '../../metadata/index.ts';
+import type { PartitionDirectory } from '../../replication/index.ts';
+import {
+  hasObject,
+  manifestsPrefix,
+  type PointServices,
+  parseObjectKey,
+  TOPICS_PREFIX,
+  type Unneeded,
+} from '../../tiering/index.ts';
+import { SOURCE_POINT } from '../format/keys.ts';
+import { asApiError } from '../source/api-error.ts';
+import { needs } from './kept-points.ts';
+import { PointKeeper, type PointKeeperOptions } from './point-keeper.ts';
+import { confirmStoreId, storeIdOf } from './store-id.ts';
+
+const PARTS = 'recovery.parts';
+const RELEASE = 'recovery.release';
+const TIMEOUT_MS = 5_000;
+/** The other nodes may have stopped before this one. */
+const STOPPING_TIMEOUT_MS = 250;
+
+export interface ClusterPointsOptions extends PointKeeperOptions {
+  readonly election: ControllerElection;
+  readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
+  readonly calls: NodeCalls;
+  readonly partitions: PartitionDirectory;
+  readonly logger: Logger;
+}
+
+/** This node's rounds of snapshots. */
+interface Rounds {
+  /** The keys of its current snapshots. */
+  snapshots(): string[];
+  isFailing(): boolean;
+  hurry(): void;
+}
+
+/** A node's share in the recovery points: it reports its parts to the controller, and asks that before it deletes one. */
+export class ClusterPoints implements PointServices {
+  readonly #options: ClusterPointsOptions;
+  readonly #rounds: Rounds;
+  /** Nothing is released between the reports for a point and its write. */
+  readonly #turn = new Limiter(1);
+  #keeper: { readonly term: number; readonly keeper: PointKeeper } | undefined;
+  #claim: Promise<void> | undefined;
+  #timeoutMs = TIMEOUT_MS;
+
+  constructor(options: ClusterPointsOptions, rounds: Rounds) {
+    this.#options = options;
+    this.#rounds = rounds;
+    options.calls.serve(PARTS, () => [...rounds.snapshots(), ...this.#manifests()]);
+    options.calls.serve(RELEASE, (objects: readonly Unneeded[]) =>
+      this.#asKeeper((keeper) => this.#release(keeper, objects)).catch((error: unknown) => {
+        throw asApiError(error) ?? error;
+      }),
+    );
+  }
+
+  /** Nodes of earlier releases would delete what a point names. */
+  get isEnabled(): boolean {
+    return this.#options.metadata.featureLevel >= SCALE_LEVEL;
+  }
+
+  clusterId(): string | undefined {
+    return this.isEnabled ? this.#options.metadata.clusterId : undefined;
+  }
+
+  async release(objects: readonly Unneeded[]): Promise<readonly string[]> {
+    return this.isEnabled
+      ? this.#ask(this.#options.metadata.controllerId, RELEASE, objects)
+      : objects.map(({ key }) => key);
+  }
+
+  async confirmStore(hasOwnObjects: boolean, signal: AbortSignal): Promise<void> {
+    if (!this.isEnabled) return;
+    // Many partitions may begin their uploads together, and one id is enough.
+    while (this.#claim !== undefined) await this.#claim;
+    const confirmed = confirmStoreId(this.#options, hasOwnObjects, signal);
+    const end = (): void => {
+      this.#claim = undefined;
+    };
+    if (storeIdOf(this.#options.metadata) === '') this.#claim = confirmed.then(end, end);
+    await confirmed;
+  }
+
+  /** On the controller, after the snapshots of the round that began at `timeMs`. Rejects with ObjectStoreError. */
+  async write(timeMs: number, signal: AbortSignal): Promise<void> {
+    const { metadata, store } = this.#options;
+    await this.#asKeeper(async (keeper) => {
+      const keys = (await Promise.all([...metadata.brokers.keys()].map((id) => this.#ask(id, PARTS, null)))).flat();
+      await keeper.write(keys, timeMs, signal);
+      // An upgraded or restored cluster has manifests without a first upload. The next round repeats a failed claim.
+      const manifest = storeIdOf(metadata) === '' ? keys.find((key) => parseObjectKey(key) !== undefined) : undefined;
+      if (manifest === undefined || this.#claim !== undefined || this.#timeoutMs !== TIMEOUT_MS) return;
+      if (await hasObject(store, manifest, signal)) this.confirmStore(true, signal).catch(() => {});
+    });
+  }
+
+  /** Keeps what this cluster is being restored from, until its own points are complete. Rejects with ObjectStoreError. */
+  async keepSource(source: Omit<RecoveryPoint, 'id'>): Promise<void> {
+    await this.#asKeeper((keeper) => keeper.keepSource(source));
+  }
+
+  stopWaiting(): void {
+    this.#timeoutMs = STOPPING_TIMEOUT_MS;
+  }
+
+  /** The committed manifests of the partitions that this node leads; the bare folder for a head without one. */
+  *#manifests(): Iterable<string> {
+    for (const each of this.#options.partitions.all()) {
+      const { isLeader, remoteHead } = each.status;
+      if (isLeader && remoteHead !== undefined && each.settings.remoteSource === '')
+        yield remoteHead.manifest || manifestsPrefix(each);
+    }
+  }
+
+  async #release(keeper: PointKeeper, objects: readonly Unneeded[]): Promise<string[]> {
+    const { config, clock, store } = this.#options;
+    const retentionMs = config.number('recovery.point.retention.ms');
+    const isOverdue = ({ id, timeMs }: RecoveryPoint): boolean =>
+      id !== SOURCE_POINT && Math.abs(clock.wallMs() - timeMs) >= retentionMs;
+    // A full store takes no new point until something is deleted.
+    const points = (await keeper.points()).filter((each) => !this.#rounds.isFailing() || !isOverdue(each));
+    const released: string[] = [];
+    const steps = new Steps(clock);
+    for (const object of objects) {
+      const holder = points.find((point) => needs(point, object));
+      if (holder === undefined) released.push(object.key);
+      // Deleted records do not wait a whole interval for the next point.
+      else if (
+        holder === points.at(-1) &&
+        isOverdue(holder) &&
+        object.key.startsWith(TOPICS_PREFIX) &&
+        !store.isStarting
+      )
+        this.#rounds.hurry();
+      if (steps.isOver) await steps.next();
+    }
+    return released;
+  }
+
+  /** Undefined unless this node is the controller of a cluster that writes points. */
+  async #asKeeper<Result>(work: (keeper: PointKeeper) => Promise<Result>): Promise<Result | undefined> {
+    const { election } = this.#options;
+    await this.#turn.enter();
+    try {
+      if (!election.isActive || !this.isEnabled) this.#keeper = undefined;
+      else if (this.#keeper?.term !== election.epoch)
+        this.#keeper = { term: election.epoch, keeper: new PointKeeper(this.#options) };
+      return this.#keeper && (await work(this.#keeper.keeper));
+    } finally {
+      this.#turn.leave();
+    }
+  }
+
+  /** Returns no keys if the node does not answer. */
+  async #ask(nodeId: number, method: string, request: unknown): Promise<readonly string[]> {
+    const { calls, logger } = this.#options;
+    try {
+      return (await calls.call<unknown, string[] | null>(nodeId, method, request, this.#timeoutMs)) ?? [];
+    } catch (error) {
+      logger.debug({ nodeId, method, err: error }, 'a node does not answer a call about recovery points');
+      return [];
+    }
+  }
+}

@@ -1,0 +1,51 @@
+// The first upload of a cluster gives its store an id, there and then in the metadata. A node with a wrong address, or
+// without the store's disk, does not find it, and so neither uploads its records nor deletes them.
+import { newUuid, type Random } from '../../base/index.ts';
+import { ApiError, type Controller, type MetadataView, PrivateResource } from '../../metadata/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { hasObject } from '../../tiering/index.ts';
+import { CLUSTERS } from '../format/keys.ts';
+
+const RESOURCE = [PrivateResource.StoreToken, 'store-id'] as const;
+
+interface StoreIdOptions {
+  readonly store: ObjectStore;
+  readonly metadata: MetadataView;
+  readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
+  readonly random: Random;
+}
+
+/** '' before the first upload. */
+export function storeIdOf(metadata: MetadataView): string {
+  return metadata.dynamicConfigs(...RESOURCE).get('id') ?? '';
+}
+
+/** See PointServices.confirmStore. */
+export async function confirmStoreId(
+  options: StoreIdOptions,
+  hasOwnObjects: boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const { store, metadata, controller, random } = options;
+  const keyOf = (id: string): string => `${CLUSTERS}${metadata.clusterId}/store/${id}`;
+  const put = (id: string): Promise<void> => store.put(keyOf(id), Buffer.from(`${id}\n`), signal);
+  if (storeIdOf(metadata) === '') {
+    const id = newUuid(random);
+    await put(id);
+    try {
+      const unlessSet = { validateOnly: false, basis: new Map([['id', null]]) };
+      if (await controller.alterConfigs(...RESOURCE, new Map([['id', id]]), unlessSet)) return;
+      await controller.catchUp();
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      throw new ObjectStoreError('busy', `No controller records the id of the store: ${error.message}`);
+    }
+  }
+  const id = storeIdOf(metadata);
+  if (await hasObject(store, keyOf(id), signal)) return;
+  if (hasOwnObjects) return put(id);
+  throw new ObjectStoreError(
+    'missing',
+    `${store.description} is not the store of this cluster, since it lacks ${keyOf(id)}. Is its disk mounted, and is object.store.url right? If all nodes are to use this store from now on, create that object with any text.`,
+  );
+}

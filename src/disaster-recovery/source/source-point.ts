@@ -1,0 +1,63 @@
+import type { Uuid } from '../../base/index.ts';
+import { type Finding, finding, PointError, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import { manifestsByAge } from '../../tiering/index.ts';
+import { partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
+import { listClusters } from './cluster-listing.ts';
+
+/** The point that a restore reads. What it names and the store lacks is damage. */
+export interface SourcePoint extends RecoveryPoint {
+  /** False: the later versions that its cluster has stored count too, so that no upload is lost. */
+  readonly isExact: boolean;
+}
+
+/** Oldest first. Rejects with ObjectStoreError. */
+export async function pointIds(store: ObjectStore, clusterId: Uuid): Promise<string[]> {
+  if (clusterId === '') return [];
+  return (await new PointFolder(store, pointsPrefix(clusterId)).list()).ids.filter((id) => id !== SOURCE_POINT);
+}
+
+/**
+ * Reads the point `asked`, or with '' the newest usable one. A store without points, as of earlier releases, is imported
+ * as a point without parts, so that all its objects are later versions. Rejects with ObjectStoreError or PointError.
+ */
+export async function readSourcePoint(
+  store: ObjectStore,
+  clusterId: Uuid,
+  asked: string,
+  findings: Finding[],
+): Promise<SourcePoint> {
+  const folder = new PointFolder(store, pointsPrefix(clusterId));
+  if (asked !== '') return { ...(await folder.read(asked)), isExact: true };
+  for (const id of (await pointIds(store, clusterId)).reverse()) {
+    try {
+      return { ...(await folder.read(id)), isExact: false };
+    } catch (error) {
+      if (!(error instanceof PointError)) throw error;
+      findings.push(finding('damage', `${error.message} Objects may be missing without notice.`));
+    }
+  }
+  return { id: '', storeId: '', clusterId, timeMs: -1, parts: new Map(), isExact: false };
+}
+
+/** Compares a snapshot or manifest with the version that the point names: above 0 if it is later, or none is named. */
+export function compareWithPoint({ parts }: Pick<RecoveryPoint, 'parts'>, key: string): number {
+  const [folder] = partOf(key);
+  return parts.has(folder) ? manifestsByAge(key, folder + parts.get(folder)) : 1;
+}
+
+/** The points of all clusters in a store. `onDamage` gets those that cannot be read. Rejects with ObjectStoreError. */
+export async function* readPoints(store: ObjectStore, onDamage: (text: string) => void): AsyncIterable<RecoveryPoint> {
+  for (const clusterId of (await listClusters(store)).keys()) {
+    const folder = new PointFolder(store, pointsPrefix(clusterId));
+    for (const id of await pointIds(store, clusterId)) {
+      try {
+        yield await folder.read(id);
+      } catch (error) {
+        if (!(error instanceof PointError)) throw error;
+        // A running cluster may have deleted it since the listing.
+        if ((await pointIds(store, clusterId)).includes(id)) onDamage(error.message);
+      }
+    }
+  }
+}

@@ -1,0 +1,180 @@
+// The first stage of a restore or drill: reads all that its plan depends on, and changes nothing.
+import type { Uuid } from '../../base/index.ts';
+import { type Finding, finding, type RetentionDefaults } from '../../copies/index.ts';
+import type { LogId } from '../../log/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { isBackupKey, parseObjectKey } from '../../tiering/index.ts';
+import { partOf } from '../format/keys.ts';
+import { withSuccessors } from '../restore/succession.ts';
+import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from './backups.ts';
+import { type ListedCluster, listClusters } from './cluster-listing.ts';
+import { type ClusterSource, missingCopyNotes, readClusterSource } from './cluster-source.ts';
+import { compareWithPoint, readSourcePoint, type SourcePoint } from './source-point.ts';
+import { type Choice, type Found, findStoredPartitions, type StoredPartition } from './stored-partitions.ts';
+
+const SURVEYS_MAX = 5;
+
+type TopicName = Pick<LogId, 'topic' | 'topicId'>;
+
+export interface SurveyRequest {
+  /** '': a store with only topics. */
+  readonly clusterId: Uuid;
+  /** '': the newest point, and what its cluster has stored since. */
+  readonly point: string;
+  readonly schemaTopic: string;
+  /** The snapshots with which an earlier attempt has begun. */
+  readonly snapshots?: readonly string[] | undefined;
+  /** What an earlier attempt has chosen for a log that it has begun. */
+  readonly earlier?: (id: LogId) => Choice | undefined;
+  /** Why segments that were read are damaged, by their keys. */
+  readonly damaged?: ReadonlyMap<string, string>;
+}
+
+export interface Survey {
+  /** The description of the store. */
+  readonly store: string;
+  readonly point: SourcePoint;
+  readonly lost: ClusterSource;
+  readonly stored: Found;
+  /** Topics with objects that the metadata does not know. */
+  readonly unknown: readonly TopicName[];
+  /** Former defaults that only the backup of a topic tells, by topic id. */
+  readonly ofBackups: ReadonlyMap<Uuid, RetentionDefaults>;
+  /** The backups that only `chronik restore` gets right, with the reason. */
+  readonly refused: readonly (TopicName & { readonly reason: string })[];
+  readonly findings: readonly Finding[];
+}
+
+/**
+ * Reads a point and its parts. A running cluster replaces objects meanwhile, so damage counts only if it is found twice.
+ * Rejects with ObjectStoreError, RemoteFormatError or PointError.
+ */
+export async function surveySource(store: ObjectStore, request: SurveyRequest): Promise<Survey> {
+  const seen = new Set<string>();
+  for (let count = 1; ; count++) {
+    try {
+      const survey = await surveyOnce(store, request);
+      const damage = [
+        ...survey.findings.filter(({ severity }) => severity === 'damage').map(({ text }) => text),
+        ...survey.stored.partitions.flatMap(({ id, lost = [] }) =>
+          lost.map((at) => `${id.topicId}/${id.partition}/${at}`),
+        ),
+      ];
+      if (count === SURVEYS_MAX || damage.every((text) => seen.has(text))) return survey;
+      for (const text of damage) seen.add(text);
+    } catch (error) {
+      if (count === SURVEYS_MAX || !(error instanceof ObjectStoreError && error.reason === 'missing')) throw error;
+    }
+  }
+}
+
+async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<Survey> {
+  const { clusterId, snapshots, schemaTopic } = request;
+  const findings: Finding[] = [];
+  // Before the listings, which then have its parts or later ones.
+  const point = await readSourcePoint(store, clusterId, request.point, findings);
+  const clusters = await listClusters(store);
+  const listed: ListedCluster = clusters.get(clusterId) ?? { clusterId, copies: new Map(), successors: [] };
+  const cluster =
+    snapshots === undefined
+      ? point.isExact
+        ? upTo(listed, point.parts)
+        : listed
+      : upTo(listed, new Map(snapshots.map(partOf)));
+  let lost = await readClusterSource(store, cluster, schemaTopic);
+  if (point.isExact) {
+    // The offsets that were used after the point are lost too, and must not be used again.
+    const { watermarks } = await readClusterSource(store, listed, schemaTopic);
+    watermarks.update(lost.watermarks);
+    lost = { ...lost, watermarks };
+  }
+  const { metadata, watermarks } = lost;
+  const unknown = new Map<Uuid, TopicName>();
+  const isWanted = (name: TopicName): boolean => {
+    if (metadata === undefined || metadata.topicById(name.topicId) !== undefined) return true;
+    if (!metadata.topicsWithObjects.has(name.topicId)) unknown.set(name.topicId, name);
+    return false;
+  };
+  // A cluster continues the objects of those that it was restored from. Topics without a cluster can be of any but their heirs.
+  const isForeign = (writer: Uuid): boolean =>
+    clusterId === ''
+      ? withSuccessors(clusters, '').includes(writer)
+      : !withSuccessors(clusters, writer).includes(clusterId);
+  const found = await findStoredPartitions(store, isWanted, { ...request, point, isForeign, watermarks });
+  const present = [
+    ...[...cluster.copies.values()].map(([newest]) => newest!.key),
+    ...found.partitions.map(({ readKey }) => readKey),
+  ];
+  // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
+  const topics =
+    metadata === undefined
+      ? await importTopics(store, found)
+      : { stored: found, ofBackups: new Map(), refused: [], findings: [] };
+  const all = [
+    ...findings,
+    ...lost.problems.map((text) => finding('damage', text)),
+    ...found.problems,
+    ...missingParts(point, present, lost),
+    ...missingCopyNotes(cluster, lost).map((text) => finding('note', text)),
+    ...topics.findings,
+  ];
+  return { ...topics, store: store.description, point, lost, unknown: [...unknown.values()], findings: all };
+}
+
+/** Only the named snapshots, and their earlier versions. */
+function upTo(cluster: ListedCluster, parts: SourcePoint['parts']): ListedCluster {
+  const copies = [...cluster.copies].map(
+    ([series, all]) => [series, all.filter(({ key }) => compareWithPoint({ parts }, key) <= 0)] as const,
+  );
+  return { ...cluster, copies: new Map(copies.filter(([, versions]) => versions.length > 0)) };
+}
+
+/** The parts of the point of which neither that version nor a later one is `present`. */
+function missingParts(point: SourcePoint, present: readonly string[], { metadata }: ClusterSource): Finding[] {
+  const covered = new Set(present.filter((key) => compareWithPoint(point, key) >= 0).map((key) => partOf(key)[0]));
+  return [...point.parts].flatMap(([folder, version]) => {
+    if (covered.has(folder)) return [];
+    const topicId = parseObjectKey(folder + version)?.id.topicId;
+    if (topicId !== undefined && metadata?.topicsWithObjects.has(topicId) === true) return [];
+    return [
+      finding(
+        'damage',
+        `The recovery point names ${folder}${version}, which is missing or unusable. An older version is used, if there is one.`,
+        topicId,
+      ),
+    ];
+  });
+}
+
+/** Without the metadata, the manifests and the descriptions of backups tell which topics there are. */
+async function importTopics(
+  store: ObjectStore,
+  found: Found,
+): Promise<Pick<Survey, 'stored' | 'ofBackups' | 'refused' | 'findings'>> {
+  const isAttached = ({ id, manifest }: StoredPartition): boolean => manifest.topicId !== id.topicId;
+  const ofKeys = found.partitions.filter(({ manifestKey }) => isBackupKey(manifestKey)).map(({ id }) => id);
+  const all = [...new Map([...ofKeys, ...found.backups].map((each) => [each.topicId, each])).values()];
+  const replaced = await replacedBackups(store, all);
+  const backups = all.filter(({ topicId }) => !replaced.has(topicId));
+  const partitions = found.partitions.filter((each) => !isAttached(each) && !replaced.has(each.id.topicId));
+  const partitionsOf = Map.groupBy(partitions, ({ id }) => id.topicId);
+  const refused: Survey['refused'][number][] = [];
+  const usable: TopicName[] = [];
+  for (const backup of backups) {
+    const reason = await backupProblem(
+      store,
+      backup,
+      partitionsOf.get(backup.topicId)?.map(({ manifest }) => manifest) ?? [],
+    );
+    if (reason === undefined) usable.push(backup);
+    else refused.push({ ...backup, reason });
+  }
+  const findings = (await savedGroupProblems(store, usable)).map(({ topicId, text }) =>
+    finding('damage', text, topicId),
+  );
+  for (const name of new Set(found.partitions.filter(isAttached).map(({ id }) => id.topic)))
+    findings.push(
+      finding('note', `${name} was attached, and is left out since its source is not known: attach it again.`),
+    );
+  return { stored: { ...found, partitions, backups }, ofBackups: await savedDelays(store, backups), refused, findings };
+}

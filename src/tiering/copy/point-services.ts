@@ -1,0 +1,16 @@
+/** An object, or the folder of a deleted topic, that is to be deleted. */
+export interface Unneeded {
+  readonly key: string;
+  /** Of a segment: neither this manifest nor a later one names it. Absent if none ever did. */
+  readonly since?: string | undefined;
+}
+
+/** What ties uploads to the cluster's recovery points. */
+export interface PointServices {
+  /** For new manifests; undefined while the cluster writes no points. */
+  clusterId(): string | undefined;
+  /** Returns the keys that no recovery point needs; none if the controller does not answer. */
+  release(objects: readonly Unneeded[]): Promise<readonly string[]>;
+  /** Rejects with ObjectStoreError unless the store has the cluster's store id, or `hasOwnObjects`. */
+  confirmStore(hasOwnObjects: boolean, signal: AbortSignal): Promise<void>;
+}

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { systemRandom } from '../../src/base/index.ts';
+import type { RecoveryPoint } from '../../src/copies/index.ts';
+import { readPoints } from '../../src/disaster-recovery/index.ts';
+import { retainedPoints } from '../../src/disaster-recovery/points/kept-points.ts';
+import { confirmStoreId } from '../../src/disaster-recovery/points/store-id.ts';
+import { PrivateResource, wantedFactor } from '../../src/metadata/index.ts';
+import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { runInProcess } from '../support/run-command.ts';
+import { keysOf, partitionOf, refuse, TIERED, upload } from './disasters.ts';
+import { done, type LostCluster, run, startCluster } from './lab.ts';
+
+/** Waits for a point whose round has begun after this call. */
+async function nextPoint(store: ObjectStore): Promise<string> {
+  const nowMs = Date.now();
+  let found = '';
+  await eventually(async () => {
+    for await (const { id, timeMs } of readPoints(store, () => {})) if (timeMs > nowMs) found = id;
+    return found !== '';
+  }, 'a recovery point');
+  return found;
+}
+
+async function withOrders(t: TestContext, store: ObjectStore): Promise<LostCluster> {
+  const cluster = await startCluster(t, store);
+  await done(cluster, `topic create orders --partitions 1 ${TIERED} --config file.delete.delay.ms=0`);
+  await done(cluster, 'produce orders', 'one\ntwo\n');
+  await upload(partitionOf(cluster, 'orders'), 2);
+  await nextPoint(store);
+  return cluster;
+}
+
+async function lose(cluster: LostCluster, store: ObjectStore): Promise<void> {
+  await cluster.stop();
+  await store.remove(await keysOf(store, /\/alive\//));
+}
+
+test('after a year, 30 earlier points cover the retention', () => {
+  const HOUR_MS = 3_600_000;
+  let kept: RecoveryPoint[] = [];
+  for (let timeMs = 0; timeMs <= 8760 * HOUR_MS; timeMs += HOUR_MS)
+    kept = [...retainedPoints(kept, timeMs, 300 * HOUR_MS), { timeMs } as RecoveryPoint];
+  assert.deepEqual([kept.length, kept[0]!.timeMs / HOUR_MS], [30, 8470]);
+});
+
+test('a kept point brings back a deleted topic beside its running cluster, and frees it when it expires', (t) =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    const production = await withOrders(t, store);
+    const { controller } = production.servers[0]!.parts.node;
+    const keepFor = (ms: number) =>
+      controller.alterConfigs(4, '', new Map([['recovery.point.retention.ms', `${ms}`]]), { validateOnly: false });
+    await keepFor(86_400_000);
+    await nextPoint(store);
+    await done(production, 'topic delete orders');
+    await nextPoint(store);
+    await nextPoint(store);
+    const [{ point }] = JSON.parse(
+      (await runInProcess(['cluster', 'points', '--from', folder, '--json'])).stdout,
+    ).points;
+
+    const rehearsal = await startCluster(t, memoryStore());
+    assert.match(
+      (await run(rehearsal, `cluster restore --from file://${folder} --point 7`)).stderr,
+      /no recovery point 7/,
+    );
+    await done(rehearsal, `cluster restore --from file://${folder} --point ${point}`);
+    assert.equal(await done(rehearsal, 'consume orders'), 'one\ntwo\n');
+    await keepFor(0);
+    await eventually(async () => (await keysOf(store, /^topics/)).length === 0, 'the deletion');
+    await production.stop();
+  }));
+
+test('a drill reads every segment, and fails for a changed byte', (t) =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    await (await withOrders(t, store)).stop();
+    const drill = () => runInProcess(['cluster', 'drill', '--from', folder]);
+    const good = await drill();
+    assert.equal(good.code, 0, good.stderr);
+    assert.match(good.stderr, /written after \d{4}-.* may be lost/);
+    const [key = ''] = await keysOf(store, /segments/);
+    await store.put(key, (await store.get(key)).fill(7, 65, 66));
+    const bad = await drill();
+    assert.equal(bad.code, 1);
+    assert.match(bad.stdout, /offsets 0 to 1 are lost/);
+  }));
+
+test('a restore notices that a partition has lost all its objects', async (t) => {
+  const store = memoryStore();
+  await lose(await withOrders(t, store), store);
+  await store.remove(await keysOf(store, /^topics/));
+  const { code, stderr } = await run(await startCluster(t, store), 'cluster restore');
+  assert.match(stderr, /The recovery point names topics\/orders.* missing/);
+  assert.equal(code, 1);
+});
+
+test('a store that takes no more points is emptied by the deletion of a topic', async (t) => {
+  const store = memoryStore();
+  const cluster = await withOrders(t, store);
+  refuse(store, 'put', /./);
+  await done(cluster, 'topic delete orders');
+  await eventually(async () => (await keysOf(store, /^topics/)).length === 0, 'the deletion');
+});
+
+test('the first upload gives the store an id, and a store without it is refused', async (t) => {
+  const store = memoryStore();
+  const { metadata, controller } = (await withOrders(t, store)).servers[0]!.parts.node;
+  const confirm = (each: ObjectStore) =>
+    confirmStoreId({ store: each, metadata, controller, random: systemRandom }, false, t.signal);
+  await assert.rejects(confirm(memoryStore()), /is not the store of this cluster/);
+  await confirm(store);
+});
+
+test('a restored topic keeps its wanted replication factor, and the start offsets of its share groups', async (t) => {
+  const store = memoryStore();
+  const lost = await withOrders(t, store);
+  const { node, coordinators } = lost.servers[0]!.parts;
+  const key = { groupId: 'workers', topicId: node.metadata.topic('orders')!.id, partition: 0 };
+  await coordinators.shareStates.initialize(key, { stateEpoch: 0, startOffset: 1 });
+  await node.controller.alterConfigs(PrivateResource.WantedFactor, key.topicId, new Map([['0', '3']]), {
+    validateOnly: false,
+  });
+  await nextPoint(store);
+  await lose(lost, store);
+
+  const cluster = await startCluster(t, store, { nodes: 2 });
+  assert.match(await done(cluster, 'cluster restore'), /^workers +1 /m);
+  const { parts } = cluster.servers[0]!;
+  assert.equal((await parts.coordinators.shareStates.summarize(key)).startOffset, 1);
+  assert.equal(wantedFactor(parts.node.metadata.state, key.topicId, 0), 3);
+});
