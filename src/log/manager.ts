@@ -1,7 +1,6 @@
 import { BackgroundScheduler, BufferPool } from '../base/index.ts';
 import { CheckpointWriter } from './checkpoint/checkpoint-writer.ts';
 import type { FormatVersion } from './checkpoint/format-file.ts';
-import { openCheckpoint } from './checkpoint/open-checkpoint.ts';
 import { Compactor } from './compaction/compactor.ts';
 import type { LogContext } from './context.ts';
 import { DamageReports } from './damage-reports.ts';
@@ -10,11 +9,9 @@ import { FileCache } from './disk/file-cache.ts';
 import { READ_BYTES_MAX, ReadBuffers } from './disk/read-buffers.ts';
 import { DiskSpace } from './disk-space.ts';
 import { NoteItem } from './entries/log-items.ts';
-import { FoundFolders } from './found-folders.ts';
 import { KeptFolders } from './kept-folders.ts';
 import { LogFolders } from './log-folders.ts';
 import { LogRegistry } from './log-registry.ts';
-import { LogReplay } from './log-replay.ts';
 import { CHECKPOINTS_PER_WAL } from './maintenance/checkpointer.ts';
 import { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import { Flusher } from './maintenance/flusher.ts';
@@ -29,9 +26,9 @@ import { IndexCache } from './segment/index-cache.ts';
 import { ReadAhead } from './segment/read-ahead.ts';
 import { SegmentWriter } from './segment/segment-writer.ts';
 import { SmallBatchPolicy } from './segment/small-batch-policy.ts';
+import { recoverLogs } from './start-recovery.ts';
 import { emptyLogImage } from './state/log-image.ts';
 import { ProducerLimit } from './state/producer-limit.ts';
-import { isExpired } from './state/producer-table.ts';
 import { EntryMemory } from './tail/entry-memory.ts';
 import { TailBudget } from './tail/tail-budget.ts';
 import { LogError, type LogId, type LogSettings, logKey } from './types.ts';
@@ -40,9 +37,8 @@ import { VolatileQueue } from './wal/volatile-queue.ts';
 import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
 import { FLAG_KEPT, SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-replay.ts';
-import { WAL_FOLDER, WalSlots } from './wal/wal-slots.ts';
+import { WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
-import { GIVEN_UP_FILE, isWalGivenUp, removeGivenUpFile } from './wal-folder/given-up.ts';
 import { WalFolder } from './wal-folder/wal-folder.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
@@ -239,7 +235,7 @@ class NodeLogManager implements LogManager {
     const { disk } = this.#options;
     this.#lock = await disk.lock(LOCK_FILE);
     try {
-      if (disk.persistent) await this.#replay();
+      if (disk.persistent) await this.#recover();
       else this.#startVolatile();
       this.#periodicTasks = this.#startPeriodicTasks();
       if (this.#flusher.diskFull !== undefined) void this.#periodicTasks.retainAll();
@@ -392,68 +388,23 @@ class NodeLogManager implements LogManager {
     await this.#release();
   }
 
-  async #replay(): Promise<void> {
-    const { disk, clock, random, logger, defaultSettings } = this.#options;
-    const startedMs = clock.monotonicMs();
-    await this.#checkpoints.checkFormat();
-    await this.#walFolder.open(this.#checkpoints);
-    const walDisk = this.#slots.disk;
-    // The last process may have renamed or created files without syncing the folders. Do that before relying on them.
-    await walDisk.makeFolder(WAL_FOLDER);
-    await disk.syncFolder('');
-    await walDisk.syncFolder(WAL_FOLDER);
-    const seenAfterMs = clock.wallMs() - this.#maintenanceSettings().producerExpirationMs;
-    const checkpoint = await openCheckpoint(
-      disk,
-      walDisk,
-      this.#checkpoints,
-      (facts) => this.#options.hasPeers === true || !isExpired(facts, seenAfterMs),
-      () => random.bytes(SALT_BYTES),
-    );
-    const salt = Buffer.from(checkpoint.head.salt, 'hex');
-    const isGivenUp = await isWalGivenUp(disk, walDisk, salt);
-    if (isGivenUp) {
-      logger.warn(
-        {},
-        `the write-ahead log of ${disk.description} is given up, as the file ${GIVEN_UP_FILE} asks: ` +
-          'records and topics that were not in segments yet are lost',
-      );
-    }
-    const head = isGivenUp ? { ...checkpoint.head, closedAtSequence: null } : checkpoint.head;
-    const names = await disk.list('');
-    this.#kept.adopt(names);
-    const found = new FoundFolders(names, this.#logs);
-    const replay = new LogReplay(this.#context, defaultSettings, this.#logs, found);
-    const end = await replay.replay({ ...checkpoint, head }, this.#slots);
-    await this.#slots.finishReplay();
-    this.#slots.prepareFirst();
-    this.#queue = this.#startWal(salt, end);
-    this.#flusher = this.#startFlusher(salt);
-    await replay.finish();
-    // Otherwise the next start would miss the given-up commits again.
-    if (isGivenUp) await this.checkpoint();
-    await removeGivenUpFile(disk);
-    // If a newer log has the same name, it found the folder free, so everything in there is its own.
-    for (const { log, isKept } of replay.removed) {
-      // Its first segment may be newer than the checkpoint.
-      log.segments.hasFolder = true;
-      // `removeStrays` keeps the folder otherwise.
-      if (!isKept && this.#logs.inFolder(log.segments.folder) === undefined)
-        await this.#folders.setAside(log, undefined);
-    }
-    await this.#folders.removeStrays(this.#logs);
-    // Logs without segments are included: the folder may have files of an older log of that name, to be removed with
-    // it.
-    const folders = new Set(await disk.list(''));
-    const logs = [...this.#logs.all()];
-    // `||=`, because a log may have created its folder since they were listed.
-    for (const { segments } of logs) segments.hasFolder ||= folders.has(segments.folder);
-    this.#found = logs.map((log) => log.id);
-    const tookMs = Math.round(clock.monotonicMs() - startedMs);
-    const clean = head.closedAtSequence === end.nextSequence;
-    logger.info({ logs: logs.length, tookMs, clean }, `the log in ${disk.description} is open`);
-    for (const log of logs) this.#context.onFlushable(log);
-    this.#flusher.onFound(head.generation, replay.directBytes);
+  async #recover(): Promise<void> {
+    this.#found = await recoverLogs({
+      options: this.#options,
+      context: this.#context,
+      checkpoints: this.#checkpoints,
+      walFolder: this.#walFolder,
+      slots: this.#slots,
+      registry: this.#logs,
+      folders: this.#folders,
+      kept: this.#kept,
+      producerExpirationMs: this.#maintenanceSettings().producerExpirationMs,
+      startWriting: (salt, end) => {
+        this.#queue = this.#startWal(salt, end);
+        this.#flusher = this.#startFlusher(salt);
+        return this.#flusher;
+      },
+    });
   }
 
   #startVolatile(): void {

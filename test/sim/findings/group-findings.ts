@@ -152,7 +152,7 @@ export const groupFindings: readonly Finding[] = [
     firstSeed: 10,
     edits: [
       {
-        file: 'src/log/manager.ts',
+        file: 'src/log/start-recovery.ts',
         from: 'replay.replay({ ...checkpoint, head }',
         to: 'replay.replay({ ...checkpoint, head: { ...head, closedAtSequence: null } }',
       },
