@@ -38,12 +38,14 @@ async function lose(cluster: LostCluster, store: ObjectStore): Promise<void> {
   await store.remove(await keysOf(store, /\/alive\//));
 }
 
-test('after a year, 30 earlier points cover the retention', () => {
+test('after a year, 30 earlier points cover the retention, and a wrong clock ends only a few', () => {
   const HOUR_MS = 3_600_000;
   let kept: RecoveryPoint[] = [];
   for (let timeMs = 0; timeMs <= 8760 * HOUR_MS; timeMs += HOUR_MS)
-    kept = [...retainedPoints(kept, timeMs, 300 * HOUR_MS), { timeMs } as RecoveryPoint];
+    kept = [...retainedPoints(kept, timeMs, 300 * HOUR_MS, HOUR_MS), { timeMs } as RecoveryPoint];
   assert.deepEqual([kept.length, kept[0]!.timeMs / HOUR_MS], [30, 8470]);
+  for (const wrongMs of [0, 20_000 * HOUR_MS])
+    assert.equal(retainedPoints(kept, wrongMs, 300 * HOUR_MS, HOUR_MS).length, 27);
 });
 
 test('a kept point brings back a deleted topic beside its running cluster, and frees it when it expires', (t) =>
@@ -132,4 +134,25 @@ test('a restored topic keeps its wanted replication factor, and the start offset
   const { parts } = cluster.servers[0]!;
   assert.equal((await parts.coordinators.shareStates.summarize(key)).startOffset, 1);
   assert.equal(wantedFactor(parts.node.metadata.state, key.topicId, 0), 3);
+});
+
+test('a second disaster does not undo the choice of an earlier point', async (t) => {
+  const store = memoryStore();
+  const lost = await withOrders(t, store);
+  const retention = new Map([['recovery.point.retention.ms', '86400000']]);
+  await lost.servers[0]!.parts.node.controller.alterConfigs(4, '', retention, { validateOnly: false });
+  await nextPoint(store);
+  await done(lost, 'topic delete-records orders --before-offset 2 --yes');
+  await eventually(() => partitionOf(lost, 'orders').status.remoteHead?.startOffset === 2, 'the head');
+  await lose(lost, store);
+  const point = (await keysOf(store, /\/points\//))[0]!.split('/').at(-1);
+  refuse(store, 'upload', /segments/);
+  const first = await startCluster(t, store);
+  await done(first, `cluster restore --point ${point}`);
+  await nextPoint(store);
+  await lose(first, store);
+
+  const second = await startCluster(t, store);
+  await done(second, 'cluster restore');
+  assert.equal(await done(second, 'consume orders'), 'one\ntwo\n');
 });

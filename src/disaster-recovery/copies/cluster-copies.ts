@@ -109,18 +109,19 @@ export class ClusterCopies {
   }
 
   async #write(signal: AbortSignal): Promise<void> {
-    const { store, logger, clock } = this.#options;
+    const { store, logger, clock, metadata } = this.#options;
     try {
       if ((await store.lookForOwner()) !== undefined || store.isTakingOver) return;
       try {
         if (this.#closed === undefined) await this.#renewToken(signal);
         const listed = await this.#listIfDue();
         const [timeMs, ofController] = [clock.wallMs(), this.#controllerCopies()];
+        const topicIds = new Set(ofController && metadata.state.topics().map(({ id }) => id));
         await ofController?.write(signal, listed);
         await this.#offsets.write(signal, listed);
         await this.#schemas.write(signal, listed);
         if (this.points.isEnabled) await this.#shares.write(signal, listed);
-        if (ofController !== undefined) await this.points.write(timeMs, signal);
+        if (ofController !== undefined) await this.points.write({ timeMs, topicIds }, signal);
         if (listed !== undefined) this.#rounds = 0;
       } finally {
         await this.#removeOld();

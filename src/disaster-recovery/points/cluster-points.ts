@@ -14,8 +14,8 @@ import {
 import { SOURCE_POINT } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
 import { needs } from './kept-points.ts';
-import { PointKeeper, type PointKeeperOptions } from './point-keeper.ts';
-import { confirmStoreId, storeIdOf } from './store-id.ts';
+import { PointKeeper, type PointKeeperOptions, type Round } from './point-keeper.ts';
+import { confirmStoreId, lacksStoreId, storeIdOf } from './store-id.ts';
 
 const PARTS = 'recovery.parts';
 const RELEASE = 'recovery.release';
@@ -53,8 +53,8 @@ export class ClusterPoints implements PointServices {
     this.#options = options;
     this.#rounds = rounds;
     options.calls.serve(PARTS, () => [...rounds.snapshots(), ...this.#manifests()]);
-    options.calls.serve(RELEASE, (objects: readonly Unneeded[]) =>
-      this.#asKeeper((keeper) => this.#release(keeper, objects)).catch((error: unknown) => {
+    options.calls.serve(RELEASE, (objects: readonly Unneeded[], from) =>
+      this.#asKeeper((keeper) => this.#release(keeper, objects, from)).catch((error: unknown) => {
         throw asApiError(error) ?? error;
       }),
     );
@@ -87,14 +87,15 @@ export class ClusterPoints implements PointServices {
     await confirmed;
   }
 
-  /** On the controller, after the snapshots of the round that began at `timeMs`. Rejects with ObjectStoreError. */
-  async write(timeMs: number, signal: AbortSignal): Promise<void> {
+  /** On the controller, after the snapshots of the round. Rejects with ObjectStoreError. */
+  async write(round: Round, signal: AbortSignal): Promise<void> {
     const { metadata, store } = this.#options;
     await this.#asKeeper(async (keeper) => {
       const keys = (await Promise.all([...metadata.brokers.keys()].map((id) => this.#ask(id, PARTS, null)))).flat();
-      await keeper.write(keys, timeMs, signal);
+      await keeper.write(keys, round, signal);
       // An upgraded or restored cluster has manifests without a first upload. The next round repeats a failed claim.
-      const manifest = storeIdOf(metadata) === '' ? keys.find((key) => parseObjectKey(key) !== undefined) : undefined;
+      const needsId = storeIdOf(metadata) === '' || (await lacksStoreId(this.#options));
+      const manifest = needsId ? keys.find((key) => parseObjectKey(key) !== undefined) : undefined;
       if (manifest === undefined || this.#claim !== undefined || this.#timeoutMs !== TIMEOUT_MS) return;
       if (await hasObject(store, manifest, signal)) this.confirmStore(true, signal).catch(() => {});
     });
@@ -118,8 +119,10 @@ export class ClusterPoints implements PointServices {
     }
   }
 
-  async #release(keeper: PointKeeper, objects: readonly Unneeded[]): Promise<string[]> {
-    const { config, clock, store } = this.#options;
+  async #release(keeper: PointKeeper, objects: readonly Unneeded[], from: number): Promise<string[]> {
+    const { config, clock, store, metadata } = this.#options;
+    // A controller with a wrong store does not see the points in that of the other nodes.
+    if (from !== metadata.nodeId && (await lacksStoreId(this.#options))) return [];
     const retentionMs = config.number('recovery.point.retention.ms');
     const isOverdue = ({ id, timeMs }: RecoveryPoint): boolean =>
       id !== SOURCE_POINT && Math.abs(clock.wallMs() - timeMs) >= retentionMs;

@@ -20,6 +20,13 @@ export interface PointKeeperOptions {
   readonly random: Random;
 }
 
+/** The beginning of a round of snapshots. */
+export interface Round {
+  readonly timeMs: number;
+  /** The round's snapshot of the metadata may have these topics, also if they are deleted before the point is written. */
+  readonly topicIds: ReadonlySet<string>;
+}
+
 /** Writes and deletes the recovery points during one term of the controller. Calls must not overlap. */
 export class PointKeeper {
   readonly #options: PointKeeperOptions;
@@ -49,7 +56,7 @@ export class PointKeeper {
   }
 
   /** Writes a point with the reported `keys`, and with the earlier versions of all other parts. Deletes expired points. */
-  async write(keys: readonly string[], timeMs: number, signal: AbortSignal): Promise<void> {
+  async write(keys: readonly string[], { timeMs, topicIds }: Round, signal: AbortSignal): Promise<void> {
     const { store, metadata, config, random, clock } = this.#options;
     const listed = await this.#folder.list();
     // A listing may lag behind this keeper's own writes.
@@ -60,7 +67,7 @@ export class PointKeeper {
     const parts = new Map(previous?.parts);
     await runInSteps(
       clock,
-      this.#update(parts, keys),
+      this.#update(parts, keys, topicIds),
       () => false,
       (next) => void clock.setTimer(0, next),
     );
@@ -78,14 +85,23 @@ export class PointKeeper {
     this.#points = [...all, point];
     if (store.isStarting) return;
     const source = all[0]?.id === SOURCE_POINT && (await this.#needsSource(all[0])) ? [all[0]] : [];
-    const kept = [...source, ...retainedPoints(own, timeMs, config.number('recovery.point.retention.ms')), point];
+    const kept = [
+      ...source,
+      ...retainedPoints(
+        own,
+        timeMs,
+        config.number('recovery.point.retention.ms'),
+        config.number('recovery.copy.interval.ms'),
+      ),
+      point,
+    ];
     const needed = new Set(kept.flatMap((each) => this.#folder.keysOf(each)));
     const expired = listed.keys.filter((key) => !needed.has(key));
     if (expired.length > 0) await store.remove(expired);
     this.#points = kept;
   }
 
-  *#update(parts: Map<string, string>, keys: readonly string[]): Iterable<void> {
+  *#update(parts: Map<string, string>, keys: readonly string[], topicIds: Round['topicIds']): Iterable<void> {
     for (const key of keys) {
       const [folder, version] = partOf(key);
       const known = this.#reported.get(folder) ?? '';
@@ -96,7 +112,7 @@ export class PointKeeper {
       yield;
     }
     for (const [folder, version] of parts) {
-      if (version === '' || !this.#exists(folder + version)) {
+      if (version === '' || !this.#exists(folder + version, topicIds)) {
         parts.delete(folder);
         this.#reported.delete(folder);
       }
@@ -105,10 +121,12 @@ export class PointKeeper {
   }
 
   /** False for the parts of deleted topics. */
-  #exists(key: string): boolean {
+  #exists(key: string, topicIds: Round['topicIds']): boolean {
     const { metadata, config } = this.#options;
     const id = parseObjectKey(key)?.id;
-    if (id !== undefined) return metadata.topicById(id.topicId)?.partitions[id.partition] !== undefined;
+    const topic = id && metadata.topicById(id.topicId);
+    if (id !== undefined)
+      return topic === undefined ? topicIds.has(id.topicId) : id.partition < topic.partitions.length;
     const [copy, schemas] = [parseCopyKey(key), metadata.topic(config.string('kafkastore.topic'))];
     return copy?.kind !== 'schemas' || (schemas !== undefined && copy.partition === schemasNumber(schemas.id));
   }

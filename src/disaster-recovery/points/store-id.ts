@@ -20,6 +20,16 @@ export function storeIdOf(metadata: MetadataView): string {
   return metadata.dynamicConfigs(...RESOURCE).get('id') ?? '';
 }
 
+function storeIdKey({ clusterId }: MetadataView, id: string): string {
+  return `${CLUSTERS}${clusterId}/store/${id}`;
+}
+
+/** Whether the metadata has a store id, and this node's store does not. Rejects with ObjectStoreError. */
+export async function lacksStoreId({ store, metadata }: StoreIdOptions): Promise<boolean> {
+  const id = storeIdOf(metadata);
+  return id !== '' && !(await hasObject(store, storeIdKey(metadata, id)));
+}
+
 /** See PointServices.confirmStore. */
 export async function confirmStoreId(
   options: StoreIdOptions,
@@ -27,7 +37,7 @@ export async function confirmStoreId(
   signal: AbortSignal,
 ): Promise<void> {
   const { store, metadata, controller, random } = options;
-  const keyOf = (id: string): string => `${CLUSTERS}${metadata.clusterId}/store/${id}`;
+  const keyOf = (id: string): string => storeIdKey(metadata, id);
   const put = (id: string): Promise<void> => store.put(keyOf(id), Buffer.from(`${id}\n`), signal);
   if (storeIdOf(metadata) === '') {
     const id = newUuid(random);

@@ -10,6 +10,7 @@ import {
   encodeManifest,
   leftOutKey,
   manifestKey,
+  type ObjectWriter,
   parseObjectKey,
   partitionPrefix,
   splitBatches,
@@ -115,10 +116,13 @@ export async function fetchSegments(
 async function markLeftOut(store: ObjectStore, topic: PlannedTopic, planned: PlannedPartition): Promise<void> {
   const { partition, stored, leaderEpoch } = planned;
   const id = { topic: topic.name, topicId: topic.id, partition };
-  const isWhole = stored !== undefined && !stored.lost?.length;
-  const after = isWhole ? parseObjectKey(stored.manifestKey)! : { term: 0, counter: 0 };
-  for await (const _object of store.list(partitionPrefix(id)))
-    return store.put(leftOutKey(id, after, leaderEpoch), Buffer.from('Keeps what a restore has left out.\n'));
+  const starts: ObjectWriter[] = stored === undefined ? [] : [parseObjectKey(stored.manifestKey)!];
+  if (stored === undefined || stored.lost?.length) starts.push({ term: 0, counter: 0 });
+  for await (const _object of store.list(partitionPrefix(id))) {
+    for (const after of starts)
+      await store.put(leftOutKey(id, after, leaderEpoch), Buffer.from('Keeps what a restore has left out.\n'));
+    return;
+  }
 }
 
 /** Makes sure that the store of this cluster has the manifest that the first head names. */

@@ -4,10 +4,14 @@ import type { LogId, Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import {
   decodeManifest,
+  isLeftOutBy,
+  isLeftOutKey,
+  latestMark,
   manifestsByAge,
   manifestsPrefix,
   parseObjectKey,
   parseTopicKey,
+  partitionPrefix,
   RemoteFormatError,
   type RemoteManifest,
   type RemoteSegment,
@@ -48,6 +52,8 @@ export interface Choice {
 interface Listing {
   readonly id: LogId;
   readonly manifests: string[];
+  /** The mark of what the latest restore has left out. */
+  readonly mark: string | undefined;
   readonly segments: Map<string, number>;
 }
 
@@ -118,16 +124,20 @@ async function* listPartitions(
   backups: Pick<LogId, 'topic' | 'topicId'>[],
 ): AsyncIterable<Listing> {
   let current: Listing | undefined;
+  // They sort before the manifests of their partition.
+  const marks: string[] = [];
   for await (const { key, sizeBytes } of store.list(prefix)) {
     const name = parseObjectKey(key);
     if (name === undefined) {
+      if (isLeftOutKey(key)) marks.push(key);
       const topic = parseTopicKey(key);
       if (topic !== undefined && key === backupNoteKey(topic)) backups.push(topic);
       continue;
     }
     if (current?.id.topicId !== name.id.topicId || current.id.partition !== name.id.partition) {
       if (current !== undefined) yield current;
-      current = { id: name.id, manifests: [], segments: new Map() };
+      const mark = latestMark(marks.splice(0).filter((each) => each.startsWith(partitionPrefix(name.id))));
+      current = { id: name.id, mark, manifests: [], segments: new Map() };
     }
     if (name.baseOffset === undefined) current.manifests.push(key);
     else current.segments.set(key, sizeBytes);
@@ -144,7 +154,7 @@ interface Candidate {
 /** An older manifest replaces an incomplete one if it has as many of the records, as in the objects before a merge. */
 async function readPartition(
   store: ObjectStore,
-  { id, manifests, segments }: Listing,
+  { id, manifests, segments, mark }: Listing,
   selection: Selection,
   problems: Finding[],
 ): Promise<StoredPartition | undefined> {
@@ -162,7 +172,13 @@ async function readPartition(
     earlier === undefined ? !point?.isExact || compareWithPoint(point, key) <= 0 : key === earlier.manifestKey;
   let newest: Candidate | undefined;
   let best: Candidate | undefined;
-  for await (const [manifestKey, manifest] of ownManifests(store, manifests.filter(isAllowed), selection, report)) {
+  for await (const [manifestKey, manifest] of ownManifests(
+    store,
+    manifests.filter(isAllowed),
+    mark,
+    selection,
+    report,
+  )) {
     // Not the highest start of all manifests: that of a deposed leader may never have been committed.
     if (newest === undefined) deletedTo = Math.max(deletedTo, manifest.startOffset);
     const candidate = { manifestKey, manifest, lost: manifest.segments.filter(isLost) };
@@ -195,6 +211,7 @@ async function readPartition(
 async function* ownManifests(
   store: ObjectStore,
   keys: readonly string[],
+  mark: string | undefined,
   { point, isForeign }: Selection,
   report: (text: string) => void,
 ): AsyncIterable<readonly [string, RemoteManifest]> {
@@ -205,8 +222,16 @@ async function* ownManifests(
       const manifest = decodeManifest(await store.get(key), key);
       const { clusterId } = manifest;
       const isNamed = point !== undefined && compareWithPoint(point, key) === 0;
+      // A restored cluster does not continue what its restore has left out, as with --point.
+      const isLeftOut =
+        Boolean(point?.id) && clusterId !== point!.clusterId && mark !== undefined && isLeftOutBy(mark, key);
       // An attached topic has duplicates of the manifests of its source.
-      if (clusterId !== undefined && isForeign?.(clusterId) && !isNamed && key.startsWith(topicPrefix(manifest)))
+      if (
+        clusterId !== undefined &&
+        (isLeftOut || isForeign?.(clusterId)) &&
+        !isNamed &&
+        key.startsWith(topicPrefix(manifest))
+      )
         foreign ??= [key, manifest];
       else {
         hasOwn = true;

@@ -1,6 +1,6 @@
 export { RemoteFormatError } from './format-error.ts';
 export { BACKUP_TERM_MIN, isBackupKey, isLeaderKey, manifestsByAge } from './key-owners.ts';
-export { isLeftOutBy, isLeftOutKey, leftOutKey } from './left-out.ts';
+export { isLeftOutBy, isLeftOutKey, latestMark, leftOutKey } from './left-out.ts';
 export {
   decodeManifest,
   encodeManifest,

@@ -21,3 +21,9 @@ export function isLeftOutBy(mark: string, key: string): boolean {
   const { term, counter } = parseObjectKey(key)!;
   return term <= lastTerm && (term - afterTerm || counter - afterCounter) > 0;
 }
+
+/** Of a partition's marks, the one that covers what follows the manifest which its latest restore has taken. */
+export function latestMark(marks: readonly string[]): string | undefined {
+  const numbers = (mark: string): number[] => MARK.exec(mark)!.map(Number);
+  return marks.toSorted((a, b) => numbers(a)[3]! - numbers(b)[3]! || numbers(a)[2]! - numbers(b)[2]!).at(-1);
+}

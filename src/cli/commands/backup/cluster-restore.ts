@@ -1,5 +1,6 @@
 import { formatAddress } from '../../../base/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
+import { CommandError } from '../../failure.ts';
 import { followRestore, printClusterReport } from './restore-report.ts';
 
 export interface ClusterRestoreOptions extends ClusterOptions {
@@ -16,6 +17,12 @@ export async function restoreCluster(options: ClusterRestoreOptions): Promise<vo
     const { members, controllerId } = await client.status();
     const controller = members.filter(({ nodeId }) => nodeId === controllerId);
     await client.prefer(controller.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
+    // A node of release 0.5 ignores the point, and would restore the newest state.
+    const trial =
+      point === '' ? [] : client.restoreCluster({ from, clusterId, point, dryRun: true }, new AbortController().signal);
+    for await (const { report } of trial)
+      if (report !== undefined && report.point !== point)
+        throw new CommandError('--point needs nodes of release 0.6 or later');
     const begin = (signal: AbortSignal) => client.restoreCluster({ from, clusterId, point, dryRun }, signal);
     await followRestore(
       begin,
