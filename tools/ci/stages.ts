@@ -135,7 +135,7 @@ export const STAGES: readonly Stage[] = [
     isRequired: true,
     seconds: 170,
     lane: 'background',
-    commands: [furtherSeeds('tiered'), furtherSeeds('restore')],
+    commands: [furtherSeeds('tiered'), furtherSeeds('restore'), tests('test/sim/store-procedures.long.ts')],
   },
   // Deliberate bugs and former defects check the simulator, not the server, so these two stages may be deferred.
   {
