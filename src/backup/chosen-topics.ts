@@ -1,7 +1,7 @@
 import { chooseGeneration, type Generation, hasLostName } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import { BackupError, withoutManifest, withoutNote } from './errors.ts';
+import { BackupError, isDamage, withoutManifest, withoutNote } from './errors.ts';
 import { type FindTiered, isAttached, type SavedGeneration, type SavedTopic } from './importer.ts';
 import { unnamedSegments } from './manifests.ts';
 import type { GroupNote, TopicNote } from './notes.ts';
@@ -76,6 +76,10 @@ export async function chooseTopics(
       const isTable = isCompacted(saved.note.configs) && saved.note.ranges !== undefined;
       const topic = await withWantedRecords(store, saved, choice.withoutDeleted, isTable);
       const notes = notesOf(saved, choice.withoutDeleted, isTable);
+      if (choice.withoutDeleted === undefined && (await hasUncompacted(store, saved)))
+        notes.push(
+          `the backup also has records of ${name} from before it was compacted. They are left out; --with-deleted restores them`,
+        );
       const { groups, damage } = choice.groups ? await survey.groups(saved.note) : { groups: [], damage: [] };
       chosen.push({ ...topic, groups, groupDamage: damage, notes });
     } catch (error) {
@@ -160,6 +164,18 @@ function listed(all: readonly SavedGeneration[]): string[] {
 
 function savedText({ copiedMs, damage }: SavedGeneration): string {
   return damage === undefined ? `saved ${new Date(copiedMs).toISOString()}` : 'damaged';
+}
+
+async function hasUncompacted(store: ObjectStore, { note, manifests }: SavedTopic): Promise<boolean> {
+  try {
+    for (const manifest of note.savedMs === 0 ? [] : manifests)
+      if ((await withUncompacted(store, manifest)) !== manifest) return true;
+    return false;
+  } catch (error) {
+    // This restore does not need the damaged manifest.
+    if (isDamage(error)) return true;
+    throw error;
+  }
 }
 
 async function withWantedRecords(

@@ -89,19 +89,24 @@ export async function importGenerations(
   return all;
 }
 
-/** The topics of a backup that have their note, all manifests and all groups, as a point records them. */
-export async function importPoint(store: ObjectStore, signal: AbortSignal): Promise<RecordedTopic[]> {
+/** The topics of a backup that have their note and all manifests, and are later than the `recorded` ones. */
+export async function importPoint(
+  store: ObjectStore,
+  recorded: ReadonlyMap<string, RecordedTopic>,
+  signal: AbortSignal,
+): Promise<RecordedTopic[]> {
   const all = await importGenerations(store, null, signal);
   const importGroups = groupImporter(store, generationsByName(all));
   const topics: RecordedTopic[] = [];
   await inParallel(MANIFESTS_AT_ONCE, all, async (id) => {
+    if (id.copiedMs <= (recorded.get(topicKey(id))?.note.savedMs ?? 0)) return;
     const note = id.damage === undefined ? await readTopicNote(store, id) : undefined;
     if (note === undefined) return;
     const keys: string[] = [];
     for (let partition = 0; partition < note.partitions; partition++)
       keys.push(...(await manifestKeys(store, { ...id, partition })).slice(-1));
     const { groups, damage } = await importGroups(note);
-    if (keys.length === note.partitions && damage.length === 0) topics.push({ note, manifestKeys: keys, groups });
+    if (keys.length === note.partitions) topics.push({ note, manifestKeys: keys, groups, groupDamage: damage });
   });
   return topics;
 }

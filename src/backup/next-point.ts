@@ -41,7 +41,7 @@ export class NextPoint {
 
   /** Gives a backup without a usable point one, before this run changes its notes. */
   async begin(): Promise<void> {
-    const topics = this.#last === undefined ? await importPoint(this.#store, this.#context.signal) : [];
+    const topics = this.#last === undefined ? await importPoint(this.#store, new Map(), this.#context.signal) : [];
     const newest = topics.toSorted((a, b) => b.note.savedMs - a.note.savedMs)[0]?.note;
     if (newest !== undefined) await this.#write(newest.clusterId, newest.savedMs, topics);
   }
@@ -59,13 +59,20 @@ export class NextPoint {
     });
     const importGroups = groupImporter(this.#store, new Map());
     for (const topic of saved) {
-      const { groups: earlier } = topics.get(topicKey(topic.note)) ?? (await importGroups(topic.note));
-      const groups = new Map([...earlier, ...topic.groups].map((each) => [each.group, each]));
+      const last = topics.get(topicKey(topic.note));
+      const isKnown = last !== undefined && (last.groupDamage ?? []).length === 0;
+      const imported = isKnown ? { groups: [], damage: [] } : await importGroups(topic.note);
+      const all = [...(last?.groups ?? []), ...imported.groups, ...topic.groups];
+      const groups = new Map(all.map((each) => [each.group, each]));
       topics.set(topicKey(topic.note), {
         ...topic,
+        groupDamage: imported.damage,
         groups: [...groups.values()].filter(({ offsets }) => offsets.length > 0),
       });
     }
+    // No run completes the interrupted backup of a topic that has been deleted since.
+    for (const topic of await importPoint(this.#store, topics, this.#context.signal))
+      topics.set(topicKey(topic.note), topic);
     return this.#write(clusterId, timeMs, [...topics.values()]);
   }
 

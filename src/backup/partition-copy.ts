@@ -9,6 +9,7 @@ import { standsForLost } from './same-log.ts';
 import { isCompacted } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
+import { keepUncompacted } from './uncompacted.ts';
 
 /** Each pass reads what was written during the one before. */
 const PASSES_MAX = 20;
@@ -51,6 +52,10 @@ export async function copyPartition(
   log: RawPartition,
   context: CopyContext,
 ): Promise<CopiedPartition> {
+  const saved = found?.manifest;
+  // The run that meets the first gap may no longer know that the topic was not always compacted.
+  if (saved !== undefined && saved.segments.length > 0 && !isCompacted(saved.configs) && isCompacted(source.configs))
+    await keepUncompacted(context.store, saved);
   const reader = new SourceReader(log, source, context);
   const adding = new PartitionWriter(source, context, found, false);
   const added = await new PartitionBackup(source, context, adding).run(reader);

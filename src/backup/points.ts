@@ -3,6 +3,7 @@
 // <topic>:<id>/topic             its TopicNote, without the ranges
 // <topic>:<id>/<partition>       the name of the partition's manifest, and its range
 // <topic>:<id>/group/<group>     its GroupNote
+// <topic>:<id>/damage            why it lacks offsets of groups, if it does
 //
 // A note has no time if the point's own run has saved it, so a part stays the same until its subject changes.
 import { PointError, PointFolder, type RecoveryPoint } from '../copies/index.ts';
@@ -19,6 +20,8 @@ export interface RecordedTopic {
   /** By partition. */
   readonly manifestKeys: readonly string[];
   readonly groups: readonly GroupNote[];
+  /** Why offsets were missing when the topic was imported. */
+  readonly groupDamage?: readonly string[];
 }
 
 export interface BackupPoint extends RecoveryPoint {
@@ -85,12 +88,14 @@ function partsOf(topics: readonly RecordedTopic[], timeMs: number): Map<string, 
     note: { ranges, ...note },
     manifestKeys,
     groups,
+    groupDamage = [],
   } of topics) {
     parts.set(`${topicKey(note)}/topic`, text(note));
     for (const [partition, key] of manifestKeys.entries()) {
       const part: PartitionPart = { manifest: key.slice(key.lastIndexOf('/') + 1), range: ranges?.[partition] };
       parts.set(`${topicKey(note)}/${partition}`, JSON.stringify(part));
     }
+    if (groupDamage.length > 0) parts.set(`${topicKey(note)}/damage`, JSON.stringify(groupDamage));
     for (const group of groups) parts.set(`${topicKey(note)}/group/${group.group}`, text(group));
   }
   return parts;
@@ -106,6 +111,7 @@ function topicsOf({ parts, timeMs }: RecoveryPoint): Map<string, RecordedTopic> 
     topics.set(key, {
       note: ranges.length === 0 ? note : { ...note, ranges },
       manifestKeys: partitions.map(({ manifest }, partition) => manifestsPrefix({ ...note, partition }) + manifest),
+      ...(parts.has(`${key}/damage`) && { groupDamage: JSON.parse(parts.get(`${key}/damage`)!) as string[] }),
       groups: names.filter((name) => name.startsWith(`${key}/group/`)).map((name) => parse<GroupNote>(name)),
     });
   }

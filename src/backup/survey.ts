@@ -72,8 +72,8 @@ export async function survey(store: ObjectStore, { topics, point: asked, signal 
       return topic === undefined ? importTopic(store, generation, signal, findTiered) : readTopic(store, topic, signal);
     },
     async groups(note) {
-      const groups = recorded.get(topicKey(note))?.groups;
-      return groups === undefined ? importGroups(note) : { groups, damage: [] };
+      const { groups, groupDamage = [] } = recorded.get(topicKey(note)) ?? {};
+      return groups === undefined ? importGroups(note) : { groups, damage: groupDamage };
     },
     async noteDamage(note) {
       if (asked !== undefined || !recorded.has(topicKey(note))) return [];

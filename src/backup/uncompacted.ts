@@ -36,7 +36,8 @@ export async function keepUncompacted(store: ObjectStore, replaced: RemoteManife
 /** The kept records, followed by the later ones of `current`. */
 export async function withUncompacted(store: ObjectStore, current: RemoteManifest): Promise<RemoteManifest> {
   const kept = await readUncompacted(store, current);
-  if (kept === undefined) return current;
+  const keys = new Set(current.segments.map(({ key }) => key));
+  if (kept === undefined || kept.segments.every(({ key }) => keys.has(key))) return current;
   const later = current.segments.filter(({ nextOffset }) => nextOffset > kept.endOffset);
   const joint = Math.min(kept.endOffset, later[0]?.baseOffset ?? kept.endOffset);
   const [first, second] = [ledgerOf(kept), ledgerOf(current)];

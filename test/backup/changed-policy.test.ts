@@ -33,23 +33,30 @@ for (const keys of [
   });
 }
 
-test('a backup keeps the records that a mistaken compaction has removed', async (t) => {
-  const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
-  const cluster = await startCluster(t, memoryStore(), { settings });
-  await done(cluster, 'topic create events --partitions 1');
-  const contents = (topic: string) => done(cluster, `consume ${topic} --format %v,`);
-  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
-  await done(cluster, 'produce events --key a', '1\n2\n');
-  await done(cluster, 'produce events --key b', '3\n');
-  await save();
-  await done(cluster, 'produce events --key a', '4\n5\n');
-  await done(cluster, 'config set topic:events cleanup.policy=compact max.compaction.lag.ms=20');
-  await eventually(async () => (await contents('events')) === '3,5,', 'the compaction');
-  await done(cluster, 'config set topic:events cleanup.policy=delete');
-  await save({ clock: { ...systemClock, wallMs: () => Date.now() + 86_400_000 } });
+for (const when of ['at once', 'a run later'])
+  test(`a backup keeps the records that a mistaken compaction removes ${when}`, async (t) => {
+    const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
+    const cluster = await startCluster(t, memoryStore(), { settings });
+    await done(cluster, 'topic create events --partitions 1');
+    const contents = (topic: string) => done(cluster, `consume ${topic} --format %v,`);
+    const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
+    await done(cluster, 'produce events --key a', '1\n2\n');
+    await done(cluster, 'produce events --key b', '3\n');
+    await save();
+    if (when === 'a run later') {
+      await done(cluster, 'config set topic:events cleanup.policy=compact');
+      await save();
+    }
+    await done(cluster, 'produce events --key a', '4\n5\n');
+    await done(cluster, 'config set topic:events cleanup.policy=compact max.compaction.lag.ms=20');
+    await eventually(async () => (await contents('events')) === '3,5,', 'the compaction');
+    await done(cluster, 'config set topic:events cleanup.policy=delete');
+    await save({ clock: { ...systemClock, wallMs: () => Date.now() + 86_400_000 } });
 
-  assert.deepEqual((await restore({ withoutDeleted: false })).failed, []);
-  assert.equal(await contents('copy'), '1,2,3,5,');
-  await restore({ as: 'latest' });
-  assert.equal(await contents('latest'), '3,5,');
-});
+    assert.deepEqual((await restore({ withoutDeleted: false })).failed, []);
+    assert.equal(await contents('copy'), '1,2,3,5,');
+    const notes: string[] = [];
+    await restore({ as: 'latest', onNote: (text) => notes.push(text) });
+    assert.match(notes.join(), /from before it was compacted/);
+    assert.equal(await contents('latest'), '3,5,');
+  });

@@ -53,6 +53,27 @@ test('a backup without points gets one for its former state', async (t) => {
   assert.deepEqual([findings, groups[0]!.partitions, groups[0]!.setBack, await contents()], [[], 1, 0, 'a']);
 });
 
+test('a point keeps the damage of imported offsets until their group is saved again', async (t) => {
+  const { store, night, save, restore } = await setUp(t);
+  await night('a');
+  await removePoints(store);
+  await store.put((await keysOf(store, /^groups/))[0]!, Buffer.from('?'));
+  await save();
+  assert.match((await restore({ groups: true })).findings[0]!.text, /groups\/.* is damaged/);
+  await night('b');
+  assert.deepEqual((await restore({ groups: true })).findings, []);
+});
+
+test('the next point records a topic that was deleted after an interrupted run', async (t) => {
+  const { cluster, store, night, restore } = await setUp(t);
+  await night('a');
+  const allow = refuse(store, 'put', /^points/);
+  await assert.rejects(night('b'));
+  allow();
+  for (const line of ['topic delete orders', 'topic create orders --partitions 1']) await done(cluster, line);
+  assert.equal(await night('c'), (await restore()).point);
+});
+
 test('a damaged point is reported, and neither stops a restore or the next run, nor allows a prune', async (t) => {
   const { store, night, restore, contents, verify, plan } = await setUp(t);
   const point = await night('a');
