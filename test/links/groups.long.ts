@@ -348,12 +348,12 @@ test('a promotion gives a running group the offsets that it lacks, and waits for
   assert.deepEqual(await shareOffsets(here.client, 'jobs'), [{ topic: 'payments', partition: 0, committed: 6 }]);
 });
 
-for (const [state, committed, start] of [
-  ['without lag', 10, 4],
-  ['with lag', 7, 0],
-  ['without any commit', undefined, 0],
+for (const [state, committed] of [
+  ['without lag', 10],
+  ['with lag', 7],
+  ['without any commit', undefined],
 ] as const)
-  test(`a promotion gives a running group ${state} an offset where it has no commit`, async () => {
+  test(`a promotion gives a running group ${state} the log start where it has no commit`, async () => {
     await using pair = await linkedPair({}, NO_SYNC);
     const { source, here } = pair;
     await source.topic('orders', 10);
@@ -362,11 +362,11 @@ for (const [state, committed, start] of [
     const old = await joined(PROTOCOLS.consumer, source, 'billing', 'refunds');
     await pair.create();
     const { stdout } = await here.done('link promote move --quiet-seconds 0');
-    assert.match(stdout, new RegExp(`billing .* begins here in refunds-0 at ${start}`));
+    assert.match(stdout, /billing .* begins here in refunds-0 at 0/);
     await here.send('refunds', 5);
     await old.leave();
     await joined(PROTOCOLS.consumer, here, 'billing', 'refunds');
-    assert.equal(await startOf(here, 'refunds'), start);
+    assert.equal(await startOf(here, 'refunds'), 0);
   });
 
 test('a group that reads on at the source below the offset of a trial is held, and fails the promotion', () =>
@@ -451,6 +451,32 @@ async function wholeRound(t: TestContext): Promise<void> {
   const rounds = t.mock.method(GroupSync.prototype, 'run');
   await eventually(async () => rounds.mock.callCount() > 1, 'a whole round of the sync');
 }
+
+test('a group goes back topic by topic, also if the source has no offset in the last', async (t) => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  for (const topic of ['orders', 'refunds']) await source.topic(topic, 10);
+  await source.commit('billing', 'orders', 2);
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  for (const topic of ['orders', 'refunds']) await here.commit('billing', topic, 6);
+  await here.recordsMove('billing');
+  await here.done('link return move --yes --topics orders');
+  await wholeRound(t);
+  await here.done('link return move --yes --topics refunds');
+});
+
+test('the way back fails for a group that is lower here after a failover', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 8);
+  await pair.create();
+  await here.reaches('billing', 8);
+  await here.done('link failover move --yes');
+  await here.commit('billing', 'orders', 2);
+  assert.match((await here.run('link return move --yes')).stdout, /failed .* reset the group at the source/);
+});
 
 test('a trial beyond the end of a lagging mirror does not count as the move of the group', async (t) => {
   await using pair = await linkedPair();

@@ -170,7 +170,9 @@ export class GroupGate {
     const earlier = waiting.decision;
     if (this.#clock.monotonicMs() <= waiting.validUntilMs) {
       const reason = await earlier;
-      if (reason !== undefined || (await this.#hasOffsets(request, waiting.copied))) return reason;
+      if (reason !== undefined) return reason;
+      const { copied } = waiting;
+      if ((await this.#hasOffsets(request, copied)) && !this.#hasDiverged(request, copied)) return undefined;
     }
     if (waiting.decision === earlier) {
       waiting.validUntilMs = Number.POSITIVE_INFINITY;
@@ -187,6 +189,12 @@ export class GroupGate {
     if (partitions.length === 0) return true;
     const present = await offsetsHere(this.#sides, name).catch(() => undefined);
     return partitions.every((each) => present?.has(partitionKey(each)));
+  }
+
+  #hasDiverged(name: GroupName, partitions: readonly TopicPartition[]): boolean {
+    const move = new Move(this.#sides, name);
+    const topics = [...new Set(partitions.map(({ topic }) => topic))];
+    return this.#topicsOf({ ...name, topics }).some((topic) => move.hasDiverged(topic));
   }
 
   /** Returns the linked topics that a join reads, except failed-over ones, which never wait for the source. */

@@ -112,6 +112,8 @@ export class Move {
     // A lower offset skips records too, once retention has passed it and auto.offset.reset applies.
     if (each.isKept && !this.#isShare)
       return `it would go back from offset ${committed} to ${own} of ${topic}-${partition}`;
+    // A return has advanced the source here, and may have yet to reach the unmatched offset.
+    if (each.isPromoted && own >= 0) return undefined;
     return (
       unmatched &&
       `it could skip the offsets before ${unmatched.committed} of ${unmatched.topic}-${unmatched.partition}`

@@ -1,20 +1,11 @@
 // A running group knows its position in a partition without a commit only in memory. If it moves after the producers,
 // auto.offset.reset=latest skips what they have written meanwhile. So a promotion gives it an offset there.
-import {
-  type CommittedOffset,
-  EARLIEST,
-  groupState,
-  LATEST,
-  offsetsAt,
-  partitionKey,
-  topicsOf,
-} from '../../client/index.ts';
+import { type CommittedOffset, EARLIEST, groupState, offsetsAt, partitionKey, topicsOf } from '../../client/index.ts';
 import type { PresentTopics, Sides } from './sides.ts';
 
 /**
  * Returns offsets for the partitions that a group reads at the source without a commit, in topics that are promoted or
- * about to be. A group that commits and has no lag waits at the end of its partitions. Any other may have records to
- * read, or read all at every start, so it gets the log start.
+ * about to be. These are the log starts: a member that waits at the end looks like one that has yet to commit a backlog.
  */
 export async function startOffsets(
   { source, here }: Sides,
@@ -36,15 +27,9 @@ export async function startOffsets(
     )
     .filter((each) => !known.has(partitionKey(each)));
   if (missing.length === 0) return [];
-  const [starts, ends] = await Promise.all([
-    offsetsAt(here, missing, EARLIEST),
-    offsetsAt(source, [...committed, ...missing], LATEST),
-  ]);
-  const isCaughtUp = committed.length > 0 && committed.every((each) => each.committed === ends.get(partitionKey(each)));
-  const assigned = new Set(members.flatMap((member) => member.assigned ?? []).map(partitionKey));
+  const starts = await offsetsAt(here, missing, EARLIEST);
   return missing.map((each) => {
-    const key = partitionKey(each);
-    const offset = (isCaughtUp && assigned.has(key) ? ends : starts).get(key)!;
+    const offset = starts.get(partitionKey(each))!;
     if (typeof offset !== 'number') throw offset;
     return { ...each, committed: offset };
   });

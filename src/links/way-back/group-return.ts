@@ -131,8 +131,8 @@ async function resetsOf(
     topics.get(topic)!.partitions[partition]?.endOffset ?? 0;
   let lower = name.offsets.filter((each) => each.committed < Math.min(sourceOffset(each), mirrorEnd(each)));
   if (lower.length === 0 || (await hasMembers(source, name))) return [];
-  const isSynced = ({ topic }: TopicPartition): boolean =>
-    !name.isShare && topics.get(topic)!.state !== 'paused' && !topics.get(topic)!.isFailover;
+  const isFailover = ({ topic }: TopicPartition): boolean => topics.get(topic)!.isFailover;
+  const isSynced = ({ topic }: TopicPartition): boolean => !name.isShare && topics.get(topic)!.state !== 'paused';
   for (const deadlineMs = copy.clock.monotonicMs() + options.waitMs; ; await sleep(copy.clock, POLL_MS)) {
     options.signal?.throwIfAborted();
     const link = await options.describe();
@@ -142,9 +142,10 @@ async function resetsOf(
     const moves = new Map(link.moves.filter(({ group }) => group === name.group).map((move) => [move.topic, move]));
     const isReset = (at: TopicPartition): boolean =>
       moves.get(at.topic)?.sourceOffsets[at.partition] === sourceOffset(at);
-    const unknown = lower.find((each) => isSynced(each) && !isReset(each));
+    const unknown = lower.find((each) => (isFailover(each) || isSynced(each)) && !isReset(each));
     if (unknown === undefined) return lower.filter(isReset);
-    if (copy.clock.monotonicMs() >= deadlineMs)
+    // No move is recorded after a failover.
+    if (isFailover(unknown) || copy.clock.monotonicMs() >= deadlineMs)
       throw new Error(
         `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: reset the group at the source, or delete it here`,
       );
