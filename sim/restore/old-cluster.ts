@@ -38,6 +38,7 @@ export class OldCluster {
         store.watch(({ kind, key, machineId }) => {
           // A look for another owner ends with the successors.
           if (key.includes('/tokens/') && kind !== 'remove') return;
+          if (key.endsWith('/points/')) return;
           if (kind === awaited && machineIds.includes(machineId)) resolve();
         });
       });
