@@ -102,6 +102,21 @@ it('an old copy of a folder does not continue alone', async () => {
   assert.equal(nodes.said(4, ALONE), false);
 });
 
+it('an old copy keeps its log while the other replica is being refilled', async () => {
+  await withRecords();
+  await node(4).kill();
+  const putBack = nodes.snapshot(4);
+  await replaceDisk(5);
+  await node(5).kill();
+  await nodes.restart(4, FIVE);
+  await nodes.sleep(3_000);
+  await node(4).kill();
+  putBack();
+  await nodes.restart(4, FIVE);
+  await nodes.sleep(1_000);
+  assert.deepEqual([nodes.said(4, /old copy/), replica(4).log.logEndOffset], [true, 20]);
+});
+
 for (const hasMet of [false, true])
   it(`a folder that was away ${hasMet ? 'continues alone after' : 'does not continue alone before'} it has met the other`, async () => {
     await withRecords();

@@ -2,6 +2,7 @@ import { listed } from '../../base/index.ts';
 import { type LogId, logKey, type PartitionLog } from '../../log/index.ts';
 import {
   type Assignment,
+  awaitedReplicas,
   ClusterError,
   isFolderAwaited,
   METADATA_TOPIC,
@@ -110,8 +111,9 @@ function namesVoters({ membership }: PartitionLog, nodes: readonly NodeId[], ass
  * damaged log could not vote. An empty one elects the other replica, which then fills it.
  */
 function isOutgrown(log: PartitionLog, assignment: Assignment): boolean {
-  const { holders, target, lost } = assignment;
-  if (log.lastIndex === 0 || holders.length !== 2 || target !== undefined || lost.length > 0) return false;
+  const { holders, lost } = assignment;
+  const isChanging = awaitedReplicas(assignment) !== undefined || lost.length > 0;
+  if (log.lastIndex === 0 || holders.length !== 2 || isChanging) return false;
   return !namesVoters(log, holders, assignment);
 }
 
