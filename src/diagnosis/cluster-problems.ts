@@ -243,7 +243,7 @@ function electionAdvice(partitions: readonly ImpairedPartitionFacts[], members: 
   if (ids.length === 0) return adviceWithAllRunning(partitions, members);
   const start = `Start ${nodesText(ids)}`;
   return partitions.some(({ replicas }, index) => 2 * down[index]!.length >= replicas.length)
-    ? `${start}: an election needs more than half of the replicas. If those are lost for good, see chronik-server --recover, or chronik cluster restart-partition if no replica is left.`
+    ? `${start}: an election needs more than half of the replicas. A node that has lost its disk can start with the same id and an empty folder. If that is not enough, see chronik-server --recover, or chronik cluster restart-partition if no replica is left.`
     : `${start}: a replica that is damaged, or has crashed with write.caching, does not count for a majority.`;
 }
 

@@ -34,7 +34,8 @@ const WORDINGS: Readonly<Partial<Record<SymptomKind, Wording>>> = {
   }),
   'refused-writes': (nodeId, detail) => ({
     text: `Node ${nodeId} has refused writes: ${detail}`,
-    advice: 'Its metric chronik_topic_produce_errors_total names the topics. Check their settings and their producers.',
+    advice:
+      'Its metric chronik_topic_produce_errors_total names the topics. Unless replicas were missing, check their settings and their producers.',
   }),
   'certificate-expires': (nodeId, detail) => ({
     text: `The certificate of node ${nodeId} ${detail}`,

@@ -250,7 +250,7 @@ export class Balancer implements ControllerTask {
       if (draining) return `node ${state.ownerOf(nodeId)} is being removed`;
       if (fenced && !gone.has(nodeId)) {
         const awayMs = this.#options.config.number('balancer.node.away.ms');
-        return `node ${state.ownerOf(nodeId)} is away; its replicas are rebuilt elsewhere after ${roughly(awayMs)}`;
+        return `node ${state.ownerOf(nodeId)} is away; its replicas are rebuilt elsewhere after ${roughly(awayMs)}, where possible`;
       }
     }
     return moving > 0 ? 'partitions are moving' : undefined;
