@@ -23,6 +23,8 @@ export interface MemoryPlan {
   readonly scale: number;
   /** Free buffers that each event loop keeps. */
   readonly poolBytes: number;
+  /** Buffers for reads from segments, which each event loop keeps once a consumer has fallen behind. */
+  readonly readBuffersBytes: number;
   /** JavaScript heap of the web process, of its children and of each worker thread. */
   readonly heapMegabytes: number;
   /** For scans, and for each query. */
@@ -61,6 +63,7 @@ export function memoryPlan(config: Pick<LiveConfig, 'number'>): MemoryPlan {
     },
     scale,
     poolBytes: Math.floor(64 * loopScale) * MIB,
+    readBuffersBytes: Math.floor(32 * loopScale) * MIB,
     heapMegabytes: Math.max(128, Math.floor(512 * scale)),
     threadsMax: limitBytes < 2 * FULL_BYTES ? Math.max(1, Math.floor(limitBytes / THREAD_BYTES)) : Infinity,
   };

@@ -10,9 +10,16 @@ test('without a limit, and from 4 GiB on, the built-in defaults stay', () => {
   for (const { settings, warnings } of [options(''), limited(4096), limited(4096, '--cores 4'), limited(65_536)]) {
     const { settings: planned, ...rest } = memoryPlan(new ServerConfig(settings));
     for (const name of Object.keys(planned)) assert.equal(settings.has(name), false, name);
-    assert.deepEqual(rest, { scale: 1, poolBytes: 64 * MIB, heapMegabytes: 512, threadsMax: Infinity });
+    assert.deepEqual(rest, {
+      scale: 1,
+      poolBytes: 64 * MIB,
+      readBuffersBytes: 32 * MIB,
+      heapMegabytes: 512,
+      threadsMax: Infinity,
+    });
     assert.deepEqual(warnings, []);
   }
+  assert.equal(memoryPlan(new ServerConfig(limited(1024).settings)).readBuffersBytes, 16 * MIB);
 });
 
 test('clients are told the defaults that a limit has lowered', () => {

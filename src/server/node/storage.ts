@@ -1,6 +1,6 @@
 import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
 import type { Codecs } from '../../codecs/index.ts';
-import type { ServerConfig } from '../../config/index.ts';
+import { memoryPlan, type ServerConfig } from '../../config/index.ts';
 import {
   type Disk,
   type LogManager,
@@ -55,6 +55,7 @@ export async function openLogs(disk: Disk, config: ServerConfig, dependencies: L
       walBytesMax: config.number('wal.bytes'),
       reserveBytes: () => config.number('disk.reserve.bytes'),
       tailBytesMax: config.number('memory.tail.bytes'),
+      readBuffersBytesMax: memoryPlan(config).readBuffersBytes,
       producersPerLogMax: config.number('max.producer.ids.per.partition'),
       producersMax: config.number('max.producer.ids'),
       maintenance: () => ({
