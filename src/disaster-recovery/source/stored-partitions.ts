@@ -124,7 +124,7 @@ async function* listPartitions(
   backups: Pick<LogId, 'topic' | 'topicId'>[],
 ): AsyncIterable<Listing> {
   let current: Listing | undefined;
-  // They sort before the manifests of their partition.
+  // Marks sort before the manifests of their partition.
   const marks: string[] = [];
   for await (const { key, sizeBytes } of store.list(prefix)) {
     const name = parseObjectKey(key);

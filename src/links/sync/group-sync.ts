@@ -26,7 +26,7 @@ interface SourceGroup extends GroupName {
   readonly isActive: boolean;
   readonly isClassic: boolean;
   readonly offsets: readonly CommittedOffset[];
-  /** Those of `offsets` that the link has chosen, because the source has no commit. */
+  /** The entries of `offsets` that the link has chosen, because the source has no commit. */
   readonly starts: readonly CommittedOffset[];
   /** The move as stored before the offsets were read. */
   readonly move: Move;

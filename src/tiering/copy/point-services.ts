@@ -1,7 +1,7 @@
 /** An object, or the folder of a deleted topic, that is to be deleted. */
 export interface Unneeded {
   readonly key: string;
-  /** Of a segment: neither this manifest nor a later one names it. Absent if none ever did. */
+  /** A manifest from which on none names this segment. Absent if none ever did. */
   readonly since?: string | undefined;
 }
 

@@ -1,7 +1,7 @@
 // topics/<topic>/<topicId>/<partition>/left-out-<term>-<counter>-<last term>
 //
 // Marks the objects that a restore has not taken: those written after <term>-<counter>, up to the end of <last term>.
-// They may have the only copy of records, so they are no orphans until the operator deletes the mark.
+// Such objects may have the only copy of records, so they are no orphans until the operator deletes the mark.
 import type { LeaderEpoch, LogId } from '../../log/index.ts';
 import { type ObjectWriter, parseObjectKey, partitionPrefix } from './object-keys.ts';
 
@@ -22,7 +22,7 @@ export function isLeftOutBy(mark: string, key: string): boolean {
   return term <= lastTerm && (term - afterTerm || counter - afterCounter) > 0;
 }
 
-/** Of a partition's marks, the one that covers what follows the manifest which its latest restore has taken. */
+/** Returns the mark of the latest restore of a partition. It covers the objects after the restored manifest. */
 export function latestMark(marks: readonly string[]): string | undefined {
   const numbers = (mark: string): number[] => MARK.exec(mark)!.map(Number);
   return marks.toSorted((a, b) => numbers(a)[3]! - numbers(b)[3]! || numbers(a)[2]! - numbers(b)[2]!).at(-1);
