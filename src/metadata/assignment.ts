@@ -37,6 +37,11 @@ export interface Assignment {
    * `doubtEpoch` replaces it when the leader has reported both voters. From feature level 9 on.
    */
   readonly growthEpoch?: number;
+  /**
+   * The one of two replicas that has refilled the other. It was the sole voter, so it has every committed entry before
+   * the two confirm their group. A move or another doubt ends this. From feature level 9 on.
+   */
+  readonly refilledBy?: NodeId;
   /** The id of each holder's replica: the epoch in which it was assigned. Missing if all are 0. */
   readonly replicaIds?: ReplicaIds;
 }
@@ -104,7 +109,7 @@ export function holds({ holders, lost }: Assignment, node: NodeId): boolean {
  * added meanwhile must leave the group again.
  */
 export function reassigned(from: Assignment, target: readonly NodeId[]): Assignment {
-  return { ...from, target, holders: union(from.holders, target) };
+  return { ...withRefiller(from, undefined), target, holders: union(from.holders, target) };
 }
 
 /**
@@ -125,6 +130,10 @@ export function awaitedReplicas({ replicas, target, growthEpoch }: Assignment): 
 /** Whether a group that was to have at most one voter may now get a second one, also on its way to another node. */
 export function beginsGrowth(from: Assignment, changed: Assignment): boolean {
   return changed !== from && changed.holders.length > 1 && (wantedMembers(from)?.length ?? 0) <= 1;
+}
+
+export function withRefiller({ refilledBy: _, ...rest }: Assignment, refilledBy: NodeId | undefined): Assignment {
+  return refilledBy === undefined ? rest : { ...rest, refilledBy };
 }
 
 /** Makes the next epoch the `growthEpoch`, unless there is one. */

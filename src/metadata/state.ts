@@ -14,6 +14,7 @@ import {
   withLost,
   withNextEpoch,
   withoutLost,
+  withRefiller,
 } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
 import { OVERTAKEN_MOVES_LEVEL, SAFETY_LEVEL, SCALE_LEVEL } from './feature-level.ts';
@@ -214,13 +215,17 @@ export class MetadataState {
           if (mayIgnore && isOvertaken(assignment, event.replicas)) return assignment;
           const after = completed(assignment, event.replicas);
           const hasOtherVoters = assignment.holders.length > 2 || assignment.growthEpoch !== undefined;
-          return hasOtherVoters && after.holders.length === 2 ? this.#nextInDoubt(after, after) : after;
+          return hasOtherVoters && after.holders.length === 2
+            ? this.#nextInDoubt(after, after, [], assignment.refilledBy)
+            : after;
         });
       case 'lost-replicas-left':
         return this.#topics.assign(event.id, [event.partition], (from) => {
           const emptied = event.isBack === true ? [] : event.nodes.filter((node) => from.lost.includes(node));
           const changed = withoutLost(from, event.nodes);
-          return changed === from ? from : this.#nextInDoubt(from, changed, emptied);
+          const isRefill = from.holders.length === 2 && from.target === undefined && emptied.length === 1;
+          const refilledBy = isRefill ? from.holders.find((node) => !from.lost.includes(node)) : undefined;
+          return changed === from ? from : this.#nextInDoubt(from, changed, emptied, refilledBy);
         });
       case 'partition-restarted':
         return this.#topics.restart(event, this.#next);
@@ -240,7 +245,7 @@ export class MetadataState {
           hasInitialVoters: founding,
           ...identities,
         };
-        return this.#topics.assign(event.id, [event.partition], () => assignment);
+        return this.#topics.assign(event.id, [event.partition], () => withRefiller(assignment, event.refilledBy));
       }
       case 'feature-level': {
         const beginsDoubts = this.#featureLevel < SCALE_LEVEL && event.level >= SCALE_LEVEL;
@@ -292,9 +297,9 @@ export class MetadataState {
   }
 
   /** Like `#next`, and makes the new epoch the `doubtEpoch`. */
-  #nextInDoubt(from: Assignment, changed: Assignment, emptied?: readonly NodeId[]): Assignment {
-    const doubtEpoch = (from.epoch ?? 0) + 1;
-    return this.#next(from, this.#featureLevel < SCALE_LEVEL ? changed : { ...changed, doubtEpoch }, emptied);
+  #nextInDoubt(from: Assignment, changed: Assignment, emptied?: readonly NodeId[], refilledBy?: NodeId): Assignment {
+    const doubted = { ...withRefiller(changed, refilledBy), doubtEpoch: (from.epoch ?? 0) + 1 };
+    return this.#next(from, this.#featureLevel < SCALE_LEVEL ? changed : doubted, emptied);
   }
 
   /** Makes the groups that may have two voters, one of them on `nodeId`, commit a new `doubtEpoch`. */

@@ -52,6 +52,21 @@ for (const caching of ['false', 'true'])
     await nodes.write('t', 1, 10);
   });
 
+it('a replica refills the other again, if that is lost at the moment of its promotion', async () => {
+  await withRecords();
+  await replaceDisk(5);
+  const isPromoted = ({ voters, epoch } = replica(4).membership) => voters.length === 2 && epoch === 2;
+  for (let ms = 0; ms < 5_000 && !isPromoted(); ms++) await nodes.sleep(1);
+  assert.ok(isPromoted());
+  await replaceDisk(5);
+  assert.equal(await refilledEnd(), 20);
+  const copy = new MetadataState();
+  for (const event of node(1).metadata.state.snapshot()) copy.apply(event);
+  assert.equal(copy.assignment(replica(4).topicId, 0)!.refilledBy, 4);
+  await moveTo(3, 4);
+  assert.equal(node(1).metadata.state.assignment(replica(4).topicId, 0)!.refilledBy, undefined);
+});
+
 it('the only copy is read, but takes acks=all only after a reassignment to one replica', async () => {
   await withRecords();
   await node(4).kill();

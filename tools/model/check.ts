@@ -17,6 +17,7 @@ const CACHING = { ...MOVES, TERMS: 3, EPOCHS: 0, WIPES: 0, WRITES: 2 };
 const CACHING_AND_MOVE = { ...CACHING, TERMS: 2, EPOCHS: 1, WRITES: 1 };
 /** A folder that stays absent covers a lost disk. */
 const PAIR = { N: 2, FIRST: 2, ENTRIES: 4, TERMS: 3, EPOCHS: 3, MOVES: 0, WIPES: 0, ABSENCES: 2, WRITES: 1 };
+const REFILL = { ...PAIR, ENTRIES: 7, EPOCHS: 4, WRITES: 0 };
 const ONE_TO_TWO = { ...PAIR, FIRST: 1, ENTRIES: 5, MOVES: 1, ABSENCES: 1 };
 const THREE_TO_TWO = { ...MOVES, ENTRIES: 4, EPOCHS: 3, MOVES: 1 };
 const PAIR_AND_MOVE = { ...MOVES, FIRST: 2, ENTRIES: 4, TERMS: 3, WIPES: 0, ABSENCES: 1 };
@@ -29,6 +30,12 @@ const SEARCHES: readonly Search[] = [
   { name: 'write caching', bounds: CACHING },
   { name: 'write caching and a move', bounds: CACHING_AND_MOVE },
   { name: 'two replicas, lost and returning folders, and write caching', bounds: PAIR },
+  { name: 'two replicas, a refill and a second loss', bounds: REFILL },
+  {
+    name: 'if either replica counts as the refiller, the new one lacks records',
+    bounds: REFILL,
+    without: { rules: ['ANY_REFILLER'], violates: LOSS },
+  },
   { name: 'two replicas, a lost folder and a move', bounds: PAIR_AND_MOVE },
   { name: 'a move from three replicas to two, and a lost disk', bounds: THREE_TO_TWO },
   {

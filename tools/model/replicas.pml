@@ -7,7 +7,7 @@
  *   return, and WRITES cached records.
  *
  * Each of these switches removes one rule, so that the search must find a violation:
- *   NO_IDS, NO_EPOCHS, NO_UNCERTAINTY, NO_DOUBT, NO_PENDING, NO_THIRD, NO_GROWTH
+ *   NO_IDS, NO_EPOCHS, NO_UNCERTAINTY, NO_DOUBT, NO_PENDING, NO_THIRD, NO_GROWTH, ANY_REFILLER
  * FORMER_MEMBER lets only first voters campaign, which narrows the search to one loss of release 0.4.0.
  *
  * Sets of nodes are bit masks. Spin needs a `skip` between a loop and the start or end of a d_step.
@@ -24,16 +24,17 @@
 #define MIN(x, y) ((x) < (y) -> (x) : (y))
 
 /* Replica ids take two bits for each node. */
+#define ID_MAX 3
 #define ID(ids, node) (((ids) >> (2 * (node))) & 3)
 #define WITH_ID(ids, node, id) (((ids) & ~(3 << (2 * (node)))) | ((id) << (2 * (node))))
 
 /* An entry is one number, with its term and the membership that holds once it is committed. */
-#define ENTRY(term, voters, outgoing, epoch, ids) ((term) | (voters) << 3 | (outgoing) << 7 | (epoch) << 11 | (ids) << 13)
+#define ENTRY(term, voters, outgoing, epoch, ids) ((term) | (voters) << 3 | (outgoing) << 7 | (epoch) << 11 | (ids) << 14)
 #define TERM(entry) ((entry) & 7)
 #define VOTERS(entry) ((entry) >> 3 & 15)
 #define OUTGOING(entry) ((entry) >> 7 & 15)
-#define EPOCH(entry) ((entry) >> 11 & 3)
-#define IDS(entry) ((entry) >> 13)
+#define EPOCH(entry) ((entry) >> 11 & 7)
+#define IDS(entry) ((entry) >> 14)
 #define MEMBERS(entry) (VOTERS(entry) | OUTGOING(entry))
 #define QUORUM(some, entry) (MAJORITY(some, VOTERS(entry)) && MAJORITY(some, OUTGOING(entry)))
 
@@ -44,7 +45,7 @@ typedef Replica {
   unsigned commit : 3;
   unsigned term : 3;
   unsigned id : 2;
-  unsigned view : 2;        /* the epoch of the assignment that this node knows */
+  unsigned view : 3;        /* the epoch of the assignment that this node knows */
   unsigned uncertain : 3;   /* the term up to which it may have lost acknowledged entries */
   unsigned ledTerm : 3;     /* the last term that it has led since its start */
   bit exists;
@@ -67,6 +68,8 @@ Replica r[N];
 
 /* The metadata: the wanted members, replica ids, holders, lost replicas, `doubtEpoch` and `growthEpoch` of each epoch, and the present assignment. */
 byte wanted[EPOCHS + 1], wantedIds[EPOCHS + 1], holdersIn[EPOCHS + 1], lostIn[EPOCHS + 1], doubtIn[EPOCHS + 1], growthIn[EPOCHS + 1];
+/* `refilledBy`, as a set. */
+byte refillerIn[EPOCHS + 1];
 byte epoch, target, holders, lost;
 
 /* Known to no node: what was acknowledged to clients, what is committed, and which disks were lost. */
@@ -256,6 +259,11 @@ inline changeMembers(n, withRecord) {
 #else
 #define MAY_HAVE_GROWN(n) (growthIn[r[n].view] != 0 && EPOCH(CONFIG(n)) >= growthIn[r[n].view])
 #endif
+#ifdef ANY_REFILLER
+#define HAS_REFILLED(n) (refillerIn[r[n].view] != 0)
+#else
+#define HAS_REFILLED(n) IN(n, refillerIn[r[n].view])
+#endif
 #ifdef NO_THIRD
 #define MAY_HAVE_VOTED(n, third) 0
 #else
@@ -269,7 +277,7 @@ inline changeMembers(n, withRecord) {
 
 /* A crash can come between the entry and its commit. */
 inline removeLost(n, commits) {
-  certain = IS_TRUSTED(n) && !MAY_HAVE_GROWN(n);
+  certain = HAS_REFILLED(n) || (IS_TRUSTED(n) && !MAY_HAVE_GROWN(n));
   for (i : 0 .. N - 1) { certain = certain && (IN(i, VOTERS(CONFIG(n))) -> ID(IDS(CONFIG(n)), i) == ID(wantedIds[r[n].view], i) : !MAY_HAVE_VOTED(n, i)) }
   for (i : r[n].commit .. CHECKED_TO(n)) {
     entry = r[n].log[i];
@@ -301,6 +309,7 @@ inline nextEpoch(emptied) {
   holdersIn[epoch] = holders;
   lostIn[epoch] = lost;
   doubtIn[epoch] = doubtIn[epoch - 1];
+  refillerIn[epoch] = refillerIn[epoch - 1];
   wanted[epoch] = target & ~lost;
   growthIn[epoch] = (growthIn[epoch - 1] == 0 && COUNT(wanted[epoch - 1]) == 1 && COUNT(holders) > 1 -> epoch : growthIn[epoch - 1])
 }
@@ -386,7 +395,7 @@ active proctype cluster() {
     :: n == 0 && epoch < MOVES ->
       select (other : 1 .. (1 << N) - 1);
       skip;
-      d_step { if :: (other & ~lost) != 0 -> target = other; some = other & ~holders; holders = holders | other; nextEpoch(some) :: else fi }
+      d_step { if :: (other & ~lost) != 0 -> target = other; some = other & ~holders; holders = holders | other; nextEpoch(some); refillerIn[epoch] = 0 :: else fi }
     :: d_step {
       REPORTS(n) && lost == 0 ->
       some = holders; holders = target;
@@ -395,7 +404,11 @@ active proctype cluster() {
       :: else
       fi
     }
-    :: d_step { REPORTS(n) && lost != 0 && epoch < EPOCHS -> some = lost; lost = 0; nextEpoch(some); doubtIn[epoch] = epoch }
+    :: d_step {
+      REPORTS(n) && lost != 0 && epoch < MIN(EPOCHS, ID_MAX) ->
+      some = lost; lost = 0; nextEpoch(some); doubtIn[epoch] = epoch;
+      refillerIn[epoch] = (COUNT(holders) == 2 && target == holders -> holders & ~some : 0)
+    }
     :: d_step { reconcile(n) }
     :: d_step {
       wipes < WIPES && MAY_LOSE(n) ->
@@ -403,7 +416,7 @@ active proctype cluster() {
     }
     /* The process with the former folder may even go on running. */
     :: d_step { absences < ABSENCES && MAY_LOSE(n) -> absences++; lost = lost | ONLY(n); nextEpoch(0) }
-    :: d_step { IN(n, lost & ~wiped) && epoch < EPOCHS -> lost = lost & ~ONLY(n); nextEpoch(0); doubtIn[epoch] = epoch }
+    :: d_step { IN(n, lost & ~wiped) && epoch < EPOCHS -> lost = lost & ~ONLY(n); nextEpoch(0); doubtIn[epoch] = epoch; refillerIn[epoch] = 0 }
     :: d_step { IS_LEFT_ALONE(n) -> removeLost(n, 1) }
     :: d_step { IS_LEFT_ALONE(n) -> removeLost(n, 0) }
     :: d_step { r[n].marked -> crash(n) }

@@ -23,6 +23,7 @@ export interface Losses {
   readonly epoch?: number;
   readonly doubtEpoch?: number;
   readonly growthEpoch?: number;
+  readonly refilledBy?: NodeId;
   readonly replicaIds?: ReplicaIds;
 }
 
@@ -42,7 +43,8 @@ export function lostVoterOf(log: VoterLog, self: NodeId, losses: Losses): NodeId
   const pair = [self, other];
   if (pair.some((id) => replicaIdOf(committed, id) !== replicaIdOf(losses, id))) return undefined;
   const { epoch: committedEpoch = 0 } = committed;
-  if (committedEpoch < doubtEpoch || committedEpoch >= growthEpoch) return undefined;
+  const isConfirmed = committedEpoch >= doubtEpoch && committedEpoch < growthEpoch;
+  if (!isConfirmed && losses.refilledBy !== self) return undefined;
   // A voter that this membership has removed may not know it, and may have been elected by the lost one. A replica's id
   // is the epoch of its assignment, and no change of that epoch removes it.
   const isNewcomer = (id: NodeId): boolean => replicaIdOf(losses, id) >= (committed.epoch ?? 1);
