@@ -101,7 +101,7 @@ async function successorFindings(source: ObjectStore, lost: Uuid, successors: re
       all.push(
         finding(
           'note',
-          `The cluster was restored as ${id} before. What was written there is left out; --cluster=${id} restores that instead.`,
+          `An earlier restore created cluster ${id}. This restore omits the records written to that cluster. To restore that cluster instead, pass --cluster=${id}.`,
         ),
       );
     } else if (mark?.state === 'begun') {
