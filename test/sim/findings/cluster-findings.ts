@@ -4,7 +4,7 @@ const edit = (file: string, from: string, to = ''): Edit => ({ file: `src/${file
 
 export const clusterFindings: readonly Finding[] = [
   {
-    name: 'a log that is not opened yet has the default retention (450)',
+    name: 'a log that is not opened yet has the default retention',
     bug: 'a restart on a nearly full disk empties a topic that keeps its records for ever',
     isCritical: true,
     layer: 'cluster',
@@ -18,7 +18,7 @@ export const clusterFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a replica misses a default that changes while it is opened (514)',
+    name: 'a replica misses a default that changes while it is opened',
     bug: 'a returning node reports the new retention, and deletes by the old one',
     isCritical: true,
     layer: 'cluster',
@@ -29,7 +29,7 @@ export const clusterFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'retention uses outdated metadata (454)',
+    name: 'retention uses outdated metadata',
     bug: 'a node that was away deletes records whose retention has been raised',
     layer: 'cluster',
     firstSeed: 84,
@@ -43,14 +43,14 @@ export const clusterFindings: readonly Finding[] = [
     edits: [edit('log/periodic-tasks.ts', 'trustsOwnClock ? startMs : confirmedMs()', 'startMs')],
   },
   {
-    name: 'the offsets of lost cached records are used again (474)',
+    name: 'the offsets of lost cached records are used again',
     bug: 'after a crash with write.caching, a group skips records that are synced',
     layer: 'cluster',
     firstSeed: 7,
     edits: [edit('raft/election.ts', 'mayHaveLostEntries(core) ?', 'false ?')],
   },
   {
-    name: 'scrubbing takes a needed replica offline (402)',
+    name: 'scrubbing takes a needed replica offline',
     bug: 'a flipped bit in old records stops a partition while another node is down',
     layer: 'cluster',
     firstSeed: 162,
@@ -63,7 +63,7 @@ export const clusterFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a copy is slower than producers and retention (403)',
+    name: 'a copy is slower than producers and retention',
     bug: 'a busy partition never finishes its move',
     layer: 'cluster',
     firstSeed: 6,
@@ -73,14 +73,14 @@ export const clusterFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a move drops a healthy replica for a lost one (405)',
+    name: 'a move drops a healthy replica for a lost one',
     bug: 'the whole copy runs with a replica less',
     layer: 'cluster',
     firstSeed: 61,
     edits: [edit('metadata/assignment.ts', 'target?.some((node) => lost.includes(node)) === true', 'false')],
   },
   {
-    name: 'a refused snapshot stays pinned (453)',
+    name: 'a refused snapshot stays pinned',
     bug: 'one full disk stops the retention of its leader',
     layer: 'cluster',
     firstSeed: 85,
@@ -96,14 +96,14 @@ export const clusterFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a former data folder is not taken back (510)',
+    name: 'a former data folder is not taken back',
     bug: 'after one start without its volume, the partitions of a node stay offline',
     layer: 'cluster',
     firstSeed: 6,
     edits: [edit('metadata/former-folders.ts', 'if (changes.size === 0) return [];', 'return [];')],
   },
   {
-    name: 'a folder without checkpoints counts as new (513)',
+    name: 'a folder without checkpoints counts as new',
     bug: 'a start that is refused first erases all segments',
     layer: 'cluster',
     firstSeed: 71,

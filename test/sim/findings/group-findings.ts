@@ -19,7 +19,7 @@ function sealsWhenFull(condition: string): Edit {
 
 export const groupFindings: readonly Finding[] = [
   {
-    name: 'an erased replica counts as the member that it was (400)',
+    name: 'an erased replica counts as the member that it was',
     bug: 'a move away and back loses acknowledged records if a former replica was down meanwhile',
     isCritical: true,
     layer: 'core',
@@ -27,7 +27,7 @@ export const groupFindings: readonly Finding[] = [
     edits: [VOTES_WHILE_EMPTY, REPLAYS_MEMBERSHIPS, STARTS_IN_TERM_0],
   },
   {
-    name: 'replica ids are ignored (400)',
+    name: 'replica ids are ignored',
     bug: 'a former replica is elected with the votes of emptied ones',
     isCritical: true,
     layer: 'core',
@@ -35,7 +35,7 @@ export const groupFindings: readonly Finding[] = [
     edits: [{ file: 'src/raft/rules.ts', from: 'return one === other;', to: 'return true;' }],
   },
   {
-    name: 'an empty replica votes (400)',
+    name: 'an empty replica votes',
     bug: 'a former replica is elected with its outdated log',
     isCritical: true,
     layer: 'core',
@@ -43,7 +43,7 @@ export const groupFindings: readonly Finding[] = [
     edits: [VOTES_WHILE_EMPTY],
   },
   {
-    name: 'a returning replica passes through its earlier memberships (400)',
+    name: 'a returning replica passes through its earlier memberships',
     bug: 'it votes in them, and a former replica is elected with its outdated log',
     isCritical: true,
     layer: 'core',
@@ -51,7 +51,7 @@ export const groupFindings: readonly Finding[] = [
     edits: [REPLAYS_MEMBERSHIPS],
   },
   {
-    name: 'an empty replica follows a deposed leader (400)',
+    name: 'an empty replica follows a deposed leader',
     bug: 'a leader that was frozen during a move acknowledges records that are lost',
     isCritical: true,
     layer: 'core',
@@ -66,7 +66,7 @@ export const groupFindings: readonly Finding[] = [
     edits: [{ file: 'src/raft/heartbeats.ts', from: 'isInDoubt ? 0 : ', to: '' }],
   },
   {
-    name: 'own entries seal a segment that has direct writes (500)',
+    name: 'own entries seal a segment that has direct writes',
     bug: 'acknowledged batches are cut off, and the partition stays offline',
     isCritical: true,
     layer: 'log',
@@ -74,14 +74,14 @@ export const groupFindings: readonly Finding[] = [
     edits: [sealsWhenFull('open.sizeBytes > 0')],
   },
   {
-    name: 'own entries seal a segment without records (501)',
+    name: 'own entries seal a segment without records',
     bug: 'two segments share a file, which retention removes',
     layer: 'log',
     firstSeed: 1,
     edits: [sealsWhenFull('open.sizeBytes === 0')],
   },
   {
-    name: 'compaction knows segments by their base offsets (452)',
+    name: 'compaction knows segments by their base offsets',
     bug: 'compaction overwrites a received snapshot, and the replica lacks records',
     isCritical: true,
     layer: 'log',
@@ -100,7 +100,7 @@ export const groupFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'retention drops a segment while its swap is written (455)',
+    name: 'retention drops a segment while its swap is written',
     bug: 'after a crash, records that have not expired cannot be read',
     layer: 'log',
     firstSeed: 5,
@@ -133,7 +133,7 @@ export const groupFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'replay skips a log whose creation was retried (502)',
+    name: 'replay skips a log whose creation was retried',
     bug: 'after a crash, a partition that was created on a full disk is empty',
     layer: 'log',
     firstSeed: 3,
@@ -146,7 +146,7 @@ export const groupFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'damage before an orderly stop counts as a torn write (503)',
+    name: 'damage before an orderly stop counts as a torn write',
     bug: 'a partition is in service without its last records',
     layer: 'log',
     firstSeed: 10,
@@ -159,7 +159,7 @@ export const groupFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a start relies on a checkpoint that was never synced (504)',
+    name: 'a start relies on a checkpoint that was never synced',
     bug: 'after kill -9 and a power failure, the server does not start',
     layer: 'log',
     firstSeed: 122,

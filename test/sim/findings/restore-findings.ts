@@ -7,7 +7,7 @@ const NO_UNKNOWN_OFFSETS = { file: 'src/copies/restored-log.ts', from: '= 1_000_
 
 export const restoreFindings: readonly Finding[] = [
   {
-    name: 'a restore applies the default retention of the new cluster (511)',
+    name: 'a restore applies the default retention of the new cluster',
     bug: 'The only copy of the records is deleted, and the report names no loss.',
     isCritical: true,
     layer: 'restore',
@@ -21,7 +21,7 @@ export const restoreFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a replaced cluster deletes without a look for its successor (512)',
+    name: 'a replaced cluster deletes without a look for its successor',
     bug: 'Restored records become unreadable when the old cluster returns.',
     layer: 'restore',
     firstSeed: 2,
@@ -34,21 +34,21 @@ export const restoreFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a replaced cluster trusts a look from before its pause (512)',
+    name: 'a replaced cluster trusts a look from before its pause',
     bug: 'A paused cluster deletes objects of its successor when it continues.',
     layer: 'restore',
     firstSeed: 2,
     edits: [{ file: OWNED_STORE, from: 'found === undefined && this.#isLookOld', to: 'false' }],
   },
   {
-    name: 'a restore takes a topic without a leader for empty (515)',
+    name: 'a restore takes a topic without a leader for empty',
     bug: 'A topic with acknowledged records is deleted.',
     layer: 'restore',
     firstSeed: 11,
     edits: [{ file: `${RESTORE}/target-check.ts`, from: 'if (unknown.length === 0) return;', to: 'return;' }],
   },
   {
-    name: 'a restore deletes a topic that producers can still write to (515)',
+    name: 'a restore deletes a topic that producers can still write to',
     bug: 'Records that are acknowledged after the check are deleted with the topic.',
     layer: 'restore',
     firstSeed: 13,
@@ -62,14 +62,14 @@ export const restoreFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a new cluster gives out the producer ids of the lost one (473)',
+    name: 'a new cluster gives out the producer ids of the lost one',
     bug: 'New records are acknowledged, and dropped as duplicates of restored ones.',
     layer: 'restore',
     firstSeed: 1,
     edits: [{ file: 'src/metadata/topic-controller.ts', from: 'return jumps ?', to: 'return false ?' }],
   },
   {
-    name: 'a merged object forgets aborted transactions (456)',
+    name: 'a merged object forgets aborted transactions',
     bug: 'Consumers of committed records get aborted ones from the store.',
     layer: 'restore',
     firstSeed: 27,
@@ -82,14 +82,14 @@ export const restoreFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a recovery applies the last commit of protocol 1 to any transaction of its epoch (470)',
+    name: 'a recovery applies the last commit of protocol 1 to any transaction of its epoch',
     bug: 'Aborted records become visible.',
     layer: 'recovery',
     firstSeed: 1,
     edits: [{ file: STORED_TRANSACTIONS, from: 'isLast &&\n    log.isComplete &&', to: '' }],
   },
   {
-    name: 'a recovery leaves a transaction of protocol 2 to the marker of the one before it (471)',
+    name: 'a recovery leaves a transaction of protocol 2 to the marker of the one before it',
     bug: 'A transaction stays open, and blocks consumers of committed records.',
     layer: 'recovery',
     firstSeed: 12,
@@ -120,7 +120,7 @@ export const restoreFindings: readonly Finding[] = [
     edits: [NO_UNKNOWN_OFFSETS],
   },
   {
-    name: 'a recovery keeps the transactional ids (472)',
+    name: 'a recovery keeps the transactional ids',
     bug: 'A producer stays fenced although it restarts.',
     layer: 'recovery',
     firstSeed: 4,
