@@ -30,6 +30,7 @@ export const SCALE_LEVEL = 9;
 const NEWER_SETTINGS: readonly (readonly [level: number, names: RegExp])[] = [
   [OPERATIONS_LEVEL, /^(disk\.reserve\.bytes|log\.scrub\.interval\.ms|write\.caching|flush\.bytes)$/],
   [OPERATIONS_LEVEL, /^(balancer|iceberg|replica\.move)\./],
+  [SCALE_LEVEL, /^(recovery\.point\.retention\.ms|restore\.point)$/],
 ];
 
 /** Throws ApiError for a setting that some members would ignore. */
