@@ -26,13 +26,13 @@ const METRICS: readonly (readonly [name: string, MetricFamily['type'], keyof Lin
     'chronik_link_lag_records',
     'gauge',
     'lagRecords',
-    'Offsets that they lack of the source, in total, without those whose lag is unknown, as in a pause.',
+    'Total lag in offsets of the mirror partitions that this node leads. Unknown lag, as in a pause, is left out.',
   ],
   [
     'chronik_link_lag_seconds',
     'gauge',
     'lagSeconds',
-    'The longest time since one of them had everything that the source had.',
+    'The longest time since a mirror partition that this node leads had everything that the source had.',
   ],
   [
     'chronik_link_accepted_gaps_total',
