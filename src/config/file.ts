@@ -14,6 +14,8 @@ export interface FileSettings {
   readonly warnings: readonly string[];
   /** Whether the file is Kafka's server.properties. */
   readonly isKafka: boolean;
+  /** The label of zookeeper.connect, if that is set. */
+  readonly zooKeeper?: string | undefined;
 }
 
 /**

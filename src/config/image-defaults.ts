@@ -1,10 +1,13 @@
+import { isWildcard } from './addresses.ts';
 import type { Given } from './given.ts';
 import type { ReadFile } from './image-files.ts';
+import type { KafkaSettings } from './kafka-properties.ts';
+import { clientListener } from './listeners.ts';
 import { type Assignment, assign } from './sources.ts';
 import { splitList } from './values.ts';
 
 const DATA = '/data';
-/** The volumes of the images of Apache, Confluent and Bitnami, with the data folder in each. */
+/** The volumes of the images of Apache, Confluent, Bitnami, Debezium, wurstmeister and Redpanda, with the data folder in each. */
 const VOLUMES: ReadonlyMap<string, string> = new Map([
   ['/var/lib/kafka/data', '/var/lib/kafka/data'],
   ['/var/lib/kafka', '/var/lib/kafka/data'],
@@ -13,7 +16,13 @@ const VOLUMES: ReadonlyMap<string, string> = new Map([
   ['/bitnami', '/bitnami/kafka/data'],
   ['/tmp/kraft-combined-logs', '/tmp/kraft-combined-logs'],
   ['/tmp/kafka-logs', '/tmp/kafka-logs'],
+  ['/kafka/data', '/kafka/data'],
+  ['/kafka', '/kafka/data'],
+  ['/var/lib/redpanda/data', '/var/lib/redpanda/data'],
+  ['/var/lib/redpanda', '/var/lib/redpanda/data'],
 ]);
+/** Mounts of the container engine, folders of settings, and single files. */
+const NOT_FOR_DATA = /^\/(data|tmp|etc\/host\w+)?$|^\/(proc|sys|dev|run|var\/run|etc\/chronik)\b|\/(config|secrets|certs)\b|\.\w{2,}$/;
 const FOLDER_SETTINGS = ['data.dir', 'log.dirs', 'log.dir'];
 const PORTS = { 'metrics.port': 10_092, 'search.port': 11_092 };
 
@@ -28,50 +37,76 @@ export function withImageDefaults(
   readFile: ReadFile,
 ): readonly Assignment[] {
   const named = (name: string): Assignment[] => variables.filter(({ setting }) => setting.name === name);
-  const choose = (name: string, value: string): Assignment => assign(name, value, `${name} of the image`, String);
   const listened = named('listeners').flatMap(({ value }) => splitList(value));
   const ports = Object.entries(listened.length === 0 ? {} : PORTS)
     .filter(([name, port]) => named(name).length === 0 && !listened.some((each) => each.endsWith(`:${port}`)))
     .map(([name, port]) => choose(name, String(port)));
   if (FOLDER_SETTINGS.some((name) => above.has(name))) return [...variables, ...ports];
   const hasFolder = variables.some(({ setting }) => FOLDER_SETTINGS.includes(setting.name));
-  const isUsed = isDataUsed(readFile);
+  // Earlier releases have ignored some of Kafka's variables and volumes.
+  const isUsed = hasData(DATA, readFile);
   if (hasFolder && !isUsed) return [...variables, ...ports];
   const folder = isUsed ? DATA : (VOLUMES.get(volumeOfKafka(readFile) ?? '') ?? DATA);
   return [...variables, ...ports, choose('data.dir', folder)];
 }
 
+/** Adds the container's name as the advertised host, which other containers can reach, if nothing else names one. */
+export function advertisedContainer(given: Given, hostName: string): Assignment[] {
+  const isNamed = ['advertised.addr', 'advertised.listeners', 'cluster.peers', 'raft.peers'].some((name) => given.has(name));
+  const bound = given.text('bind.addr') ?? clientListener(given)?.host ?? '*';
+  // Our own variable maps a port of localhost.
+  if (isNamed || !isWildcard(bound) || given.label('advertised.port').startsWith('CHRONIK_')) return [];
+  return [choose('advertised.addr', hostName)];
+}
+
+function choose(name: string, value: string): Assignment {
+  return assign(name, value, `${name} of the image`, String);
+}
+
 /** Says where data is not in the volume that seems to be meant for it, so that removing the container would lose it. */
-export function volumeWarnings(variables: readonly Assignment[], readFile: ReadFile): string[] {
+export function volumeWarnings({ assignments: variables, zooKeeper }: KafkaSettings, above: Given, readFile: ReadFile): string[] {
+  if (FOLDER_SETTINGS.some((name) => above.has(name))) return [];
   const volume = volumeOfKafka(readFile);
-  if (isDataUsed(readFile)) {
-    if (volume === undefined) return [];
+  const isUsed = hasData(DATA, readFile);
+  if (isUsed && volume !== undefined) {
     return [
       `The volume at ${volume} is not used, because ${DATA} has data already. Mount a named volume at ${DATA}, or move its files to ${VOLUMES.get(volume)}.`,
     ];
   }
-  const folder = variables.findLast(({ setting }) => FOLDER_SETTINGS.includes(setting.name));
-  const mounts = mountPoints(readFile);
-  if (folder === undefined || mounts.length === 0 || mounts.some((path) => `${folder.value}/`.startsWith(`${path}/`)))
-    return [];
-  return [
-    `The data folder ${folder.value} is in no volume, and is lost with the container. Mount a volume there, or remove ${folder.label} to use ${volume ?? DATA}.`,
-  ];
+  const folder = isUsed ? undefined : variables.findLast(({ setting }) => FOLDER_SETTINGS.includes(setting.name));
+  const mounts = writableMounts(readFile);
+  if (folder !== undefined) {
+    if (mounts.length === 0 || mounts.some((path) => `${folder.value}/`.startsWith(`${path}/`))) return [];
+    return [
+      `The data folder ${folder.value} is in no volume, and is lost with the container. Mount a volume there, or remove ${folder.label} to use ${volume ?? DATA}.`,
+    ];
+  }
+  if (volume !== undefined || (variables.length === 0 && zooKeeper === undefined)) return [];
+  const values = [...variables, ...above.all()].map(({ value }) => value);
+  return mounts
+    .filter((path) => !NOT_FOR_DATA.test(path) && !values.some((value) => value.includes(path)))
+    .map((path) => `The volume at ${path} gets no records. If it is meant for them, mount it at ${DATA} instead.`);
 }
 
-/** Earlier releases have ignored Kafka's variables and volumes. */
-function isDataUsed(readFile: ReadFile): boolean {
-  return textOf(`${DATA}/format`, readFile) !== undefined;
+/** Whether a server has run in this data folder. */
+export function hasData(folder: string, readFile: ReadFile): boolean {
+  return textOf(`${folder}/format`, readFile) !== undefined;
 }
 
 function volumeOfKafka(readFile: ReadFile): string | undefined {
-  const mounts = mountPoints(readFile);
-  return [...VOLUMES.keys()].find((path) => mounts.includes(path));
+  const mounts = mountsOf(readFile);
+  // /kafka is also a usual place for scripts and keys. Another volume that is read-only must fail the start.
+  return [...VOLUMES.keys()].find((path) => mounts.has(path) && (path !== '/kafka' || mounts.get(path)));
 }
 
-function mountPoints(readFile: ReadFile): string[] {
-  const lines = (textOf('/proc/self/mounts', readFile) ?? '').split('\n');
-  return lines.flatMap((line) => line.split(' ').slice(1, 2)).map((path) => path.replaceAll('\\040', ' '));
+function writableMounts(readFile: ReadFile): string[] {
+  return [...mountsOf(readFile)].flatMap(([path, isWritable]) => (isWritable ? [path] : []));
+}
+
+/** Whether each mount point is writable. */
+function mountsOf(readFile: ReadFile): Map<string, boolean> {
+  const lines = (textOf('/proc/self/mounts', readFile) ?? '').matchAll(/^\S+ (\S+)(?: \S+ (ro\b))?/gm);
+  return new Map([...lines].map(([, path, readOnly]) => [path!.replaceAll('\\040', ' '), readOnly === undefined]));
 }
 
 function textOf(path: string, readFile: ReadFile): string | undefined {

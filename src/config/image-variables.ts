@@ -1,12 +1,12 @@
 import { isWildcard } from './addresses.ts';
 import { isForeignVariable } from './environment.ts';
 import { BITNAMI_PROPERTIES, BITNAMI_SECURITY, bitnamiSecurity } from './image-bitnami.ts';
-import { volumeWarnings } from './image-defaults.ts';
-import { mountedProperties, type ReadFile } from './image-files.ts';
-import { type KafkaProperty, readKafkaSettings } from './kafka-properties.ts';
-import { ConfigError, canonicalName } from './names.ts';
+import { APACHE_PROPERTIES, mountedProperties, type ReadFile } from './image-files.ts';
+import { readRedpanda } from './image-redpanda.ts';
+import { unprefixedVariables } from './image-unprefixed.ts';
+import { type KafkaProperty, type KafkaSettings, readKafkaSettings } from './kafka-properties.ts';
+import { canonicalName } from './names.ts';
 import { readSecret } from './secret-file.ts';
-import type { Assignment } from './sources.ts';
 import { splitList, unquoted } from './values.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -15,7 +15,7 @@ interface Read {
   readonly warnings: string[];
 }
 
-const APACHE_PROPERTIES = '/mnt/shared/config/server.properties';
+
 /** The folder in which the Apache and Confluent images look for key stores and their passwords. */
 const SECRETS = '/etc/kafka/secrets';
 const SECRET_FILES: Readonly<Record<string, string>> = {
@@ -35,24 +35,35 @@ const PASSED_OVER = /^(OPTS|ENABLE_KRAFT|CREATE_TOPICS_SEPARATOR)$/;
 /** Other empty variables are passed over, as compose makes them of variables that are not set. */
 const EMPTY_IS_OFF = /SSL_ENDPOINT_IDENTIFICATION_ALGORITHM$/;
 const FOR_JAVA = /^(VERSION|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+)$/;
-const REPLICAS = /^(default|offsets\.topic|transaction\.state\.log)\.replication\.factor$/;
+
+export interface ImageSettings extends KafkaSettings {
+  /** Whether the settings are for an image that advertises its container by default. Apache's advertises localhost. */
+  readonly advertisesHost: boolean;
+}
 
 /**
- * Reads the KAFKA_* variables and mounted files of the container images of Apache, Confluent and Bitnami as their
- * scripts do. `hostName` is that of the container. Throws ConfigError.
+ * Reads the variables and mounted files of Kafka's container images as their scripts do. `hostName` is that of the
+ * container, and `redpandaWords` follow the command `redpanda start`. Throws ConfigError.
  */
 export function readImageVariables(
   environment: Environment,
   readFile: ReadFile,
   hostName: string,
-): { readonly assignments: readonly Assignment[]; readonly warnings: readonly string[] } {
+  redpandaWords: readonly string[] | undefined,
+): ImageSettings {
   const { properties, warnings } = readSources(environment, readFile);
   if (environment['CLUSTER_ID'])
     warnings.push('CLUSTER_ID has no effect: a cluster chooses its id at its first start.');
-  if (!environment['CHRONIK_CLUSTER_ENABLED']) refuseZooKeeperCluster(properties);
-  const read = readKafkaSettings(withBothListeners(properties, hostName));
-  if (!environment['CHRONIK_DATA_DIR']) warnings.push(...volumeWarnings(read.assignments, readFile));
-  return { assignments: read.assignments, warnings: [...read.warnings, ...warnings] };
+  const unprefixed = unprefixedVariables(environment, properties);
+  const redpanda = readRedpanda(redpandaWords, environment);
+  const all = overridden([...unprefixed, ...properties], redpanda.properties);
+  const read = readKafkaSettings(withBothListeners(all, hostName));
+  const isForBitnami = Object.keys(environment).some((name) => isBitnami(name) || name === 'ALLOW_PLAINTEXT_LISTENER');
+  return {
+    ...read,
+    warnings: [...read.warnings, ...warnings, ...redpanda.warnings],
+    advertisesHost: isForBitnami || read.zooKeeper !== undefined || unprefixed.length > 0,
+  };
 }
 
 /**
@@ -110,17 +121,6 @@ function readVariables(environment: Environment, readFile: ReadFile): Read {
 
 function isBitnami(variable: string): boolean {
   return variable.startsWith('KAFKA_CFG_');
-}
-
-/** Brokers that found each other through ZooKeeper would each run alone, with records of their own. */
-function refuseZooKeeperCluster(properties: readonly KafkaProperty[]): void {
-  const zooKeeper = properties.find(({ name }) => name === 'zookeeper.connect');
-  const replicas = properties.find(({ name, value }) => REPLICAS.test(name) && Number(value) > 1);
-  if (zooKeeper === undefined || replicas === undefined) return;
-  throw new ConfigError(
-    `Cannot use ${zooKeeper.label}: ${replicas.label} asks for several nodes, and these do not find each other through ZooKeeper. ` +
-      'Name them in CHRONIK_CLUSTER_PEERS, and set CHRONIK_CLUSTER_ENABLED=true.',
-  );
 }
 
 /**

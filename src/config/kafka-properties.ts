@@ -1,4 +1,5 @@
 import type { Given } from './given.ts';
+import { membersAdvice } from './lone-member.ts';
 import { ConfigError, findSetting, hintFor } from './names.ts';
 import { readProperties } from './properties.ts';
 import { type Assignment, assign, plainValue } from './sources.ts';
@@ -10,7 +11,7 @@ import { type Assignment, assign, plainValue } from './sources.ts';
 export function readKafkaProperties(
   text: string,
   file: string,
-): { readonly assignments: readonly Assignment[]; readonly warnings: readonly string[] } {
+): KafkaSettings {
   const warnings: string[] = [];
   const properties = readProperties(text.replace(/^\ufeff/, '')).flatMap(({ name, value, line }) => {
     const label = `${name} in ${file}, line ${line}`;
@@ -21,7 +22,7 @@ export function readKafkaProperties(
     return [];
   });
   const read = readKafkaSettings(properties);
-  return { assignments: read.assignments, warnings: [...read.warnings, ...warnings] };
+  return { ...read, warnings: [...read.warnings, ...warnings] };
 }
 
 /** A setting for Kafka. `label` is how and where the user wrote it. */
@@ -31,11 +32,15 @@ export interface KafkaProperty {
   readonly label: string;
 }
 
-/** Reads settings from any source that was written for Kafka. */
-export function readKafkaSettings(properties: readonly KafkaProperty[]): {
+export interface KafkaSettings {
   readonly assignments: readonly Assignment[];
   readonly warnings: readonly string[];
-} {
+  /** The label of zookeeper.connect, if that is set. */
+  readonly zooKeeper: string | undefined;
+}
+
+/** Reads settings from any source that was written for Kafka. */
+export function readKafkaSettings(properties: readonly KafkaProperty[]): KafkaSettings {
   const assignments = new Map<Assignment, string>();
   const warnings: string[] = [];
   for (const property of properties) {
@@ -52,7 +57,8 @@ export function readKafkaSettings(properties: readonly KafkaProperty[]): {
         name,
       );
   }
-  return { assignments: withoutOldNames(assignments, warnings), warnings };
+  const zooKeeper = properties.find(({ name }) => name === 'zookeeper.connect')?.label;
+  return { assignments: withoutOldNames(assignments, warnings), warnings, zooKeeper };
 }
 
 /** Adds a closing comma to a label that includes a position in a file. */
@@ -94,7 +100,7 @@ function refuseMisleading({ name, value, label }: KafkaProperty): void {
   }
   if (name === 'process.roles' && !value.split(',').some((role) => role.trim() === 'broker')) {
     throw new ConfigError(
-      `Cannot use ${label}: every node serves clients and votes; there are no nodes that are controllers only.`,
+      `Cannot use ${label}: every node serves clients and votes; there are no nodes that are controllers only. Remove this node; the brokers say at their start what they need instead.`,
     );
   }
 }
@@ -113,7 +119,7 @@ export function quorumMembers(given: Given): readonly Assignment[] {
   if (!isController || (voters.length === 0 && controllers.length > 1)) {
     const setting = isController ? 'controller.quorum.bootstrap.servers' : 'process.roles';
     throw new ConfigError(
-      `Cannot use ${given.label(setting)}: this node would belong to a cluster whose members are not named. Name them all in cluster.peers, or set cluster.enabled = false for a node alone.`,
+      `Cannot use ${given.label(setting)}: this node would belong to a cluster whose members are not named. Name them all in cluster.peers. ${membersAdvice(given)}`,
     );
   }
   if (voters.length < 2) return [];

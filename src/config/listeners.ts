@@ -134,7 +134,7 @@ export function completedProtocolMap(own: string, defaults: string): string {
   return [...merged].map((entry) => entry.join(':')).join(',');
 }
 
-function listenersOf(given: Given, setting: string): readonly Listener[] {
+export function listenersOf(given: Given, setting: string): readonly Listener[] {
   const label = given.label(setting);
   return given.items(setting).map((text) => {
     const [, name = '', address = ''] = /^([\w.-]+):\/\/(.*)$/.exec(text) ?? [];

@@ -6,7 +6,9 @@ import { readEnvironment, variablesOfKafka } from './environment.ts';
 import { type FileSettings, readFileSettings } from './file.ts';
 import { Given } from './given.ts';
 import { helpText, settingsHelpText } from './help.ts';
-import { withImageDefaults } from './image-defaults.ts';
+import { advertisedContainer, hasData, volumeWarnings, withImageDefaults } from './image-defaults.ts';
+import { unreadFile } from './image-files.ts';
+import { redpandaArguments } from './image-redpanda.ts';
 import { readImageVariables } from './image-variables.ts';
 import { quorumMembers, USED_FROM_KAFKA } from './kafka-properties.ts';
 import {
@@ -17,6 +19,7 @@ import {
   controllerListener,
   type ListenerOptions,
 } from './listeners.ts';
+import { loneMember } from './lone-member.ts';
 import { advertisedHost, boundHost, type Members, namedPeers, onOneHost, ownId, resolveMembers } from './members.ts';
 import { withMemoryDefaults } from './memory-plan.ts';
 import { ConfigError } from './names.ts';
@@ -76,7 +79,8 @@ export function parseServerOptions(
   hostName = 'localhost',
   defaults: ReadonlyMap<string, string> = new Map(),
 ): ParsedCommand {
-  const line = readArguments(args);
+  const redpanda = environment['CHRONIK_CONTAINER'] === 'true' ? redpandaArguments(args) : undefined;
+  const line = readArguments(redpanda === undefined ? args : []);
   if (line.command === 'version') return { kind: 'version' };
   if (line.command === 'help')
     return { kind: 'print', text: line.topic === 'settings' ? settingsHelpText() : helpText() };
@@ -84,7 +88,8 @@ export function parseServerOptions(
   const given = new Given();
   given.addBelow('flags', line.assignments);
   given.addBelow('variables', variables.assignments);
-  const image = given.flag('container') ? readImageVariables(environment, readFile, hostName) : undefined;
+  const image = given.flag('container') ? readImageVariables(environment, readFile, hostName, redpanda) : undefined;
+  const volumes = image === undefined ? [] : volumeWarnings(image, given, readFile);
   if (image !== undefined) given.addBelow('variables', withImageDefaults(image.assignments, given, readFile));
   const configFile = given.text('config');
   let file: FileSettings | undefined;
@@ -99,6 +104,7 @@ export function parseServerOptions(
   const isKafka =
     file?.isKafka === true || (image?.assignments.length ?? 0) > 0 || controllerListener(given) !== undefined;
   if (isKafka) given.addBelow('file', quorumMembers(given));
+  if (image?.advertisesHost) given.addBelow('defaults', advertisedContainer(given, hostName));
   const labels = new Map(
     [...given.all()].flatMap(({ setting, value, label }) => (value === '' ? [] : [[setting.name, label] as const])),
   );
@@ -112,10 +118,20 @@ export function parseServerOptions(
   const warnings = [
     ...variables.warnings,
     ...(image?.warnings ?? variablesOfKafka(environment)),
+    ...volumes,
     ...(file?.warnings ?? []),
     ...given.unused,
   ];
-  const options = { ...resolveOptions(given, line.command, { isKafka, warnings }, hostName), labels };
+  const resolved = resolveOptions(given, line.command, { isKafka, warnings }, hostName);
+  const zooKeeper = image?.zooKeeper ?? file?.zooKeeper;
+  const isAlone = resolved.mode === 'standalone' && (isKafka || zooKeeper !== undefined);
+  const doubts = [
+    isAlone ? loneMember(given, zooKeeper, hostName) : undefined,
+    image !== undefined && file === undefined ? unreadFile(readFile) : undefined,
+  ].filter((doubt) => doubt !== undefined);
+  // A server that has run before keeps starting.
+  if (doubts.length > 0 && !hasData(resolved.dataDir, readFile)) throw new ConfigError(doubts.join(' '));
+  const options = { ...resolved, labels, warnings: [...resolved.warnings, ...doubts] };
   if (line.recover !== undefined) return { kind: 'recover', options, request: line.recover };
   return line.check === undefined ? { kind: 'run', options } : { kind: 'check', options, format: line.check };
 }

@@ -4,13 +4,13 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
 
-function optionsOf(environment: Record<string, unknown>, files: Record<string, string> = {}): ServerOptions {
+function optionsOf(environment: Record<string, unknown>, files: Record<string, string> = {}, args = ['standalone']): ServerOptions {
   const texts = Object.entries({ CHRONIK_CONTAINER: true, ...environment }).map(([name, value]) => [
     name,
     String(value),
   ]);
   const readFile = (path: string) => files[path] ?? assert.fail(`no file ${path}`);
-  const parsed = parseServerOptions(['standalone'], Object.fromEntries(texts), readFile, 'box');
+  const parsed = parseServerOptions(args, Object.fromEntries(texts), readFile, 'box');
   return (parsed as { options: ServerOptions }).options;
 }
 
@@ -196,4 +196,111 @@ test('a volume that gets no data is reported', () => {
   assert.match(warned({ KAFKA_LOG_DIRS: '/bitnami2' }, mounts('/bitnami')), /bitnami2 is in no volume/);
   assert.equal(warned({ KAFKA_LOG_DIRS: '/bitnami/logs' }, mounts('/bitnami')), '');
   assert.equal(optionsOf({}, mounts('/tmp/kafka-logs')).dataDir, '/tmp/kafka-logs');
+});
+
+test('the volumes of wurstmeister, Debezium and Redpanda are used, and an unknown one is reported', () => {
+  const dockerfile = readFileSync(new URL('../../deploy/Dockerfile', import.meta.url), 'utf8');
+  for (const path of ['/kafka', '/kafka/data', '/var/lib/redpanda', '/var/lib/redpanda/data']) {
+    assert.ok(optionsOf({}, mounts(path)).dataDir.startsWith(path), path);
+    assert.ok(dockerfile.includes(` ${path} `), path);
+  }
+  assert.equal(optionsOf({}, { '/proc/self/mounts': '/dev/a /kafka ext4 ro,relatime' }).dataDir, '/data');
+  const warned = (path: string) => optionsOf({ KAFKA_NODE_ID: 1, CHRONIK_WAL_DIR: '/wal' }, mounts(path)).warnings.join();
+  assert.match(warned('/srv/logs'), /volume at .srv.logs gets no records/);
+  for (const path of ['/', '/etc/hosts', '/dev/shm', '/etc/kafka/secrets', '/init.sh', '/wal']) assert.equal(warned(path), '');
+});
+
+const zooKeeper = (id: number | '', address = '') => ({
+  KAFKA_ZOOKEEPER_CONNECT: 'keeper:2181',
+  KAFKA_BROKER_ID: id,
+  KAFKA_ADVERTISED_LISTENERS: address && `PLAINTEXT://${address}`,
+});
+const quorum = (id: number, host: string, controller: string) => ({
+  KAFKA_NODE_ID: id,
+  KAFKA_LISTENERS: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+  KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:9092`,
+  [`KAFKA_CONTROLLER_QUORUM_${controller.includes('@') ? 'VOTERS' : 'BOOTSTRAP_SERVERS'}`]: controller,
+});
+
+test('a member of a cluster runs alone only if it is told to, or has done so before', () => {
+  const peers = { CHRONIK_CLUSTER_PEERS: '1@a:9092:9900,2@b:9092:9900,102@c:9092:9900' };
+  for (const member of [
+    zooKeeper(2),
+    zooKeeper(2, 'localhost:9093'),
+    zooKeeper(102, 'kafka-b:9092'),
+    zooKeeper('', 'kafka2:9092'),
+    { ...zooKeeper(1), ...peers },
+    { ZOOKEEPER_CONNECT: 'keeper:2181', BROKER_ID: 3 },
+    quorum(2, 'b', 'a:9093'),
+    quorum(1, 'b', 'a:9093'),
+    quorum(2, 'localhost', 'a:9093'),
+    quorum(1, 'localhost', 'localhost:9193'),
+    quorum(2, 'b', '1@a:9093'),
+    { ...quorum(1, 'a', '1@a:9093,2@b:9093'), ...peers },
+    { KAFKA_PROCESS_ROLES: 'broker', ...peers },
+  ]) {
+    const lines = /CHRONIK_CLUSTER_ENABLED=true and CHRONIK_CLUSTER_PEERS=1@.*CHRONIK_CLUSTER_ENABLED=false/;
+    assert.throws(() => optionsOf(member), lines, JSON.stringify(member));
+    assert.equal(optionsOf({ ...member, CHRONIK_CLUSTER_ENABLED: false }).mode, 'standalone');
+    assert.match(optionsOf(member, { '/data/format': '5' }).warnings.join(), lines);
+  }
+  assert.equal(optionsOf({ ...zooKeeper(2), ...peers, CHRONIK_CLUSTER_ENABLED: true }).advertised.host, 'b');
+  const file = { 'a.properties': 'broker.id=2\nzookeeper.connect=keeper:2181' };
+  assert.throws(() => optionsOf({ CHRONIK_CONTAINER: false }, file, ['-c', 'a.properties']), /line 1 is 2.*cluster\.peers=/);
+});
+
+test('a single server starts, whatever its id and however it names itself', () => {
+  for (const single of [
+    ...[-1, 0, 1, 101, 1001].map((id) => zooKeeper(id)),
+    zooKeeper(1, 'kafka2:9092'),
+    zooKeeper(2, 'kafka:29092'),
+    zooKeeper(42, 'localhost:9092'),
+    quorum(2, 'a', 'a:9093'),
+    quorum(2, 'a', 'box.example:9093'),
+    quorum(2, 'a', '127.0.0.1:9093'),
+    quorum(1, 'localhost', 'service:9093'),
+    quorum(7, 'a', '7@service:9093'),
+  ])
+    assert.equal(optionsOf(single).mode, 'standalone');
+});
+
+test('without listeners, the container is advertised where the other image does so', () => {
+  const host = (environment: Record<string, unknown>) => optionsOf(environment).advertised.host;
+  for (const each of [{ ALLOW_PLAINTEXT_LISTENER: 'yes' }, { KAFKA_CFG_NODE_ID: 0 }, { ZOOKEEPER_CONNECT: 'keeper' }]) {
+    assert.equal(host(each), 'box');
+    assert.equal(host({ ...each, ADVERTISED_HOST_NAME: 'far' }), 'far');
+    assert.equal(host({ ...each, CHRONIK_ADVERTISED_PORT: 1234 }), 'localhost');
+  }
+  assert.equal(host({ KAFKA_CREATE_TOPICS: 'a:1:1' }), 'localhost');
+});
+
+test('commands and files that another image would use are refused', () => {
+  assert.throws(() => optionsOf({ HOSTNAME_COMMAND: 'hostname' }), /HOSTNAME_COMMAND.*KAFKA_ADVERTISED_HOST_NAME/);
+  assert.equal(optionsOf({ HOSTNAME_COMMAND: 'hostname', KAFKA_ADVERTISED_HOST_NAME: 'a' }).advertised.host, 'a');
+  assert.throws(() => optionsOf({}, { '/etc/redpanda/.bootstrap.yaml': 'enable_sasl: true' }), /yaml is not read/);
+  const path = '/opt/kafka/config/server.properties';
+  assert.throws(() => optionsOf({}, { [path]: 'node.id=5' }), /Mount it at .mnt.shared/);
+  assert.equal(optionsOf({ CHRONIK_CONFIG: path }, { [path]: 'node.id=5' }).nodeId, 5);
+});
+
+test('the flags of redpanda start are applied, named as without effect, or refused', () => {
+  const start = (...flags: string[]) => optionsOf({}, {}, ['redpanda', 'start', ...flags]);
+  const options = start(
+    '--kafka-addr in://0.0.0.0:9092,out://0.0.0.0:19092',
+    '--advertise-kafka-addr=in://panda,out://localhost:19092',
+    '--overprovisioned --node-id',
+    '0',
+    '--set redpanda.auto_create_topics_enabled=false --smp 1 --advertise-rpc-addr panda:33145 --seeds panda',
+  );
+  assert.deepEqual(listenersOf(options), ['IN 0.0.0.0:9092 panda:9092', 'OUT 0.0.0.0:19092 localhost:19092']);
+  assert.deepEqual(
+    ['node.id', 'auto.create.topics.enable', 'schema.registry.port'].map((name) => options.settings.get(name)),
+    ['0', 'false', '8081'],
+  );
+  assert.deepEqual(options.warnings, ['These options for Redpanda have no effect: --overprovisioned, --smp.']);
+  assert.deepEqual(listenersOf(start()), ['PLAINTEXT 0.0.0.0:9092 127.0.0.1:9092']);
+  assert.equal(optionsOf({ REDPANDA_ADVERTISE_KAFKA_ADDRESS: 'panda:9092' }).advertised.host, 'panda');
+  assert.throws(() => start('--advertise-rpc-addr b:33145 --seeds a:33145'), /--seeds names a:33145.*:9092:33145/);
+  assert.throws(() => start('--set redpanda.enable_sasl=true'), /Cannot use --set enable_sasl/);
+  assert.throws(() => start('--kafka-addr 0.0.0.0:9092|sasl'), /Cannot use \|sasl/);
 });
