@@ -19,12 +19,20 @@ COPY --from=build /build/dist dist
 COPY --from=build /build/node_modules node_modules
 COPY --from=build /build/tools/warm-compile-cache.mjs tools/
 COPY deploy/entrypoint /usr/local/bin/chronik-entrypoint
+COPY deploy/stand-in /usr/local/bin/chronik-stand-in
 # A new volume gets the rights of its folder in the image, and the container may run as any user.
 RUN ln -s /opt/chronik/bin/chronik-server /opt/chronik/bin/chronik /usr/local/bin/ \
   && install -d -o node -g node node_modules/.cache \
-  && install -d -o node -g node -m 1777 /data /var/lib/kafka /var/lib/kafka/data /bitnami /bitnami/kafka /bitnami/kafka/data
-# The script that Testcontainers runs in an image of Kafka.
-RUN install -d /etc/kafka/docker && ln -s /opt/chronik/bin/chronik-server /etc/kafka/docker/run
+  && install -d -o node -g node -m 1777 /data /var/lib/kafka /var/lib/kafka/data /bitnami /bitnami/kafka /bitnami/kafka/data \
+    /kafka /kafka/data /kafka/logs /var/lib/redpanda /var/lib/redpanda/data /tmp/kraft-combined-logs /tmp/kafka-logs
+# The start scripts and tools that compose files and Testcontainers call, at their paths in Kafka's images.
+RUN set -e; link() { target=/usr/local/bin/$1; shift; for path; do install -d "${path%/*}/"; ln -s "$target" "$path"; done; }; \
+  link chronik-server /etc/kafka/docker/run /etc/confluent/docker/run /opt/bitnami/scripts/kafka/run.sh /run.sh /usr/bin/start-kafka.sh; \
+  link chronik-entrypoint /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh; \
+  link chronik-stand-in /usr/bin/nc /usr/local/bin/cub /usr/bin/rpk /usr/bin/redpanda; \
+  for tool in kafka-topics kafka-broker-api-versions kafka-cluster; do \
+    link chronik-stand-in /usr/bin/$tool /usr/bin/$tool.sh /opt/kafka/bin/$tool.sh /opt/bitnami/kafka/bin/$tool.sh /kafka/bin/$tool.sh; \
+  done
 USER node
 # The compiled code is kept in the image, so that a container starts as fast the first time as later. Node keeps it for each user apart.
 RUN node tools/warm-compile-cache.mjs

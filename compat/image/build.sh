@@ -13,7 +13,7 @@ mkdir -p "$root"/{usr/{bin,lib,lib64,local/{bin,lib/node_modules,etc}},etc/ssl,h
 for folder in bin lib lib64; do ln -s "usr/$folder" "$root/$folder"; done
 install -d -m 1777 "$root/tmp"
 cp -L "$checkout/node_modules/node/bin/node" "$root/usr/local/bin/node"
-for program in sh bash sleep env ln install readlink rm cat; do cp -L "$(type -P "$program")" "$root/usr/bin/"; done
+for program in sh bash sleep env ln install readlink rm cat grep; do cp -L "$(type -P "$program")" "$root/usr/bin/"; done
 ldd "$root/usr/local/bin/node" "$root"/usr/bin/* | grep -oE '(=> |^\s)/\S+' | grep -oE '/\S+' | sort -u | while read -r library; do
   install -D "$library" "$root$library"
 done

@@ -93,7 +93,7 @@ export {
   shareProgress,
   writeShareOffsets,
 } from './groups/share-group-state.ts';
-export { type ClientEffects, isRetriable, KafkaClient } from './kafka-client.ts';
+export { type ClientEffects, isConnectionError, isRetriable, KafkaClient } from './kafka-client.ts';
 export { nodeClient } from './node-client.ts';
 export { type DamageAnswer, findDamage, skipDamage } from './partitions/damage-skipping.ts';
 export {

@@ -1,0 +1,126 @@
+import { readFile } from 'node:fs/promises';
+import { sleep } from '../../base/index.ts';
+import { createTopics, describeSettings, existingTopics, type KafkaClient, ResourceType, SOURCE_TOPIC } from '../../client/index.ts';
+import { ErrorCode, errorInfo, type MetadataResponse } from '../../protocol/index.ts';
+import { UsageError } from '../failure.ts';
+import { terminal } from '../output/terminal.ts';
+import { Flags, numberOf } from './flags.ts';
+import { withBrokers } from './with-brokers.ts';
+
+const OPTIONS = {
+  brokers: { type: 'string' },
+  'api-urls': { type: 'string' },
+  'config-opt': { type: 'string', short: 'X', multiple: true },
+  watch: { type: 'boolean', short: 'w' },
+  'exit-when-healthy': { type: 'boolean', short: 'e' },
+  partitions: { type: 'string', short: 'p' },
+  replicas: { type: 'string', short: 'r' },
+  'topic-config': { type: 'string', short: 'c', multiple: true },
+  'if-not-exists': { type: 'boolean' },
+} as const;
+const ADVICE = 'The commands are cluster health, cluster info, and topic list, create and describe. For more, see chronik --help.';
+const HEALTH_POLL_MS = 2_000;
+
+/** Stands in for the commands of Redpanda's rpk that compose files use. */
+export async function rpk(args: readonly string[]): Promise<number> {
+  const flags = new Flags(args, OPTIONS, ADVICE);
+  const command = flags.words.join(' ');
+  const target = { bootstrap: await bootstrapOf(flags), waitMs: 0 };
+  if (flags.has('watch') && !flags.has('exit-when-healthy')) throw new UsageError('--watch needs --exit-when-healthy');
+  let exitCode = 0;
+  if (command === 'cluster health')
+    await withBrokers(target, (client) => health(client, flags.has('exit-when-healthy')));
+  else if (/^cluster (info|metadata|status)$/.test(command))
+    await withBrokers(target, async (client) => info(await client.metadata(null)));
+  else if (/^topic (list|ls)$/.test(command))
+    await withBrokers(target, async (client) =>
+      topicTable((await client.metadata(null)).topics.filter(({ isInternal }) => !isInternal)),
+    );
+  else if (/^topic describe \S+$/.test(command)) await withBrokers(target, (client) => describe(client, flags.words[2]!));
+  else if (command.startsWith('topic create '))
+    await withBrokers(target, async (client) => {
+      const rows = await create(client, flags);
+      if (rows.some(([, status]) => !status.startsWith('OK'))) exitCode = 1;
+      return table([['TOPIC', 'STATUS'], ...rows]);
+    });
+  else throw new UsageError(`"${command}" is not supported. ${ADVICE}`);
+  return exitCode;
+}
+
+/** Without flags, rpk finds the broker of its container. Here the container's command has that address. */
+async function bootstrapOf(flags: Flags): Promise<string> {
+  const { environment } = terminal();
+  const { brokers, 'admin.hosts': admin = flags.text('api-urls'), ...others } = Object.fromEntries(flags.pairs('config-opt'));
+  const [other] = Object.keys(others);
+  if (other !== undefined) throw new UsageError(`-X ${other} is not supported. ${ADVICE}`);
+  const named = flags.text('brokers') || brokers || environment['RPK_BROKERS'] || environment['REDPANDA_BROKERS'];
+  if (named) return named;
+  const command = (await readFile('/proc/1/cmdline', 'utf8').catch(() => '')).replaceAll('\0', ' ');
+  const own = /--kafka-addr[=\s"']+([^\s"']+)/.exec(command)?.[1] ?? environment['REDPANDA_KAFKA_ADDRESS'] ?? '';
+  const split = (list: string): string[] => list.replaceAll(/^[\w-]+:\/\/|[,|].*/g, '').split(/:(?=\d+$)/);
+  const [host, port = '9092'] = split(own);
+  // There is no admin API, so its host is asked at the Kafka port.
+  return `${split(admin ?? '')[0] || host!.replace(/^(0\.0\.0\.0)?$/, '127.0.0.1')}:${port}`;
+}
+
+async function health(client: KafkaClient, waits: boolean): Promise<string[]> {
+  for (;;) {
+    const { brokers, controllerId, topics } = await client.metadata(null);
+    const partitions = topics.flatMap((topic) => topic.partitions);
+    const live = new Set(brokers.map(({ nodeId }) => nodeId));
+    const down = new Set(partitions.flatMap(({ replicaNodes }) => replicaNodes.filter((id) => !live.has(id))));
+    const isHealthy = controllerId >= 0 && down.size === 0 && partitions.every(({ leaderId }) => leaderId >= 0);
+    const rows = [
+      ['Healthy:', isHealthy],
+      ['Controller ID:', controllerId],
+      ['All nodes:', `[${[...live, ...down].join(' ')}]`],
+      ['Nodes down:', `[${[...down].join(' ')}]`],
+    ];
+    if (isHealthy || !waits) return section('CLUSTER HEALTH OVERVIEW', table(rows));
+    await sleep(client.clock, HEALTH_POLL_MS);
+  }
+}
+
+function info({ clusterId, controllerId, brokers, topics }: MetadataResponse): string[] {
+  const rows = brokers.map(({ nodeId, host, port }) => [nodeId === controllerId ? `${nodeId}*` : nodeId, host, port]);
+  return [
+    ...section('CLUSTER', [String(clusterId)]),
+    ...section('BROKERS', table([['ID', 'HOST', 'PORT'], ...rows])),
+    ...(topics.length === 0 ? [] : section('TOPICS', topicTable(topics))),
+  ];
+}
+
+async function create(client: KafkaClient, flags: Flags): Promise<[name: string, status: string][]> {
+  const partitions = numberOf(flags.text('partitions') ?? '-1', '--partitions', -1);
+  const replicationFactor = numberOf(flags.text('replicas') ?? '-1', '--replicas', -1, 32_767);
+  const settings = flags.pairs('topic-config');
+  const topics = flags.words.slice(2).map((name) => ({ name, partitions, replicationFactor, settings }));
+  return (await createTopics(client, topics)).map(({ name, errorCode, errorMessage }) => {
+    if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && flags.has('if-not-exists')) return [name, 'OK (topic already exists)'];
+    return [name, errorCode === ErrorCode.NONE ? 'OK' : `${errorInfo.get(errorCode)?.name}: ${errorMessage}`];
+  });
+}
+
+async function describe(client: KafkaClient, name: string): Promise<string[]> {
+  const { partitions } = (await existingTopics(client, [name]))[0]!;
+  const [settings] = await describeSettings(client, [{ resourceType: ResourceType.Topic, resourceName: name }]);
+  const summary = { NAME: name, PARTITIONS: partitions.length, REPLICAS: partitions[0]?.replicaNodes.length };
+  const rows = settings!.map((each) => [each.name, each.value ?? '', each.configSource === SOURCE_TOPIC ? 'DYNAMIC_TOPIC_CONFIG' : 'DEFAULT_CONFIG']);
+  return [...section('SUMMARY', table(Object.entries(summary))), ...section('CONFIGS', table([['KEY', 'VALUE', 'SOURCE'], ...rows.sort()]))];
+}
+
+function topicTable(topics: MetadataResponse['topics']): string[] {
+  const rows = topics
+    .toSorted((a, b) => (a.name! < b.name! ? -1 : 1))
+    .map(({ name, partitions }) => [name, partitions.length, partitions[0]?.replicaNodes.length ?? 0]);
+  return table([['NAME', 'PARTITIONS', 'REPLICAS'], ...rows]);
+}
+
+function section(title: string, lines: readonly string[]): string[] {
+  return [title, '='.repeat(title.length), ...lines, ''];
+}
+
+function table(rows: readonly (readonly unknown[])[]): string[] {
+  const widths = rows[0]!.map((_, at) => rows.reduce((width, row) => Math.max(width, String(row[at]).length + 2), 6));
+  return rows.map((row) => row.map((cell, at) => String(cell).padEnd(widths[at]!)).join('').trimEnd());
+}
