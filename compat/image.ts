@@ -175,6 +175,7 @@ function useTools(work: string, timeout: number): void {
       assert.match(run(`${folder}kafka-topics.sh`, broker, '--list'), /^early$/m);
     assert.match(run('/bin/kafka-broker-api-versions', broker), /^kafka:9092 \(id: 1 /);
     run('sh', '-c', 'nc -z kafka 9092 && cub kafka-ready -b kafka:9092 1 20 && rpk cluster health | grep Healthy:.*true');
+    run('sh', '-c', ': > /dev/tcp/kafka/9092');
     assert.throws(() => run('kafka-server-start.sh'), /has no program kafka-server-start/);
     assert.match(run('/opt/bitnami/scripts/kafka/entrypoint.sh', '/etc/confluent/docker/run', '--version'), /^chronik-server/);
     assert.equal((await ask(`http://${OUTSIDE}:8081/subjects/s/versions`, { schema: '"string"' })).status, 200);

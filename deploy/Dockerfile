@@ -26,13 +26,16 @@ RUN ln -s /opt/chronik/bin/chronik-server /opt/chronik/bin/chronik /usr/local/bi
   && install -d -o node -g node -m 1777 /data /var/lib/kafka /var/lib/kafka/data /bitnami /bitnami/kafka /bitnami/kafka/data \
     /kafka /kafka/data /kafka/logs /var/lib/redpanda /var/lib/redpanda/data /tmp/kraft-combined-logs /tmp/kafka-logs
 # The start scripts and tools that compose files and Testcontainers call, at their paths in Kafka's images.
-RUN set -e; link() { target=/usr/local/bin/$1; shift; for path; do install -d "${path%/*}/"; ln -s "$target" "$path"; done; }; \
-  link chronik-server /etc/kafka/docker/run /etc/confluent/docker/run /opt/bitnami/scripts/kafka/run.sh /run.sh /usr/bin/start-kafka.sh; \
-  link chronik-entrypoint /opt/bitnami/scripts/kafka/entrypoint.sh /entrypoint.sh; \
-  link chronik-stand-in /usr/bin/nc /usr/local/bin/cub /usr/bin/rpk /usr/bin/redpanda; \
+# They are copies, because a file that is mounted over a link would replace its target.
+RUN set -e; copy() { for path; do install -D /usr/local/bin/chronik-stand-in "$path"; done; }; \
+  copy /etc/kafka/docker/run /etc/confluent/docker/run /usr/bin/start-kafka.sh /run.sh /entrypoint.sh; \
+  for script in run setup entrypoint; do copy /opt/bitnami/scripts/kafka/$script.sh; done; \
+  copy /usr/bin/nc /usr/local/bin/cub /usr/bin/rpk /usr/bin/redpanda; \
   for tool in kafka-topics kafka-broker-api-versions kafka-cluster; do \
-    link chronik-stand-in /usr/bin/$tool /usr/bin/$tool.sh /opt/kafka/bin/$tool.sh /opt/bitnami/kafka/bin/$tool.sh /kafka/bin/$tool.sh; \
+    copy /usr/bin/$tool /usr/bin/$tool.sh /opt/kafka/bin/$tool.sh /opt/bitnami/kafka/bin/$tool.sh /kafka/bin/$tool.sh; \
   done
+# Health checks give /dev/tcp and &> to sh. Dash would fail the first, and always pass the second.
+RUN ln -sf bash /usr/bin/sh
 USER node
 # The compiled code is kept in the image, so that a container starts as fast the first time as later. Node keeps it for each user apart.
 RUN node tools/warm-compile-cache.mjs

@@ -210,7 +210,7 @@ function pathOf(command: Command): string[] {
 
 /** Runs one command and returns its exit code. Reports a failure in one line on standard error. */
 export async function runCommand(args: readonly string[]): Promise<number> {
-  // Only the links of the container image use this command, so the help leaves it out.
+  // Only the scripts of the container image use this command, so the help leaves it out.
   if (args[0] === 'stand-in') return (await import('./stand-ins/run.ts')).runStandIn(args.slice(1));
   const program = await createProgram(args);
   try {

@@ -32,10 +32,11 @@ const PORTS = { 'metrics.port': 10_092, 'search.port': 11_092 };
  * comes first.
  */
 export function withImageDefaults(
-  variables: readonly Assignment[],
+  image: KafkaSettings,
   above: Given,
   readFile: ReadFile,
 ): readonly Assignment[] {
+  const variables = image.assignments;
   const named = (name: string): Assignment[] => variables.filter(({ setting }) => setting.name === name);
   const listened = named('listeners').flatMap(({ value }) => splitList(value));
   const ports = Object.entries(listened.length === 0 ? {} : PORTS)
@@ -46,7 +47,7 @@ export function withImageDefaults(
   // Earlier releases have ignored some of Kafka's variables and volumes.
   const isUsed = hasData(DATA, readFile);
   if (hasFolder && !isUsed) return [...variables, ...ports];
-  const folder = isUsed ? DATA : (VOLUMES.get(volumeOfKafka(readFile) ?? '') ?? DATA);
+  const folder = isUsed ? DATA : (VOLUMES.get(volumeOfKafka(image, readFile) ?? '') ?? DATA);
   return [...variables, ...ports, choose('data.dir', folder)];
 }
 
@@ -64,9 +65,10 @@ function choose(name: string, value: string): Assignment {
 }
 
 /** Says where data is not in the volume that seems to be meant for it, so that removing the container would lose it. */
-export function volumeWarnings({ assignments: variables, zooKeeper }: KafkaSettings, above: Given, readFile: ReadFile): string[] {
+export function volumeWarnings(image: KafkaSettings, above: Given, readFile: ReadFile): string[] {
+  const { assignments: variables, zooKeeper } = image;
   if (FOLDER_SETTINGS.some((name) => above.has(name))) return [];
-  const volume = volumeOfKafka(readFile);
+  const volume = volumeOfKafka(image, readFile);
   const isUsed = hasData(DATA, readFile);
   if (isUsed && volume !== undefined) {
     return [
@@ -93,10 +95,13 @@ export function hasData(folder: string, readFile: ReadFile): boolean {
   return textOf(`${folder}/format`, readFile) !== undefined;
 }
 
-function volumeOfKafka(readFile: ReadFile): string | undefined {
+function volumeOfKafka({ assignments, zooKeeper }: KafkaSettings, readFile: ReadFile): string | undefined {
   const mounts = mountsOf(readFile);
-  // /kafka is also a usual place for scripts and keys. Another volume that is read-only must fail the start.
-  return [...VOLUMES.keys()].find((path) => mounts.has(path) && (path !== '/kafka' || mounts.get(path)));
+  // With other images than wurstmeister's, which has no KRaft, /kafka is a usual place for scripts and keys.
+  const isKRaft = assignments.some(({ setting }) => setting.name === 'process.roles');
+  const isForWurstmeister = zooKeeper !== undefined || (assignments.length > 0 && !isKRaft);
+  if (!isForWurstmeister || !mounts.get('/kafka')) mounts.delete('/kafka');
+  return [...VOLUMES.keys()].find((path) => mounts.has(path));
 }
 
 function writableMounts(readFile: ReadFile): string[] {
@@ -104,15 +109,26 @@ function writableMounts(readFile: ReadFile): string[] {
 }
 
 /** Whether each mount point is writable. */
-function mountsOf(readFile: ReadFile): Map<string, boolean> {
+export function mountsOf(readFile: ReadFile): Map<string, boolean> {
   const lines = (textOf('/proc/self/mounts', readFile) ?? '').matchAll(/^\S+ (\S+)(?: \S+ (ro\b))?/gm);
   return new Map([...lines].map(([, path, readOnly]) => [path!.replaceAll('\\040', ' '), readOnly === undefined]));
 }
 
-function textOf(path: string, readFile: ReadFile): string | undefined {
+export function textOf(path: string, readFile: ReadFile): string | undefined {
   try {
     return Buffer.from(readFile(path)).toString();
   } catch {
     return undefined;
   }
+}
+
+/** Warns of an advertised address that clients on the container's host may not reach. */
+export function addressWarnings(given: Given, hostName: string, readFile: ReadFile): string[] {
+  const warnings: string[] = [];
+  if (given.label('advertised.addr') === choose('advertised.addr', hostName).label)
+    warnings.push(`Clients are told the container's name, ${hostName}. For clients on its host, set CHRONIK_ADVERTISED_ADDR=localhost.`);
+  const asksDocker = [...mountsOf(readFile).keys()].some((path) => path.endsWith('/docker.sock'));
+  if (asksDocker && !given.has('advertised.port') && !given.has('advertised.listeners'))
+    warnings.push("Docker is not asked for the published port. If that differs from the container's, set KAFKA_ADVERTISED_PORT.");
+  return warnings;
 }

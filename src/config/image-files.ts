@@ -7,12 +7,6 @@ import { plainValue } from './sources.ts';
 export type ReadFile = (path: string) => Uint8Array | string;
 
 export const APACHE_PROPERTIES = '/mnt/shared/config/server.properties';
-/** Files that other images complete with defaults and variables, each by rules of its own. */
-const UNREAD = [
-  ...['/opt/kafka', '/opt/bitnami/kafka', '/kafka'].map((home) => `${home}/config/server.properties`),
-  '/etc/redpanda/redpanda.yaml',
-  '/etc/redpanda/.bootstrap.yaml',
-];
 
 /**
  * The content of a file that may be mounted into the container. Throws ConfigError if it is there and cannot be read.
@@ -37,14 +31,4 @@ export function mountedProperties(path: string, readFile: ReadFile): KafkaProper
     const label = `${name} in ${path}, line ${line}`;
     return { name, value: plainValue(value, label), label };
   });
-}
-
-/** Describes a mounted configuration that is not read. It may ask for logins, or name a cluster. */
-export function unreadFile(readFile: ReadFile): string | undefined {
-  const path = UNREAD.find((each) => mountedFile(each, readFile)?.length);
-  if (path === undefined) return undefined;
-  const remedy = path.endsWith('.yaml')
-    ? 'Remove its mount, and set what you need with CHRONIK_ variables'
-    : `Mount it at ${APACHE_PROPERTIES} instead`;
-  return `${path} is not read. ${remedy}.`;
 }

@@ -30,7 +30,7 @@ const SETTINGS: ReadonlyMap<string, string> = new Map([
 const WITHOUT_EFFECT = [
   /^--(smp|cpuset|(reserve-|lock-)?memory|overprovisioned|thread-affinity|mbind|unsafe-bypass-fsync)=/,
   /^--(mode|check|tune|timeout|install-dir|verbose|(default|logger)-log-level|(advertise-)?pandaproxy-addr)=/,
-  /^--set (developer_mode|enable_(idempotence|transactions|metrics_reporter)|(rpk|pandaproxy\w*)\.\S+)=/,
+  /^--set (developer_mode|empty_seed_starts_cluster|enable_(idempotence|transactions|metrics_reporter)|(rpk|pandaproxy\w*)\.\S+)=/,
   /^--set (enable_sasl|kafka_enable_authorization)=false$/,
 ];
 const INSTEAD = 'Remove it, and set what you need with CHRONIK_ variables (docs/configuration.md, docs/security.md).';
@@ -41,7 +41,7 @@ const INSTEAD = 'Remove it, and set what you need with CHRONIK_ variables (docs/
  */
 export function redpandaArguments(args: readonly string[]): readonly string[] | undefined {
   const line = args.join(' ').trim();
-  const start = /^redpanda\s+start(\s|$)|^start(?=.*\s--(smp|overprovisioned|(advertise-)?kafka-addr)\b)/s.exec(line);
+  const start = /^redpanda\s+start(\s|$)|^start(?=.*\s--(smp|mode|overprovisioned|(advertise-)?kafka-addr)\b)/s.exec(line);
   return start === null ? undefined : (line.slice(start[0].length).match(/\S+/g) ?? []);
 }
 
@@ -62,6 +62,7 @@ export function readRedpanda(
     else if (!(label in ADDRESSES)) throw new ConfigError(`Cannot use ${label} of redpanda start. ${INSTEAD}`);
   }
   if (unused.length > 0) warnings.push(`These options for Redpanda have no effect: ${unused.join(', ')}.`);
+  warnings.push("Redpanda's admin API and Pandaproxy are not served. Check health with rpk cluster health.");
   return { properties, warnings };
 }
 

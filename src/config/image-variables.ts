@@ -3,7 +3,7 @@ import { isForeignVariable } from './environment.ts';
 import { BITNAMI_PROPERTIES, BITNAMI_SECURITY, bitnamiSecurity } from './image-bitnami.ts';
 import { APACHE_PROPERTIES, mountedProperties, type ReadFile } from './image-files.ts';
 import { readRedpanda } from './image-redpanda.ts';
-import { unprefixedVariables } from './image-unprefixed.ts';
+import { debeziumVariables } from './image-debezium.ts';
 import { type KafkaProperty, type KafkaSettings, readKafkaSettings } from './kafka-properties.ts';
 import { canonicalName } from './names.ts';
 import { readSecret } from './secret-file.ts';
@@ -54,15 +54,15 @@ export function readImageVariables(
   const { properties, warnings } = readSources(environment, readFile);
   if (environment['CLUSTER_ID'])
     warnings.push('CLUSTER_ID has no effect: a cluster chooses its id at its first start.');
-  const unprefixed = unprefixedVariables(environment, properties);
+  const debezium = debeziumVariables(environment, properties);
   const redpanda = readRedpanda(redpandaWords, environment);
-  const all = overridden([...unprefixed, ...properties], redpanda.properties);
+  const all = overridden([...debezium, ...properties], redpanda.properties);
   const read = readKafkaSettings(withBothListeners(all, hostName));
   const isForBitnami = Object.keys(environment).some((name) => isBitnami(name) || name === 'ALLOW_PLAINTEXT_LISTENER');
   return {
     ...read,
     warnings: [...read.warnings, ...warnings, ...redpanda.warnings],
-    advertisesHost: isForBitnami || read.zooKeeper !== undefined || unprefixed.length > 0,
+    advertisesHost: isForBitnami || read.zooKeeper !== undefined || debezium.length > 0,
   };
 }
 

@@ -9,6 +9,7 @@ const VOTERS = 'controller.quorum.voters';
 const CONTROLLERS = 'controller.quorum.bootstrap.servers';
 /** Ids with which people begin to count: 0, 1, 10, 11, 100, 101, 1000, 1001. */
 const FIRST_ID = /^(0|1|10*[01])$/;
+const ONLY_HOST = /^(kafka|broker)$/;
 /** A host name such as kafka2 or broker-3. */
 const LATER_HOST = /^[\w-]*(kafka|broker|node)[_-]?0*[2-9](\.|$)/i;
 /** Suggested for Raft, because compose files often give 9093 to clients. */
@@ -17,7 +18,7 @@ const FREE_PORT = 9900;
 /**
  * For a server that is about to run alone: says why its Kafka configuration seems to be that of a cluster's member, and
  * what to change. Such members would each keep records of their own under the same topic names. `zooKeeper` is the
- * label of zookeeper.connect, if that is set. Throws ConfigError if a container's settings leave no doubt.
+ * label of zookeeper.connect, if that is set. Throws ConfigError if a container's variables leave no doubt.
  */
 export function loneMember(given: Given, zooKeeper: string | undefined, hostName: string): string | undefined {
   if (given.text('cluster.enabled') === 'false') return undefined;
@@ -27,7 +28,8 @@ export function loneMember(given: Given, zooKeeper: string | undefined, hostName
     : signOfControllers(given, hostName);
   if (sign === undefined) return undefined;
   const message = `This node seems to be one of several, but would run alone: ${sign}. ${membersAdvice(given)}`;
-  if (hint && given.flag('container') && replicatedBy(given) !== undefined) throw new ConfigError(message);
+  const labels = [zooKeeper, given.label(replicatedBy(given) ?? '')];
+  if (labels.every((label) => label?.startsWith('KAFKA_'))) throw new ConfigError(message);
   return message;
 }
 
@@ -44,7 +46,7 @@ export function membersAdvice(given: Given): string {
   const id = ownId(given) === undefined ? ` its own ${spell('node.id')},` : '';
   return (
     `For a cluster, give every broker${id} ${spell('cluster.enabled')}=true and ${spell('cluster.peers')}=${peers} ` +
-    `(each broker's id, host, client port and Raft port). For a single server, set ${spell('cluster.enabled')}=false.`
+    `(each broker's id, host, client port and Raft port), and remove the data of brokers that have just started alone. For a single server, set ${spell('cluster.enabled')}=false.`
   );
 }
 
@@ -63,8 +65,8 @@ function signOfBrokers(given: Given): string | undefined {
 
 /** Whether the node has an address that people give to their only broker, or to the first one. */
 function hasSingleAddress(given: Given): boolean {
-  const named = ownHosts(given).filter((host) => !onOneHost(host, 'localhost'));
-  if (named.length > 0) return named.some((host) => host === 'kafka' || host === 'broker');
+  const named = ownHosts(given).filter((host) => !onOneHost(host, 'localhost') && host !== 'host.docker.internal');
+  if (named.length > 0) return named.some((host) => ONLY_HOST.test(host));
   const ports = listenersOf(given, 'advertised.listeners').map(({ port }) => port);
   if (given.has('advertised.addr')) ports.push(given.number('advertised.port') ?? given.number('kafka.port') ?? 9092);
   return ports.includes(9092);
@@ -91,7 +93,8 @@ function isOwnController(given: Given, text: string, hostName: string): boolean 
   if (isNamed || isWildcard(address.host)) return true;
   // A container does not know the name of its service, unless its listeners have it.
   const isService = (host: string): boolean => !/[.:]|^localhost$/.test(host) && host !== hostName;
-  return isService(address.host) && !hosts.some(isService) && FIRST_ID.test(String(ownId(given) ?? 1));
+  const mayBeOwn = ONLY_HOST.test(address.host) ? !hosts.some((host) => isService(host) && /\d$/.test(host)) : !hosts.some(isService);
+  return isService(address.host) && mayBeOwn && FIRST_ID.test(String(ownId(given) ?? 1));
 }
 
 function ownHosts(given: Given): string[] {

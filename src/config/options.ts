@@ -6,8 +6,8 @@ import { readEnvironment, variablesOfKafka } from './environment.ts';
 import { type FileSettings, readFileSettings } from './file.ts';
 import { Given } from './given.ts';
 import { helpText, settingsHelpText } from './help.ts';
-import { advertisedContainer, hasData, volumeWarnings, withImageDefaults } from './image-defaults.ts';
-import { unreadFile } from './image-files.ts';
+import { addressWarnings, advertisedContainer, hasData, volumeWarnings, withImageDefaults } from './image-defaults.ts';
+import { imageDoubts } from './image-doubts.ts';
 import { redpandaArguments } from './image-redpanda.ts';
 import { readImageVariables } from './image-variables.ts';
 import { quorumMembers, USED_FROM_KAFKA } from './kafka-properties.ts';
@@ -90,20 +90,21 @@ export function parseServerOptions(
   given.addBelow('variables', variables.assignments);
   const image = given.flag('container') ? readImageVariables(environment, readFile, hostName, redpanda) : undefined;
   const volumes = image === undefined ? [] : volumeWarnings(image, given, readFile);
-  if (image !== undefined) given.addBelow('variables', withImageDefaults(image.assignments, given, readFile));
+  if (image !== undefined) given.addBelow('variables', withImageDefaults(image, given, readFile));
   const configFile = given.text('config');
   let file: FileSettings | undefined;
   if (configFile !== null) {
     file = readFileSettings(readConfigFile(configFile, readFile), configFile);
     given.addBelow('file', file.assignments);
   } else if (line.command === 'start') {
-    throw new ConfigError('The command start runs what a file says: name it, as in start --config cluster.toml.');
+    throw new ConfigError('The command start runs what a file says: name it, as in start --config cluster.toml. Without a file, leave the command out.');
   }
   // Only a Kafka configuration has a listener for controllers. Its quorum settings then name the members, whichever
   // source they come from.
   const isKafka =
     file?.isKafka === true || (image?.assignments.length ?? 0) > 0 || controllerListener(given) !== undefined;
   if (isKafka) given.addBelow('file', quorumMembers(given));
+  const doubts = image === undefined ? [] : imageDoubts(given, environment, readFile, hostName);
   if (image?.advertisesHost) given.addBelow('defaults', advertisedContainer(given, hostName));
   const labels = new Map(
     [...given.all()].flatMap(({ setting, value, label }) => (value === '' ? [] : [[setting.name, label] as const])),
@@ -119,16 +120,15 @@ export function parseServerOptions(
     ...variables.warnings,
     ...(image?.warnings ?? variablesOfKafka(environment)),
     ...volumes,
+    ...(image?.advertisesHost ? addressWarnings(given, hostName, readFile) : []),
     ...(file?.warnings ?? []),
     ...given.unused,
   ];
   const resolved = resolveOptions(given, line.command, { isKafka, warnings }, hostName);
   const zooKeeper = image?.zooKeeper ?? file?.zooKeeper;
   const isAlone = resolved.mode === 'standalone' && (isKafka || zooKeeper !== undefined);
-  const doubts = [
-    isAlone ? loneMember(given, zooKeeper, hostName) : undefined,
-    image !== undefined && file === undefined ? unreadFile(readFile) : undefined,
-  ].filter((doubt) => doubt !== undefined);
+  const lone = isAlone ? loneMember(given, zooKeeper, hostName) : undefined;
+  if (lone !== undefined) doubts.push(lone);
   // A server that has run before keeps starting.
   if (doubts.length > 0 && !hasData(resolved.dataDir, readFile)) throw new ConfigError(doubts.join(' '));
   const options = { ...resolved, labels, warnings: [...resolved.warnings, ...doubts] };

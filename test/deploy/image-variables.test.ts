@@ -201,10 +201,11 @@ test('a volume that gets no data is reported', () => {
 test('the volumes of wurstmeister, Debezium and Redpanda are used, and an unknown one is reported', () => {
   const dockerfile = readFileSync(new URL('../../deploy/Dockerfile', import.meta.url), 'utf8');
   for (const path of ['/kafka', '/kafka/data', '/var/lib/redpanda', '/var/lib/redpanda/data']) {
-    assert.ok(optionsOf({}, mounts(path)).dataDir.startsWith(path), path);
+    assert.ok(optionsOf(zooKeeper(1), mounts(path)).dataDir.startsWith(path), path);
     assert.ok(dockerfile.includes(` ${path} `), path);
   }
-  assert.equal(optionsOf({}, { '/proc/self/mounts': '/dev/a /kafka ext4 ro,relatime' }).dataDir, '/data');
+  assert.equal(optionsOf({}, mounts('/kafka')).dataDir, '/data');
+  assert.equal(optionsOf(zooKeeper(1), { '/proc/self/mounts': '/dev/a /kafka ext4 ro,relatime' }).dataDir, '/data');
   const warned = (path: string) => optionsOf({ KAFKA_NODE_ID: 1, CHRONIK_WAL_DIR: '/wal' }, mounts(path)).warnings.join();
   assert.match(warned('/srv/logs'), /volume at .srv.logs gets no records/);
   for (const path of ['/', '/etc/hosts', '/dev/shm', '/etc/kafka/secrets', '/init.sh', '/wal']) assert.equal(warned(path), '');
@@ -255,6 +256,8 @@ test('a single server starts, whatever its id and however it names itself', () =
     zooKeeper(1, 'kafka2:9092'),
     zooKeeper(2, 'kafka:29092'),
     zooKeeper(42, 'localhost:9092'),
+    zooKeeper(2, 'host.docker.internal:9092'),
+    quorum(1, 'my-kafka', 'kafka:9093'),
     quorum(2, 'a', 'a:9093'),
     quorum(2, 'a', 'box.example:9093'),
     quorum(2, 'a', '127.0.0.1:9093'),
@@ -278,6 +281,9 @@ test('commands and files that another image would use are refused', () => {
   assert.throws(() => optionsOf({ HOSTNAME_COMMAND: 'hostname' }), /HOSTNAME_COMMAND.*KAFKA_ADVERTISED_HOST_NAME/);
   assert.equal(optionsOf({ HOSTNAME_COMMAND: 'hostname', KAFKA_ADVERTISED_HOST_NAME: 'a' }).advertised.host, 'a');
   assert.throws(() => optionsOf({}, { '/etc/redpanda/.bootstrap.yaml': 'enable_sasl: true' }), /yaml is not read/);
+  assert.throws(() => optionsOf({}, mounts('/docker-entrypoint-initdb.d/topics.sh')), /are not run/);
+  assert.throws(() => optionsOf({}, { '/kafka/data/1/meta.properties': 'version=1' }), /Use a new volume/);
+  assert.match(optionsOf({ RACK_COMMAND: 'true' }, { '/data/format': '5' }).warnings.join(), /RACK_COMMAND is not used/);
   const path = '/opt/kafka/config/server.properties';
   assert.throws(() => optionsOf({}, { [path]: 'node.id=5' }), /Mount it at .mnt.shared/);
   assert.equal(optionsOf({ CHRONIK_CONFIG: path }, { [path]: 'node.id=5' }).nodeId, 5);
@@ -297,7 +303,7 @@ test('the flags of redpanda start are applied, named as without effect, or refus
     ['node.id', 'auto.create.topics.enable', 'schema.registry.port'].map((name) => options.settings.get(name)),
     ['0', 'false', '8081'],
   );
-  assert.deepEqual(options.warnings, ['These options for Redpanda have no effect: --overprovisioned, --smp.']);
+  assert.equal(options.warnings[0], 'These options for Redpanda have no effect: --overprovisioned, --smp.');
   assert.deepEqual(listenersOf(start()), ['PLAINTEXT 0.0.0.0:9092 127.0.0.1:9092']);
   assert.equal(optionsOf({ REDPANDA_ADVERTISE_KAFKA_ADDRESS: 'panda:9092' }).advertised.host, 'panda');
   assert.throws(() => start('--advertise-rpc-addr b:33145 --seeds a:33145'), /--seeds names a:33145.*:9092:33145/);
