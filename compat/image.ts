@@ -167,17 +167,25 @@ function useTools(work: string, timeout: number): void {
   test("health checks and init steps find the tools of Kafka's images", { timeout }, async () => {
     const options = { name: 'kafka', user: USER, volumes: { '/var/lib/redpanda/data': 'redpanda' } };
     await using server = new Container(work, options, ['redpanda', 'start', '--advertise-kafka-addr kafka:9092']);
-    const run = (...command: string[]): string => Container.run(work, [...Container.config(work).Entrypoint, ...command]);
+    const run = (...command: string[]): string =>
+      Container.run(work, [...Container.config(work).Entrypoint, ...command]);
     const broker = '--bootstrap-server=kafka:9092';
     assert.equal(run('kafka-topics', broker, '--create', '--topic', 'early'), 'Created topic early.\n');
     await server.started;
     for (const folder of ['', '/opt/kafka/bin/', '/opt/bitnami/kafka/bin/'])
       assert.match(run(`${folder}kafka-topics.sh`, broker, '--list'), /^early$/m);
     assert.match(run('/bin/kafka-broker-api-versions', broker), /^kafka:9092 \(id: 1 /);
-    run('sh', '-c', 'nc -z kafka 9092 && cub kafka-ready -b kafka:9092 1 20 && rpk cluster health | grep Healthy:.*true');
+    run(
+      'sh',
+      '-c',
+      'nc -z kafka 9092 && cub kafka-ready -b kafka:9092 1 20 && rpk cluster health | grep Healthy:.*true',
+    );
     run('sh', '-c', ': > /dev/tcp/kafka/9092');
     assert.throws(() => run('kafka-server-start.sh'), /has no program kafka-server-start/);
-    assert.match(run('/opt/bitnami/scripts/kafka/entrypoint.sh', '/etc/confluent/docker/run', '--version'), /^chronik-server/);
+    assert.match(
+      run('/opt/bitnami/scripts/kafka/entrypoint.sh', '/etc/confluent/docker/run', '--version'),
+      /^chronik-server/,
+    );
     assert.equal((await ask(`http://${OUTSIDE}:8081/subjects/s/versions`, { schema: '"string"' })).status, 200);
     assert.equal(await server.stop(), 0);
   });

@@ -22,7 +22,8 @@ const VOLUMES: ReadonlyMap<string, string> = new Map([
   ['/var/lib/redpanda', '/var/lib/redpanda/data'],
 ]);
 /** Mounts of the container engine, folders of settings, and single files. */
-const NOT_FOR_DATA = /^\/(data|tmp|etc\/host\w+)?$|^\/(proc|sys|dev|run|var\/run|etc\/chronik)\b|\/(config|secrets|certs)\b|\.\w{2,}$/;
+const NOT_FOR_DATA =
+  /^\/(data|tmp|etc\/host\w+)?$|^\/(proc|sys|dev|run|var\/run|etc\/chronik)\b|\/(config|secrets|certs)\b|\.\w{2,}$/;
 const FOLDER_SETTINGS = ['data.dir', 'log.dirs', 'log.dir'];
 const PORTS = { 'metrics.port': 10_092, 'search.port': 11_092 };
 
@@ -31,11 +32,7 @@ const PORTS = { 'metrics.port': 10_092, 'search.port': 11_092 };
  * because /data would be lost with the container. The HTTP ports are those that the image exposes, whichever listener
  * comes first.
  */
-export function withImageDefaults(
-  image: KafkaSettings,
-  above: Given,
-  readFile: ReadFile,
-): readonly Assignment[] {
+export function withImageDefaults(image: KafkaSettings, above: Given, readFile: ReadFile): readonly Assignment[] {
   const variables = image.assignments;
   const named = (name: string): Assignment[] => variables.filter(({ setting }) => setting.name === name);
   const listened = named('listeners').flatMap(({ value }) => splitList(value));
@@ -53,7 +50,9 @@ export function withImageDefaults(
 
 /** Adds the container's name as the advertised host, which other containers can reach, if nothing else names one. */
 export function advertisedContainer(given: Given, hostName: string): Assignment[] {
-  const isNamed = ['advertised.addr', 'advertised.listeners', 'cluster.peers', 'raft.peers'].some((name) => given.has(name));
+  const isNamed = ['advertised.addr', 'advertised.listeners', 'cluster.peers', 'raft.peers'].some((name) =>
+    given.has(name),
+  );
   const bound = given.text('bind.addr') ?? clientListener(given)?.host ?? '*';
   // Our own variable maps a port of localhost.
   if (isNamed || !isWildcard(bound) || given.label('advertised.port').startsWith('CHRONIK_')) return [];
@@ -126,9 +125,13 @@ export function textOf(path: string, readFile: ReadFile): string | undefined {
 export function addressWarnings(given: Given, hostName: string, readFile: ReadFile): string[] {
   const warnings: string[] = [];
   if (given.label('advertised.addr') === choose('advertised.addr', hostName).label)
-    warnings.push(`Clients are told the container's name, ${hostName}. For clients on its host, set CHRONIK_ADVERTISED_ADDR=localhost.`);
+    warnings.push(
+      `Clients are told the container's name, ${hostName}. For clients on its host, set CHRONIK_ADVERTISED_ADDR=localhost.`,
+    );
   const asksDocker = [...mountsOf(readFile).keys()].some((path) => path.endsWith('/docker.sock'));
   if (asksDocker && !given.has('advertised.port') && !given.has('advertised.listeners'))
-    warnings.push("Docker is not asked for the published port. If that differs from the container's, set KAFKA_ADVERTISED_PORT.");
+    warnings.push(
+      "Docker is not asked for the published port. If that differs from the container's, set KAFKA_ADVERTISED_PORT.",
+    );
   return warnings;
 }

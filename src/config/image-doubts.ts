@@ -11,7 +11,11 @@ const VARIABLES: Readonly<Record<string, readonly string[]>> = {
   PORT_COMMAND: ['KAFKA_ADVERTISED_PORT', 'advertised.port', 'advertised.listeners'],
   BROKER_ID_COMMAND: ['KAFKA_BROKER_ID', 'broker.id', 'node.id'],
   RACK_COMMAND: ['KAFKA_BROKER_RACK', 'broker.rack'],
-  ADVERTISED_HOST: ['KAFKA_ADVERTISED_HOST_NAME, and other settings likewise', 'advertised.addr', 'advertised.listeners'],
+  ADVERTISED_HOST: [
+    'KAFKA_ADVERTISED_HOST_NAME, and other settings likewise',
+    'advertised.addr',
+    'advertised.listeners',
+  ],
 };
 /** Files that other images complete with defaults and variables, each by rules of its own. */
 const PROPERTIES = ['/opt/kafka', '/opt/bitnami/kafka', '/kafka'].flatMap((home) => [
@@ -36,7 +40,9 @@ export function imageDoubts(given: Given, environment: Environment, readFile: Re
       doubts.push(`${path} is not read. Remove its mount, and set what you need with CHRONIK_ variables.`);
   }
   if ([...mountsOf(readFile).keys()].some((path) => path.startsWith(INIT_SCRIPTS)))
-    doubts.push(`Scripts in ${INIT_SCRIPTS} are not run. Remove the mount, and use KAFKA_CREATE_TOPICS or an init service.`);
+    doubts.push(
+      `Scripts in ${INIT_SCRIPTS} are not run. Remove the mount, and use KAFKA_CREATE_TOPICS or an init service.`,
+    );
   // These brokers keep their data beside or below our folder, where the check of the folder itself does not look.
   const foreign = [
     `/kafka/data/${ownId(given) ?? 1}/meta.properties`,

@@ -41,7 +41,9 @@ const INSTEAD = 'Remove it, and set what you need with CHRONIK_ variables (docs/
  */
 export function redpandaArguments(args: readonly string[]): readonly string[] | undefined {
   const line = args.join(' ').trim();
-  const start = /^redpanda\s+start(\s|$)|^start(?=.*\s--(smp|mode|overprovisioned|(advertise-)?kafka-addr)\b)/s.exec(line);
+  const start = /^redpanda\s+start(\s|$)|^start(?=.*\s--(smp|mode|overprovisioned|(advertise-)?kafka-addr)\b)/s.exec(
+    line,
+  );
   return start === null ? undefined : (line.slice(start[0].length).match(/\S+/g) ?? []);
 }
 
@@ -99,8 +101,8 @@ function readAddresses(
   const kafka = read('--kafka-addr', '0.0.0.0');
   const listeners = [...kafka, ...read('--rpc-addr', '0.0.0.0').map(forRaft)];
   const named = read('--advertise-kafka-addr');
-  const advertised = [...(named.length > 0 ? named : kafka), ...read('--advertise-rpc-addr').map(forRaft)].map((each) =>
-    isWildcard(each.host) ? { ...each, host: '127.0.0.1' } : each,
+  const advertised = [...(named.length > 0 ? named : kafka), ...read('--advertise-rpc-addr').map(forRaft)].map(
+    (each) => (isWildcard(each.host) ? { ...each, host: '127.0.0.1' } : each),
   );
   const [registry, ...others] = read('--schema-registry-addr', '0.0.0.0').map(({ port }) => port);
   const properties = [

@@ -1,9 +1,9 @@
 import { isWildcard } from './addresses.ts';
 import { isForeignVariable } from './environment.ts';
 import { BITNAMI_PROPERTIES, BITNAMI_SECURITY, bitnamiSecurity } from './image-bitnami.ts';
+import { debeziumVariables } from './image-debezium.ts';
 import { APACHE_PROPERTIES, mountedProperties, type ReadFile } from './image-files.ts';
 import { readRedpanda } from './image-redpanda.ts';
-import { debeziumVariables } from './image-debezium.ts';
 import { type KafkaProperty, type KafkaSettings, readKafkaSettings } from './kafka-properties.ts';
 import { canonicalName } from './names.ts';
 import { readSecret } from './secret-file.ts';
@@ -14,7 +14,6 @@ interface Read {
   readonly properties: readonly KafkaProperty[];
   readonly warnings: string[];
 }
-
 
 /** The folder in which the Apache and Confluent images look for key stores and their passwords. */
 const SECRETS = '/etc/kafka/secrets';

@@ -8,10 +8,7 @@ import { type Assignment, assign, plainValue } from './sources.ts';
  * Reads Kafka's server.properties. Unknown settings cause a warning, since Kafka ignores them too. Throws ConfigError
  * for invalid values, and for settings that cannot be ignored without misleading the user, such as a config provider.
  */
-export function readKafkaProperties(
-  text: string,
-  file: string,
-): KafkaSettings {
+export function readKafkaProperties(text: string, file: string): KafkaSettings {
   const warnings: string[] = [];
   const properties = readProperties(text.replace(/^\ufeff/, '')).flatMap(({ name, value, line }) => {
     const label = `${name} in ${file}, line ${line}`;

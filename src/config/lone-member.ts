@@ -80,7 +80,9 @@ function signOfControllers(given: Given, hostName: string): string | undefined {
   const [first, second] = given.items(setting);
   if (first === undefined) return undefined;
   const isOwn =
-    setting === VOTERS ? id === undefined || Number.parseInt(first, 10) === id : isOwnController(given, first, hostName);
+    setting === VOTERS
+      ? id === undefined || Number.parseInt(first, 10) === id
+      : isOwnController(given, first, hostName);
   return isOwn && second === undefined ? undefined : `${given.label(setting)} names ${given.text(setting)}`;
 }
 
@@ -93,7 +95,9 @@ function isOwnController(given: Given, text: string, hostName: string): boolean 
   if (isNamed || isWildcard(address.host)) return true;
   // A container does not know the name of its service, unless its listeners have it.
   const isService = (host: string): boolean => !/[.:]|^localhost$/.test(host) && host !== hostName;
-  const mayBeOwn = ONLY_HOST.test(address.host) ? !hosts.some((host) => isService(host) && /\d$/.test(host)) : !hosts.some(isService);
+  const mayBeOwn = ONLY_HOST.test(address.host)
+    ? !hosts.some((host) => isService(host) && /\d$/.test(host))
+    : !hosts.some(isService);
   return isService(address.host) && mayBeOwn && FIRST_ID.test(String(ownId(given) ?? 1));
 }
 

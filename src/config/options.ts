@@ -97,7 +97,9 @@ export function parseServerOptions(
     file = readFileSettings(readConfigFile(configFile, readFile), configFile);
     given.addBelow('file', file.assignments);
   } else if (line.command === 'start') {
-    throw new ConfigError('The command start runs what a file says: name it, as in start --config cluster.toml. Without a file, leave the command out.');
+    throw new ConfigError(
+      'The command start runs what a file says: name it, as in start --config cluster.toml. Without a file, leave the command out.',
+    );
   }
   // Only a Kafka configuration has a listener for controllers. Its quorum settings then name the members, whichever
   // source they come from.

@@ -4,7 +4,11 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
 
-function optionsOf(environment: Record<string, unknown>, files: Record<string, string> = {}, args = ['standalone']): ServerOptions {
+function optionsOf(
+  environment: Record<string, unknown>,
+  files: Record<string, string> = {},
+  args = ['standalone'],
+): ServerOptions {
   const texts = Object.entries({ CHRONIK_CONTAINER: true, ...environment }).map(([name, value]) => [
     name,
     String(value),
@@ -206,9 +210,11 @@ test('the volumes of wurstmeister, Debezium and Redpanda are used, and an unknow
   }
   assert.equal(optionsOf({}, mounts('/kafka')).dataDir, '/data');
   assert.equal(optionsOf(zooKeeper(1), { '/proc/self/mounts': '/dev/a /kafka ext4 ro,relatime' }).dataDir, '/data');
-  const warned = (path: string) => optionsOf({ KAFKA_NODE_ID: 1, CHRONIK_WAL_DIR: '/wal' }, mounts(path)).warnings.join();
+  const warned = (path: string) =>
+    optionsOf({ KAFKA_NODE_ID: 1, CHRONIK_WAL_DIR: '/wal' }, mounts(path)).warnings.join();
   assert.match(warned('/srv/logs'), /volume at .srv.logs gets no records/);
-  for (const path of ['/', '/etc/hosts', '/dev/shm', '/etc/kafka/secrets', '/init.sh', '/wal']) assert.equal(warned(path), '');
+  for (const path of ['/', '/etc/hosts', '/dev/shm', '/etc/kafka/secrets', '/init.sh', '/wal'])
+    assert.equal(warned(path), '');
 });
 
 const zooKeeper = (id: number | '', address = '') => ({
@@ -247,7 +253,10 @@ test('a member of a cluster runs alone only if it is told to, or has done so bef
   }
   assert.equal(optionsOf({ ...zooKeeper(2), ...peers, CHRONIK_CLUSTER_ENABLED: true }).advertised.host, 'b');
   const file = { 'a.properties': 'broker.id=2\nzookeeper.connect=keeper:2181' };
-  assert.throws(() => optionsOf({ CHRONIK_CONTAINER: false }, file, ['-c', 'a.properties']), /line 1 is 2.*cluster\.peers=/);
+  assert.throws(
+    () => optionsOf({ CHRONIK_CONTAINER: false }, file, ['-c', 'a.properties']),
+    /line 1 is 2.*cluster\.peers=/,
+  );
 });
 
 test('a single server starts, whatever its id and however it names itself', () => {
@@ -283,7 +292,10 @@ test('commands and files that another image would use are refused', () => {
   assert.throws(() => optionsOf({}, { '/etc/redpanda/.bootstrap.yaml': 'enable_sasl: true' }), /yaml is not read/);
   assert.throws(() => optionsOf({}, mounts('/docker-entrypoint-initdb.d/topics.sh')), /are not run/);
   assert.throws(() => optionsOf({}, { '/kafka/data/1/meta.properties': 'version=1' }), /Use a new volume/);
-  assert.match(optionsOf({ RACK_COMMAND: 'true' }, { '/data/format': '5' }).warnings.join(), /RACK_COMMAND is not used/);
+  assert.match(
+    optionsOf({ RACK_COMMAND: 'true' }, { '/data/format': '5' }).warnings.join(),
+    /RACK_COMMAND is not used/,
+  );
   const path = '/opt/kafka/config/server.properties';
   assert.throws(() => optionsOf({}, { [path]: 'node.id=5' }), /Mount it at .mnt.shared/);
   assert.equal(optionsOf({ CHRONIK_CONFIG: path }, { [path]: 'node.id=5' }).nodeId, 5);

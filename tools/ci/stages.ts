@@ -328,7 +328,15 @@ export const STAGES: readonly Stage[] = [
   },
   {
     name: 'image',
-    when: ['deploy/', 'bin/', 'package.json', 'src/config/image-', 'src/cli/stand-ins/', 'compat/image', 'compat/chart'],
+    when: [
+      'deploy/',
+      'bin/',
+      'package.json',
+      'src/config/image-',
+      'src/cli/stand-ins/',
+      'compat/image',
+      'compat/chart',
+    ],
     seconds: 250,
     needs: [...CLIENTS, 'kubernetes'],
     commands: ['bash .ci/stages/image.sh'],

@@ -13,10 +13,9 @@ export class Flags {
       if (token.kind !== 'option') continue;
       const { name, rawName, value } = token;
       if (!Object.hasOwn(options, name)) throw new UsageError(`${rawName} is not supported. ${advice}`);
-      const { type, multiple } = options[name]!;
+      const { type } = options[name]!;
       if (type === 'string' && (value === undefined || value.startsWith('--')))
         throw new UsageError(`${rawName} needs a value`);
-      if (type === 'string' && multiple !== true && this.has(name)) throw new UsageError(`${rawName} is given twice`);
       this.#values.set(name, [...this.all(name), value ?? '']);
     }
   }
@@ -30,6 +29,7 @@ export class Flags {
   }
 
   text(name: string): string | undefined {
+    if (this.all(name).length > 1) throw new UsageError(`--${name} is given twice`);
     return this.all(name)[0];
   }
 
@@ -49,18 +49,13 @@ export class Flags {
   }
 }
 
-/** Kafka's parser, JOpt Simple, also accepts one hyphen and any unambiguous start of a flag. */
+/** Kafka's parser, JOpt Simple, also accepts one hyphen before a flag. */
 export function kafkaFlags(args: readonly string[], own: ParseArgsOptionsConfig, advice: string): Flags {
   const options = { 'bootstrap-server': { type: 'string' }, 'command-config': { type: 'string' }, ...own } as const;
   const names = Object.keys(options);
-  const completed = args.map((arg) =>
-    arg.replace(/^--?([a-z][a-z-]*)(?==|$)/, (_, start: string) => {
-      if (start === 'zookeeper')
-        throw new UsageError('--zookeeper is not supported. Replace it with --bootstrap-server BROKER:PORT.');
-      const matching = names.filter((name) => name.startsWith(start));
-      return `--${matching.length === 1 ? matching[0] : start}`;
-    }),
-  );
+  const completed = args.map((arg) => arg.replace(/^-(?=[a-z]{2})/, '--'));
+  if (completed.some((arg) => arg.startsWith('--zookeeper')))
+    throw new UsageError('--zookeeper is not supported. Replace it with --bootstrap-server BROKER:PORT.');
   return new Flags(completed, options, `The flags are --${names.join(', --')}. ${advice}`);
 }
 

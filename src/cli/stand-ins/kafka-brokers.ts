@@ -38,7 +38,9 @@ async function versionsOf(broker: KafkaConnection): Promise<string> {
 /** Stands in for the command cluster-id of Kafka's ClusterTool. */
 export async function kafkaCluster([command = '', ...args]: readonly string[]): Promise<number> {
   if (command !== 'cluster-id') throw new UsageError(`"${command}" is not supported, only cluster-id. ${ADVICE}`);
-  const renamed = args.map((arg) => arg.replace(/^--config(?==|$)/, '--command-config'));
+  const renamed = args.map((arg) =>
+    arg.replace(/^(-c|--config)(?==|$)/, '--command-config').replace(/^-b$/, '--bootstrap-server'),
+  );
   await withBrokers(kafkaTarget(kafkaFlags(renamed, {}, ADVICE)), (_, { clusterId }) => [`Cluster ID: ${clusterId}`]);
   return 0;
 }

@@ -24,7 +24,7 @@ const OPTIONS = {
   topic: { type: 'string' },
   partitions: { type: 'string' },
   'replication-factor': { type: 'string' },
-  config: { type: 'string', multiple: true },
+  config: { type: 'string' },
   'if-exists': { type: 'boolean' },
   'if-not-exists': { type: 'boolean' },
   'exclude-internal': { type: 'boolean' },
@@ -43,9 +43,10 @@ const COLLISION =
 export async function kafkaTopics(args: readonly string[]): Promise<number> {
   const flags = kafkaFlags(args, OPTIONS, 'For more, see chronik topic --help.');
   const action = actionOf(flags);
-  const wanted = action === 'create' ? newTopic(flags) : undefined;
+  const target = kafkaTarget(flags);
   try {
-    await withBrokers(kafkaTarget(flags), async (client) => {
+    const wanted = action === 'create' ? newTopic(flags) : undefined;
+    await withBrokers(target, async (client) => {
       if (wanted !== undefined) return create(client, wanted, flags.has('if-not-exists'));
       const topics = await matchingTopics(client, flags);
       if (action === 'list') return [topics.map(({ name }) => name).join('\n')];
@@ -54,7 +55,7 @@ export async function kafkaTopics(args: readonly string[]): Promise<number> {
       return action === 'describe' ? describe(client, topics) : remove(client, topics);
     });
   } catch (error) {
-    if (error instanceof CommandError) printLine(`Error while executing topic command : ${error.message}`);
+    printLine(`Error while executing topic command : ${(error as Error).message}`);
     throw error;
   }
   return 0;
@@ -68,7 +69,8 @@ function actionOf(flags: Flags): string {
     .flat()
     .find((name) => flags.has(name) && !ACTIONS[action]!.includes(name));
   if (misplaced !== undefined) throw new UsageError(`--${misplaced} cannot be used with --${action}`);
-  if (action === 'delete' || flags.has('if-exists')) flags.required('topic');
+  if ((action === 'create' || action === 'delete' || flags.has('if-exists')) && !flags.has('topic'))
+    throw new UsageError('--topic must be specified');
   return action;
 }
 

@@ -1,6 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { sleep } from '../../base/index.ts';
-import { createTopics, describeSettings, existingTopics, type KafkaClient, ResourceType, SOURCE_TOPIC } from '../../client/index.ts';
+import {
+  createTopics,
+  describeSettings,
+  existingTopics,
+  type KafkaClient,
+  ResourceType,
+  SOURCE_TOPIC,
+} from '../../client/index.ts';
 import { ErrorCode, errorInfo, type MetadataResponse } from '../../protocol/index.ts';
 import { UsageError } from '../failure.ts';
 import { terminal } from '../output/terminal.ts';
@@ -10,15 +17,16 @@ import { withBrokers } from './with-brokers.ts';
 const OPTIONS = {
   brokers: { type: 'string' },
   'api-urls': { type: 'string' },
-  'config-opt': { type: 'string', short: 'X', multiple: true },
+  'config-opt': { type: 'string', short: 'X' },
   watch: { type: 'boolean', short: 'w' },
   'exit-when-healthy': { type: 'boolean', short: 'e' },
   partitions: { type: 'string', short: 'p' },
   replicas: { type: 'string', short: 'r' },
-  'topic-config': { type: 'string', short: 'c', multiple: true },
+  'topic-config': { type: 'string', short: 'c' },
   'if-not-exists': { type: 'boolean' },
 } as const;
-const ADVICE = 'The commands are cluster health, cluster info, and topic list, create and describe. For more, see chronik --help.';
+const ADVICE =
+  'The commands are cluster health, cluster info, and topic list, create and describe. For more, see chronik --help.';
 const HEALTH_POLL_MS = 2_000;
 
 /** Stands in for the commands of Redpanda's rpk that compose files use. */
@@ -36,7 +44,8 @@ export async function rpk(args: readonly string[]): Promise<number> {
     await withBrokers(target, async (client) =>
       topicTable((await client.metadata(null)).topics.filter(({ isInternal }) => !isInternal)),
     );
-  else if (/^topic describe \S+$/.test(command)) await withBrokers(target, (client) => describe(client, flags.words[2]!));
+  else if (/^topic describe \S+$/.test(command))
+    await withBrokers(target, (client) => describe(client, flags.words[2]!));
   else if (command.startsWith('topic create '))
     await withBrokers(target, async (client) => {
       const rows = await create(client, flags);
@@ -50,7 +59,11 @@ export async function rpk(args: readonly string[]): Promise<number> {
 /** Without flags, rpk finds the broker of its container. Here the container's command has that address. */
 async function bootstrapOf(flags: Flags): Promise<string> {
   const { environment } = terminal();
-  const { brokers, 'admin.hosts': admin = flags.text('api-urls'), ...others } = Object.fromEntries(flags.pairs('config-opt'));
+  const {
+    brokers,
+    'admin.hosts': admin = flags.text('api-urls'),
+    ...others
+  } = Object.fromEntries(flags.pairs('config-opt'));
   const [other] = Object.keys(others);
   if (other !== undefined) throw new UsageError(`-X ${other} is not supported. ${ADVICE}`);
   const named = flags.text('brokers') || brokers || environment['RPK_BROKERS'] || environment['REDPANDA_BROKERS'];
@@ -96,7 +109,8 @@ async function create(client: KafkaClient, flags: Flags): Promise<[name: string,
   const settings = flags.pairs('topic-config');
   const topics = flags.words.slice(2).map((name) => ({ name, partitions, replicationFactor, settings }));
   return (await createTopics(client, topics)).map(({ name, errorCode, errorMessage }) => {
-    if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && flags.has('if-not-exists')) return [name, 'OK (topic already exists)'];
+    if (errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && flags.has('if-not-exists'))
+      return [name, 'OK (topic already exists)'];
     return [name, errorCode === ErrorCode.NONE ? 'OK' : `${errorInfo.get(errorCode)?.name}: ${errorMessage}`];
   });
 }
@@ -105,8 +119,15 @@ async function describe(client: KafkaClient, name: string): Promise<string[]> {
   const { partitions } = (await existingTopics(client, [name]))[0]!;
   const [settings] = await describeSettings(client, [{ resourceType: ResourceType.Topic, resourceName: name }]);
   const summary = { NAME: name, PARTITIONS: partitions.length, REPLICAS: partitions[0]?.replicaNodes.length };
-  const rows = settings!.map((each) => [each.name, each.value ?? '', each.configSource === SOURCE_TOPIC ? 'DYNAMIC_TOPIC_CONFIG' : 'DEFAULT_CONFIG']);
-  return [...section('SUMMARY', table(Object.entries(summary))), ...section('CONFIGS', table([['KEY', 'VALUE', 'SOURCE'], ...rows.sort()]))];
+  const rows = settings!.map((each) => [
+    each.name,
+    each.value ?? '',
+    each.configSource === SOURCE_TOPIC ? 'DYNAMIC_TOPIC_CONFIG' : 'DEFAULT_CONFIG',
+  ]);
+  return [
+    ...section('SUMMARY', table(Object.entries(summary))),
+    ...section('CONFIGS', table([['KEY', 'VALUE', 'SOURCE'], ...rows.sort()])),
+  ];
 }
 
 function topicTable(topics: MetadataResponse['topics']): string[] {
@@ -122,5 +143,10 @@ function section(title: string, lines: readonly string[]): string[] {
 
 function table(rows: readonly (readonly unknown[])[]): string[] {
   const widths = rows[0]!.map((_, at) => rows.reduce((width, row) => Math.max(width, String(row[at]).length + 2), 6));
-  return rows.map((row) => row.map((cell, at) => String(cell).padEnd(widths[at]!)).join('').trimEnd());
+  return rows.map((row) =>
+    row
+      .map((cell, at) => String(cell).padEnd(widths[at]!))
+      .join('')
+      .trimEnd(),
+  );
 }
