@@ -306,3 +306,17 @@ test('nothing expires before the owner of the logs provides current settings', a
   assert.equal(writer.log.logStartOffset, 50);
   await manager.close();
 });
+
+for (const [retentionBytes, kept] of [
+  [1_200, 2],
+  [0, 0],
+] as const) {
+  test(`retention.bytes=${retentionBytes} keeps ${kept} records of a log that is too quiet for a flush`, async () => {
+    const clock = new ManualClock();
+    const settings = { retentionBytes, segmentMsMax: 10, segmentBytesMax: 1 << 20 };
+    const { manager, writer } = await filled(newDisk(), clock, settings);
+    for (let at = 0; at < 4; at++) await fill(manager, writer, 1, clock.nowMs + 20 * at);
+    await manager.runPeriodicTasks();
+    assert.equal(writer.log.logStartOffset, 4 - kept);
+  });
+}

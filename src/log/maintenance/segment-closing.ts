@@ -41,15 +41,15 @@ async function prepare(log: UnifiedLog, writer: SegmentWriter, nowMs: TimestampM
 }
 
 function preparationOf(log: UnifiedLog, nowMs: TimestampMs): Record<'mustFlush' | 'allExpired', boolean> {
-  const { retentionMs, retentionBytes } = limitsOf(log.segments.settings);
-  const { segmentBytesMax } = log.segments.settings;
-  const tooLarge =
-    retentionBytes >= 0 && log.sizeBytes > retentionBytes && log.entryLog.unflushedBytes > segmentBytesMax;
+  const { retentionMs, retentionBytes, areLocal } = limitsOf(log.segments.settings);
+  const tooLarge = retentionBytes >= 0 && log.sizeBytes > retentionBytes;
   const newest = newestTimestamp(log, nowMs);
-  const allExpired = newest !== undefined && isExpired(retentionMs, newest, nowMs);
+  // Any larger retention.bytes keeps the newest segment, as in Kafka.
+  const keepsNothing = retentionBytes === 0 && !areLocal;
+  const allExpired = newest !== undefined && (keepsNothing || isExpired(retentionMs, newest, nowMs));
   // A segment is sealed only when entries behind it are flushed, which can take long if little is written.
   const isOverdue = isExpired(retentionMs, oldestTimestamp(log) ?? Number.POSITIVE_INFINITY, nowMs);
-  return { mustFlush: tooLarge || (isOverdue && log.entryLog.unflushedBytes > 0), allExpired };
+  return { mustFlush: (tooLarge || isOverdue) && log.entryLog.unflushedBytes > 0, allExpired };
 }
 
 /** Timestamp of the open segment, or else of the first unflushed records; undefined if there are none. */
