@@ -18,10 +18,10 @@ async function openLog(changes: Partial<LogSettings>) {
   const manager = await openOn(disk.mount(), { ...SMALL, clock, maintenance: () => NEVER });
   const settings = { ...DEFAULT_LOG_SETTINGS, cleanupCompact: true, minCleanableDirtyRatio: 0, ...changes };
   const writer = await Writer.open(manager, ID, settings);
-  const put = async (key: string, timestamp = clock.nowMs): Promise<void> => {
+  const put = async (key: string, timestamp = clock.nowMs, closes = true): Promise<void> => {
     const header = { baseOffset: writer.log.logEndOffset, partitionLeaderEpoch: 1 };
     await writer.appendBatch(buildBatch([{ key: Buffer.from(key), value: Buffer.from('v'), timestamp }], header));
-    await writer.log.closeSegment();
+    if (closes) await writer.log.closeSegment();
   };
   const keys = async (): Promise<string[]> =>
     (await readAll(writer.log))
@@ -101,4 +101,15 @@ test('the compaction lags of a segment with a future timestamp count from its wr
   clock.advance(3 * HOUR_MS);
   await manager.runPeriodicTasks();
   assert.deepEqual(await keys(), ['key']);
+});
+
+test('imported history is compacted only segment.ms after it was written', async () => {
+  const { clock, manager, put, keys } = await openLog({ cleanupDelete: false, segmentMsMax: 8 * HOUR_MS });
+  clock.advance(100 * HOUR_MS);
+  for (const timestamp of [1, 2, 3]) await put('order', timestamp, false);
+  for (const count of [3, 3, 1]) {
+    await manager.runPeriodicTasks();
+    assert.equal((await keys()).length, count);
+    clock.advance(5 * HOUR_MS);
+  }
 });

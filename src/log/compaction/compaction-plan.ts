@@ -23,23 +23,30 @@ export function dirtiness(log: UnifiedLog, nowMs: TimestampMs): { ratio: number;
     if (segment.nextOffset <= cleanOffset) cleanBytes += segment.sizeBytes;
     else if (segment.sealed && isOldEnough(settings, segment, nowMs)) dirtyBytes += segment.sizeBytes;
   }
-  // Add what will be sealed before the log is compacted: more than a segment, or records that have waited long enough.
+  // Add what may be sealed before the log is compacted. During a flush, RollPolicy decides that.
   const unsealedBytes = (segments.open?.sizeBytes ?? 0) + unflushedBytes;
-  const overflows = unflushedBytes > 0 && unsealedBytes > settings.segmentBytesMax;
-  if (overflows || isDue(log, nowMs)) dirtyBytes += unsealedBytes;
+  const mayRoll = unsealedBytes > settings.segmentBytesMax || unsealedAgeMs(log, nowMs) > limitOf(settings.segmentMsMax);
+  if ((unflushedBytes > 0 && mayRoll) || isDue(log, nowMs)) dirtyBytes += unsealedBytes;
   const sinceMs = oldestDirtyTimestamp(log);
   const isOverdue = sinceMs !== undefined && nowMs - sinceMs > settings.maxCompactionLagMs;
   const totalBytes = cleanBytes + dirtyBytes;
   return { ratio: totalBytes === 0 ? (isOverdue ? 1 : 0) : dirtyBytes / totalBytes, isOverdue };
 }
 
-/** Whether the oldest record that is not in a sealed segment has waited longer than the settings allow. */
+/**
+ * Whether the open segment must be sealed without waiting for another batch. For segment.ms, old timestamps are not
+ * enough: the log must have been idle that long, or imported history would be compacted before consumers can read it.
+ */
 export function isDue(log: UnifiedLog, nowMs: TimestampMs): boolean {
-  const { open, settings } = log.segments;
-  const sinceMs = open !== undefined && open.sizeBytes > 0 ? startOf(open) : oldestUnflushedTimestamp(log);
-  return (
-    sinceMs !== undefined && nowMs - sinceMs > Math.min(settings.maxCompactionLagMs, limitOf(settings.segmentMsMax))
-  );
+  const { maxCompactionLagMs, segmentMsMax } = log.segments.settings;
+  const ageMs = unsealedAgeMs(log, nowMs);
+  return ageMs > maxCompactionLagMs || Math.min(ageMs, nowMs - log.entryLog.lastBatchMs) > limitOf(segmentMsMax);
+}
+
+/** Age of the oldest record that is not in a sealed segment, by its timestamp; 0 if there is none. */
+function unsealedAgeMs(log: UnifiedLog, nowMs: TimestampMs): number {
+  const { open } = log.segments;
+  return nowMs - (open !== undefined && open.sizeBytes > 0 ? startOf(open) : (oldestUnflushedTimestamp(log) ?? nowMs));
 }
 
 /** Undefined if all records are flushed. Those without a timestamp count as old: they begin to age only in a segment. */

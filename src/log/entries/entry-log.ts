@@ -1,4 +1,4 @@
-import { assert, type Logger, SmallCopies } from '../../base/index.ts';
+import { assert, type Clock, type Logger, SmallCopies } from '../../base/index.ts';
 import type { WriteCaching } from '../../config/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
@@ -26,6 +26,7 @@ import { MissingFrames } from './missing-frames.ts';
 
 /** The parts of a node that an `EntryLog` needs. */
 export interface EntryLogContext {
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly damage: DamageReports;
   readonly entryMemory: EntryMemory;
@@ -82,6 +83,8 @@ export class EntryLog implements WalOwner {
   removed = false;
   /** Set while a snapshot is replacing the log. */
   isBeingReplaced = false;
+  /** Wall time at which the last batch was appended, or else the log was opened. */
+  lastBatchMs: number;
 
   readonly #context: EntryLogContext;
   readonly #events: EntryLogEvents;
@@ -118,6 +121,7 @@ export class EntryLog implements WalOwner {
     events: EntryLogEvents,
   ) {
     this.#context = context;
+    this.lastBatchMs = context.clock.wallMs();
     this.#events = events;
     this.id = { topic: image.topic, topicId: image.topicId, partition: image.partition };
     this.number = image.number;
@@ -231,6 +235,7 @@ export class EntryLog implements WalOwner {
     assert(first > this.#commitIndex, 'committed entries are never truncated');
     assert(first <= lastIndex + 1, 'entries are contiguous');
     if (first <= lastIndex) this.truncateFrom(first);
+    if (entries.some(({ kind }) => kind === EntryKind.Data)) this.lastBatchMs = this.#context.clock.wallMs();
     const lease = onReleased === undefined ? undefined : new OwnedLease(entries.length, onReleased);
     for (let at = 0; at < entries.length; at++) {
       const entry = entries[at]!;
