@@ -68,14 +68,18 @@ export class Fields {
     return this.text(name) || this.missing(name);
   }
 
+  /** Also accepts a number in quotes, as templates write it. */
   integer(name: string, min = 0, max = 2 ** 31 - 1): number | undefined {
-    const isValid = (value: unknown): boolean =>
-      Number.isInteger(value) && (value as number) >= min && (value as number) <= max;
-    return this.#checked(name, `a whole number from ${min} to ${max}`, isValid);
+    const given = this.any(name);
+    if (given === undefined) return undefined;
+    const value = typeof given === 'string' && /^-?\d+$/.test(given) ? Number(given) : given;
+    if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
+    throw this.mistake(`${name} must be a whole number from ${min} to ${max}`, name);
   }
 
   flag(name: string): boolean {
-    return this.#checked<boolean>(name, 'true or false', (value) => typeof value === 'boolean') ?? false;
+    const isValid = (value: unknown): boolean => typeof value === 'boolean' || value === 'true' || value === 'false';
+    return String(this.#checked(name, 'true or false', isValid)) === 'true';
   }
 
   choice<Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {

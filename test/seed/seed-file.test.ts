@@ -8,7 +8,7 @@ import { withFolder } from '../support/process.ts';
 test('a mistake in a seed file is reported with file and line', async () => {
   for (const [text, message] of [
     ['topics:\n  - name: a\n    partition: 3', /^seed.yaml:3: unknown field "partition"; did you mean partitions/],
-    ['{"topics": [\n{"name": "a",\n"partitions": "3"}]}', /^seed.yaml:3: partitions must be a whole number from 1/],
+    ['{"topics": [\n{"name": "a",\n"partitions": "x"}]}', /^seed.yaml:3: partitions must be a whole number from 1/],
     ['topics:\n  - a\n  - partitions: 1', /^seed.yaml:3: name is missing/],
     ['topics:\n  - a\n  - a', /^seed.yaml:3: a is already at seed.yaml:2/],
     ['topics: []\ntopics: []', /^seed.yaml:2: .*unique/],
@@ -120,4 +120,14 @@ test('a listed topic completes that of the seed, and may not contradict it', asy
   assert.throws(() => add('a:1:3'), /list: a has replicationFactor 3, but 1 at seed.yaml:1/);
   assert.throws(() => add('b:1,b:2'), /b has partitions 2, but 1/);
   assert.throws(() => add('b:::compact,b:::delete'), /b has cleanup.policy delete, but compact/);
+});
+
+test('numbers and flags in quotes mean the same as plain ones', async () => {
+  const quoted = [
+    'topics: [{name: a, partitions: "3", records: [{value: v, partition: "2", timestamp: "1700000000000"}]}]',
+    'groups: [{name: g, offsets: [{topic: a, partition: "2", offset: "1"}]}]',
+    'acls: [{principal: User:a, preset: producer, topics: [a], prefixed: "true", deny: "false"}]',
+  ].join('\n');
+  const read = (text: string) => parseSeed(text, 'seed.yaml', {});
+  assert.deepEqual(await read(quoted), await read(quoted.replaceAll('"', '')));
 });
