@@ -81,7 +81,7 @@ async function assemble(context: NodeContext): Promise<Server> {
   for (const warning of review?.warnings ?? []) loggerOf('security').warn({}, warning);
 
   // The listener for clients starts last, after the other nodes were found.
-  if (dependencies.makeListener === undefined) await checkPort(options.kafka);
+  if (dependencies.makeListener === undefined) for (const { address } of options.listeners) await checkPort(address);
 
   const storage = await openStorage(context);
   const cluster = await joinCluster(context, storage);

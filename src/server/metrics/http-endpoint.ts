@@ -2,6 +2,7 @@ import type { Clock, Logger } from '../../base/index.ts';
 import type { LiveConfig, ServerOptions } from '../../config/index.ts';
 import { type HttpAccess, type HttpOptions, type HttpServer, startHttp } from '../../http/index.ts';
 import { protocolOf, tlsFilesVersion, tlsOptions } from '../../security/index.ts';
+import { checkNotServed } from '../node/port-check.ts';
 import { addressError } from '../start-error.ts';
 
 /**
@@ -51,6 +52,7 @@ export class HttpEndpoint {
     // Check the TLS settings before binding, so that a wrong setting is not reported as an address error.
     if (this.#isEncrypted) tls.options();
     try {
+      await checkNotServed(host, metricsPort);
       this.#server = await startHttp({
         host,
         port: metricsPort,

@@ -2,6 +2,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { backoffMs, formatAddress, type Logger, version } from '../../base/index.ts';
 import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { NodeFacts, WebUser } from '../../web/api/index.ts';
+import { checkNotServed } from '../node/port-check.ts';
 import { addressError } from '../start-error.ts';
 import { webAccess } from './access.ts';
 import { type WebAnswers, WebProcess } from './process.ts';
@@ -97,6 +98,7 @@ export class WebEndpoint {
     const listener = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket));
     listener.maxConnections = CONNECTIONS_MAX;
     try {
+      await checkNotServed(host, port);
       await new Promise<void>((resolve, reject) => {
         listener.once('error', reject);
         listener.listen(host === '*' ? { port } : { host, port }, resolve);
