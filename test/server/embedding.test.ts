@@ -115,11 +115,12 @@ test("settings can include Kafka's listeners and a configuration file", async ()
   await withFolder(async (folder) => {
     const config = join(folder, 'chronik.toml');
     await writeFile(config, 'num.partitions = 3');
+    const address = `127.0.0.1:${await freePort()}`;
     await using chronik = await Chronik.start({
-      settings: { listeners: 'PLAINTEXT://127.0.0.2:0', config },
+      settings: { listeners: `PLAINTEXT://${address}`, config },
       topics: ['wide'],
     });
-    assert.match(chronik.bootstrapServers, /^127\.0\.0\.2:/);
+    assert.equal(chronik.bootstrapServers, address);
     const admin = client(chronik.bootstrapServers).admin();
     await admin.connect();
     const { topics: described } = await admin.fetchTopicMetadata({ topics: ['wide'] });

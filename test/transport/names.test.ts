@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect, createServer, type LookupFunction, type Socket } from 'node:net';
+import { connect, createServer, isIP, type LookupFunction, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { test } from 'node:test';
 import { createNodeNetwork } from '../../src/transport/index.ts';
 import { GROUP, heartbeat, startNode, untilPeer, within } from './nodes.ts';
+
+/** A second loopback address. macOS lacks 127.0.0.2, and some containers lack IPv6. */
+const OTHER_ADDRESS = Object.values(networkInterfaces()).flat().some((each) => each?.address === '::1') ? '::1' : '127.0.0.2';
 
 /** A name service that maps names to addresses of this machine and can change. */
 class Names {
@@ -11,7 +15,7 @@ class Names {
   asked = 0;
   readonly network = createNodeNetwork(((name, _options, done) => {
     this.asked++;
-    const found = (this.addresses.get(name) ?? []).map((address) => ({ address, family: 4 }));
+    const found = (this.addresses.get(name) ?? []).map((address) => ({ address, family: isIP(address) }));
     const error = found.length > 0 ? null : Object.assign(new Error(`there is no ${name}`), { code: 'ENOTFOUND' });
     process.nextTick(done, error, found);
   }) satisfies LookupFunction);
@@ -51,14 +55,14 @@ test('a peer is found at the new address of its name, even while connections to 
   const names = new Names();
   const two = await startNode(2);
   const before = await way('127.0.0.1', 0, two.port);
-  const after = await way('127.0.0.2', before.port, two.port);
+  const after = await way(OTHER_ADDRESS, before.port, two.port);
   const limits = { pingIntervalMs: 20, silentAfterMs: 100, abandonAfterMs: 300 };
   const one = await startNode(1, { network: names.network, limits });
   names.addresses.set('node-2', ['127.0.0.1']);
   one.transport.setPeers(new Map([[2, { host: 'node-2', port: before.port }]]));
   await untilPeer(one.transport, 2, 'up');
 
-  names.addresses.set('node-2', ['127.0.0.2']);
+  names.addresses.set('node-2', [OTHER_ADDRESS]);
   const askedBefore = names.asked;
   before.freeze();
   await untilPeer(one.transport, 2, 'silent');
@@ -91,7 +95,7 @@ test('of several addresses of a name, the one that answers is used', async () =>
   const names = new Names();
   const two = await startNode(2);
   const one = await startNode(1, { network: names.network });
-  names.addresses.set('node-2', ['127.0.0.2', '127.0.0.1']);
+  names.addresses.set('node-2', [OTHER_ADDRESS, '127.0.0.1']);
   one.transport.setPeers(new Map([[2, { host: 'node-2', port: two.port }]]));
   await untilPeer(one.transport, 2, 'up');
   assert.equal(one.transport.peer(2).identity?.nodeId, 2);
