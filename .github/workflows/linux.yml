@@ -23,15 +23,15 @@ jobs:
       options: --privileged --init
     timeout-minutes: ${{ (inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 60 }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0
       - run: apt-get update && apt-get install -y --no-install-recommends default-jdk-headless maven python3-venv
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: stable
           cache-dependency-path: compat/clients/go/go.sum
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - name: .ci/run
         shell: bash
         env:

@@ -16,8 +16,8 @@ jobs:
       image: ${{ steps.read.outputs.image }}
       charts: ${{ steps.read.outputs.charts }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       # Every other job waits for this one.
@@ -55,7 +55,7 @@ jobs:
     env:
       TAG: ${{ needs.names.outputs.image || 'chronik' }}:${{ needs.names.outputs.version }}-${{ matrix.arch }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
       - run: docker build --file deploy/Dockerfile --tag "$TAG" .
       - name: A record survives a kill, and SQL reads it
         run: |
@@ -68,7 +68,7 @@ jobs:
           ready
           docker exec chronik chronik sql 'select value from orders' | grep first
       - run: docker save --output "image-${{ matrix.arch }}.tar" "$TAG"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: image-${{ matrix.arch }}
           path: image-${{ matrix.arch }}.tar
@@ -77,14 +77,14 @@ jobs:
     needs: names
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - run: node tools/release.ts --only chart
       - run: helm lint --strict --set security.secret=own release/chart/*.tgz
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: chart
           path: release/chart
@@ -98,18 +98,13 @@ jobs:
     permissions:
       id-token: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          registry=$(npm config get registry)
-          [[ -z $NPM_TOKEN ]] || npm config set "${registry#https:}:_authToken" "$NPM_TOKEN"
-          npm publish ./*.tgz --provenance --access public
+      - run: npm publish ./*.tgz --provenance --access public
 
   publish-pypi:
     if: github.event_name == 'push'
@@ -119,7 +114,7 @@ jobs:
     permissions:
       id-token: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           name: packages
       - run: mkdir dist && mv ./*.whl ./*.tar.gz dist
@@ -134,12 +129,12 @@ jobs:
     environment: release
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v7
         with:
           name: packages
           path: release
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
       - env:
@@ -176,11 +171,11 @@ jobs:
       CHARTS: ${{ needs.names.outputs.charts }}
       VERSION: ${{ needs.names.outputs.version }}
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: "{image-*,chart}"
           merge-multiple: true
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
       - env:
           REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
           REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}
