@@ -72,8 +72,10 @@ test('a JSON record is sent with all its fields or rejected', async () => {
   assert.equal(sent.code, 0, sent.stderr);
   const { stdout } = await chronik(['consume', 'typed', '--format', 'full', '--partitions', '1']);
   assert.match(stdout, / 7 n=5: \{"a":1\}\n$/);
-  const text = await chronik(['produce', 'typed', '--json'], '{"value":"a","partition":"1"}\n');
-  assert.deepEqual([text.code, text.stderr], [1, 'chronik: line 1: partition must be a whole number, not "1"\n']);
+  const text = await chronik(['produce', 'typed', '--json'], '{"value":"a","partition":"one"}\n');
+  assert.deepEqual([text.code, text.stderr], [1, 'chronik: line 1: partition must be a whole number, not "one"\n']);
+  const quoted = await chronik(['produce', 'typed', '--json'], '{"value":"a","partition":"2"}\n');
+  assert.match(quoted.stderr, /there is no partition 2\n/);
   const negative = await chronik(['produce', 'typed', '--json'], '{"value":"a","partition":-1}\n');
   assert.equal(negative.stderr, 'chronik: typed has 2 partitions; there is no partition -1\n');
 });

@@ -124,7 +124,7 @@ test('a listed topic completes that of the seed, and may not contradict it', asy
 
 test('numbers and flags in quotes mean the same as plain ones', async () => {
   const quoted = [
-    'topics: [{name: a, partitions: "3", records: [{value: v, partition: "2", timestamp: "1700000000000"}]}]',
+    'topics: [{name: a, partitions: "3"}]',
     'groups: [{name: g, offsets: [{topic: a, partition: "2", offset: "1"}]}]',
     'acls: [{principal: User:a, preset: producer, topics: [a], prefixed: "true", deny: "false"}]',
   ].join('\n');

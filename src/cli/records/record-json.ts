@@ -173,10 +173,11 @@ function sortedTexts(headers: readonly Header[]): string {
 
 function partitionOf(source = 'null'): number | undefined {
   if (source === 'null') return undefined;
-  if (!Number.isSafeInteger(Number(source)) || source.startsWith('"')) {
+  const partition = Number(/^"(\d+)"$/.exec(source)?.[1] ?? source);
+  if (!Number.isSafeInteger(partition)) {
     throw new RecordJsonError(`: partition must be a whole number, not ${source.slice(0, 60)}`);
   }
-  return Number(source);
+  return partition;
 }
 
 /**
