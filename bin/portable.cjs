@@ -1,5 +1,5 @@
 // In syntax that an old Node reads too, and no module of ES, which would take longer to load.
-const { existsSync } = require('node:fs');
+const { existsSync, readFileSync } = require('node:fs');
 const { join } = require('node:path');
 
 /** Runs `command` of launch.mjs. `script` is the shell script beside it, which does the same with settings that Node must be started with. */
@@ -14,8 +14,11 @@ module.exports = (command, script) => {
   });
   if (hasShell && isOld && existsSync(join(__dirname, '../node_modules/node/bin/node'))) return runChild(args);
   // Only the server needs the settings, and a parent's channel would be lost.
-  if (hasShell && !isOld && command === 'main' && !process.connected)
-    return process.execve('/bin/sh', ['sh', ...args], { ...process.env, CHRONIK_ENV_NODE: process.execPath });
+  if (hasShell && !isOld && command === 'main' && !process.connected && !process.versions.bun) {
+    // Yarn keeps the script in a zip file, which only Node can read.
+    const shell = ['sh', '-c', readFileSync(args[0], 'utf8'), ...args];
+    return process.execve('/bin/sh', shell, { ...process.env, CHRONIK_ENV_NODE: process.execPath });
+  }
   process.argv.splice(2, 0, command);
   import('./launch.mjs');
 };

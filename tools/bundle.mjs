@@ -20,6 +20,8 @@ const JOINED_LIBRARIES = [
   'reflect-metadata',
   '@aws-sdk/client-s3',
   '@modelcontextprotocol/server',
+  // As a dependency, it would bring an install script, for which `pnpm add` fails.
+  '@grpc/grpc-js',
   'zod',
   'yaml',
 ];

@@ -67,7 +67,7 @@ export class AdminClient {
 
   /** Connects to the first address that responds. `tls`: options with a node's certificate, if nodes use TLS. */
   static async connect(addresses: readonly string[], tls?: ConnectionOptions): Promise<AdminClient> {
-    const client = new AdminClient(await import('@grpc/grpc-js'), addresses, tls);
+    const client = new AdminClient((await import('@grpc/grpc-js')).default, addresses, tls);
     await client.#connect(addresses);
     return client;
   }

@@ -356,6 +356,12 @@ export const STAGES: readonly Stage[] = [
     commands: [`bash compat/platforms.sh ${name}`],
   })),
   {
+    name: 'installations',
+    when: ['bin/', 'package.json', 'tools/bundle.mjs', 'compat/installations/'],
+    seconds: 240,
+    commands: ['node compat/installations/main.ts'],
+  },
+  {
     name: 'workflows',
     when: ['.github/'],
     seconds: 5,
