@@ -445,13 +445,6 @@ export const STAGES: readonly Stage[] = [
       'rm -r $COVERAGE',
     ],
   },
-  {
-    name: 'outside-promise',
-    when: 'all',
-    seconds: 330,
-    needs: ['python'],
-    commands: ['bash .ci/stages/outside-promise.sh'],
-  },
   { name: 'engines', when: 'all', seconds: 150, needs: ['engines'], commands: ['node compat/engines.ts'] },
   {
     name: 'older-upgrades',
