@@ -32,7 +32,7 @@ export type { RemoteSegments } from './remote-segments.ts';
 export type { Pin } from './segment/pins.ts';
 export type * from './segment-copies.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';
-export type { Retracking } from './state/retracking.ts';
+export type { ProducerStateRebuild } from './state/producer-state-rebuild.ts';
 export * from './types.ts';
 export { recordedWalDisk } from './wal-folder/pair-checks.ts';
 export { IN_WAL_FOLDER } from './wal-folder/pair-file.ts';

@@ -217,7 +217,7 @@ export class LogReader {
     });
   }
 
-  /** Repeats a search if segments have left the node meanwhile, since neither of its two parts has seen them. */
+  /** Repeats a search if a segment has left the node meanwhile: both the remote and the local search can miss it. */
   async #inBothTiers<Found>(search: () => Promise<Found>): Promise<Found> {
     for (;;) {
       this.#entryLog.throwIfFailed();

@@ -11,7 +11,7 @@ import type { RecordLog } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
 import type { Pin } from './segment/pins.ts';
 import type { LogExtent, SegmentCopies } from './segment-copies.ts';
-import type { Retracking } from './state/retracking.ts';
+import type { ProducerStateRebuild } from './state/producer-state-rebuild.ts';
 import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs, TrackedEnd } from './types.ts';
 
 /**
@@ -77,9 +77,9 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    */
   readonly trackedEnd: TrackedEnd;
   /** Undefined unless the state may include entries that the log lacks. Only for a log that no Raft node uses. */
-  retracking(): Retracking | undefined;
+  beginProducerRebuild(): ProducerStateRebuild | undefined;
   /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
-  distrust(message: string): void;
+  markDamaged(message: string): void;
   /** Takes the log offline as diverged, until the next start. Nothing rebuilds or cleans it. */
   halt(message: string): void;
   /** Sets the function that is called when retention or a deletion of records has raised the log start. */

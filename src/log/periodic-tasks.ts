@@ -4,7 +4,7 @@ import { type Disk, DiskError } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
 import type { KeptFolders } from './kept-folders.ts';
-import { type Basis, basesOf } from './maintenance/basis.ts';
+import { type CleanupBaseline, baselinesOf } from './maintenance/cleanup-baseline.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
 import type { MaintenanceSettings } from './options.ts';
@@ -89,9 +89,9 @@ export class PeriodicTasks {
     this.#retaining = this.#retaining.then(async () => {
       const { retention, kept } = this.#options;
       await kept.removeDue();
-      const { bases, settingsOf } = await this.#beginRound(currentSettings, isAlone);
-      await this.#retainEach(bases.keys(), (log) =>
-        retention.apply(log, this.#takeSettings(log, settingsOf) ? bases.get(log) : undefined, isAlone),
+      const { baselines, settingsOf } = await this.#beginRound(currentSettings, isAlone);
+      await this.#retainEach(baselines.keys(), (log) =>
+        retention.apply(log, this.#takeSettings(log, settingsOf) ? baselines.get(log) : undefined, isAlone),
       );
     });
     return this.#retaining;
@@ -115,9 +115,9 @@ export class PeriodicTasks {
   /** Compacts the logs that need it now, after a run that is in progress. `isForced`: all, by this node's clock. */
   compactAll(currentSettings = this.#options.currentSettings, isForced = false): Promise<void> {
     this.#compacting = this.#compacting.then(async () => {
-      const { bases, settingsOf } = await this.#beginRound(currentSettings, isForced);
-      for (const log of bases.keys()) if (!this.#takeSettings(log, settingsOf)) bases.delete(log);
-      await this.#compactor.compactAll(bases, isForced);
+      const { baselines, settingsOf } = await this.#beginRound(currentSettings, isForced);
+      for (const log of baselines.keys()) if (!this.#takeSettings(log, settingsOf)) baselines.delete(log);
+      await this.#compactor.compactAll(baselines, isForced);
     });
     return this.#compacting;
   }
@@ -130,14 +130,14 @@ export class PeriodicTasks {
   async #beginRound(
     currentSettings: PeriodicTasksOptions['currentSettings'],
     trustsOwnClock: boolean,
-  ): Promise<{ bases: Map<UnifiedLog, Basis>; settingsOf: SettingsOf | undefined }> {
+  ): Promise<{ baselines: Map<UnifiedLog, CleanupBaseline>; settingsOf: SettingsOf | undefined }> {
     const { clock, logs, confirmedMs } = this.#options;
     const startMs = clock.wallMs();
-    const bases = basesOf(logs.values(), startMs);
+    const baselines = baselinesOf(logs.values(), startMs);
     const settingsOf = await currentSettings();
     const nowMs = trustsOwnClock ? startMs : confirmedMs();
-    if (nowMs < startMs) for (const [log, basis] of bases) bases.set(log, { ...basis, nowMs });
-    return { bases, settingsOf };
+    if (nowMs < startMs) for (const [log, baseline] of baselines) baselines.set(log, { ...baseline, nowMs });
+    return { baselines, settingsOf };
   }
 
   async #freeSpace(): Promise<void> {

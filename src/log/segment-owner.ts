@@ -48,7 +48,7 @@ export class SegmentOwner {
   #pins: Pins | undefined;
   /** Resolves when the submitted changes have ended; undefined if there are none. */
   #changing: Promise<unknown> | undefined;
-  #doubtful: readonly Segment[] = NO_ITEMS;
+  #inDoubtSegments: readonly Segment[] = NO_ITEMS;
   #rewrites: readonly Promise<unknown>[] = NO_ITEMS;
 
   constructor(context: LogContext, entryLog: EntryLog, segments: SegmentSet) {
@@ -196,20 +196,20 @@ export class SegmentOwner {
       });
     } finally {
       if (!mayBeInLog) await removeFiles(disk, files, target).catch(() => this.#noteStrays());
-      else if (segments.holds(read)) this.#doubtful = [...this.#doubtful, target];
+      else if (segments.holds(read)) this.#inDoubtSegments = [...this.#inDoubtSegments, target];
       segments.endDraft(swapNumber);
     }
   }
 
   /** The segments of swaps and snapshots whose frame has failed. It may be on disk, and then counts at the next start. */
-  get doubtful(): readonly Segment[] {
-    return this.#doubtful;
+  get inDoubtSegments(): readonly Segment[] {
+    return this.#inDoubtSegments;
   }
 
   /** Turns their files into strays, unless the write-ahead log has no room at all. Errors: LogError. */
-  async endDoubts(): Promise<void> {
-    const doubtful = this.#doubtful;
-    if (doubtful.length === 0) return;
+  async resolveInDoubtSegments(): Promise<void> {
+    const inDoubtSegments = this.#inDoubtSegments;
+    if (inDoubtSegments.length === 0) return;
     try {
       // Any later commit takes the place of a failed one. This frame changes nothing, and may use the reserved room.
       await this.raiseStart(0, false, 0);
@@ -217,7 +217,7 @@ export class SegmentOwner {
       if (error instanceof LogError && error.reason === 'disk-full') return;
       throw error;
     }
-    this.#doubtful = this.#doubtful.filter((segment) => !doubtful.includes(segment));
+    this.#inDoubtSegments = this.#inDoubtSegments.filter((segment) => !inDoubtSegments.includes(segment));
     this.#noteStrays();
   }
 
@@ -274,7 +274,7 @@ export class SegmentOwner {
     });
     void this.#inTurn(async () => old && (await this.#takeNames(old)));
     return installed.catch((error: unknown) => {
-      this.#doubtful = [...this.#doubtful, ...received];
+      this.#inDoubtSegments = [...this.#inDoubtSegments, ...received];
       throw error;
     });
   }

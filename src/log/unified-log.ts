@@ -29,7 +29,7 @@ import { LogSnapshots } from './snapshot/log-snapshots.ts';
 import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
 import type { ProducerChanges } from './state/producer-table.ts';
-import { Retracking } from './state/retracking.ts';
+import { ProducerStateRebuild } from './state/producer-state-rebuild.ts';
 import { StoredRecords } from './stored-records.ts';
 import { MemoryTail } from './tail/memory-tail.ts';
 import { holdEntries, type TailEntry } from './tail/tail-entry.ts';
@@ -348,7 +348,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.entryLog.state.trackedEnd(this.lastIndex, this.logEndOffset);
   }
 
-  retracking(): Retracking | undefined {
+  beginProducerRebuild(): ProducerStateRebuild | undefined {
     const { state, lastIndex, mayHoldReplaced } = this.entryLog;
     if (state.trackedIndex <= lastIndex && !mayHoldReplaced) return undefined;
     const sharedEnd = mayHoldReplaced ? this.committedOffset : this.logEndOffset;
@@ -357,14 +357,14 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
       return this.#context.checkpoint();
     };
     const startOffset = Math.max(this.segments.startOffset, this.logStartOffset);
-    return new Retracking({ state, lastIndex, startOffset, sharedEnd, checkpoint }, this.#context.producerLimit);
+    return new ProducerStateRebuild({ state, lastIndex, startOffset, sharedEnd, checkpoint }, this.#context.producerLimit);
   }
 
   get damage(): LogDamage {
     return new SegmentRepairs(this.#context, this);
   }
 
-  distrust(message: string): void {
+  markDamaged(message: string): void {
     this.entryLog.failForGood(message);
   }
 

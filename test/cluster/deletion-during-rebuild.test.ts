@@ -23,7 +23,7 @@ it('a topic can be created again after it was deleted while a log of it was bein
     await rebuild(...args);
     await nodes.until(() => metadata.topic('t') === undefined, 'node 3 knows of the deletion');
   });
-  replicas.get('t', 0)!.log.distrust('the disk has failed');
+  replicas.get('t', 0)!.log.markDamaged('the disk has failed');
   await nodes.until(() => replicas.metrics.rebuilds === 1, 'the log is replaced');
   await controller.deleteTopic(id);
   await nodes.sleep(500);

@@ -210,7 +210,7 @@ for (const max of [7, 8])
       await nodes.write('t', 20, 500_000);
       const moving = moveTo(1, 3);
       await nodes.sleep(3_000);
-      (node(3).partition('t', 0) as RaftPartition).log.distrust('the disk has failed');
+      (node(3).partition('t', 0) as RaftPartition).log.markDamaged('the disk has failed');
       await moving;
       assert.deepEqual(nodes.leader('t')!.status.membership.voters.toSorted(), [1, 3]);
       await nodes.until(() => node(3).partition('t', 0)!.status.highWatermark === 20, 'node 3 has all records');

@@ -91,7 +91,7 @@ it('a move of two replicas ends although the one that stays is damaged while thr
   await nodes.write('t', 5, 10);
   const moving = moveTo(3, 2);
   await nodes.until(() => replica(2).membership.voters.length === 3, 'three replicas vote');
-  replica(2).log.distrust('the disk has failed');
+  replica(2).log.markDamaged('the disk has failed');
   await moving;
   await nodes.until(() => replica(2).status.highWatermark === 5, 'node 2 has all records');
   await nodes.write('t', 1, 10);
@@ -103,7 +103,7 @@ it('a learner that is damaged as it becomes one of two voters says that it stays
   const { group } = replica(1);
   const change = group.changeMembership.bind(group);
   group.changeMembership = (next) => {
-    if (group.membership.learners.length > 0) replica(3).log.distrust('the disk has failed');
+    if (group.membership.learners.length > 0) replica(3).log.markDamaged('the disk has failed');
     return change(next);
   };
   const { controller, metadata } = nodes.controller();

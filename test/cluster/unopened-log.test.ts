@@ -28,7 +28,7 @@ it('a topic can be created again on a node that has restarted while its replica 
   await nodes.until(() => node(1).metadata.fencedBrokers.has(4), 'node 4 is fenced');
   await node(1).controller.reassign([{ topic: 't', partition: 0, replicas: [1, 2, 3, 4] }]);
   await nodes.until(() => nodes.leader('t')!.status.membership.learners.includes(4), 'the move has begun');
-  (node(3).partition('t', 0) as RaftPartition).log.distrust('the disk has failed');
+  (node(3).partition('t', 0) as RaftPartition).log.markDamaged('the disk has failed');
   await nodes.until(() => node(3).metadata.state.assignment(id, 0)!.lost.includes(3), 'the replica is lost');
   // Later entries store the commit index of the metadata.
   await nodes.createTopic('other', [1]);

@@ -54,7 +54,7 @@ export async function distrustOldReplicas(
       const isUsable = isSole
         ? await resumeSoleReplica(options, log, metadata.state)
         : holders.length <= 2 && isFilledByOther(log, nodeId, holders, assignment);
-      if (!isUsable) log.distrust(`${name}-${partition} is from an old copy of the data folder`);
+      if (!isUsable) log.markDamaged(`${name}-${partition} is from an old copy of the data folder`);
     }
   }
   await logs.checkpoint();
@@ -153,7 +153,7 @@ function ranWithOtherFolder(nodeId: NodeId): string {
 }
 
 async function rejoinAtNextStart({ logs }: ClusterOptions, message: string): Promise<never> {
-  logs.logs.get(logKey(METADATA_ID))!.distrust(message);
+  logs.logs.get(logKey(METADATA_ID))!.markDamaged(message);
   await logs.checkpoint();
   throw new ClusterError(`${message}. The next start takes this one back.`, { needsOperator: false });
 }

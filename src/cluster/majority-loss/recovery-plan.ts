@@ -6,7 +6,7 @@ import {
   logKey,
   type Offset,
   type PartitionLog,
-  type Retracking,
+  type ProducerStateRebuild,
   type TimestampMs,
 } from '../../log/index.ts';
 import {
@@ -20,7 +20,7 @@ import type { NodeId, Term } from '../../raft/index.ts';
 import { METADATA_ID } from '../data-folder/metadata-opener.ts';
 import { type NodeRecord, type NodeStateStore, revokedError } from '../data-folder/node-state.ts';
 import { type Candidate, isUsable, newestFirst, replicaToKeep } from './replica-choice.ts';
-import { readStoredMetadata, retrack } from './stored-logs.ts';
+import { readStoredMetadata, rebuildProducers } from './stored-logs.ts';
 
 /** The data folder of a stopped node, or of one of its further event loops. */
 export interface SurvivingFolder {
@@ -57,7 +57,7 @@ export interface PlannedPartition extends LogId {
   /** The replica that is kept; undefined if it is lost or damaged. */
   readonly log: PartitionLog | undefined;
   /** Replaces the state of that replica, if it may include entries that the replica lacks. */
-  readonly retracked?: Retracking | undefined;
+  readonly rebuiltProducers?: ProducerStateRebuild | undefined;
   /** Unrepaired damage in the kept replica. A sole survivor is checked only in the coordinators' topics. */
   readonly damage?: string;
   /** Whether a replica crashed while it acknowledged from memory, so that even all of them may lack records. */
@@ -185,8 +185,8 @@ async function planPartition(
   const isOldCopy = kept.replica.isOldCopy || candidates.every((each) => each.log.hardState.term < knownEpoch);
   if (log.logEndOffset !== newestEnd || isOldCopy) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
-  const retracked = await retrack(log);
-  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, retracked, wasCaching, ...damage };
+  const rebuiltProducers = await rebuildProducers(log);
+  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, rebuiltProducers, wasCaching, ...damage };
 }
 
 /** The usable replicas of a partition. */

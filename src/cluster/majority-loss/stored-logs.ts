@@ -3,7 +3,7 @@ import {
   LogError,
   type Offset,
   type PartitionLog,
-  type Retracking,
+  type ProducerStateRebuild,
   type TimestampMs,
 } from '../../log/index.ts';
 import { decodeEventBatches, MetadataState } from '../../metadata/index.ts';
@@ -52,18 +52,18 @@ export async function* intactBatches(log: PartitionLog): AsyncIterable<Buffer> {
  * The producers and transactions that follow from the batches of a log, if its state may differ and they can all be
  * read. Changes nothing. Rejects with LogError.
  */
-export async function retrack(log: PartitionLog): Promise<Retracking | undefined> {
-  const retracking = log.retracking();
-  if (retracking === undefined) return undefined;
+export async function rebuildProducers(log: PartitionLog): Promise<ProducerStateRebuild | undefined> {
+  const rebuild = log.beginProducerRebuild();
+  if (rebuild === undefined) return undefined;
   try {
-    for await (const { buffers } of storedBatches(log, retracking.startOffset)) {
+    for await (const { buffers } of storedBatches(log, rebuild.startOffset)) {
       for (const buffer of buffers) {
         for (const at of iterateBatches(buffer)) {
-          retracking.add(buffer.subarray(at, at + batchHeader.sizeBytes(buffer, at)));
+          rebuild.add(buffer.subarray(at, at + batchHeader.sizeBytes(buffer, at)));
         }
       }
     }
-    return retracking;
+    return rebuild;
   } catch (error) {
     if (error instanceof LogError && error.reason === 'damaged') return undefined;
     throw error;

@@ -113,7 +113,7 @@ export class SurvivorRecovery {
           some.map(async (planned) => {
             const { topic, topicId, partition, nodeId, leaderEpoch } = planned;
             const log = await logs.open({ topic, topicId, partition }, this.#settings);
-            await planned.retracked?.apply();
+            await planned.rebuiltProducers?.apply();
             await forceSoleVoter(log, nodeId, this.termFor(log, leaderEpoch), endings.get(planned)?.batches);
           }),
         );

@@ -5,7 +5,7 @@ import type { UnifiedLog } from '../unified-log.ts';
 
 /** The part of a log that one compaction pass covers. */
 export interface Plan {
-  /** The time of the round; see Basis. */
+  /** The time of the round; see CleanupBaseline. */
   readonly confirmedMs: TimestampMs;
   /** Sealed segments from the log's start to the end of the pass. */
   readonly segments: readonly Segment[];

@@ -4,7 +4,7 @@ import { batchHeader } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { DiskSpace } from '../disk-space.ts';
-import type { Basis } from '../maintenance/basis.ts';
+import type { CleanupBaseline } from '../maintenance/cleanup-baseline.ts';
 import type { Flusher } from '../maintenance/flusher.ts';
 import type { MaintenanceSettings } from '../options.ts';
 import type { Segment } from '../segment/segment.ts';
@@ -76,12 +76,12 @@ export class Compactor {
   }
 
   /** Compacts the logs that need it, the dirtiest first, until none needs it or makes progress. */
-  async compactAll(bases: ReadonlyMap<UnifiedLog, Basis>, ignoresRatio = false): Promise<void> {
-    for (let due = await this.#dueOf(bases.keys(), ignoresRatio); due.length > 0; ) {
+  async compactAll(baselines: ReadonlyMap<UnifiedLog, CleanupBaseline>, ignoresRatio = false): Promise<void> {
+    for (let due = await this.#dueOf(baselines.keys(), ignoresRatio); due.length > 0; ) {
       // A pass can end before the end of a log.
       const again: UnifiedLog[] = [];
       for (let from = 0; from < due.length && !this.#isStopped; from += LOGS_A_CHECKPOINT) {
-        again.push(...(await this.#compactSome(due.slice(from, from + LOGS_A_CHECKPOINT), bases)));
+        again.push(...(await this.#compactSome(due.slice(from, from + LOGS_A_CHECKPOINT), baselines)));
       }
       due = this.#isStopped ? [] : await this.#dueOf(again, ignoresRatio);
     }
@@ -106,14 +106,14 @@ export class Compactor {
   /** Returns the logs that made progress. */
   async #compactSome(
     logs: readonly UnifiedLog[],
-    bases: ReadonlyMap<UnifiedLog, Basis>,
+    baselines: ReadonlyMap<UnifiedLog, CleanupBaseline>,
   ): Promise<readonly UnifiedLog[]> {
     const { flusher, clock, guard } = this.#options;
     const covered = new Set<Segment>();
     for (const log of logs) {
       await guard(log, WHAT, async () => {
         await flusher.maintain(log, () => this.#seal(log));
-        const { committedOffset } = bases.get(log)!;
+        const { committedOffset } = baselines.get(log)!;
         for (const segment of log.owner.view()) if (segment.nextOffset <= committedOffset) covered.add(segment);
       });
     }
@@ -128,7 +128,7 @@ export class Compactor {
       if (this.#isStopped || !hasCheckpoint) break;
       const { cleanOffset } = log.segments;
       const startedMs = clock.monotonicMs();
-      await guard(log, WHAT, () => this.#compact(log, planOf(log, bases.get(log)!.nowMs, covered)));
+      await guard(log, WHAT, () => this.#compact(log, planOf(log, baselines.get(log)!.nowMs, covered)));
       if (log.segments.cleanOffset === cleanOffset) continue;
       log.lastCompactionMs = clock.monotonicMs() - startedMs;
       compacted.push(log);

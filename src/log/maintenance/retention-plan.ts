@@ -3,7 +3,7 @@ import type { RemoteHead } from '../remote-head.ts';
 import type { Segment } from '../segment/segment.ts';
 import { movesToStore } from '../segment/tiered-settings.ts';
 import type { LogSettings, Offset, TimestampMs } from '../types.ts';
-import type { Basis } from './basis.ts';
+import type { CleanupBaseline } from './cleanup-baseline.ts';
 
 type SegmentTimes = Pick<Segment, 'maxTimestamp' | 'newestMs' | 'writtenMs'>;
 
@@ -51,10 +51,10 @@ interface Limits {
 }
 
 /** Returns undefined if all segments stay. */
-export function planRetention(facts: RetentionFacts, basis: Basis, startMax = Infinity): RetentionPlan | undefined {
+export function planRetention(facts: RetentionFacts, baseline: CleanupBaseline, startMax = Infinity): RetentionPlan | undefined {
   const { settings, head, disk } = facts;
   if (!hasRetention(settings)) return undefined;
-  const { start: wanted, isFinal } = movesToStore(settings) ? tieredStart(facts, basis) : untieredStart(facts, basis);
+  const { start: wanted, isFinal } = movesToStore(settings) ? tieredStart(facts, baseline) : untieredStart(facts, baseline);
   const start = Math.min(wanted, startMax);
   if (start <= facts.startOffset) return undefined;
   const needsCommit = facts.commitsStart && (isFinal || start > facts.servedByStoreTo);
@@ -71,35 +71,35 @@ export function planRetention(facts: RetentionFacts, basis: Basis, startMax = In
 
 type Start = Pick<RetentionPlan, 'start' | 'isFinal'>;
 
-function untieredStart(facts: RetentionFacts, basis: Basis): Start {
+function untieredStart(facts: RetentionFacts, baseline: CleanupBaseline): Start {
   const { settings, compactedTo, hasStore, beginsInStore } = facts;
   // If the topic becomes tiered, another replica could upload values whose tombstones this one has removed.
   const isFinal = hasStore && !beginsInStore && (settings.cleanupCompact || compactedTo > 0);
-  return { start: startWithin(limitsOf(settings), facts, basis), isFinal };
+  return { start: startWithin(limitsOf(settings), facts, baseline), isFinal };
 }
 
-function tieredStart(facts: RetentionFacts, basis: Basis): Start {
+function tieredStart(facts: RetentionFacts, baseline: CleanupBaseline): Start {
   const { settings, startOffset, compactedTo, disk } = facts;
   if (disk.isShort || disk.isFull) {
     // A node without room may get no further head, which would cover these records or delete them.
-    const expired = startWithin({ ...settings, areLocal: false }, facts, basis);
+    const expired = startWithin({ ...settings, areLocal: false }, facts, baseline);
     if (expired > Math.max(startOffset, facts.servedByStoreTo)) return { start: expired, isFinal: compactedTo > 0 };
   }
-  const retained = startWithin(limitsOf(settings), facts, basis);
+  const retained = startWithin(limitsOf(settings), facts, baseline);
   // The store may still have values whose tombstones compaction has removed here. So it must not replace only some of
   // the compacted segments.
   return { start: retained < compactedTo ? startOffset : retained, isFinal: false };
 }
 
 /** The start without the segments that exceed the limits: always the oldest ones, never the open one. */
-function startWithin({ retentionMs, retentionBytes, areLocal }: Limits, facts: RetentionFacts, basis: Basis): Offset {
+function startWithin({ retentionMs, retentionBytes, areLocal }: Limits, facts: RetentionFacts, baseline: CleanupBaseline): Offset {
   const { settings, segments, head } = facts;
-  const { nowMs, committedOffset } = basis;
+  const { nowMs, committedOffset } = baseline;
   if (!areLocal && !settings.cleanupDelete) return facts.startOffset;
   const removableTo = areLocal ? (head?.endOffset ?? 0) : Infinity;
   const dropsUploaded = areLocal && facts.disk.isShort;
   const older = facts.beginsInStore && (facts.hasStore || movesToStore(settings)) ? head : undefined;
-  let excessBytes = Math.min(basis.sizeBytes, facts.sizeBytes) - retentionBytes;
+  let excessBytes = Math.min(baseline.sizeBytes, facts.sizeBytes) - retentionBytes;
   let start = facts.startOffset;
   for (const [at, segment] of segments.entries()) {
     if (!segment.sealed || segment.nextOffset > Math.min(removableTo, committedOffset)) break;

@@ -2,7 +2,7 @@ import type { DiskSpace } from '../disk-space.ts';
 import { isFatal, unlessFull } from '../errors.ts';
 import { LogError, type Offset } from '../types.ts';
 import type { UnifiedLog } from '../unified-log.ts';
-import type { Basis } from './basis.ts';
+import type { CleanupBaseline } from './cleanup-baseline.ts';
 import type { DelayedRemovals } from './delayed-removals.ts';
 import type { Flusher } from './flusher.ts';
 import { planRetention, type RetentionFacts } from './retention-plan.ts';
@@ -24,10 +24,10 @@ export class Retention {
   }
 
   /**
-   * Removes what has expired; without `basis`, only files without readable records. `isAlone`: does not leave the log
+   * Removes what has expired; without `baseline`, only files without readable records. `isAlone`: does not leave the log
    * start to the leader. Errors: DiskError, LogError.
    */
-  async apply(log: UnifiedLog, basis: Basis | undefined, isAlone = false): Promise<void> {
+  async apply(log: UnifiedLog, baseline: CleanupBaseline | undefined, isAlone = false): Promise<void> {
     const { writer, flusher } = this.#options;
     // One file that cannot be removed must not stop retention.
     const cleanupError = await this.#removeLeftovers(log).catch((error: unknown) => {
@@ -36,7 +36,7 @@ export class Retention {
     });
     try {
       await log.applyCommittedStart();
-      if (basis !== undefined) await this.#expire(log, basis, isAlone);
+      if (baseline !== undefined) await this.#expire(log, baseline, isAlone);
       if (hasDeletedEnd(log)) await flusher.maintain(log, () => unlessFull(closeDeleted(log, writer)));
       await this.#forgetOwnEntries(log);
       await unlessFull(this.#storeSideFiles(log));
@@ -52,7 +52,7 @@ export class Retention {
     const { flusher, space } = this.#options;
     const { segments, owner, snapshots } = log;
     try {
-      await owner.endDoubts();
+      await owner.resolveInDoubtSegments();
       await snapshots.expireKeptFiles(space.lacksRoomFor(0));
     } finally {
       if (segments.mayHaveStrays) await flusher.maintain(log, () => sweep(this.#options, log));
@@ -89,22 +89,22 @@ export class Retention {
       if (!space.isShort && writer.sideFiles.isDue(segment)) await owner.storeSideFiles(segment);
   }
 
-  async #expire(log: UnifiedLog, basis: Basis, isAlone: boolean): Promise<void> {
+  async #expire(log: UnifiedLog, baseline: CleanupBaseline, isAlone: boolean): Promise<void> {
     const { writer, flusher, space } = this.#options;
     // Under load, each turn in the queue waits for a flush or a checkpoint, which adds up over all logs.
-    if (mayHaveToClose(log, basis.nowMs))
-      await flusher.maintain(log, () => unlessFull(closeExpired(log, writer, basis.nowMs)));
+    if (mayHaveToClose(log, baseline.nowMs))
+      await flusher.maintain(log, () => unlessFull(closeExpired(log, writer, baseline.nowMs)));
     // A committed head has deleted these records, whatever the settings are now.
     const expiredTo = startWithoutExpired(log);
     if (expiredTo > log.localStartOffset) await log.expireBefore(expiredTo);
-    const wanted = planRetention(factsOf(log, space, isAlone), basis);
+    const wanted = planRetention(factsOf(log, space, isAlone), baseline);
     if (wanted === undefined) return;
     if (wanted.reliesOnStore && (await log.stored.areMissing(wanted.start))) {
       const advice = 'Is its disk mounted, and does object.store.url name the same store on all nodes?';
       throw new LogError('busy', `the object store of this node lacks the uploads of ${log.entryLog.name}. ${advice}`);
     }
     // Settings and segments may have changed while the store was asked.
-    const plan = planRetention(factsOf(log, space, isAlone), basis, wanted.start);
+    const plan = planRetention(factsOf(log, space, isAlone), baseline, wanted.start);
     if (plan?.proposes) log.proposeStart?.(plan.start);
     if (!plan?.deletesNow) return;
     await log.owner.ifUnchanged(log.owner.view(), async () => {

@@ -30,7 +30,7 @@ async function removeStrays({ disk, files, writer, syncWal }: SweepOptions, log:
   const { entryLog, segments, owner } = log;
   const names = await disk.list(segments.folder);
   const known = new Set(
-    [...segments.all, ...owner.doubtful].flatMap((segment) =>
+    [...segments.all, ...owner.inDoubtSegments].flatMap((segment) =>
       SEGMENT_SUFFIXES.map((suffix) => segment.filePath(suffix).split('/').at(-1)!),
     ),
   );

@@ -132,7 +132,8 @@ export class Appends implements EntryListener, StateListener, IsrListener {
       if (options.acks === -1) this.#acknowledgeProgress();
       const repeated = this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
       if (!this.#isReplicated || !batchHeader.isControl(records, 0)) return repeated;
-      // Markers have no sequence, so a deposed leader takes that of a transaction which it has missed for a repetition.
+      // Markers have no sequence, so a deposed leader that has missed a transaction can mistake its marker for a
+      // duplicate of the previous one. Leadership is therefore confirmed before the answer.
       return repeated.then((result) => (result.errorCode === ErrorCode.NONE ? this.#ifStillLeader(result) : result));
     }
     const { batch } = verdict;

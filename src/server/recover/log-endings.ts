@@ -65,7 +65,7 @@ function endingOf(
   }
   const transactions = stored
     .outcomesIn(storedLog(partition), openProducers(partition))
-    .map((outcome) => (partition.retracked?.wasCommitted(outcome.producer) ? { ...outcome, commits: true } : outcome));
+    .map((outcome) => (partition.rebuiltProducers?.wasCommitted(outcome.producer) ? { ...outcome, commits: true } : outcome));
   const markers = transactions.map(({ producer: { producerId, producerEpoch, coordinatorEpoch }, commits }) =>
     buildTransactionMarker({
       // Coordinators assign only safe integers.
@@ -91,8 +91,8 @@ function mayLackOffsets({ topic, condition, wasCaching }: PlannedPartition): boo
   return !coordinatorTopics.has(topic) && (condition !== 'complete' || wasCaching === true);
 }
 
-function openProducers({ log, retracked }: PlannedPartition): readonly ActiveProducer[] {
-  return (retracked?.producers() ?? log?.producers.list() ?? []).filter(
+function openProducers({ log, rebuiltProducers }: PlannedPartition): readonly ActiveProducer[] {
+  return (rebuiltProducers?.producers() ?? log?.producers.list() ?? []).filter(
     ({ currentTxnStartOffset }) => currentTxnStartOffset !== -1,
   );
 }

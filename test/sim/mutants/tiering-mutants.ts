@@ -74,8 +74,8 @@ export const tieringMutants: readonly ClusterMutant[] = [
     makePlan: makeTieredPlan,
     sabotage: () =>
       patch(Retention.prototype, 'apply', ({ value: apply }) => ({
-        value(this: Retention, log: UnifiedLog, basis: Parameters<Retention['apply']>[1]) {
-          return apply.call(this, withFullStore(log), basis);
+        value(this: Retention, log: UnifiedLog, baseline: Parameters<Retention['apply']>[1]) {
+          return apply.call(this, withFullStore(log), baseline);
         },
       })),
   },

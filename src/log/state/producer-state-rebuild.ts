@@ -6,7 +6,7 @@ import type { ProducerLimit } from './producer-limit.ts';
 
 const NOTHING = { terms: [], committedIndex: 0, producers: new Map(), transactions: { open: [], aborted: [] } };
 
-export interface RetrackedLog {
+export interface RebuiltLog {
   readonly state: DerivedState;
   readonly lastIndex: Index;
   /** The first offset on this node. Object stores have only transactions that have ended. */
@@ -20,11 +20,11 @@ export interface RetrackedLog {
  * Derives producers and transactions again from the batches of a log that will never get the committed entries which
  * its state includes. The log must not change meanwhile.
  */
-export class Retracking {
-  readonly #log: RetrackedLog;
+export class ProducerStateRebuild {
+  readonly #log: RebuiltLog;
   readonly #found: DerivedState;
 
-  constructor(log: RetrackedLog, limit: ProducerLimit) {
+  constructor(log: RebuiltLog, limit: ProducerLimit) {
     this.#log = log;
     // Not counted, so that no log forgets a producer because of this copy.
     this.#found = new DerivedState(NOTHING, { perLogMax: limit.perLogMax, nowMs: () => limit.nowMs(), changed() {} });

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { forceSoleVoter } from '../../src/cluster/majority-loss/forced-log.ts';
-import { retrack } from '../../src/cluster/majority-loss/stored-logs.ts';
+import { rebuildProducers } from '../../src/cluster/majority-loss/stored-logs.ts';
 import { DEFAULT_LOG_SETTINGS, type Disk, type PartitionLog } from '../../src/log/index.ts';
 import { SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { batchHeader } from '../../src/protocol/index.ts';
@@ -86,7 +86,7 @@ test('a copy that gets its lacking batches again after a recovery tracks them on
   const forced = await manager.open(ID, DEFAULT_LOG_SETTINGS);
   await receive(forced, sent);
   await manager.checkpoint();
-  await (await retrack(forced))?.apply();
+  await (await rebuildProducers(forced))?.apply();
   await forceSoleVoter(forced, 1, 9);
   disk.crash();
 
@@ -136,12 +136,12 @@ test('a recovery tracks replaced entries that a crash has brought back', async (
   manager = await openOn(disk.mount(), SMALL);
   log = await manager.open(ID, DEFAULT_LOG_SETTINGS);
   assert.equal(log.lastTerm, 1);
-  const retracked = (await retrack(log))!;
+  const rebuiltProducers = (await rebuildProducers(log))!;
   assert.deepEqual(
-    retracked.producers().map((each) => [each.currentTxnStartOffset, retracked.wasCommitted(each)]),
+    rebuiltProducers.producers().map((each) => [each.currentTxnStartOffset, rebuiltProducers.wasCommitted(each)]),
     [[0, false]],
   );
-  await retracked.apply();
+  await rebuiltProducers.apply();
   await forceSoleVoter(log, 1, 9, [marker({ baseOffset: 0, producerId: 1, producerEpoch: 0 }, false)]);
   assert.deepEqual(await transactionsOf(log), { isStable: true, aborted: [{ producerId: 1, firstOffset: 0 }] });
   await manager.close();
