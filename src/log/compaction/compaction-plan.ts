@@ -35,12 +35,13 @@ export function dirtiness(log: UnifiedLog, nowMs: TimestampMs): { ratio: number;
 
 /**
  * Whether the open segment must be sealed without waiting for another batch. For segment.ms, old timestamps are not
- * enough: the log must have been idle that long, or imported history would be compacted before consumers can read it.
+ * enough: the log must have been idle that long, or a small import would be compacted before consumers can read it.
  */
 export function isDue(log: UnifiedLog, nowMs: TimestampMs): boolean {
   const { maxCompactionLagMs, segmentMsMax } = log.segments.settings;
   const ageMs = unsealedAgeMs(log, nowMs);
-  return ageMs > maxCompactionLagMs || Math.min(ageMs, nowMs - log.entryLog.lastBatchMs) > limitOf(segmentMsMax);
+  const idleMs = nowMs - (log.entryLog.lastBatchMs ?? log.segments.open?.createdMs ?? nowMs);
+  return ageMs > maxCompactionLagMs || Math.min(ageMs, idleMs) > limitOf(segmentMsMax);
 }
 
 /** Age of the oldest record that is not in a sealed segment, by its timestamp; 0 if there is none. */

@@ -117,6 +117,8 @@ export class Compactor {
         for (const segment of log.owner.view()) if (segment.nextOffset <= committedOffset) covered.add(segment);
       });
     }
+    const plan = (log: UnifiedLog): Plan => planOf(log, baselines.get(log)!.nowMs, covered);
+    if (logs.every((log) => plan(log).segments.length === 0)) return [];
     // Replay replaces the segments that the checkpoint names, so it must name the current ones before files change.
     let hasCheckpoint = false;
     await guard(logs.find(({ entryLog }) => !entryLog.removed) ?? logs[0]!, WHAT, async () => {
@@ -128,7 +130,7 @@ export class Compactor {
       if (this.#isStopped || !hasCheckpoint) break;
       const { cleanOffset } = log.segments;
       const startedMs = clock.monotonicMs();
-      await guard(log, WHAT, () => this.#compact(log, planOf(log, baselines.get(log)!.nowMs, covered)));
+      await guard(log, WHAT, () => this.#compact(log, plan(log)));
       if (log.segments.cleanOffset === cleanOffset) continue;
       log.lastCompactionMs = clock.monotonicMs() - startedMs;
       compacted.push(log);

@@ -83,8 +83,8 @@ export class EntryLog implements WalOwner {
   removed = false;
   /** Set while a snapshot is replacing the log. */
   isBeingReplaced = false;
-  /** Wall time at which the last batch was appended, or else the log was opened. */
-  lastBatchMs: number;
+  /** Wall time at which the last batch was appended; undefined if there was none since the log was opened. */
+  lastBatchMs: number | undefined;
 
   readonly #context: EntryLogContext;
   readonly #events: EntryLogEvents;
@@ -121,7 +121,6 @@ export class EntryLog implements WalOwner {
     events: EntryLogEvents,
   ) {
     this.#context = context;
-    this.lastBatchMs = context.clock.wallMs();
     this.#events = events;
     this.id = { topic: image.topic, topicId: image.topicId, partition: image.partition };
     this.number = image.number;
