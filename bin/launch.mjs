@@ -6,9 +6,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const needed = 24;
 if (process.versions.bun || Number(process.versions.node.split('.')[0]) < needed) {
   const runtime = process.versions.bun ? 'Bun' : process.version;
-  process.stderr.write(
-    `chronik: needs Node.js ${needed} or newer, but this is ${runtime} (${process.execPath})\n`,
-  );
+  process.stderr.write(`chronik: needs Node.js ${needed} or newer, but this is ${runtime} (${process.execPath})\n`);
   process.exit(1);
 }
 

@@ -26,7 +26,10 @@ async function sumAt(url) {
 const record = `{"id":7,"note":"${'x'.repeat(500_000)}"}\n`;
 for (const codec of ['lz4', 'snappy', 'zstd']) chronik(`produce orders -z ${codec}`, record);
 assert.match(await sumAt(`http://127.0.0.1:${webPort}`), /"n":"?21\b/);
-assert.match(await (await fetch(`http://127.0.0.1:${webPort}/`, { headers: { accept: 'text/html' } })).text(), /<script/);
+assert.match(
+  await (await fetch(`http://127.0.0.1:${webPort}/`, { headers: { accept: 'text/html' } })).text(),
+  /<script/,
+);
 server.kill();
 assert.deepEqual(await once(server, 'exit'), [0, null]);
 
@@ -34,7 +37,9 @@ const seed = { topics: [{ name: 'orders', records: [{ value: '{"id":5}' }] }] };
 const cluster = await startTestCluster({ seed, consolePort: 0 });
 assert.match(await sumAt(cluster.consoleUrl), /"n":"?5\b/);
 // This command uses gRPC, which is only in the bundle.
-const status = spawn('chronik', ['cluster', 'status', '-b', cluster.bootstrapServers], { stdio: ['ignore', 'ignore', 2] });
+const status = spawn('chronik', ['cluster', 'status', '-b', cluster.bootstrapServers], {
+  stdio: ['ignore', 'ignore', 2],
+});
 assert.deepEqual(await once(status, 'exit'), [0, null]);
 await cluster.stop();
 console.log(`Node.js ${process.version}, ${process.env.npm_config_user_agent?.split(' ')[0]}`);

@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls';
-import type * as Grpc from '@grpc/grpc-js';
+import type Grpc from '@grpc/grpc-js';
 import { forwardedFor } from '../base/index.ts';
 import type {
   ClusterRestoreRequest,

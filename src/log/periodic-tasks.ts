@@ -4,7 +4,7 @@ import { type Disk, DiskError } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFatal, toLogError } from './errors.ts';
 import type { KeptFolders } from './kept-folders.ts';
-import { type CleanupBaseline, baselinesOf } from './maintenance/cleanup-baseline.ts';
+import { baselinesOf, type CleanupBaseline } from './maintenance/cleanup-baseline.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { Retention } from './maintenance/retention.ts';
 import type { MaintenanceSettings } from './options.ts';

@@ -28,8 +28,8 @@ import { SegmentOwner } from './segment-owner.ts';
 import { LogSnapshots } from './snapshot/log-snapshots.ts';
 import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
-import type { ProducerChanges } from './state/producer-table.ts';
 import { ProducerStateRebuild } from './state/producer-state-rebuild.ts';
+import type { ProducerChanges } from './state/producer-table.ts';
 import { StoredRecords } from './stored-records.ts';
 import { MemoryTail } from './tail/memory-tail.ts';
 import { holdEntries, type TailEntry } from './tail/tail-entry.ts';
@@ -357,7 +357,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
       return this.#context.checkpoint();
     };
     const startOffset = Math.max(this.segments.startOffset, this.logStartOffset);
-    return new ProducerStateRebuild({ state, lastIndex, startOffset, sharedEnd, checkpoint }, this.#context.producerLimit);
+    return new ProducerStateRebuild(
+      { state, lastIndex, startOffset, sharedEnd, checkpoint },
+      this.#context.producerLimit,
+    );
   }
 
   get damage(): LogDamage {

@@ -7,7 +7,11 @@ import { createNodeNetwork } from '../../src/transport/index.ts';
 import { GROUP, heartbeat, startNode, untilPeer, within } from './nodes.ts';
 
 /** A second loopback address. macOS lacks 127.0.0.2, and some containers lack IPv6. */
-const OTHER_ADDRESS = Object.values(networkInterfaces()).flat().some((each) => each?.address === '::1') ? '::1' : '127.0.0.2';
+const OTHER_ADDRESS = Object.values(networkInterfaces())
+  .flat()
+  .some((each) => each?.address === '::1')
+  ? '::1'
+  : '127.0.0.2';
 
 /** A name service that maps names to addresses of this machine and can change. */
 class Names {

@@ -186,7 +186,17 @@ async function planPartition(
   if (log.logEndOffset !== newestEnd || isOldCopy) condition = 'behind';
   const wasCaching = candidates.some((each) => each.log.hardState.isCaching === true);
   const rebuiltProducers = await rebuildProducers(log);
-  return { ...id, nodeId, condition, endOffset: log.logEndOffset, leaderEpoch, log, rebuiltProducers, wasCaching, ...damage };
+  return {
+    ...id,
+    nodeId,
+    condition,
+    endOffset: log.logEndOffset,
+    leaderEpoch,
+    log,
+    rebuiltProducers,
+    wasCaching,
+    ...damage,
+  };
 }
 
 /** The usable replicas of a partition. */

@@ -25,7 +25,8 @@ export function dirtiness(log: UnifiedLog, nowMs: TimestampMs): { ratio: number;
   }
   // Add what may be sealed before the log is compacted. During a flush, RollPolicy decides that.
   const unsealedBytes = (segments.open?.sizeBytes ?? 0) + unflushedBytes;
-  const mayRoll = unsealedBytes > settings.segmentBytesMax || unsealedAgeMs(log, nowMs) > limitOf(settings.segmentMsMax);
+  const mayRoll =
+    unsealedBytes > settings.segmentBytesMax || unsealedAgeMs(log, nowMs) > limitOf(settings.segmentMsMax);
   if ((unflushedBytes > 0 && mayRoll) || isDue(log, nowMs)) dirtyBytes += unsealedBytes;
   const sinceMs = oldestDirtyTimestamp(log);
   const isOverdue = sinceMs !== undefined && nowMs - sinceMs > settings.maxCompactionLagMs;

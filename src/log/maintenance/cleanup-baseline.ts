@@ -10,7 +10,10 @@ export interface CleanupBaseline {
   readonly committedOffset: Offset;
 }
 
-export function baselinesOf<Log extends Omit<CleanupBaseline, 'nowMs'>>(logs: Iterable<Log>, nowMs: TimestampMs): Map<Log, CleanupBaseline> {
+export function baselinesOf<Log extends Omit<CleanupBaseline, 'nowMs'>>(
+  logs: Iterable<Log>,
+  nowMs: TimestampMs,
+): Map<Log, CleanupBaseline> {
   const baselines = new Map<Log, CleanupBaseline>();
   for (const log of logs) baselines.set(log, { nowMs, sizeBytes: log.sizeBytes, committedOffset: log.committedOffset });
   return baselines;

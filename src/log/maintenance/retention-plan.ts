@@ -51,10 +51,16 @@ interface Limits {
 }
 
 /** Returns undefined if all segments stay. */
-export function planRetention(facts: RetentionFacts, baseline: CleanupBaseline, startMax = Infinity): RetentionPlan | undefined {
+export function planRetention(
+  facts: RetentionFacts,
+  baseline: CleanupBaseline,
+  startMax = Infinity,
+): RetentionPlan | undefined {
   const { settings, head, disk } = facts;
   if (!hasRetention(settings)) return undefined;
-  const { start: wanted, isFinal } = movesToStore(settings) ? tieredStart(facts, baseline) : untieredStart(facts, baseline);
+  const { start: wanted, isFinal } = movesToStore(settings)
+    ? tieredStart(facts, baseline)
+    : untieredStart(facts, baseline);
   const start = Math.min(wanted, startMax);
   if (start <= facts.startOffset) return undefined;
   const needsCommit = facts.commitsStart && (isFinal || start > facts.servedByStoreTo);
@@ -92,7 +98,11 @@ function tieredStart(facts: RetentionFacts, baseline: CleanupBaseline): Start {
 }
 
 /** The start without the segments that exceed the limits: always the oldest ones, never the open one. */
-function startWithin({ retentionMs, retentionBytes, areLocal }: Limits, facts: RetentionFacts, baseline: CleanupBaseline): Offset {
+function startWithin(
+  { retentionMs, retentionBytes, areLocal }: Limits,
+  facts: RetentionFacts,
+  baseline: CleanupBaseline,
+): Offset {
   const { settings, segments, head } = facts;
   const { nowMs, committedOffset } = baseline;
   if (!areLocal && !settings.cleanupDelete) return facts.startOffset;

@@ -65,7 +65,9 @@ function endingOf(
   }
   const transactions = stored
     .outcomesIn(storedLog(partition), openProducers(partition))
-    .map((outcome) => (partition.rebuiltProducers?.wasCommitted(outcome.producer) ? { ...outcome, commits: true } : outcome));
+    .map((outcome) =>
+      partition.rebuiltProducers?.wasCommitted(outcome.producer) ? { ...outcome, commits: true } : outcome,
+    );
   const markers = transactions.map(({ producer: { producerId, producerEpoch, coordinatorEpoch }, commits }) =>
     buildTransactionMarker({
       // Coordinators assign only safe integers.
