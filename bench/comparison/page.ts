@@ -228,7 +228,8 @@ function readmeSection(results: Results): string {
       row('A burst of 16 producers on three nodes', 'cluster-16', 'throughput'),
       row('The same if both sync', 'cluster-16', 'throughput', ['chronik', 'flushing']),
       row('Small JSON records with lz4 on one node', 'lz4', 'throughput'),
-      row('End-to-end p99 on one node, 10 MB/s', 'latency', 'p99'),
+      row('Replay of 48 partitions', 'consume', 'throughput'),
+      row('End-to-end median on one node, 10 MB/s', 'latency', 'p50'),
       row('End-to-end p99 on three nodes, 1 MB/s of JSON', 'cluster-latency', 'p99'),
     ],
   );
