@@ -1,7 +1,7 @@
 // Installs the packed package without its lock file, with the newest npm, pnpm and Yarn, on the Node.js of the checkout
 // and the newest one, and uses it. The registry decides the versions, as it does for users.
 //
-//   node compat/installations/main.ts [PATTERN]      only the checks whose name matches
+//   npm run build && node compat/installations/main.ts [PATTERN]      only the checks whose name matches
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';

@@ -30,6 +30,7 @@ assert.match(
   await (await fetch(`http://127.0.0.1:${webPort}/`, { headers: { accept: 'text/html' } })).text(),
   /<script/,
 );
+chronik(`backup orders --to ${process.cwd()}/saved`);
 server.kill();
 assert.deepEqual(await once(server, 'exit'), [0, null]);
 

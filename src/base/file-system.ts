@@ -1,4 +1,10 @@
+import fs from 'node:fs';
 import { constants } from 'node:os';
+
+/** Replaces `FileHandle.sync`, which throws in the handles that Yarn's Plug'n'Play puts in place of Node's. */
+export function syncHandle({ fd }: { readonly fd: number }): Promise<void> {
+  return new Promise((resolve, reject) => fs.fsync(fd, (error) => (error === null ? resolve() : reject(error))));
+}
 
 /** The code of a system error. Node has no name for an exhausted quota: it reports "Unknown system error -122". */
 export function systemErrorCode(error: unknown): string | undefined {

@@ -1,6 +1,6 @@
 import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { cannotSyncFolders } from '../base/index.ts';
+import { cannotSyncFolders, syncHandle } from '../base/index.ts';
 import { isMissing } from './folder-errors.ts';
 
 /** How often a folder may vanish between its creation and its first file, because others delete empty ones. */
@@ -19,7 +19,7 @@ export async function writeAtomically(
     const file = await open(unfinished, 'wx');
     try {
       await write(file);
-      await file.sync();
+      await syncHandle(file);
     } finally {
       await file.close();
     }
@@ -52,7 +52,7 @@ async function syncFolders(folder: string, top: string): Promise<void> {
   for (let each = folder; ; each = join(each, '..')) {
     const handle = await open(each, 'r');
     try {
-      await handle.sync();
+      await syncHandle(handle);
     } finally {
       await handle.close();
     }

@@ -38,8 +38,7 @@ test('a node that failed to sync a segment rejects appends, and can be closed', 
 test('a failed sync of a folder is reported like that of a file, because names may be lost', async (context) => {
   await withFolder(async (folder) => {
     const disk = await nodeDisk(folder);
-    const sync = () => Promise.reject(new Error('input/output error'));
-    context.mock.method(fs.promises, 'open', async () => ({ sync, close: async () => undefined }));
+    context.mock.method(fs, 'fsync', (_: number, done: fs.NoParamCallback) => done(new Error('input/output error')));
     await assert.rejects(disk.syncFolder(''), { code: 'ESYNC' });
   });
 });

@@ -5,8 +5,8 @@ import { registerHooks, syncBuiltinESMExports } from 'node:module';
 
 const { IMITATED: platform, IMITATED_CALLS: calls } = process.env;
 const { O_DSYNC } = fs.constants;
-const { open, fdatasync, existsSync } = fs;
-const { rename, open: openHandle } = fs.promises;
+const { open, fdatasync, fsync, existsSync } = fs;
+const { rename } = fs.promises;
 const refusal = (call, path) =>
   Object.assign(new Error(`EPERM: operation not permitted, ${call} '${path}'`), { code: 'EPERM' });
 
@@ -45,10 +45,7 @@ if (platform === 'win32') {
     if (opened.some((path) => path === to || path.startsWith(`${from}/`))) throw refusal('rename', from);
     return rename(from, to);
   };
-  fs.promises.open = async (path, ...rest) => {
-    const handle = await openHandle(path, ...rest);
-    if ((await handle.stat()).isDirectory()) handle.sync = () => Promise.reject(refusal('fsync', path));
-    return handle;
-  };
+  fs.fsync = (descriptor, done) =>
+    fs.fstatSync(descriptor).isDirectory() ? done(refusal('fsync', descriptor)) : fsync(descriptor, done);
 }
 syncBuiltinESMExports();

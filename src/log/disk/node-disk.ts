@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cannotSyncFolders, volumeSize } from '../../base/index.ts';
+import { cannotSyncFolders, syncHandle, volumeSize } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import {
   type Disk,
@@ -118,7 +118,7 @@ class NodeDisk implements Disk {
     try {
       const folder = await this.#openFolder(path);
       try {
-        await folder.sync();
+        await syncHandle(folder);
       } finally {
         await folder.close();
       }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { open, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import type { Logger } from '../../base/index.ts';
+import { type Logger, syncHandle } from '../../base/index.ts';
 import { type Disk, nodeDisk } from '../../log/index.ts';
 import { orStartError, StartError } from '../start-error.ts';
 
@@ -53,6 +53,7 @@ function missingFolders(path: string): readonly string[] {
 /** Makes the name of a new folder durable. The log warns of file systems that cannot sync folders. */
 async function syncIfPossible(folder: string): Promise<void> {
   const handle = await open(folder, 'r').catch(() => undefined);
-  await handle?.sync().catch(() => {});
-  await handle?.close();
+  if (handle === undefined) return;
+  await syncHandle(handle).catch(() => {});
+  await handle.close();
 }

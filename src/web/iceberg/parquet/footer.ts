@@ -11,7 +11,9 @@ const [SCHEMA, CONVERTED_TYPE, LOGICAL_TYPE] = [2, 6, 10];
 const LOGICAL_TYPES: Readonly<Record<number, number>> = { 1: 2, 3: 3 };
 
 export async function addLogicalTypes(path: string): Promise<void> {
-  await using file = await open(path, 'r+');
+  const file = await open(path, 'r+');
+  // The handles of Yarn's Plug'n'Play are not disposable.
+  await using _ = { [Symbol.asyncDispose]: () => file.close() };
   const read = async (length: number, at: number) => (await file.read(Buffer.alloc(length), 0, length, at)).buffer;
   const end = (await file.stat()).size - TAIL_BYTES;
   const tail = await read(TAIL_BYTES, end);
