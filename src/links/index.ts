@@ -4,6 +4,7 @@ export { compareGroups, type GroupComparison } from './inspect/compare-groups.ts
 export { verifyTopics } from './inspect/verify.ts';
 export { NodeLinks } from './node-links.ts';
 export { scopeOf } from './source/scope.ts';
+export { selectedGroups } from './source/source-group.ts';
 export { sourceTopics } from './source/source-topics.ts';
 export type { LinkServices, LinkTotals } from './types.ts';
 export { goBack, type WayBack } from './way-back/way-back.ts';

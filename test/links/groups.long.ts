@@ -421,6 +421,7 @@ test('a promotion stops for a moved group with members at the source, and names 
   const promote = 'link promote move --quiet-seconds 0';
   assert.match((await here.run(promote)).stderr, /the group billing: it has members at the source.* goes on copying/);
   await old.leave();
+  assert.match((await here.run(promote, { answer: 'n' })).stderr, /no members now: billing\..*nothing was changed/s);
   assert.match((await here.done(promote)).stderr, /count as moved, and continue at their offsets here: billing\./);
   await deleteGroup(here.client, 'billing');
   await here.reaches('billing', 2);

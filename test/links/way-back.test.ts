@@ -107,6 +107,31 @@ test('a reset goes back, and a group that has read on at the source stays there'
   assert.deepEqual([(await here.run('link return move --yes')).code, await source.offset('billing')], [1, 2]);
 });
 
+test('a reset that follows an earlier return fails the next one', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'cde');
+  await here.commit('billing', 'orders', 5);
+  await here.done('link return move --yes');
+  await here.commit('billing', 'orders', 3);
+  assert.match((await here.run('link return move --yes')).stdout, /billing .* failed .* reset it there to 3/);
+  await source.commit('billing', 'orders', 3);
+  await here.done('link return move --yes');
+});
+
+test('a reset during a pause fails the way back', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 10);
+  await source.commit('billing', 'orders', 8);
+  await pair.create();
+  await here.reaches('billing', 8);
+  await here.done('link pause move');
+  await source.commit('billing', 'orders', 9);
+  await here.commit('billing', 'orders', 2);
+  assert.match((await here.run('link return move --yes')).stdout, /billing .* failed /);
+});
+
 test('a deleted key goes back after compaction has removed its tombstone, and no other key is deleted', async () => {
   const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
   await using pair = await linkedPair({}, { settings });

@@ -81,7 +81,10 @@ export async function returnGroup(
       // Keep the metadata only for an unchanged offset, since it describes the position in this cluster.
       const metadata = after === each.committed && !namesChangedRecord(each, task) ? (each.metadata ?? '') : '';
       const advances = after > (known ?? -1) || (after === known && metadata !== '' && metadata !== knownMetadata);
-      return { ...each, after, metadata, isHeldBack: after < same, isSet: advances || resets.includes(each) };
+      const isSet = advances || resets.includes(each);
+      // A reset after an earlier return looks like a group that has read on at the source since.
+      const skips = task !== undefined && (known ?? -1) > same && isWithinReturned(link, group, each, task);
+      return { ...each, after, metadata, isHeldBack: after < same, isSet, skips };
     });
     const changed = targets.filter(({ isSet }) => isSet);
     if (changed.length > 0 && hasDiverged(link, group)) throw new Error(DIVERGED);
@@ -97,12 +100,12 @@ export async function returnGroup(
       if ((row.after ?? -1) < each.after || (isFurther && each.after < (row.before ?? -1) && each.isSet))
         return { ...row, result: 'failed', message: 'the source has not stored it' };
       const result = each.isSet ? 'set' : 'unchanged';
-      if (isFurther)
-        return {
-          ...row,
-          result,
-          message: `it is further at the source; to repeat records, reset it there to ${each.after}`,
-        };
+      if (isFurther) {
+        const message = `it is further at the source; to repeat records, reset it there to ${each.after}`;
+        return each.skips
+          ? { ...row, result: 'failed', message: `${message}, or else delete it here` }
+          : { ...row, result, message };
+      }
       return {
         ...row,
         result,
@@ -114,6 +117,17 @@ export async function returnGroup(
   }
 }
 
+/** Whether the group itself has stopped before a record that was written here. A copied offset can be at the first. */
+function isWithinReturned(
+  link: DescribedLink,
+  group: string,
+  { committed }: CommittedOffset,
+  { topic, from, to }: ReturnedPartition,
+): boolean {
+  const wasHere = hasDiverged(link, group) || link.moves.some((move) => move.group === group && move.topic === topic);
+  return committed < to && (committed > from || (committed === from && wasHere));
+}
+
 /**
  * Returns the offsets that are lower here although the source is still where the group left it. Any other lower offset
  * is a copy that lags, or a reset that the link has yet to record, so this waits for the link's next round.
@@ -123,16 +137,14 @@ async function resetsOf(
   name: GroupHere,
   atSource: ReadonlyMap<string, CommittedOffset>,
 ): Promise<CommittedOffset[]> {
-  const { source, copy } = options.clients;
+  const { copy } = options.clients;
   const topics = new Map(options.link.topics.map((topic) => [topic.name, topic]));
   const sourceOffset = (at: TopicPartition): number => atSource.get(partitionKey(at))?.committed ?? -1;
   // A copied offset stops at the end of the mirror.
   const mirrorEnd = ({ topic, partition }: TopicPartition): number =>
     topics.get(topic)!.partitions[partition]?.endOffset ?? 0;
   let lower = name.offsets.filter((each) => each.committed < Math.min(sourceOffset(each), mirrorEnd(each)));
-  if (lower.length === 0 || (await hasMembers(source, name))) return [];
-  const isFailover = ({ topic }: TopicPartition): boolean => topics.get(topic)!.isFailover;
-  const isSynced = ({ topic }: TopicPartition): boolean => !name.isShare && topics.get(topic)!.state !== 'paused';
+  if (lower.length === 0) return [];
   for (const deadlineMs = copy.clock.monotonicMs() + options.waitMs; ; await sleep(copy.clock, POLL_MS)) {
     options.signal?.throwIfAborted();
     const link = await options.describe();
@@ -142,12 +154,13 @@ async function resetsOf(
     const moves = new Map(link.moves.filter(({ group }) => group === name.group).map((move) => [move.topic, move]));
     const isReset = (at: TopicPartition): boolean =>
       moves.get(at.topic)?.sourceOffsets[at.partition] === sourceOffset(at);
-    const unknown = lower.find((each) => (isFailover(each) || isSynced(each)) && !isReset(each));
-    if (unknown === undefined) return lower.filter(isReset);
-    // No move is recorded after a failover.
-    if (isFailover(unknown) || copy.clock.monotonicMs() >= deadlineMs)
+    const unknown = lower.find((each) => !isReset(each));
+    if (unknown === undefined) return lower;
+    const { isFailover, state } = topics.get(unknown.topic)!;
+    // No move is recorded after a failover, or during a pause.
+    if (isFailover || state === 'paused' || copy.clock.monotonicMs() >= deadlineMs)
       throw new Error(
-        `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: reset the group at the source, or delete it here`,
+        `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: ${state === 'paused' ? 'resume the link, ' : ''}reset the group at the source, or delete it here`,
       );
   }
 }

@@ -17,6 +17,7 @@ import { StepProgress } from '../../output/progress.ts';
 import { terminal } from '../../output/terminal.ts';
 import { counted } from './link-changes.ts';
 import { confirm } from './link-options.ts';
+import { isChosen } from './link-source.ts';
 import { describeLink, known, lagText, movedGroups, printProblems, type Topic } from './link-status.ts';
 
 const POLL_MS = 200;
@@ -53,6 +54,7 @@ export function promote(name: string, options: PromoteOptions): Promise<void> {
           : 'no promotion is waiting, so nothing was cancelled';
       return report(options.output, { name, topics: cancelled }, text);
     }
+    await confirmRestingGroups(client, before, options);
     const quietMs = quietSeconds === undefined ? undefined : quietSeconds * 1_000;
     const lost = lostContact(
       options,
@@ -79,6 +81,24 @@ export function promote(name: string, options: PromoteOptions): Promise<void> {
         `${flaw}. The topics take writes here all the same: do not start their producers at the source again, and send the missing records from there`,
       );
   });
+}
+
+/**
+ * Only the operator knows whether a group that has read here, and has no members now, has moved or was a trial. A script
+ * cannot be asked, and must not fail for a job that has moved, so it gets the names with the result.
+ */
+async function confirmRestingGroups(client: KafkaClient, link: DescribedLink, options: PromoteOptions): Promise<void> {
+  const mirrors = link.topics.filter(({ name, state }) => state === 'copying' && isChosen(options.topics, name));
+  const moved = movedGroups(link, mirrors);
+  if (moved.length === 0 || options.yes === true || terminal().ask === undefined) return;
+  const { selectedGroups } = await import('../../../links/index.ts');
+  const { groups } = await selectedGroups(client, moved);
+  const resting = moved.filter((name) => !groups.some(({ group, isActive }) => group === name && isActive));
+  if (resting.length === 0) return;
+  note(
+    `These groups have been used here, and have no members now: ${resting.join(', ')}. If one was only tried here, it would skip records: answer no, and delete it here ("chronik group delete").`,
+  );
+  await confirm('Have all of them really moved?', options);
 }
 
 export function failOver(name: string, options: PromoteOptions): Promise<void> {

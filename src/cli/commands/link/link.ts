@@ -125,6 +125,7 @@ export function addLinkCommands(program: Command): void {
     .addHelpText('after', VERIFY_HELP);
   someTopics(named('promote', 'wait until the source is quiet and copied, then let the topics take writes', promote))
     .option('--quiet-seconds <seconds>', 'how long the source must get no records; default 5', wholeNumber(0, 86_400))
+    .option('-y, --yes', 'do not ask whether the groups without members have moved')
     .addOption(timeout())
     .addOption(new Option('--cancel', 'end a promotion that still waits').conflicts(['timeout', 'quietSeconds']))
     .addHelpText('after', PROMOTE_HELP);
