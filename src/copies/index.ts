@@ -7,6 +7,7 @@ export {
   type RestoredTransactions,
 } from './affected-transactions.ts';
 export { missingIn } from './backup-gaps.ts';
+export { applyDifferences, type Differences, differences } from './differences.ts';
 export { type Finding, finding, verdictOf } from './findings.ts';
 export {
   chooseGeneration,

@@ -5,6 +5,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Random } from '../base/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { applyDifferences, type Differences, differences } from './differences.ts';
 
 const VERSION = 1;
 const BASE = '.base';
@@ -25,6 +26,12 @@ export interface RecoveryPoint {
   readonly timeMs: number;
   /** By a name that stays the same from point to point: the version of an object, or a small value itself. */
   readonly parts: Parts;
+  /** The parts that may exist, but that no node has reported since its cluster's first point. */
+  readonly unreported?: readonly string[] | undefined;
+  /** How long its cluster kept points. */
+  readonly retentionMs?: number | undefined;
+  /** How long its cluster has kept the points of a lost one since the restore. Absent if it keeps none. */
+  readonly inheritedMs?: number | undefined;
   /** The id of the base that it needs. */
   readonly base?: string | undefined;
   /** Number of differences that this point and the earlier ones with its base have stored. */
@@ -32,8 +39,7 @@ export interface RecoveryPoint {
 }
 
 interface Stored extends Omit<RecoveryPoint, 'parts'> {
-  /** Null: a part of the base that the point does not have. */
-  readonly parts: readonly (readonly [string, string | null])[];
+  readonly parts: Differences;
 }
 
 /** A point or its base is missing, damaged, or of a later release. */
@@ -71,12 +77,21 @@ export class PointFolder {
   async read(id: string): Promise<RecoveryPoint> {
     if (!ID.test(id)) throw new PointError(`"${id}" is not the id of a recovery point.`);
     const stored = await this.#get(id);
-    const parts = new Map(stored.base === undefined ? [] : await this.#partsOfBase(stored.base));
-    for (const [name, value] of stored.parts) {
-      if (value === null) parts.delete(name);
-      else parts.set(name, value);
+    const base: Parts = stored.base === undefined ? new Map() : await this.#partsOfBase(stored.base);
+    return { ...stored, parts: applyDifferences(base, stored.parts) };
+  }
+
+  /** Leaves out the points that are missing or damaged, and does not read the `known` ones again. */
+  async readUsable(ids: readonly string[], known: readonly RecoveryPoint[] = []): Promise<RecoveryPoint[]> {
+    const points: RecoveryPoint[] = [];
+    for (const id of ids) {
+      try {
+        points.push(known.find((each) => each.id === id) ?? (await this.read(id)));
+      } catch (error) {
+        if (!(error instanceof PointError)) throw error;
+      }
     }
-    return { ...stored, parts };
+    return points;
   }
 
   /**
@@ -135,11 +150,6 @@ export class PointFolder {
 /** The id that follows `last`. Two writers that continue the same point get different ones. */
 export function nextPointId(last: string | undefined, random: Random): string {
   return `${String(Number.parseInt(last ?? '0', 10) + 1).padStart(10, '0')}-${random.bytes(4).toString('hex')}`;
-}
-
-function differences(base: Parts, parts: Parts): Stored['parts'] {
-  const removed = [...base.keys()].filter((name) => !parts.has(name)).map((name) => [name, null] as const);
-  return [...removed, ...[...parts].filter(([name, value]) => base.get(name) !== value)];
 }
 
 function unpack(body: Buffer): { readonly version?: number; readonly point?: Stored } {

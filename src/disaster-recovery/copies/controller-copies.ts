@@ -1,29 +1,20 @@
-import { type Clock, type Logger, Steps } from '../../base/index.ts';
-import type { NodeCalls } from '../../cluster/index.ts';
+import { Steps } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import type { RetentionDefaults } from '../../copies/index.ts';
-import { METADATA_TOPIC, type Metadata, type MetadataEvent, storeTokenOf } from '../../metadata/index.ts';
-import { ObjectStoreError } from '../../object-store/index.ts';
+import { METADATA_TOPIC, type MetadataEvent, storeTokenOf } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { encodeAlive } from '../format/alive.ts';
-import { type CopyKind, copyPrefix, parseCopyKey } from '../format/keys.ts';
+import { type CopyKind, copyPrefix } from '../format/keys.ts';
 import { encodeMetadataCopy } from '../format/metadata-copy.ts';
-import { CopyError } from '../format/packed-lines.ts';
-import { Watermarks } from '../format/watermarks-copy.ts';
-import { CopySeries, type ListedKeys, leaderOf, type SeriesStore } from './copy-series.ts';
+import { CopySeries, type ListedKeys, leaderOf } from './copy-series.ts';
 import { askForRetentionDefaults, commonDefaults, retentionDefaultsOf } from './retention-defaults.ts';
-import { askForWatermarks } from './watermark-reports.ts';
+import { WatermarkCopies, type WatermarkCopiesOptions } from './watermark-copies.ts';
 
-export interface ControllerCopiesOptions {
-  readonly store: SeriesStore;
-  readonly metadata: Metadata;
+export interface ControllerCopiesOptions extends WatermarkCopiesOptions {
   readonly partitions: Pick<PartitionDirectory, 'get'>;
-  readonly calls: NodeCalls;
   readonly config: LiveConfig;
   readonly intervalMs: () => number;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 /** The snapshots that the controller writes during one term. */
@@ -31,13 +22,11 @@ export class ControllerCopies {
   readonly #options: ControllerCopiesOptions;
   readonly #alive: CopySeries;
   readonly #metadataCopies: CopySeries;
-  readonly #watermarkCopies: CopySeries;
-  #watermarks: Watermarks | undefined;
+  readonly #watermarkCopies: WatermarkCopies;
   /** The last answers of the other nodes. */
   readonly #defaults = new Map<NodeId, RetentionDefaults>();
   /** Identifies the content of the last metadata snapshot. */
   #copied = '';
-  #areWatermarksCopied = false;
 
   constructor(options: ControllerCopiesOptions, term: number) {
     this.#options = options;
@@ -46,7 +35,7 @@ export class ControllerCopies {
       new CopySeries(options.store, copyPrefix(options.metadata.clusterId, kind), writer, { isRare });
     this.#alive = series('alive');
     this.#metadataCopies = series('metadata', true);
-    this.#watermarkCopies = series('watermarks');
+    this.#watermarkCopies = new WatermarkCopies(options, writer);
   }
 
   get keys(): string[] {
@@ -58,11 +47,10 @@ export class ControllerCopies {
     const { metadata, clock, intervalMs } = this.#options;
     const { clusterId } = metadata;
     if (this.#metadataCopies.noticeLoss(listed)) this.#copied = '';
-    if (this.#watermarkCopies.noticeLoss(listed)) this.#areWatermarksCopied = false;
     await this.#alive.write(encodeAlive({ clusterId, writtenMs: clock.wallMs(), intervalMs: intervalMs() }), signal);
     // The metadata does not wait for other nodes, which may be unreachable. Their answers rarely change it.
     await this.#writeMetadata(signal);
-    await Promise.all([this.#askForDefaults(), this.#writeWatermarks(signal)]);
+    await Promise.all([this.#askForDefaults(), this.#watermarkCopies.write(signal, listed)]);
     await this.#writeMetadata(signal);
   }
 
@@ -86,45 +74,6 @@ export class ControllerCopies {
         if (defaults !== undefined) this.#defaults.set(nodeId, defaults);
       }),
     );
-  }
-
-  async #writeWatermarks(signal: AbortSignal): Promise<void> {
-    const { metadata, clock } = this.#options;
-    // Start from the watermarks of earlier controllers, since the last leader of a partition may be gone.
-    this.#watermarks ??= await this.#earlierWatermarks();
-    const watermarks = this.#watermarks;
-    const latest = new Watermarks();
-    for (const nodeId of metadata.brokers.keys()) await this.#ask(nodeId, latest);
-    if (watermarks.update(latest)) this.#areWatermarksCopied = false;
-    if (this.#areWatermarksCopied) return;
-    watermarks.keep((topicId) => metadata.topicById(topicId)?.partitions.length ?? 0);
-    this.#areWatermarksCopied = await this.#watermarkCopies.write(await watermarks.encode(clock), signal);
-  }
-
-  async #ask(nodeId: NodeId, watermarks: Watermarks): Promise<void> {
-    try {
-      await askForWatermarks(this.#options.calls, nodeId, watermarks);
-    } catch (error) {
-      // The node may be stopping, or run an older release. Its partitions keep their last known watermarks.
-      this.#options.logger.debug({ nodeId, err: error }, 'a node does not tell its high watermarks');
-    }
-  }
-
-  async #earlierWatermarks(): Promise<Watermarks> {
-    const { store, metadata, logger } = this.#options;
-    let newest: string | undefined;
-    for await (const { key } of store.list(copyPrefix(metadata.clusterId, 'watermarks'))) {
-      if (parseCopyKey(key) !== undefined) newest = key;
-    }
-    if (newest === undefined) return new Watermarks();
-    try {
-      return Watermarks.decode(await store.get(newest));
-    } catch (error) {
-      if (error instanceof ObjectStoreError && error.reason !== 'missing') throw error;
-      if (!(error instanceof CopyError || error instanceof ObjectStoreError)) throw error;
-      logger.warn({ key: newest, err: error }, 'the last copy of the high watermarks cannot be read; a new one begins');
-      return new Watermarks();
-    }
   }
 
   /** A consistent snapshot of the metadata, as events. Restarts if the metadata changes between two steps. */

@@ -4,6 +4,7 @@ import type { StoreToken } from '../../metadata/index.ts';
 /*
  * clusters/<cluster id>/metadata/<version>              topics, settings, users, ACLs, quotas
  * clusters/<cluster id>/watermarks/<version>            high watermarks and leader epochs of all partitions
+ * clusters/<cluster id>/advances/<version>              the watermarks that have changed since, if there are many partitions
  * clusters/<cluster id>/offsets/<partition>/<version>   committed offsets in one partition of __consumer_offsets
  * clusters/<cluster id>/shares/<partition>/<version>    start offsets in one partition of __share_group_state
  * clusters/<cluster id>/schemas/<number>/<version>      the batches of the schema registry's topic; see schemasNumber
@@ -17,7 +18,7 @@ import type { StoreToken } from '../../metadata/index.ts';
 /** The folder of all clusters. */
 export const CLUSTERS = 'clusters/';
 
-const KINDS = ['metadata', 'watermarks', 'offsets', 'shares', 'schemas', 'alive'] as const;
+const KINDS = ['metadata', 'watermarks', 'advances', 'offsets', 'shares', 'schemas', 'alive'] as const;
 
 export type CopyKind = (typeof KINDS)[number];
 

@@ -4,7 +4,7 @@ import { type CopyFormat, packLines, parseLine, unpackLines } from './packed-lin
 
 /**
  * Each line is one topic: `[id, [epoch, log start offset and high watermark of partition 0, the same of partition 1,
- * …]]`.
+ * …]]`. Advances begin with the key of the snapshot that they continue, as a string.
  */
 const FORMAT: CopyFormat = { name: 'chronik-watermarks', version: 1 };
 const NUMBERS = 3;
@@ -20,6 +20,26 @@ export interface Watermark {
 /** The watermarks of all partitions, as plain numbers, since there may be a hundred thousand partitions. */
 export class Watermarks {
   readonly #topics = new Map<Uuid, number[]>();
+  /** For advances: the key of the snapshot that they continue. */
+  #base: string;
+
+  constructor(base = '') {
+    this.#base = base;
+  }
+
+  /** The number of partitions with a watermark. */
+  get size(): number {
+    let count = 0;
+    for (const numbers of this.#topics.values())
+      for (let at = NUMBERS - 1; at < numbers.length; at += NUMBERS) if (numbers[at]! >= 0) count++;
+    return count;
+  }
+
+  /** Adds `advances` to the snapshot with this key, unless it is later than they are. */
+  advance(key: string, advances: Watermarks | undefined): this {
+    if (advances !== undefined && advances.#base >= key) this.update(advances);
+    return this;
+  }
 
   get(topicId: Uuid, partition: number): Watermark | undefined {
     const numbers = this.#topics.get(topicId) ?? [];
@@ -41,14 +61,17 @@ export class Watermarks {
 
   /**
    * Merges the leaders' latest answers, and returns whether anything changed. Their log starts replace the known ones:
-   * those may be of a history that was given up, and a restore drops the records before them.
+   * those may be of a history that was given up, and a restore drops the records before them. `changed` gets
+   * the watermarks that have changed.
    */
-  update(latest: Watermarks): boolean {
+  update(latest: Watermarks, changed?: Watermarks): boolean {
     let hasChanged = false;
     for (const [topicId, { length }] of latest.#topics) {
       for (let partition = 0; partition < length / NUMBERS; partition++) {
         const watermark = latest.get(topicId, partition);
-        if (watermark !== undefined && this.#merge(topicId, partition, watermark)) hasChanged = true;
+        if (watermark === undefined || !this.#merge(topicId, partition, watermark)) continue;
+        if (changed !== undefined) changed.#merge(topicId, partition, watermark);
+        hasChanged = true;
       }
     }
     return hasChanged;
@@ -77,20 +100,22 @@ export class Watermarks {
 
   encode(clock: Clock): Promise<Buffer> {
     const lines = [...this.#topics].map(([topicId, numbers]) => [topicId, numbers.slice()] as const);
-    return packLines(FORMAT, linesOf(lines), clock);
+    return packLines(FORMAT, linesOf(this.#base, lines), clock);
   }
 
   /** Throws CopyError. */
   static decode(body: Buffer): Watermarks {
     const watermarks = new Watermarks();
     for (const line of unpackLines(FORMAT, body)) {
-      const [topicId, numbers] = parseLine<[Uuid, number[]]>(line);
-      watermarks.#topics.set(topicId, numbers);
+      const value = parseLine<[Uuid, number[]] | string>(line);
+      if (typeof value === 'string') watermarks.#base = value;
+      else watermarks.#topics.set(...value);
     }
     return watermarks;
   }
 }
 
-function* linesOf(topics: Iterable<readonly [Uuid, readonly number[]]>): Iterable<string> {
+function* linesOf(base: string, topics: Iterable<readonly [Uuid, readonly number[]]>): Iterable<string> {
+  if (base !== '') yield JSON.stringify(base);
   for (const topic of topics) yield JSON.stringify(topic);
 }

@@ -11,9 +11,11 @@ import {
   TOPICS_PREFIX,
   type Unneeded,
 } from '../../tiering/index.ts';
-import { SOURCE_POINT } from '../format/keys.ts';
+import { ChangeReports, serveChanges } from '../copies/change-reports.ts';
+import { partOf, SOURCE_POINT } from '../format/keys.ts';
 import { asApiError } from '../source/api-error.ts';
 import { needs } from './kept-points.ts';
+import { groupsFolder, UNSTORED } from './part-folders.ts';
 import { PointKeeper, type PointKeeperOptions, type Round } from './point-keeper.ts';
 import { confirmStoreId, lacksStoreId, storeIdOf } from './store-id.ts';
 
@@ -45,14 +47,14 @@ export class ClusterPoints implements PointServices {
   readonly #rounds: Rounds;
   /** Nothing is released between the reports for a point and its write. */
   readonly #turn = new Limiter(1);
-  #keeper: { readonly term: number; readonly keeper: PointKeeper } | undefined;
+  #keeper: { readonly term: number; readonly keeper: PointKeeper; readonly reports: ChangeReports } | undefined;
   #claim: Promise<void> | undefined;
   #timeoutMs = TIMEOUT_MS;
 
   constructor(options: ClusterPointsOptions, rounds: Rounds) {
     this.#options = options;
     this.#rounds = rounds;
-    options.calls.serve(PARTS, () => [...rounds.snapshots(), ...this.#manifests()]);
+    serveChanges(options.calls, PARTS, () => [...this.#ofPartitions(), ...rounds.snapshots()].map(partOf));
     options.calls.serve(RELEASE, (objects: readonly Unneeded[], from) =>
       this.#asKeeper((keeper) => this.#release(keeper, objects, from)).catch((error: unknown) => {
         throw asApiError(error) ?? error;
@@ -70,9 +72,11 @@ export class ClusterPoints implements PointServices {
   }
 
   async release(objects: readonly Unneeded[]): Promise<readonly string[]> {
-    return this.isEnabled
-      ? this.#ask(this.#options.metadata.controllerId, RELEASE, objects)
-      : objects.map(({ key }) => key);
+    if (!this.isEnabled) return objects.map(({ key }) => key);
+    const { calls, metadata } = this.#options;
+    const { controllerId } = metadata;
+    const released = calls.call<unknown, string[] | null>(controllerId, RELEASE, objects, this.#timeoutMs);
+    return (await this.#answerOf(controllerId, released)) ?? [];
   }
 
   async confirmStore(hasOwnObjects: boolean, signal: AbortSignal): Promise<void> {
@@ -90,8 +94,9 @@ export class ClusterPoints implements PointServices {
   /** On the controller, after the snapshots of the round. Rejects with ObjectStoreError. */
   async write(round: Round, signal: AbortSignal): Promise<void> {
     const { metadata, store } = this.#options;
-    await this.#asKeeper(async (keeper) => {
-      const keys = (await Promise.all([...metadata.brokers.keys()].map((id) => this.#ask(id, PARTS, null)))).flat();
+    await this.#asKeeper(async (keeper, reports) => {
+      const asked = Array.from(metadata.brokers.keys(), (id) => this.#answerOf(id, reports.ask(id, this.#timeoutMs)));
+      const keys = (await Promise.all(asked)).flatMap((parts) => [...(parts ?? [])].map((part) => part.join('')));
       await keeper.write(keys, round, signal);
       // An upgraded or restored cluster has manifests without a first upload. The next round repeats a failed claim.
       const needsId = storeIdOf(metadata) === '' || (await lacksStoreId(this.#options));
@@ -111,11 +116,14 @@ export class ClusterPoints implements PointServices {
   }
 
   /** The committed manifests of the partitions that this node leads; the bare folder for a head without one. */
-  *#manifests(): Iterable<string> {
+  *#ofPartitions(): Iterable<string> {
     for (const each of this.#options.partitions.all()) {
-      const { isLeader, remoteHead } = each.status;
-      if (isLeader && remoteHead !== undefined && each.settings.remoteSource === '')
-        yield remoteHead.manifest || manifestsPrefix(each);
+      const { isLeader, remoteHead, logEndOffset } = each.status;
+      if (!isLeader || each.settings.remoteSource !== '') continue;
+      if (remoteHead !== undefined) yield remoteHead.manifest || manifestsPrefix(each);
+      else if (each.settings.remoteEnabled) yield manifestsPrefix(each) + UNSTORED;
+      const ofGroups = logEndOffset === 0 ? groupsFolder(this.#options.metadata, each) : undefined;
+      if (ofGroups !== undefined) yield ofGroups + UNSTORED;
     }
   }
 
@@ -123,15 +131,16 @@ export class ClusterPoints implements PointServices {
     const { config, clock, store, metadata } = this.#options;
     // A controller with a wrong store does not see the points in that of the other nodes.
     if (from !== metadata.nodeId && (await lacksStoreId(this.#options))) return [];
-    const retentionMs = config.number('recovery.point.retention.ms');
-    const isOverdue = ({ id, timeMs }: RecoveryPoint): boolean =>
-      id !== SOURCE_POINT && Math.abs(clock.wallMs() - timeMs) >= retentionMs;
+    const ownMs = config.number('recovery.point.retention.ms');
+    const isOverdue = ({ id, timeMs, clusterId, retentionMs = 0 }: RecoveryPoint): boolean =>
+      id !== SOURCE_POINT &&
+      Math.abs(clock.wallMs() - timeMs) >= Math.max(ownMs, clusterId === metadata.clusterId ? 0 : retentionMs);
     // A full store takes no new point until something is deleted.
     const points = (await keeper.points()).filter((each) => !this.#rounds.isFailing() || !isOverdue(each));
     const released: string[] = [];
     const steps = new Steps(clock);
     for (const object of objects) {
-      const holder = points.find((point) => needs(point, object));
+      const holder = points.find((point) => needs(point, object, metadata.clusterId));
       if (holder === undefined) released.push(object.key);
       // Deleted records do not wait a whole interval for the next point.
       else if (
@@ -147,27 +156,24 @@ export class ClusterPoints implements PointServices {
   }
 
   /** Undefined unless this node is the controller of a cluster that writes points. */
-  async #asKeeper<Result>(work: (keeper: PointKeeper) => Promise<Result>): Promise<Result | undefined> {
-    const { election } = this.#options;
+  async #asKeeper<Result>(work: (keeper: PointKeeper, reports: ChangeReports) => Promise<Result>): Promise<Result | undefined> {
+    const { election, calls } = this.#options;
     await this.#turn.enter();
     try {
       if (!election.isActive || !this.isEnabled) this.#keeper = undefined;
       else if (this.#keeper?.term !== election.epoch)
-        this.#keeper = { term: election.epoch, keeper: new PointKeeper(this.#options) };
-      return this.#keeper && (await work(this.#keeper.keeper));
+        this.#keeper = { term: election.epoch, keeper: new PointKeeper(this.#options), reports: new ChangeReports(calls, PARTS, election.epoch) };
+      return this.#keeper && (await work(this.#keeper.keeper, this.#keeper.reports));
     } finally {
       this.#turn.leave();
     }
   }
 
-  /** Returns no keys if the node does not answer. */
-  async #ask(nodeId: number, method: string, request: unknown): Promise<readonly string[]> {
-    const { calls, logger } = this.#options;
-    try {
-      return (await calls.call<unknown, string[] | null>(nodeId, method, request, this.#timeoutMs)) ?? [];
-    } catch (error) {
-      logger.debug({ nodeId, method, err: error }, 'a node does not answer a call about recovery points');
-      return [];
-    }
+  /** Undefined if the node does not answer. */
+  #answerOf<Answer>(nodeId: number, call: Promise<Answer>): Promise<Answer | undefined> {
+    return call.catch((error: unknown) => {
+      this.#options.logger.debug({ nodeId, err: error }, 'a node does not answer a call about recovery points');
+      return undefined;
+    });
   }
 }

@@ -25,16 +25,20 @@ export function retainedPoints(
     const last = spread.at(-1);
     if (last === undefined || Math.abs(point.timeMs - last.timeMs) >= retentionMs / EARLIER_POINTS_MAX)
       spread.push(point);
+    else if ((point.unreported?.length ?? 0) < (last.unreported?.length ?? 0)) spread[spread.length - 1] = point;
   }
-  // The age of a point is the sum of the steps since. Each is limited, so that a wrong clock does not end all points.
-  const stepMsMax = retentionMs / 10 + intervalMs;
   let [ageMs, nextMs] = [0, nowMs];
   const expired = spread.findLastIndex(({ timeMs }) => {
-    ageMs += Math.min(stepMsMax, Math.abs(nextMs - timeMs));
+    ageMs += ageStep(nextMs - timeMs, retentionMs, intervalMs);
     nextMs = timeMs;
     return ageMs >= retentionMs;
   });
   return spread.slice(expired + 1);
+}
+
+/** The age of a point is the sum of the steps since. Each is limited, so that a wrong clock does not end all points. */
+export function ageStep(elapsedMs: number, retentionMs: number, intervalMs: number): number {
+  return Math.min(retentionMs / 10 + intervalMs, Math.abs(elapsedMs));
 }
 
 /** Many deleted topics can wait for one point, and each is asked about again and again. */
@@ -47,7 +51,7 @@ function hasTopic(parts: RecoveryPoint['parts'], folder: string): boolean {
 }
 
 /** Whether the point names the object, or a manifest that may name it. Reads no manifest, and errs towards keeping. */
-export function needs({ parts }: RecoveryPoint, { key, since }: Unneeded): boolean {
+export function needs({ parts, clusterId }: RecoveryPoint, { key, since }: Unneeded, ownId: string): boolean {
   const [folder, version] = partOf(key);
   if (version === '') return hasTopic(parts, folder);
   const segment = since === undefined ? undefined : parseObjectKey(key);
@@ -58,5 +62,6 @@ export function needs({ parts }: RecoveryPoint, { key, since }: Unneeded): boole
   const { term, counter } = parseObjectKey(named)!;
   // Restored segments keep the names of their source, and clocks differ, so neither number decides alone.
   const isNewer = term > 0 && !isBackupKey(key) && segment.term >= term && segment.counter > counter;
-  return !isNewer && manifestsByAge(named, since!) < 0;
+  // The manifests of a lost cluster do not continue the one with which its successor has begun.
+  return !isNewer && (clusterId !== ownId || manifestsByAge(named, since!) < 0);
 }

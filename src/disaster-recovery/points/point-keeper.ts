@@ -1,12 +1,14 @@
 import { type Clock, type Random, runInSteps } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { nextPointId, PointError, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
+import { nextPointId, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
 import type { Metadata } from '../../metadata/index.ts';
 import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
 import type { OwnedStore } from '../copies/owned-store.ts';
 import { parseCopyKey, partOf, pointsPrefix, SOURCE_POINT, schemasNumber } from '../format/keys.ts';
 import { readSuccession } from '../restore/succession.ts';
-import { retainedPoints } from './kept-points.ts';
+import { readInherited, removeInherited } from './inherited-points.ts';
+import { ageStep, retainedPoints } from './kept-points.ts';
+import { expectedFolders, UNSTORED } from './part-folders.ts';
 import { storeIdOf } from './store-id.ts';
 
 /** After this many intervals, every node has written its snapshots of a restored cluster. */
@@ -33,6 +35,8 @@ export class PointKeeper {
   readonly #folder: PointFolder;
   /** The usable points in the store, oldest first; undefined if the store must be asked. */
   #points: RecoveryPoint[] | undefined;
+  /** The points of the clusters that this one was restored from, as they were last read. */
+  #inherited: RecoveryPoint[] | undefined;
   /** The newest version of each part that was reported in this term; '': the partition has no manifest. */
   readonly #reported = new Map<string, string>();
   /** When the restore of this cluster was first seen to be complete. */
@@ -43,8 +47,17 @@ export class PointKeeper {
     this.#folder = new PointFolder(options.store, pointsPrefix(options.metadata.clusterId));
   }
 
+  /** The points whose objects must stay, the newest last. */
   async points(): Promise<readonly RecoveryPoint[]> {
-    this.#points ??= await this.#read((await this.#folder.list()).ids);
+    const { store, metadata } = this.#options;
+    const own = await this.#ownPoints();
+    if (!inherits(own)) return own;
+    this.#inherited ??= await readInherited(store, metadata.clusterId);
+    return [...this.#inherited, ...own];
+  }
+
+  async #ownPoints(): Promise<readonly RecoveryPoint[]> {
+    this.#points ??= await this.#folder.readUsable((await this.#folder.list()).ids);
     return this.#points;
   }
 
@@ -52,7 +65,7 @@ export class PointKeeper {
   async keepSource(source: Omit<RecoveryPoint, 'id'>): Promise<void> {
     this.#points = undefined;
     const point = await this.#folder.write({ ...source, id: SOURCE_POINT });
-    this.#points = [point, ...(await this.points()).filter(({ id }) => id !== SOURCE_POINT)];
+    this.#points = [point, ...(await this.#ownPoints()).filter(({ id }) => id !== SOURCE_POINT)];
   }
 
   /** Writes a point with the reported `keys`, and with the earlier versions of all other parts. Deletes expired points. */
@@ -61,7 +74,7 @@ export class PointKeeper {
     const listed = await this.#folder.list();
     // A listing may lag behind this keeper's own writes.
     const ids = [...new Set([...listed.ids, ...(this.#points ?? []).map(({ id }) => id)])].sort();
-    const all = await this.#read(ids);
+    const all = await this.#folder.readUsable(ids, this.#points);
     const own = all.filter(({ id }) => id !== SOURCE_POINT);
     const previous = own.at(-1);
     const parts = new Map(previous?.parts);
@@ -71,12 +84,16 @@ export class PointKeeper {
       () => false,
       (next) => void clock.setTimer(0, next),
     );
+    const retentionMs = config.number('recovery.point.retention.ms');
     const content = {
       id: nextPointId(ids.at(-1), random),
       storeId: storeIdOf(metadata),
       clusterId: metadata.clusterId,
       timeMs,
       parts,
+      retentionMs,
+      unreported: this.#unreported(previous, keys),
+      inheritedMs: inherits(all) ? await this.#ageInherited(all, timeMs, retentionMs) : undefined,
     };
     const isStored = previous !== undefined && this.#folder.keysOf(previous).every((key) => listed.keys.includes(key));
     // A write that fails may have been stored.
@@ -87,12 +104,7 @@ export class PointKeeper {
     const source = all[0]?.id === SOURCE_POINT && (await this.#needsSource(all[0])) ? [all[0]] : [];
     const kept = [
       ...source,
-      ...retainedPoints(
-        own,
-        timeMs,
-        config.number('recovery.point.retention.ms'),
-        config.number('recovery.copy.interval.ms'),
-      ),
+      ...retainedPoints(own, timeMs, retentionMs, config.number('recovery.copy.interval.ms')),
       point,
     ];
     const needed = new Set(kept.flatMap((each) => this.#folder.keysOf(each)));
@@ -101,9 +113,36 @@ export class PointKeeper {
     this.#points = kept;
   }
 
+  /** A part that nobody reports keeps its version, but the first point has none to keep. */
+  #unreported(previous: RecoveryPoint | undefined, keys: readonly string[]): string[] | undefined {
+    if (previous !== undefined && previous.unreported === undefined) return undefined;
+    const expected = new Set(expectedFolders(this.#options.metadata, this.#options.config));
+    for (const key of keys) expected.delete(partOf(key)[0]);
+    const folders = previous?.unreported?.filter((folder) => expected.has(folder)) ?? [...expected];
+    return folders.length === 0 ? undefined : folders;
+  }
+
+  /** Returns the next `inheritedMs`. Deletes the inherited points when the retentions of all their clusters have passed. */
+  async #ageInherited(own: readonly RecoveryPoint[], timeMs: number, ownMs: number): Promise<number | undefined> {
+    const { store, metadata, config } = this.#options;
+    const inherited = await readInherited(store, metadata.clusterId, this.#inherited);
+    this.#inherited = inherited;
+    if (own[0]!.id === SOURCE_POINT) return 0;
+    // The last point of each cluster has the retention that counts.
+    const retentions = new Map(inherited.map(({ clusterId, retentionMs = 0 }) => [clusterId, retentionMs]));
+    const retentionMs = Math.max(ownMs, ...retentions.values());
+    const { inheritedMs = 0, timeMs: lastMs } = own.at(-1)!;
+    const ageMs = inheritedMs + ageStep(timeMs - lastMs, retentionMs, config.number('recovery.copy.interval.ms'));
+    if (ageMs < retentionMs || store.isStarting) return ageMs;
+    await removeInherited(store, inherited);
+    this.#inherited = undefined;
+    return undefined;
+  }
+
   *#update(parts: Map<string, string>, keys: readonly string[], topicIds: Round['topicIds']): Iterable<void> {
     for (const key of keys) {
       const [folder, version] = partOf(key);
+      if (version === UNSTORED) continue;
       const known = this.#reported.get(folder) ?? '';
       // A deposed leader reports an older version. That of an earlier term's point may be of a history that was given up.
       if (version === '' || (version !== known && manifestsByAge(key, folder + known) > 0))
@@ -137,16 +176,9 @@ export class PointKeeper {
     this.#restoredMs ??= clock.monotonicMs();
     return clock.monotonicMs() - this.#restoredMs < SOURCE_INTERVALS * config.number('recovery.copy.interval.ms');
   }
+}
 
-  async #read(ids: readonly string[]): Promise<RecoveryPoint[]> {
-    const points: RecoveryPoint[] = [];
-    for (const id of ids) {
-      try {
-        points.push(this.#points?.find((each) => each.id === id) ?? (await this.#folder.read(id)));
-      } catch (error) {
-        if (!(error instanceof PointError)) throw error;
-      }
-    }
-    return points;
-  }
+/** Whether a cluster with these points also keeps those of the clusters that it was restored from. */
+function inherits(own: readonly RecoveryPoint[]): boolean {
+  return own[0]?.id === SOURCE_POINT || own.at(-1)?.inheritedMs !== undefined;
 }

@@ -132,7 +132,8 @@ export class ClusterRestore {
   ): AsyncGenerator<RestoreStep, ClusterPlan> {
     const { source, store, points } = this.#options;
     const plan = await this.#plan(clusterId, earlier);
-    if (isSameStore && earlier === undefined) {
+    // A restore from a copy can also continue in the store of the lost cluster.
+    if (earlier === undefined && (isSameStore || (await pointIds(store, clusterId)).length > 0)) {
       const { point, stored } = plan.survey;
       const parts = new Map(stored.partitions.map(({ manifestKey }) => partOf(manifestKey)));
       await refuseReplaced(this.#options);

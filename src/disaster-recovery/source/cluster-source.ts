@@ -60,12 +60,14 @@ export async function readClusterSource(
     return found.length === 0 ? undefined : found.flat();
   };
   const ofSchemas = schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs);
+  const whole = await newest('watermarks', Watermarks.decode);
+  const advances = await newest('advances', Watermarks.decode);
   return {
     clusterId: cluster.clusterId,
     metadata: state,
     retentionDefaults: metadata?.value.retentionDefaults ?? (state === undefined ? {} : dynamicDefaultsOf(state)),
     copiedMs,
-    watermarks: (await newest('watermarks', (body) => Watermarks.decode(body)))?.value ?? new Watermarks(),
+    watermarks: (whole?.value ?? new Watermarks()).advance(whole?.copy.key ?? '', advances?.value),
     groups: (await groupsIn('offsets/')) ?? [],
     shares: await groupsIn('shares/'),
     keys,

@@ -1,7 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import { type Finding, finding, PointError, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { manifestsByAge } from '../../tiering/index.ts';
+import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
 import { partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
 import { listClusters } from './cluster-listing.ts';
 
@@ -44,6 +44,26 @@ export async function readSourcePoint(
 export function compareWithPoint({ parts }: Pick<RecoveryPoint, 'parts'>, key: string): number {
   const [folder] = partOf(key);
   return parts.has(folder) ? manifestsByAge(key, folder + parts.get(folder)) : 1;
+}
+
+/** The parts below `prefix` of which neither the point's version nor a later one is `present`. */
+export function missingParts(point: SourcePoint, present: readonly string[], prefix = ''): string[] {
+  const covered = new Set(present.filter((key) => compareWithPoint(point, key) >= 0).map((key) => partOf(key)[0]));
+  const missing = [...point.parts.keys()].filter((folder) => folder.startsWith(prefix) && !covered.has(folder));
+  return missing.map((folder) => folder + point.parts.get(folder));
+}
+
+export function missingPart(key: string): Finding {
+  const id = parseObjectKey(key)?.id;
+  const text = `The recovery point names ${key}, which is missing or unusable. An older version is used, if there is one.`;
+  return finding('damage', id === undefined ? text : `${id.topic}-${id.partition}: ${text}`, id?.topicId);
+}
+
+/** Damage, if the store has `key` and a chosen point does not know which version of that part it needs. */
+export function unreportedPart(point: SourcePoint | undefined, key: string): string | undefined {
+  const [folder] = partOf(key);
+  if (point?.isExact !== true || !point.unreported?.includes(folder)) return undefined;
+  return `The recovery point lacks ${folder}, because no node had reported it yet. Choose a later point, or none.`;
 }
 
 /** The points of all clusters in a store. `onDamage` gets those that cannot be read. Rejects with ObjectStoreError. */

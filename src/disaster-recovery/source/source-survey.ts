@@ -3,13 +3,13 @@ import type { Uuid } from '../../base/index.ts';
 import { type Finding, finding, type RetentionDefaults } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { isBackupKey, parseObjectKey } from '../../tiering/index.ts';
+import { isBackupKey } from '../../tiering/index.ts';
 import { partOf } from '../format/keys.ts';
 import { withSuccessors } from '../restore/succession.ts';
 import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from './backups.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from './cluster-source.ts';
-import { compareWithPoint, readSourcePoint, type SourcePoint } from './source-point.ts';
+import { compareWithPoint, missingPart, missingParts, readSourcePoint, type SourcePoint, unreportedPart } from './source-point.ts';
 import { type Choice, type Found, findStoredPartitions, type StoredPartition } from './stored-partitions.ts';
 
 const SURVEYS_MAX = 5;
@@ -114,7 +114,12 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
     ...findings,
     ...lost.problems.map((text) => finding('damage', text)),
     ...found.problems,
-    ...missingParts(point, present, lost),
+    ...missingParts(point, present)
+      .map(missingPart)
+      .filter(({ topicId = '' }) => !metadata?.topicsWithObjects.has(topicId)),
+    ...[...listed.copies.values()]
+      .flatMap(([newest]) => unreportedPart(point, newest!.key) ?? [])
+      .map((text) => finding('damage', text)),
     ...missingCopyNotes(cluster, lost).map((text) => finding('note', text)),
     ...topics.findings,
   ];
@@ -127,23 +132,6 @@ function upTo(cluster: ListedCluster, parts: SourcePoint['parts']): ListedCluste
     ([series, all]) => [series, all.filter(({ key }) => compareWithPoint({ parts }, key) <= 0)] as const,
   );
   return { ...cluster, copies: new Map(copies.filter(([, versions]) => versions.length > 0)) };
-}
-
-/** The parts of the point of which neither that version nor a later one is `present`. */
-function missingParts(point: SourcePoint, present: readonly string[], { metadata }: ClusterSource): Finding[] {
-  const covered = new Set(present.filter((key) => compareWithPoint(point, key) >= 0).map((key) => partOf(key)[0]));
-  return [...point.parts].flatMap(([folder, version]) => {
-    if (covered.has(folder)) return [];
-    const topicId = parseObjectKey(folder + version)?.id.topicId;
-    if (topicId !== undefined && metadata?.topicsWithObjects.has(topicId) === true) return [];
-    return [
-      finding(
-        'damage',
-        `The recovery point names ${folder}${version}, which is missing or unusable. An older version is used, if there is one.`,
-        topicId,
-      ),
-    ];
-  });
 }
 
 /** Without the metadata, the manifests and the descriptions of backups tell which topics there are. */

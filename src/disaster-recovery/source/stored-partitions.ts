@@ -21,7 +21,7 @@ import {
 import type { Watermarks } from '../format/watermarks-copy.ts';
 import { backupNoteKey } from './backups.ts';
 import { type IntactPart, intactPart } from './intact-part.ts';
-import { compareWithPoint, type SourcePoint } from './source-point.ts';
+import { compareWithPoint, type SourcePoint, unreportedPart } from './source-point.ts';
 
 /** Number of manifests read concurrently. */
 const READS_AT_ONCE = 16;
@@ -162,6 +162,8 @@ async function readPartition(
   const { point, damaged } = selection;
   const earlier = selection.earlier?.(id);
   const newestKey = manifests.sort(manifestsByAge).at(-1)!;
+  const unreported = unreportedPart(point, manifests[0] ?? '');
+  if (unreported !== undefined) report(unreported);
   let deletedTo = earlier?.deletedTo ?? selection.watermarks?.get(id.topicId, id.partition)?.startOffset ?? 0;
   const isLost = ({ key, baseOffset, nextOffset, recordsBytes, indexBytes }: RemoteSegment): boolean =>
     nextOffset > deletedTo &&
