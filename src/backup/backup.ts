@@ -28,7 +28,7 @@ import {
   confirmTopicNote,
   type GroupNote,
   groupNoteWriter,
-  readTopicNote,
+  usableTopicNote,
   replaceTopicNote,
   type SavedRange,
   type TopicNote,
@@ -216,9 +216,7 @@ async function continuedCopies(
   const earlierRanges = new Map<string, TopicNote['ranges']>();
   await inParallel(parallel, notes, async (note) => {
     // A damaged note is replaced.
-    const earlier = await readTopicNote(store, note).catch((error: unknown) => {
-      if (!(error instanceof BackupError)) throw error;
-    });
+    const earlier = await usableTopicNote(store, note);
     const partitions = earlier?.partitions ?? (await partitionsIn(store, note));
     if (partitions > note.partitions) {
       if (earlier?.clusterId === note.clusterId && earlier.savedMs > note.savedMs) throw anotherBackup(note.topic);

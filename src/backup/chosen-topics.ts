@@ -2,7 +2,7 @@ import { chooseGeneration, type Generation, hasLostName } from '../copies/index.
 import type { ObjectStore } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, isDamage, withoutManifest, withoutNote } from './errors.ts';
-import { type FindTiered, isAttached, type SavedGeneration, type SavedTopic } from './importer.ts';
+import { isAttached, type SavedGeneration, type SavedTopic } from './importer.ts';
 import { unnamedSegments } from './manifests.ts';
 import type { GroupNote, TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -29,7 +29,6 @@ export interface Choice {
   readonly generation?: string | undefined;
   readonly groups: boolean;
   readonly withoutDeleted?: boolean | undefined;
-  readonly findTiered?: FindTiered | undefined;
   /** Whether records are to be restored into this very topic. */
   readonly isTarget: (generation: Generation) => Promise<boolean>;
   readonly onNote: (text: string) => void;
@@ -52,17 +51,13 @@ export async function chooseTopics(
     throw new BackupError(`${store.description} has no topic ${missing.join(', ')}; it has ${present}`);
   }
   const chosen: ChosenTopic[] = [];
-  let tiered: ReturnType<FindTiered> | undefined;
-  const findTiered: FindTiered = () => {
-    tiered ??= choice.findTiered?.() ?? Promise.resolve([]);
-    return tiered;
-  };
   for (const name of names) {
     const all = found.get(name)!;
     const asked = choice.generation === undefined ? undefined : askedGeneration(store, all, choice.generation);
     try {
-      const generation = asked ?? (await currentGeneration(store, all, findTiered, choice));
-      const saved = await withLostManifests(store, await survey.topic(generation, findTiered));
+      const generation = asked ?? (await currentGeneration(store, all, survey, choice));
+      const saved = await withLostManifests(store, await survey.topic(generation));
+      if (survey.tieredError !== undefined && saved.note.savedMs === 0) throw survey.tieredError;
       if (isAttached(saved)) {
         if (choice.topics !== null) throw new BackupError(ATTACHED);
         choice.onNote(`${name} is not restored: ${ATTACHED}`);
@@ -124,11 +119,13 @@ function refuseUnknownOrder(all: readonly SavedGeneration[]): void {
 async function currentGeneration(
   store: ObjectStore,
   all: readonly SavedGeneration[],
-  findTiered: FindTiered,
+  survey: Survey,
   { isTarget, onNote }: Choice,
 ): Promise<SavedGeneration> {
   const { topic } = all[0]!;
-  const tiered = all.every(({ hasNote }) => hasNote) ? [] : await findTiered();
+  const isBackup = all.every(({ hasNote }) => hasNote);
+  if (!isBackup && survey.tieredError !== undefined) throw survey.tieredError;
+  const tiered = isBackup ? [] : survey.tiered;
   const current = all.filter(({ hasNote, topicId }) => hasNote || !hasLostName(tiered, topic, topicId));
   refuseUnknownOrder(current);
   const isKnown = ({ topicId }: Generation): boolean => tiered.some((each) => each.topicId === topicId);

@@ -1,5 +1,5 @@
 // Reads what no recovery point records from listings and notes: backups of releases up to 0.5.0, the topics of a run
-// that has not ended, and the tiered topics of a cluster.
+// that has not ended, and the tiered topics of a cluster without points.
 import {
   type Generation,
   generationAt,
@@ -50,6 +50,8 @@ export interface SavedTopic {
   readonly missing: readonly number[];
   /** Why the manifests of some partitions cannot be read, by partition. Those in `manifests` are empty. */
   readonly unreadable: ReadonlyMap<number, string>;
+  /** Why the manifests of other partitions may not be those that a cluster's point names. */
+  readonly doubts?: readonly string[];
   /** See TieredTopic. */
   readonly isUnfinished: boolean;
   /** Tells the user if `note` lacks a cleanup policy that may be outdated. */
@@ -193,14 +195,14 @@ async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSig
 }
 
 /** The topics that the snapshots of the clusters in the store know. */
-export type FindTiered = () => Promise<readonly TieredTopic[]>;
+export type FindTiered = () => Promise<readonly TieredTopic<RemoteManifest>[]>;
 
 /** Reads a topic's note and manifests from the store. Throws RemoteFormatError if all its manifests are damaged. */
 export async function importTopic(
   store: ObjectStore,
   id: TopicId,
   signal?: AbortSignal,
-  findTiered?: FindTiered,
+  ofCluster?: TieredTopic,
 ): Promise<SavedTopic> {
   const { topic, topicId } = id;
   const written = await readTopicNote(store, id);
@@ -224,7 +226,7 @@ export async function importTopic(
     throw new RemoteFormatError([...unreadable.values()][0]!);
   // A cluster that was restored in the backup continues the topic, and does not update the note.
   const note = isTiered ? undefined : written;
-  const tiered = note === undefined ? (await findTiered?.())?.find((each) => each.topicId === topicId) : undefined;
+  const tiered = note === undefined ? ofCluster : undefined;
   const count = note?.partitions ?? Math.max(stored, written?.partitions ?? 0, tiered?.partitions ?? 0);
   const partitions = [...Array(count).keys()];
   const known = note?.configs ?? tiered?.configs;

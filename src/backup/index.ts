@@ -1,8 +1,10 @@
 export { type Backup, backUp } from './backup.ts';
 export { BackupError, LocationError } from './errors.ts';
 export { type BucketAccess, openBackup, openSource } from './location.ts';
+export { readGroupNotes, type TopicNote, topicNoteKey, usableTopicNote } from './notes.ts';
 export { BackupPoints } from './points.ts';
 export { planPrune, prune } from './prune.ts';
 export { type Restore, restore } from './restore.ts';
+export { isCompacted } from './saved-settings.ts';
 export { Transfer } from './transfer.ts';
 export { listBackup, type VerifiedPartition, verifyBackup } from './verify.ts';

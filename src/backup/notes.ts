@@ -89,6 +89,14 @@ export function readTopicNote(
   return read<TopicNote>(store, topicNoteKey(id));
 }
 
+/** Undefined also if the note is damaged. */
+export function usableTopicNote(store: ObjectStore, id: Pick<TopicNote, 'topic' | 'topicId'>): Promise<TopicNote | undefined> {
+  return readTopicNote(store, id).catch((error: unknown) => {
+    if (!(error instanceof BackupError)) throw error;
+    return undefined;
+  });
+}
+
 /**
  * Returns what writes the note, unless a run that began after this one has written one by then. Call it before
  * `replaceTopicNote`, which proves that the present note is of no such run, whatever its time says.
@@ -147,12 +155,12 @@ export interface DamagedGroupNote {
   readonly damage: string;
 }
 
-export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote | DamagedGroupNote> {
+export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote | (DamagedGroupNote & { readonly key: string })> {
   for await (const { key } of store.list(GROUPS)) {
     if (!GROUP_KEY.test(key)) continue;
     const note = await read<GroupNote>(store, key).catch((error: unknown) => {
       if (!(error instanceof BackupError)) throw error;
-      return { topicId: /\/[0-9a-f]{32}-([\w-]{22})\.json$/.exec(key)?.[1], damage: error.message };
+      return { key, topicId: /\/[0-9a-f]{32}-([\w-]{22})\.json$/.exec(key)?.[1], damage: error.message };
     });
     if (note !== undefined) yield note;
   }

@@ -211,6 +211,7 @@ function problemsOf(saved: ChosenTopic, result: TopicResult, { withoutDeleted, s
       'damage',
       `partition ${partition} is not restored to its end, and gets no offsets of groups: ${text.replace(/\.$/, '')}. Repeat the command when the backup is repaired`,
     );
+  for (const text of saved.doubts ?? []) add('damage', text);
   for (const [partition, offset] of result.deletedTo.entries())
     if (offset !== undefined)
       add(

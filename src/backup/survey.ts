@@ -1,5 +1,5 @@
-import { type Finding, generationsByName } from '../copies/index.ts';
-import type { ObjectStore } from '../object-store/index.ts';
+import { type Finding, generationsByName, type TieredTopic } from '../copies/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, isDamage } from './errors.ts';
 import {
@@ -24,6 +24,8 @@ export interface SurveyOptions {
   readonly topics: readonly string[] | null;
   /** The id of a recovery point. Default: the newest, with the topics that were saved since without a point. */
   readonly point?: string | undefined;
+  /** Reads the same point in the store of a cluster. */
+  readonly findTiered?: FindTiered | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -34,16 +36,26 @@ export interface Survey {
   /** The topics by name, oldest first. */
   readonly generations: ReadonlyMap<string, readonly SavedGeneration[]>;
   readonly findings: readonly Finding[];
-  topic(generation: SavedGeneration, findTiered?: FindTiered): Promise<SavedTopic>;
+  /** The topics that the clusters in the store know. */
+  readonly tiered: readonly TieredTopic[];
+  /** Why `tiered` could not be read. The topics of a cluster then lack their settings, and maybe partitions. */
+  readonly tieredError: ObjectStoreError | undefined;
+  topic(generation: SavedGeneration): Promise<SavedTopic>;
   groups(note: TopicNote): Promise<SavedGroups>;
   /** Damage in the notes of a recorded topic. Only readers that know no points need these. */
   noteDamage(note: TopicNote): Promise<readonly string[]>;
 }
 
 /** Chooses what to read in a store. Throws BackupError if the point that was asked for is unusable. */
-export async function survey(store: ObjectStore, { topics, point: asked, signal }: SurveyOptions): Promise<Survey> {
+export async function survey(store: ObjectStore, options: SurveyOptions): Promise<Survey> {
+  const { topics, point: asked, signal } = options;
   const findings: Finding[] = [];
-  const point = await choosePoint(store, asked, findings);
+  const ids = await new BackupPoints(store).ids();
+  // A cluster that was restored within a backup continues its topics without the backup's points.
+  const isOfCluster = !ids.includes(asked ?? '') && (await isClusterStore(store));
+  const point = isOfCluster ? undefined : await readPoint(store, asked, ids, findings);
+  const { tiered, tieredError } = await readTiered(isOfCluster ? options : {});
+  const tieredById = new Map(tiered.map((each) => [each.topicId, each]));
   const recorded = new Map(point?.topics);
   const imported = asked === undefined ? await importGenerations(store, topics, signal) : [];
   // A run writes the note of a topic first. A later one is of a run that has not ended, or of an earlier release.
@@ -60,16 +72,24 @@ export async function survey(store: ObjectStore, { topics, point: asked, signal 
   const ofPoint = Array.from(recorded.values(), ({ note: { topic, topicId, savedMs, orderMs } }) => {
     return { topic, topicId, copiedMs: savedMs, orderMs, hasNote: true };
   });
-  const generations = generationsByName<SavedGeneration>([...ofPoint, ...later]);
+  const listed = new Set(later.map(({ topicId }) => topicId));
+  const unlisted = tiered
+    .filter((each) => each.point?.mustExist === true && !listed.has(each.topicId))
+    .map(({ topic, topicId }) => ({ topic, topicId, copiedMs: 0, hasNote: false }));
+  const generations = generationsByName<SavedGeneration>([...ofPoint, ...later, ...unlisted]);
   const importGroups = groupImporter(store, generations);
   const damagedNotes = new Map(imported.map((each) => [topicKey(each), each.damage]));
   return {
-    point: unrecorded === undefined ? (point?.id ?? null) : null,
+    point: unrecorded === undefined ? (point?.id ?? asked ?? null) : null,
     generations,
     findings,
-    topic(generation, findTiered) {
-      const topic = recorded.get(topicKey(generation));
-      return topic === undefined ? importTopic(store, generation, signal, findTiered) : readTopic(store, topic, signal);
+    tiered,
+    tieredError,
+    topic(generation) {
+      const [topic, ofCluster] = [recorded.get(topicKey(generation)), tieredById.get(generation.topicId)];
+      if (topic !== undefined) return readTopic(store, topic, signal);
+      if (ofCluster?.point !== undefined && !generation.hasNote) return readTieredTopic(ofCluster);
+      return importTopic(store, generation, signal, ofCluster);
     },
     async groups(note) {
       const { groups, groupDamage = [] } = recorded.get(topicKey(note)) ?? {};
@@ -82,16 +102,42 @@ export async function survey(store: ObjectStore, { topics, point: asked, signal 
   };
 }
 
-async function choosePoint(
+async function readTiered({ findTiered, point }: Partial<SurveyOptions>) {
+  try {
+    return { tiered: (await findTiered?.()) ?? [], tieredError: undefined };
+  } catch (error) {
+    if (point !== undefined || !(error instanceof ObjectStoreError)) throw error;
+    return { tiered: [], tieredError: error };
+  }
+}
+
+async function readTieredTopic(tiered: TieredTopic<RemoteManifest>): Promise<SavedTopic> {
+  const { point, hasName: _, isUnfinished, ...described } = tiered;
+  const { manifests, damage } = await point!.read();
+  // Partitions may have been added after the snapshot of the metadata.
+  const partitions = [...manifests.keys(), ...damage.keys()].reduce((most, at) => Math.max(most, at + 1), tiered.partitions);
+  const all = [...Array(partitions).keys()];
+  return {
+    note: { ...described, partitions, replicationFactor: -1, clusterId: '', savedMs: 0 },
+    manifests: all.map((at) => manifests.get(at) ?? emptyManifest(tiered, at)),
+    missing: point!.isExact ? [] : all.filter((at) => !manifests.has(at) && !damage.has(at)),
+    unreadable: new Map([...damage].filter(([at]) => !manifests.has(at))),
+    doubts: [...damage].flatMap(([at, text]) => (manifests.has(at) ? [text] : [])),
+    isUnfinished,
+    policyNotes: [],
+    damage: undefined,
+  };
+}
+
+async function readPoint(
   store: ObjectStore,
   asked: string | undefined,
+  ids: readonly string[],
   findings: Finding[],
 ): Promise<BackupPoint | undefined> {
-  const points = new BackupPoints(store);
-  const id = asked ?? (await points.ids()).at(-1);
-  // A cluster that was restored within the backup continues its topics without these points.
-  if (id === undefined || (asked === undefined && (await isClusterStore(store)))) return undefined;
-  const point = await points.read(id);
+  const id = asked ?? ids.at(-1);
+  if (id === undefined) return undefined;
+  const point = await new BackupPoints(store).read(id);
   if (!(point instanceof BackupError)) return point;
   const advice = '"chronik backup points" lists the points for --point';
   if (asked !== undefined) throw new BackupError(`${point.message} ${advice}`);

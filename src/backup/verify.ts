@@ -7,18 +7,14 @@ import { isAttached, type SavedTopic } from './importer.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
 import { isCompacted } from './saved-settings.ts';
 import { checkIndex, readSegment } from './segment-reader.ts';
-import { type Survey, survey } from './survey.ts';
+import { type Survey, type SurveyOptions, survey } from './survey.ts';
 import type { Transfer } from './transfer.ts';
 import { readUncompacted } from './uncompacted.ts';
 import { inParallel } from './workers.ts';
 
 const ATTEMPTS_MAX = 5;
 
-export interface VerifyOptions {
-  /** Null: all. */
-  readonly topics: readonly string[] | null;
-  /** See SurveyOptions. */
-  readonly point?: string | undefined;
+export interface VerifyOptions extends SurveyOptions {
   readonly parallel: number;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
@@ -54,7 +50,7 @@ function throwDamage(text: string): void {
   throw new BackupError(text);
 }
 
-type ListOptions = Partial<Pick<VerifyOptions, 'point' | 'signal' | 'onDamage' | 'onNote'>>;
+type ListOptions = Partial<Pick<VerifyOptions, 'point' | 'findTiered' | 'signal' | 'onDamage' | 'onNote'>>;
 
 /** The topics in a store, by name and generation. `topics`: only those with these names; null: all. */
 export async function listBackup(
@@ -73,6 +69,7 @@ async function reportedSurvey(
   const { onNote, onDamage = throwDamage } = options;
   const surveyed = await survey(store, { ...options, topics });
   for (const { severity, text } of surveyed.findings) (severity === 'note' ? onNote : onDamage)?.(text);
+  if (surveyed.tieredError !== undefined) onDamage(surveyed.tieredError.message);
   return surveyed;
 }
 
@@ -95,7 +92,8 @@ async function listTopics(
         onDamage(error.message, name);
         continue;
       }
-      for (const text of listed.at(-1)!.unreadable.values()) onDamage(text, name);
+      const { unreadable, doubts = [] } = listed.at(-1)!;
+      for (const text of [...unreadable.values(), ...doubts]) onDamage(text, name);
     }
   }
   return listed;
@@ -167,7 +165,7 @@ async function verifySaved(store: ObjectStore, manifest: RemoteManifest, options
 async function verifyTiered(store: ObjectStore, first: RemoteManifest, options: VerifyOptions): Promise<Checked> {
   for (let manifest = first, attempt = 1; ; attempt++) {
     const checked = await verifyPartition(store, manifest, true, options);
-    if (checked.error === null || attempt === ATTEMPTS_MAX) return checked;
+    if (checked.error === null || attempt === ATTEMPTS_MAX || options.point !== undefined) return checked;
     const newest = (await newestManifest(store, manifest, options.signal).catch(() => undefined))?.manifest;
     const named = new Set(newest?.segments.map(({ key }) => key));
     if (newest === undefined || manifest.segments.every(({ key }) => named.has(key))) return checked;

@@ -12,10 +12,16 @@ export interface Finding {
   readonly text: string;
   /** Absent if the finding concerns no single topic. */
   readonly topicId?: string | undefined;
+  /** Present if the finding concerns a single partition. */
+  readonly partition?: number;
 }
 
 export function finding(severity: Severity, text: string, topicId?: string): Finding {
   return { severity, text, topicId };
+}
+
+export function damageIn({ topic, topicId, partition }: { readonly topic: string; readonly topicId: string; readonly partition: number }, text: string): Finding {
+  return { severity: 'damage', text: `${topic}-${partition}: ${text}`, topicId, partition };
 }
 
 /** The result of a command. Only `complete` has the exit status 0. */

@@ -4,7 +4,7 @@ import type { RetentionDefaults } from './retention.ts';
  * A topic as the metadata snapshots in a store have it. Manifests do not tell this: a quiet partition has none, or one
  * with the settings of its last upload.
  */
-export interface TieredTopic {
+export interface TieredTopic<Manifest = unknown> {
   readonly topic: string;
   readonly topicId: string;
   readonly partitions: number;
@@ -14,6 +14,18 @@ export interface TieredTopic {
   readonly hasName: boolean;
   /** Whether a restore was still filling the topic. */
   readonly isUnfinished: boolean;
+  /** Absent if its cluster has written no recovery point, and for an attached topic. */
+  readonly point?: TopicPoint<Manifest> | undefined;
+}
+
+/** What the recovery point of its cluster says of a topic. */
+interface TopicPoint<Manifest> {
+  /** False: later uploads count too. */
+  readonly isExact: boolean;
+  /** Whether the point names objects of the topic, and no restored cluster may have deleted them since. */
+  readonly mustExist: boolean;
+  /** Returns the manifests, and sentences about lost or damaged ones, by partition. Rejects with ObjectStoreError. */
+  read(): Promise<{ readonly manifests: ReadonlyMap<number, Manifest>; readonly damage: ReadonlyMap<number, string> }>;
 }
 
 /**

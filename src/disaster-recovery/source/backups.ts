@@ -1,33 +1,9 @@
-import { crc32c } from '@node-rs/crc32';
+import { isCompacted, readGroupNotes, type TopicNote, topicNoteKey, usableTopicNote } from '../../backup/index.ts';
 import type { Uuid } from '../../base/index.ts';
 import { COMPACTION_DELAYS, generationsByName, ledgerOf, type RetentionDefaults } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { type RemoteManifest, topicPrefix } from '../../tiering/index.ts';
-
-const GROUPS_PREFIX = 'groups/';
-
-/** The fields of a backup's description of a topic that its manifests do not tell. */
-interface Note {
-  readonly savedMs?: number;
-  readonly orderMs?: number;
-  readonly partitions?: number;
-  readonly groups?: readonly string[];
-  readonly configs?: Readonly<Record<string, string>>;
-  readonly retentionDefaults?: RetentionDefaults;
-  readonly ranges?: readonly { readonly startOffset: number; readonly endOffset: number }[];
-}
-
-interface GroupNote {
-  readonly group: string;
-  /** Absent in notes of release 0.2. */
-  readonly topicId: Uuid;
-  readonly offsets: readonly { readonly topic: string }[];
-}
-
-export function backupNoteKey(topic: Pick<LogId, 'topic' | 'topicId'>): string {
-  return `${topicPrefix(topic)}topic.json`;
-}
+import type { ObjectStore } from '../../object-store/index.ts';
+import type { RemoteManifest } from '../../tiering/index.ts';
 
 /**
  * Says why a topic of `chronik backup` would be wrong if it were read like a tiered one; undefined if it would be right.
@@ -39,9 +15,9 @@ export async function backupProblem(
   manifests: readonly RemoteManifest[],
   { isWhole = true } = {},
 ): Promise<string | undefined> {
-  const note = await readNote<Note>(store, backupNoteKey(id));
+  const note = await usableTopicNote(store, id);
   if (note === undefined)
-    return `${id.topic} is a backup whose ${backupNoteKey(id)} is damaged or missing. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description} --with-deleted".`;
+    return `${id.topic} is a backup whose ${topicNoteKey(id)} is damaged or missing. Repeat the backup, or delete that object and use "chronik restore ${id.topic} --from ${store.description} --with-deleted".`;
   const reason = reasonOf(isWhole ? note : { ...note, partitions: 0 }, manifests);
   return reason && `${id.topic} is a backup ${reason}. Use "chronik restore ${id.topic} --from ${store.description}".`;
 }
@@ -57,7 +33,7 @@ export async function replacedBackups(
   const rivals = [...Map.groupBy(backups, ({ topic }) => topic).values()].filter(({ length }) => length > 1).flat();
   const dated = [];
   for (const id of rivals) {
-    const note = await readNote<Note>(store, backupNoteKey(id));
+    const note = await usableTopicNote(store, id);
     // One without a usable note may be the newest, so it is chosen, and then refused.
     dated.push({ ...id, copiedMs: note?.savedMs ?? Number.MAX_SAFE_INTEGER, orderMs: note?.orderMs });
   }
@@ -72,7 +48,7 @@ export async function savedDelays(
 ): Promise<ReadonlyMap<Uuid, RetentionDefaults>> {
   const delays = new Map<Uuid, RetentionDefaults>();
   for (const id of backups) {
-    const defaults = Object.entries((await readNote<Note>(store, backupNoteKey(id)))?.retentionDefaults ?? {});
+    const defaults = Object.entries((await usableTopicNote(store, id))?.retentionDefaults ?? {});
     delays.set(id.topicId, Object.fromEntries(defaults.filter(([name]) => COMPACTION_DELAYS.includes(name))));
   }
   return delays;
@@ -86,15 +62,17 @@ export async function savedGroupProblems(
   if (backups.length === 0) return [];
   const saved: { of: string; group: string }[] = [];
   const damaged: string[] = [];
-  for await (const { key } of store.list(GROUPS_PREFIX)) {
-    const note = await readNote<GroupNote>(store, key);
-    if (note === undefined && key.endsWith('.json')) damaged.push(key);
-    const { group = '', topicId, offsets = [] } = note ?? {};
+  for await (const note of readGroupNotes(store)) {
+    if ('damage' in note) {
+      damaged.push(note.key);
+      continue;
+    }
+    const { group, topicId, offsets } = note;
     for (const of of new Set(offsets.map(({ topic }) => topicId ?? topic))) saved.push({ of, group });
   }
   // The run may have failed before it wrote their notes.
   for (const id of backups)
-    for (const group of (await readNote<Note>(store, backupNoteKey(id)))?.groups ?? [])
+    for (const group of (await usableTopicNote(store, id))?.groups ?? [])
       saved.push({ of: id.topicId, group });
   const savedOf = Map.groupBy(saved, ({ of }) => of);
   const unrestored = backups.flatMap(({ topic, topicId }) => {
@@ -119,7 +97,7 @@ function lacksMarkers(manifest: RemoteManifest): boolean {
   return broken.length > 0 || (!isCompacted(configs) && segments.some(isUnknownGap));
 }
 
-function reasonOf({ partitions = 0, configs, ranges }: Note, manifests: readonly RemoteManifest[]): string | undefined {
+function reasonOf({ partitions, configs, ranges }: TopicNote, manifests: readonly RemoteManifest[]): string | undefined {
   const isShort = ({ partition, endOffset }: RemoteManifest): boolean =>
     endOffset < (ranges?.[partition]?.endOffset ?? 0);
   const hasDeleted = ({ partition, startOffset }: RemoteManifest): boolean =>
@@ -127,20 +105,4 @@ function reasonOf({ partitions = 0, configs, ranges }: Note, manifests: readonly
   if (manifests.length < partitions || manifests.some(isShort)) return 'whose last run has not finished';
   if (isCompacted(configs) && manifests.some(hasDeleted)) return 'of a compacted topic, with records that were deleted';
   return manifests.some(lacksMarkers) ? 'with a gap in which transactions may have ended' : undefined;
-}
-
-function isCompacted(configs: Note['configs']): boolean {
-  return configs?.['cleanup.policy']?.includes('compact') === true;
-}
-
-/** Undefined if the note is damaged or missing. */
-async function readNote<Fields>(store: ObjectStore, key: string): Promise<Partial<Fields> | undefined> {
-  try {
-    const { crc32c: crc, ...content } = Object(JSON.parse((await store.get(key)).toString()));
-    return crc === crc32c(JSON.stringify(content)) ? content : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    if (error instanceof ObjectStoreError && error.reason === 'missing') return undefined;
-    throw error;
-  }
 }

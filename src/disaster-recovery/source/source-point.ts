@@ -1,9 +1,9 @@
 import type { Uuid } from '../../base/index.ts';
-import { type Finding, finding, PointError, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
+import { damageIn, type Finding, finding, PointError, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
 import { partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
-import { listClusters } from './cluster-listing.ts';
+import { type ListedCluster, listClusters } from './cluster-listing.ts';
 
 /** The point that a restore reads. What it names and the store lacks is damage. */
 export interface SourcePoint extends RecoveryPoint {
@@ -46,6 +46,14 @@ export function compareWithPoint({ parts }: Pick<RecoveryPoint, 'parts'>, key: s
   return parts.has(folder) ? manifestsByAge(key, folder + parts.get(folder)) : 1;
 }
 
+/** Only the named snapshots, and their earlier versions. */
+export function upTo(cluster: ListedCluster, parts: SourcePoint['parts']): ListedCluster {
+  const copies = [...cluster.copies].map(
+    ([series, all]) => [series, all.filter(({ key }) => compareWithPoint({ parts }, key) <= 0)] as const,
+  );
+  return { ...cluster, copies: new Map(copies.filter(([, versions]) => versions.length > 0)) };
+}
+
 /** The parts below `prefix` of which neither the point's version nor a later one is `present`. */
 export function missingParts(point: SourcePoint, present: readonly string[], prefix = ''): string[] {
   const covered = new Set(present.filter((key) => compareWithPoint(point, key) >= 0).map((key) => partOf(key)[0]));
@@ -56,7 +64,7 @@ export function missingParts(point: SourcePoint, present: readonly string[], pre
 export function missingPart(key: string): Finding {
   const id = parseObjectKey(key)?.id;
   const text = `The recovery point names ${key}, which is missing or unusable. An older version is used, if there is one.`;
-  return finding('damage', id === undefined ? text : `${id.topic}-${id.partition}: ${text}`, id?.topicId);
+  return id === undefined ? finding('damage', text) : damageIn(id, text);
 }
 
 /** Damage, if the store has `key` and a chosen point does not know which version of that part it needs. */

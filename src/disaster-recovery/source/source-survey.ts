@@ -9,8 +9,8 @@ import { withSuccessors } from '../restore/succession.ts';
 import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from './backups.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from './cluster-source.ts';
-import { compareWithPoint, missingPart, missingParts, readSourcePoint, type SourcePoint, unreportedPart } from './source-point.ts';
-import { type Choice, type Found, findStoredPartitions, type StoredPartition } from './stored-partitions.ts';
+import { missingPart, missingParts, readSourcePoint, type SourcePoint, unreportedPart, upTo } from './source-point.ts';
+import { type Choice, type Found, findStoredPartitions, type StoredPartition, type StoredTopics } from './stored-partitions.ts';
 
 const SURVEYS_MAX = 5;
 
@@ -45,15 +45,19 @@ export interface Survey {
   readonly findings: readonly Finding[];
 }
 
-/**
- * Reads a point and its parts. A running cluster replaces objects meanwhile, so damage counts only if it is found twice.
- * Rejects with ObjectStoreError, RemoteFormatError or PointError.
- */
-export async function surveySource(store: ObjectStore, request: SurveyRequest): Promise<Survey> {
+/** Reads a point and its parts. Rejects with ObjectStoreError, RemoteFormatError or PointError. */
+export function surveySource(store: ObjectStore, request: SurveyRequest): Promise<Survey> {
+  return untilConfirmed(() => surveyOnce(store, request));
+}
+
+/** A running cluster replaces objects during a survey, so damage counts only if it is found twice. */
+export async function untilConfirmed<Result extends Pick<Survey, 'findings'> & { readonly stored: StoredTopics }>(
+  look: () => Promise<Result>,
+): Promise<Result> {
   const seen = new Set<string>();
   for (let count = 1; ; count++) {
     try {
-      const survey = await surveyOnce(store, request);
+      const survey = await look();
       const damage = [
         ...survey.findings.filter(({ severity }) => severity === 'damage').map(({ text }) => text),
         ...survey.stored.partitions.flatMap(({ id, lost = [] }) =>
@@ -124,14 +128,6 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
     ...topics.findings,
   ];
   return { ...topics, store: store.description, point, lost, unknown: [...unknown.values()], findings: all };
-}
-
-/** Only the named snapshots, and their earlier versions. */
-function upTo(cluster: ListedCluster, parts: SourcePoint['parts']): ListedCluster {
-  const copies = [...cluster.copies].map(
-    ([series, all]) => [series, all.filter(({ key }) => compareWithPoint({ parts }, key) <= 0)] as const,
-  );
-  return { ...cluster, copies: new Map(copies.filter(([, versions]) => versions.length > 0)) };
 }
 
 /** Without the metadata, the manifests and the descriptions of backups tell which topics there are. */

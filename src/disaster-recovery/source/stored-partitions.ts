@@ -1,9 +1,12 @@
+import { topicNoteKey } from '../../backup/index.ts';
 import { Limiter, type Uuid } from '../../base/index.ts';
-import { type Finding, finding } from '../../copies/index.ts';
+import { damageIn, type Finding } from '../../copies/index.ts';
 import type { LogId, Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import {
   decodeManifest,
+  type IntactPart,
+  intactPart,
   isLeftOutBy,
   isLeftOutKey,
   latestMark,
@@ -19,8 +22,6 @@ import {
   topicPrefix,
 } from '../../tiering/index.ts';
 import type { Watermarks } from '../format/watermarks-copy.ts';
-import { backupNoteKey } from './backups.ts';
-import { type IntactPart, intactPart } from './intact-part.ts';
 import { compareWithPoint, type SourcePoint, unreportedPart } from './source-point.ts';
 
 /** Number of manifests read concurrently. */
@@ -67,7 +68,7 @@ export interface Found extends StoredTopics {
   readonly backups: readonly Pick<LogId, 'topic' | 'topicId'>[];
 }
 
-interface Selection {
+export interface Selection {
   readonly topic?: Pick<LogId, 'topic' | 'topicId'>;
   /** Partitions whose leader needs nothing in the store. Segments without a manifest are a first upload there. */
   readonly unstored?: ReadonlySet<number>;
@@ -98,10 +99,9 @@ export async function findStoredPartitions(
     // Waits before more is listed, so that only a few listings are in memory.
     await reads.enter();
     const { id, manifests, segments } = listing;
-    const isFirstUpload = point?.id ? !point.parts.has(manifestsPrefix(id)) : unstored?.has(id.partition) === true;
+    const isFirstUpload = unstored?.has(id.partition) ?? (Boolean(point?.id) && !point!.parts.has(manifestsPrefix(id)));
     if (manifests.length === 0 && !isFirstUpload) {
-      const text = `${id.topic}-${id.partition}: the store has ${segments.size} segments and no manifest, so they cannot be used.`;
-      problems.push(finding('damage', text, id.topicId));
+      problems.push(damageIn(id, `the store has ${segments.size} segments and no manifest, so they cannot be used.`));
     }
     found.push(readPartition(store, listing, selection, problems).finally(() => reads.leave()));
     found.at(-1)!.catch(() => {});
@@ -131,7 +131,7 @@ async function* listPartitions(
     if (name === undefined) {
       if (isLeftOutKey(key)) marks.push(key);
       const topic = parseTopicKey(key);
-      if (topic !== undefined && key === backupNoteKey(topic)) backups.push(topic);
+      if (topic !== undefined && key === topicNoteKey(topic)) backups.push(topic);
       continue;
     }
     if (current?.id.topicId !== name.id.topicId || current.id.partition !== name.id.partition) {
@@ -158,7 +158,7 @@ async function readPartition(
   selection: Selection,
   problems: Finding[],
 ): Promise<StoredPartition | undefined> {
-  const report = (text: string) => problems.push(finding('damage', `${id.topic}-${id.partition}: ${text}`, id.topicId));
+  const report = (text: string) => problems.push(damageIn(id, text));
   const { point, damaged } = selection;
   const earlier = selection.earlier?.(id);
   const newestKey = manifests.sort(manifestsByAge).at(-1)!;

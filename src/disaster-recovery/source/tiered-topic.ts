@@ -1,29 +1,51 @@
 import type { Uuid } from '../../base/index.ts';
-import type { TieredTopic } from '../../copies/index.ts';
+import { type Finding, PointError, type TieredTopic } from '../../copies/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { parseTopicKey, type RemoteManifest } from '../../tiering/index.ts';
+import { pointsPrefix } from '../format/keys.ts';
 import type { MetadataCopy } from '../format/metadata-copy.ts';
+import { readSuccession, withSuccessors } from '../restore/succession.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { readMetadataCopy } from './cluster-source.ts';
+import { pointIds, readSourcePoint, type SourcePoint, upTo } from './source-point.ts';
+import { surveyTopic } from './topic-survey.ts';
 
 const ATTEMPTS_MAX = 5;
 
-type Snapshot = ListedCluster & MetadataCopy & { readonly descendants: number; readonly copiedMs: number };
+type Topic = TieredTopic<RemoteManifest>;
+
+interface Snapshot extends ListedCluster, MetadataCopy {
+  readonly descendants: number;
+  readonly copiedMs: number;
+  readonly point: SourcePoint;
+  /** All clusters in the store. */
+  readonly clusters: ReadonlyMap<Uuid, ListedCluster>;
+}
 
 /**
- * The topics in the newest metadata snapshot of each cluster in the store; none if the reader's keys exclude the
- * snapshots. Rejects with ObjectStoreError, also if a newest snapshot is damaged.
+ * The topics of the point `asked`, or else those in the newest metadata snapshot of each cluster in the store; none if
+ * the reader's keys exclude the snapshots. Rejects with ObjectStoreError, also if such a snapshot or point is damaged.
  */
-export async function findTieredTopics(store: ObjectStore): Promise<readonly TieredTopic[]> {
-  const snapshots = await readSnapshots(store).catch((error: unknown) => {
-    if (error instanceof ObjectStoreError && error.reason === 'denied') return [];
-    throw error;
+export async function findTieredTopics(store: ObjectStore, asked = ''): Promise<readonly Topic[]> {
+  const snapshots = await readSnapshots(store, asked).catch((error: unknown) => {
+    if (error instanceof ObjectStoreError && error.reason === 'denied' && asked === '') return [];
+    throw error instanceof PointError ? new ObjectStoreError('invalid', error.message) : error;
   });
-  const topics = new Map<Uuid, TieredTopic>();
-  for (const { state, retentionDefaults = {}, successors } of snapshots) {
+  if (asked !== '' && snapshots.length === 0) {
+    const advice = '"chronik cluster points" lists those that are kept.';
+    throw new ObjectStoreError('missing', `${store.description} has no usable recovery point ${asked}. ${advice}`);
+  }
+  const topics = new Map<Uuid, Topic>();
+  for (const snapshot of snapshots) {
+    const { state, retentionDefaults = {}, successors, point } = snapshot;
     const later = snapshots.filter(({ clusterId }) => successors.includes(clusterId));
+    const stored = new Set([...point.parts.keys(), ...(point.unreported ?? [])].map((key) => parseTopicKey(key)?.topicId));
     for (const { name, id, partitions, configs } of state.topics()) {
       const earlier = topics.get(id);
+      const read = () => readAtPoint(store, snapshot, { topic: name, topicId: id });
+      const mustExist = stored.has(id) && later.length === 0;
+      const own = point.id === '' ? undefined : { isExact: point.isExact, mustExist, read };
       topics.set(id, {
         topic: name,
         topicId: id,
@@ -33,34 +55,58 @@ export async function findTieredTopics(store: ObjectStore): Promise<readonly Tie
         hasName: earlier?.hasName === true || later.every((each) => each.state.topic(name) === undefined),
         // The restore of a cluster in its own store leaves the objects of the lost one as they are.
         isUnfinished: earlier?.isUnfinished !== false && configs.get('remote.source') === RESTORING,
+        point: configs.has('remote.source') ? undefined : own,
       });
     }
   }
   return [...topics.values()];
 }
 
+async function readAtPoint(store: ObjectStore, { clusters, point }: Snapshot, topic: Pick<Topic, 'topic' | 'topicId'>) {
+  const { stored, findings } = await surveyTopic(store, clusters, { point, topic });
+  const damage = Map.groupBy(findings, ({ partition = 0 }) => partition);
+  // An older manifest that replaces an incomplete one can have records that were deleted since.
+  const manifests = stored.partitions.map(({ manifest, deletedTo = 0 }) => {
+    return { ...manifest, startOffset: Math.min(manifest.endOffset, Math.max(manifest.startOffset, deletedTo)) };
+  });
+  return {
+    manifests: new Map(manifests.map((manifest) => [manifest.partition, manifest])),
+    damage: new Map([...damage].map(([partition, all]) => [partition, all.map(({ text }) => text).join(' ')])),
+  };
+}
+
 /** Each cluster before those that were restored from it. A copy of the bucket changes the times of its objects. */
-async function readSnapshots(store: ObjectStore, attempt = 1): Promise<Snapshot[]> {
+async function readSnapshots(store: ObjectStore, asked: string, attempt = 1): Promise<Snapshot[]> {
   const snapshots: Snapshot[] = [];
   const clusters = await listClusters(store);
   for (const cluster of clusters.values()) {
-    const problems: string[] = [];
-    const found = await readMetadataCopy(store, cluster, problems);
+    const { clusterId } = cluster;
+    if (asked !== '' && !(await pointIds(store, clusterId)).includes(asked)) continue;
+    const findings: Finding[] = [];
+    const point = await readSourcePoint(store, clusterId, asked, findings);
+    const problems = findings.map(({ text }) => text);
+    const found = await readMetadataCopy(store, point.isExact ? upTo(cluster, point.parts) : cluster, problems);
     // A running cluster may have replaced its snapshot since the listing.
-    if (problems.length > 0 && attempt < ATTEMPTS_MAX) return readSnapshots(store, attempt + 1);
+    if (problems.length > 0 && attempt < ATTEMPTS_MAX) return readSnapshots(store, asked, attempt + 1);
     if (problems.length > 0) {
       const advice = 'Put it back, or delete it to go on with older settings and partition counts, or none.';
       throw new ObjectStoreError('invalid', `${problems[0]} ${advice}`);
     }
     if (found === undefined) continue;
-    const descendants = countDescendants(clusters, cluster);
-    snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs });
+    if (asked === '') await refuseTwoHistories(store, cluster, point);
+    const descendants = withSuccessors(clusters, clusterId).length - 1;
+    snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs, point, clusters });
   }
   return snapshots.sort((a, b) => b.descendants - a.descendants || a.copiedMs - b.copiedMs);
 }
 
-function countDescendants(clusters: ReadonlyMap<Uuid, ListedCluster>, { successors }: ListedCluster): number {
-  const found = new Set(successors);
-  for (const id of found) for (const next of clusters.get(id)?.successors ?? []) found.add(next);
-  return found.size;
+/** A cluster that has written a point after its restore was not lost, as after a rehearsal in a copy of its store. */
+async function refuseTwoHistories(store: ObjectStore, { clusterId, successors }: ListedCluster, { id }: SourcePoint): Promise<void> {
+  const marks = await Promise.all(successors.map((successor) => readSuccession(store, clusterId, successor)));
+  const lastPoints = marks.flatMap((mark) => (mark?.state === 'done' ? [mark.lastPoint ?? ''] : []));
+  if (lastPoints.length === 0 || lastPoints.some((last) => last >= id)) return;
+  throw new ObjectStoreError(
+    'invalid',
+    `${store.description} has two histories, since the cluster ${clusterId} has run on after it was restored there. Choose one with "chronik restore --point", or delete ${pointsPrefix(clusterId)} if the restored cluster is the right one.`,
+  );
 }

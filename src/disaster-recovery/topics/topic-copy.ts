@@ -15,14 +15,17 @@ import {
 } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { describeLoss, lostInGaps } from '../../tiering/index.ts';
 import { askForWatermarks } from '../copies/watermark-reports.ts';
 import { type Watermark, Watermarks } from '../format/watermarks-copy.ts';
 import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import type { TopicToFill } from '../restore/refill.ts';
 import { openTopic } from '../restore/restore-topic.ts';
-import { describeLoss, lostInGaps } from '../source/intact-part.ts';
-import { findStoredPartitions, type StoredPartition } from '../source/stored-partitions.ts';
+import { listClusters } from '../source/cluster-listing.ts';
+import { readSourcePoint, type SourcePoint } from '../source/source-point.ts';
+import type { StoredPartition } from '../source/stored-partitions.ts';
+import { surveyTopic } from '../source/topic-survey.ts';
 import { type CopiedKeys, copySegments, withEndedSequences } from './copied-partition.ts';
 import { findCut, offsetOf } from './cut.ts';
 import { uploadedEnds } from './uploaded-ends.ts';
@@ -55,7 +58,9 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   // Refuses a name that is taken before anything is copied.
   await controller.createTopic(newTopic, { validateOnly: true });
   const total = 2 * source.partitions.length + 1;
-  let found = await findSource(options, source);
+  // A damaged point costs no records here, since the leaders know their uploads too.
+  const point = await readSourcePoint(store, metadata.clusterId, '', []);
+  let found = await findSource(options, source, point);
   // Partitions that are planned from a later look may have transactions of which the others know nothing.
   const { watermarks: firstSeen } = found;
   if (found.stored.size === 0) {
@@ -84,7 +89,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
     } catch (error) {
       // Retention, merging and compaction of the source go on meanwhile.
       if (!(error instanceof ObjectStoreError && error.reason === 'missing') || attempt === ATTEMPTS_MAX) throw error;
-      const again = await findSource(options, source);
+      const again = await findSource(options, source, point);
       // The source was deleted.
       if ([...found.stored.keys()].some((each) => !again.stored.has(each))) throw error;
       found = again;
@@ -162,19 +167,20 @@ interface FoundSource {
   readonly problems: readonly string[];
 }
 
-async function findSource(options: TopicCopyOptions, { name, id }: TopicImage): Promise<FoundSource> {
+async function findSource(options: TopicCopyOptions, { name, id }: TopicImage, point: SourcePoint): Promise<FoundSource> {
   const { store, calls, metadata } = options;
   // Before the listing, which then has at least these uploads.
   const uploaded = await uploadedEnds(calls, [...metadata.brokers.keys()], id);
   const watermarks = await currentWatermarks(options);
   const unstored = new Set(uploaded.flatMap(([partition, endOffset]) => (endOffset === 0 ? [partition] : [])));
-  const found = await findStoredPartitions(store, () => true, {
+  const found = await surveyTopic(store, await listClusters(store), {
+    point,
     topic: { topic: name, topicId: id },
     unstored,
     watermarks,
   });
-  const stored = new Map(found.partitions.map((each) => [each.id.partition, each]));
-  const problems = found.problems.map(({ text }) => text);
+  const stored = new Map(found.stored.partitions.map((each) => [each.id.partition, each]));
+  const problems = found.findings.map(({ text }) => text);
   for (const [partition, endOffset] of uploaded) {
     const storedTo = stored.get(partition)?.manifest.endOffset ?? 0;
     const from = Math.max(storedTo, watermarks.get(id, partition)?.startOffset ?? 0);

@@ -75,6 +75,13 @@ export async function withBackup<Result>(
   }
 }
 
+/** The options with which a command reads the recovery point `point`, of a backup or of a cluster. */
+export function atPoint(store: ObjectStore, point: string | undefined) {
+  // Loaded late, since a backup does not need it.
+  const findTiered = async () => (await import('../../../disaster-recovery/index.ts')).findTieredTopics(store, point);
+  return { point, findTiered };
+}
+
 /** Prints the findings, and fails the command unless their verdict is `complete`. */
 export function conclude(findings: readonly Finding[]): void {
   const last = findings.findLast(({ severity }) => severity !== 'note');

@@ -12,7 +12,7 @@ import { wholeNumber } from '../../arguments.ts';
 import { UsageError } from '../../failure.ts';
 import { note, printJson, printRecords, printTable } from '../../output/output.ts';
 import { listPoints, prunePoints } from './backup-points.ts';
-import { clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
+import { atPoint, clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
 import { withProgress } from './transfer-line.ts';
 
 const PARALLEL = 4;
@@ -22,7 +22,7 @@ const INSTANCE_ROLE = [
   'take the keys for the bucket from the role of this machine at Amazon',
 ] as const;
 const TIERED = ['--tiered', 'read the tiered topics of a cluster, if its store also has a backup'] as const;
-const POINT = ['--point <id>', 'a recovery point, as "chronik backup points" shows; default: the newest'] as const;
+const POINT = ['--point <id>', 'a recovery point, as "chronik backup points" or "chronik cluster points" shows; default: the newest'] as const;
 
 const PLACES = `
 FOLDER is a folder of this machine, or s3://BUCKET/PREFIX with the settings of the store behind it, such as
@@ -196,7 +196,7 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
       verifyBackup(store, {
         topics: topics.length === 0 ? null : topics,
         parallel: options.parallel,
-        point: options.point,
+        ...atPoint(store, options.point),
         onNote: note,
         onDamage: (text) => damage.push(text),
         signal,
@@ -237,7 +237,7 @@ function printVerified(partitions: readonly VerifiedPartition[]): void {
 async function list(options: SourceOptions): Promise<void> {
   const damage: string[] = [];
   const topics = await withBackup(options.from, options, 'read', (store, signal) =>
-    listBackup(store, null, { point: options.point, signal, onNote: note, onDamage: (text) => damage.push(text) }),
+    listBackup(store, null, { ...atPoint(store, options.point), signal, onNote: note, onDamage: (text) => damage.push(text) }),
   );
   const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests, generation }) => ({
     topic,

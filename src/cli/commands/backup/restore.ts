@@ -5,7 +5,7 @@ import { nameValue, wholeNumber } from '../../arguments.ts';
 import { UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
 import { missingNote, source } from './backup.ts';
-import { clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
+import { atPoint, clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
 import { transactionNotes } from './transaction-notes.ts';
 import { withProgress } from './transfer-line.ts';
 
@@ -65,7 +65,7 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
     withProgress('restored', transfer, () =>
       restore(clientsOf(options), store, {
         topics: topics.length === 0 ? null : topics,
-        point: options.point,
+        ...atPoint(store, options.point),
         as,
         generation,
         withoutDeleted: withDeleted === true ? false : withoutDeleted,
@@ -73,8 +73,6 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
         settings: Object.fromEntries(config),
         replicationFactor,
         groups,
-        // Loaded late, since a backup has all this in its notes.
-        findTiered: async () => (await import('../../../disaster-recovery/index.ts')).findTieredTopics(store),
         parallel,
         signal,
         transfer,

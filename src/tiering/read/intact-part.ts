@@ -2,7 +2,8 @@ import { listed } from '../../base/index.ts';
 import { type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import { abortedIn, ledgerAtEnd, type RemoteManifest, type RemoteSegment } from '../../tiering/index.ts';
+import type { RemoteManifest, RemoteSegment } from '../format/index.ts';
+import { abortedIn, ledgerAtEnd } from './stored-batches.ts';
 
 /** The offsets in [from, to). */
 type Gap = readonly [from: Offset, to: Offset];
