@@ -21,6 +21,8 @@ export interface ChosenTopic extends SavedTopic {
   readonly groupDamage: readonly string[];
   /** Notices to show the user if the topic is restored. */
   readonly notes: readonly string[];
+  /** Reads the manifests as the store has them now. */
+  readAgain(): Promise<SavedTopic>;
 }
 
 export interface Choice {
@@ -76,7 +78,8 @@ export async function chooseTopics(
           `the backup also has records of ${name} from before it was compacted. They are left out; --with-deleted restores them`,
         );
       const { groups, damage } = choice.groups ? await survey.groups(saved.note) : { groups: [], damage: [] };
-      chosen.push({ ...topic, groups, groupDamage: damage, notes });
+      const readAgain = async () => withWantedRecords(store, await survey.topic(generation), choice.withoutDeleted, isTable);
+      chosen.push({ ...topic, groups, groupDamage: damage, notes, readAgain });
     } catch (error) {
       choice.onFailure(name, error);
     }

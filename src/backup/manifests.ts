@@ -87,7 +87,7 @@ export async function checkSegments(store: ObjectStore, manifest: RemoteManifest
   const damage: string[] = [];
   if (lacking.size > 0) {
     damage.push(
-      `segments of earlier runs are missing or have the wrong size: ${named([...lacking.keys()])}. The new records are saved, but a restore stops before them. ${REPAIR}`,
+      `segments of earlier runs are missing or have the wrong size: ${named([...lacking.keys()])}. The new records are saved, but a restore has a gap before them. ${REPAIR}`,
     );
   }
   if (earlier.length > 0) {

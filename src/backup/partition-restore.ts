@@ -1,13 +1,13 @@
 import type { Clock } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
-import { hasTransactions, lastWriteMs, ledgerOf, missingIn, RestoredLog, type Transaction } from '../copies/index.ts';
+import { hasTransactions, lastWriteMs, ledgerOf, RestoredLog, type Transaction } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, DamageError } from './errors.ts';
 import { batchesFrom, isSameBatch, OFFSETS_COMPARED } from './same-records.ts';
 import { isCompacted } from './saved-settings.ts';
-import { readIndex, readSegment } from './segment-reader.ts';
+import { readIndex, readSegments } from './segment-reader.ts';
 import { SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 
@@ -28,31 +28,15 @@ export interface RestoreContext {
   readonly transfer: Transfer;
   /** Called before a write to an empty log. Other writes name the log's end, which a new topic of its name refuses. */
   readonly confirmTarget?: () => Promise<void>;
-}
-
-export interface RestoredPartition {
-  readonly partition: number;
-  readonly startOffset: number;
-  readonly endOffset: number;
-  readonly addedRecords: number;
-  readonly addedBytes: number;
-  /** Ranges of offsets that the topic deleted between two backups. */
-  readonly missing: readonly (readonly [from: number, to: number])[];
+  /** Called after each write, with the new end of the log. */
+  readonly onAppend?: (endOffset: number, records: number, bytes: number) => void;
 }
 
 export interface PartitionResult {
-  readonly added: Pick<RestoredPartition, 'addedRecords' | 'addedBytes'>;
   /** See RestoredLog. */
   readonly unverified: readonly Transaction[];
   /** Set if the log still begins before this offset, at which the restored records begin. */
   readonly deletedTo?: number | undefined;
-}
-
-/** A partition's result before any record is restored. `deletedTo`: its log start offset at the last backup. */
-export function nothingAdded(manifest: RemoteManifest, deletedTo: number): RestoredPartition {
-  const { partition, startOffset, endOffset } = manifest;
-  const missing = missingIn(manifest, deletedTo);
-  return { partition, startOffset, endOffset, addedRecords: 0, addedBytes: 0, missing };
 }
 
 /**
@@ -128,7 +112,7 @@ export function otherRecords({ topic, partition }: RestoreTarget): BackupError {
   );
 }
 
-/** Appends the records of a backup to a new log, or to one that has the first of them, and checks each on the way. */
+/** Appends the records of a backup to a new log, or to one that has the first of them. Writes no part of a damaged segment. */
 export async function restorePartition(
   manifest: RemoteManifest,
   log: RawPartition,
@@ -141,10 +125,8 @@ export async function restorePartition(
   // Only the target's end is compared again after checkTarget, since retention may have deleted its first records.
   const check = new TargetCheck(manifest, log, target, context, false);
   let end = target.endOffset;
-  let addedRecords = 0;
-  let addedBytes = 0;
   transfer.skip(Math.max(0, Math.min(endOffset, end) - startOffset));
-  for await (const bytes of copy.from(check.firstNeeded)) {
+  for await (const bytes of copy.from(check.firstNeeded, end)) {
     signal.throwIfAborted();
     await check.compare(bytes);
     const missing = batchesFrom(bytes, end);
@@ -154,16 +136,17 @@ export async function restorePartition(
     if (end === 0) await context.confirmTarget?.();
     end = await log.restore(missing, startOffset, end);
     transfer.add(Math.min(endOffset, end) - before, missing.length);
-    addedBytes += missing.length;
+    let records = 0;
     for (const at of iterateBatches(missing))
-      if (!batchHeader.isControl(missing, at)) addedRecords += batchHeader.recordsCount(missing, at);
+      if (!batchHeader.isControl(missing, at)) records += batchHeader.recordsCount(missing, at);
+    context.onAppend?.(end, records, missing.length);
   }
   check.confirm();
   // An earlier restore may have written the deleted records, and on purpose. So they go only on request.
-  const hasDeleted = addedBytes === 0 && target.startOffset < Math.min(startOffset, end);
+  const hasDeleted = end === target.endOffset && target.startOffset < Math.min(startOffset, end);
   if (hasDeleted && context.withoutDeleted === true) await log.restore(Buffer.alloc(0), startOffset, end);
   const deletedTo = hasDeleted && context.withoutDeleted === undefined ? startOffset : undefined;
-  return { added: { addedRecords, addedBytes }, unverified: copy.unverified, deletedTo };
+  return { unverified: copy.unverified, deletedTo };
 }
 
 /** The batches that a restored partition has: those of the backup, and the markers that it lacks. */
@@ -177,8 +160,8 @@ class SavedBatches {
     this.#context = context;
   }
 
-  /** Yields batches starting at or before the one that contains `offset`. */
-  async *from(offset: number): AsyncGenerator<Buffer> {
+  /** Yields batches starting at or before the one that contains `offset`. `checkedFrom`: see `readSegments`. */
+  async *from(offset: number, checkedFrom = Number.POSITIVE_INFINITY): AsyncGenerator<Buffer> {
     const { store, signal } = this.#context;
     const { startOffset, endOffset, segments: all } = this.#manifest;
     const ledger = ledgerOf(this.#manifest);
@@ -188,10 +171,10 @@ class SavedBatches {
     const segments = all.slice(Math.max(0, first)).filter(({ nextOffset }) => nextOffset > startOffset);
     const from = segments[0]?.baseOffset ?? Math.max(0, endOffset - 1);
     const log = new RestoredLog(ledger, from, lastWriteMs(all.slice(0, all.length - segments.length)));
-    for (const segment of segments) {
+    for await (const [segment, pieces] of readSegments(store, segments, checkedFrom, signal)) {
       log.beginSegment();
       let hasIndex = false;
-      for await (const whole of readSegment(store, segment, signal)) {
+      for await (const whole of pieces) {
         const bytes = batchesFrom(whole, startOffset);
         if (!hasIndex && hasTransactions(bytes)) {
           log.expect((await readIndex(store, segment, signal)).abortedTransactions);

@@ -25,8 +25,16 @@ export interface TopicWithGroups {
   readonly name: string;
   readonly topicId: string;
   readonly groups: readonly GroupNote[];
-  /** By partition, unless it has failed: where the backup ends, and whether it had no records before this restore. */
-  readonly partitions: readonly ({ readonly endOffset: number; readonly wasEmpty: boolean } | undefined)[];
+  /** By partition, unless it has failed. */
+  readonly partitions: readonly (RestoredRange | undefined)[];
+}
+
+interface RestoredRange {
+  /** The records before this offset are lost. A group that is still there would begin where auto.offset.reset says. */
+  readonly lostTo: number;
+  readonly endOffset: number;
+  /** Whether the partition had no records before this restore. */
+  readonly wasEmpty: boolean;
 }
 
 /**
@@ -45,14 +53,14 @@ export async function restoreGroups(client: KafkaClient, topics: readonly TopicW
       const own = await ownOffsets(client, group, places);
       for (const { topic, note } of ofTopics) {
         const rows = note.offsets.flatMap(({ partition, committed, metadata = '' }) => {
-          const { endOffset, wasEmpty } = topic.partitions[partition] ?? {};
+          const { lostTo = 0, endOffset, wasEmpty } = topic.partitions[partition] ?? {};
           if (endOffset === undefined) return [];
-          const after = Math.min(committed, endOffset);
+          const after = Math.min(Math.max(committed, lostTo), endOffset);
           const present = own.get(partitionKey({ topic: topic.name, partition }));
           const isSetBack = after < committed;
           // The metadata describes the position that was saved.
           if (present === undefined || wasEmpty)
-            return [{ partition, after, metadata: isSetBack ? '' : metadata, isSetBack }];
+            return [{ partition, after, metadata: after === committed ? metadata : '', isSetBack }];
           if (present !== after) result.kept++;
           return [];
         });

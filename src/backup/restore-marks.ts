@@ -1,15 +1,19 @@
 // A topic names the recovery point that fills it until it is complete, so that a repeated restore continues with that
 // point after later backups. The store cannot keep this fact: it may be read-only, and serve several restores.
+// Gaps stay in the mark, since nothing in a log tells them from deleted records. Example: `0000000042-5f0c19ab 0:10-19`.
 import { changeSettings, describeSettings, type KafkaClient, KafkaError, ResourceType } from '../client/index.ts';
 import { RESTORE_POINT } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
+import type { Gap } from './restore-plan.ts';
 import { inParallel } from './workers.ts';
 
 const TOPICS_AT_ONCE = 8;
+/** Old versions of DescribeConfigs cannot return a value of more than 32,767 bytes. */
+const MARK_LENGTH_MAX = 30_000;
 
 export class RestoreMarks {
   readonly #client: KafkaClient;
-  /** Ids of points, by topic. */
+  /** The values of the setting, by topic. */
   readonly #marks = new Map<string, string>();
 
   constructor(client: KafkaClient) {
@@ -22,25 +26,31 @@ export class RestoreMarks {
     await inParallel(TOPICS_AT_ONCE, topics, async ({ name, errorCode }) => {
       if (errorCode !== ErrorCode.NONE) return;
       const described = await describeSettings(this.#client, [resourceOf(name!)], [RESTORE_POINT]).catch(ignoreRefusal);
-      const point = described?.[0]?.find((each) => each.name === RESTORE_POINT)?.value ?? '';
-      if (point !== '') this.#marks.set(name!, point);
+      const mark = described?.[0]?.find((each) => each.name === RESTORE_POINT)?.value ?? '';
+      if (mark !== '') this.#marks.set(name!, mark);
     });
-    return new Set(this.#marks.values());
+    return new Set(Array.from(this.#marks.values(), (mark) => mark.split(' ')[0]!));
   }
 
-  /** Null removes the mark. */
-  async set(topic: string, point: string | null): Promise<void> {
-    if (point === (this.#marks.get(topic) ?? null)) return;
+  gapsOf(topic: string): Gap[] {
+    return Array.from(this.#marks.get(topic)?.matchAll(/(\d+):(\d+)-(\d+)/g) ?? [], ([, partition, from, last]) => {
+      return { partition: Number(partition), from: Number(from), to: Number(last) + 1 };
+    });
+  }
+
+  /** Without a point and gaps, removes the mark. Resolves with false if the cluster does not take it. */
+  async set(topic: string, point: string | undefined, gaps: readonly Gap[]): Promise<boolean> {
+    const mark = [point ?? '', ...gaps.map(({ partition, from, to }) => `${partition}:${from}-${to - 1}`)].join(' ').trim();
+    if (mark === (this.#marks.get(topic) ?? '')) return true;
+    if (mark.length > MARK_LENGTH_MAX) return false;
     try {
-      if (point === null) {
-        await changeSettings(this.#client, resourceOf(topic), [], [RESTORE_POINT]);
-        this.#marks.delete(topic);
-      } else {
-        await changeSettings(this.#client, resourceOf(topic), [[RESTORE_POINT, point]], []);
-        this.#marks.set(topic, point);
-      }
+      if (mark === '') await changeSettings(this.#client, resourceOf(topic), [], [RESTORE_POINT]);
+      else await changeSettings(this.#client, resourceOf(topic), [[RESTORE_POINT, mark]], []);
+      this.#marks.set(topic, mark);
+      return true;
     } catch (error) {
       ignoreRefusal(error);
+      return false;
     }
   }
 }

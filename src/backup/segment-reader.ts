@@ -1,3 +1,4 @@
+import { hasTransactions } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import {
   decodeSegmentIndex,
@@ -11,6 +12,10 @@ import {
 import { DamageError } from './errors.ts';
 
 const PIECE_BYTES = 4 * 1024 * 1024;
+/** The segments of a backup are smaller. Those of a cluster can be larger, and are then read twice. */
+const HELD_BYTES_MAX = 24 * 1024 * 1024;
+
+type Pieces = Iterable<Buffer> | AsyncIterable<Buffer>;
 
 /**
  * Reads and verifies the batches of a segment, a few MiB of whole batches at a time. Throws DamageError with file and
@@ -29,6 +34,43 @@ export async function* readSegment(
     });
   } catch (error) {
     throwReadError(error);
+  }
+}
+
+/** Like `readSegment`, but rejects before the first batch if any is damaged, or the index that their transactions need. */
+export async function checkedSegment(store: ObjectStore, segment: RemoteSegment, signal: AbortSignal): Promise<Pieces> {
+  const held: Buffer[] | undefined = segment.recordsBytes <= HELD_BYTES_MAX ? [] : undefined;
+  let needsIndex = false;
+  for await (const bytes of readSegment(store, segment, signal)) {
+    signal.throwIfAborted();
+    needsIndex ||= hasTransactions(bytes);
+    held?.push(bytes);
+  }
+  if (needsIndex) await readIndex(store, segment, signal);
+  return held ?? readSegment(store, segment, signal);
+}
+
+/** The pieces of each segment. Those from `checkedFrom` on are checked whole, each while the one before is used. */
+export async function* readSegments(
+  store: ObjectStore,
+  segments: readonly RemoteSegment[],
+  checkedFrom: number,
+  signal: AbortSignal,
+): AsyncGenerator<readonly [RemoteSegment, Pieces]> {
+  const end = new AbortController();
+  const untilEnd = AbortSignal.any([signal, end.signal]);
+  const open = async (segment: RemoteSegment): Promise<Pieces> =>
+    (segment.baseOffset >= checkedFrom ? checkedSegment : readSegment)(store, segment, untilEnd);
+  let next: Promise<Pieces> | undefined;
+  try {
+    for (const [at, segment] of segments.entries()) {
+      const pieces = await (next ?? open(segment));
+      next = at + 1 < segments.length ? open(segments[at + 1]!) : undefined;
+      next?.catch(() => {});
+      yield [segment, pieces];
+    }
+  } finally {
+    end.abort();
   }
 }
 

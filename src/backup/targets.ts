@@ -46,9 +46,8 @@ export async function checkTransactionsEnded(
   client: KafkaClient,
   targets: readonly RestoreTarget[],
   manifests: readonly RemoteManifest[],
-  damaged: ReadonlyMap<number, unknown>,
 ): Promise<void> {
-  const continued = targets.filter(({ partition, endOffset }) => endOffset > 0 && !damaged.has(partition));
+  const continued = targets.filter(({ endOffset }) => endOffset > 0);
   if (continued.length === 0) return;
   for (const { topic, partition, startOffset } of await openProducers(client, continued)) {
     if (startOffset >= restoredEnd(manifests[partition]!)) continue;

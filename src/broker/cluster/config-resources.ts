@@ -6,10 +6,9 @@ import {
   invalidGroupConfigs,
   invalidTopicConfigs,
   isSettingOfCluster,
-  RESTORE_POINT,
   ResourceType,
 } from '../../config/index.ts';
-import { ApiError, invalidTopicName, LINK_SOURCE, METADATA_TOPIC, SCALE_LEVEL } from '../../metadata/index.ts';
+import { ApiError, invalidTopicName, LINK_SOURCE, METADATA_TOPIC } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { asRefusal, type Refusal, refusalOf } from '../requests/api-errors.ts';
 import { duplicatesOf } from '../requests/duplicates.ts';
@@ -144,8 +143,6 @@ async function alter<Resource extends AlteredResource>(
       `${LINK_SOURCE} is set by a link, and stays until the topic is promoted.`,
     );
   }
-  if (wanted.has(RESTORE_POINT) && services.metadata.featureLevel < SCALE_LEVEL)
-    throw new ApiError(ErrorCode.INVALID_CONFIG, `${RESTORE_POINT} needs feature level ${SCALE_LEVEL}.`);
   const isCopy = resourceType === ResourceType.Topic && present.has(LINK_SOURCE);
   const copied = isCopy ? [...changes.keys()].filter((name) => !isSettingOfCluster(name)) : [];
   if (copied.length > 0) {

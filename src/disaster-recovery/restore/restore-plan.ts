@@ -21,8 +21,7 @@ import {
 import type { LeaderEpoch, Offset } from '../../log/index.ts';
 import { RESTORING, SAFETY_LEVEL, wantedFactor, withoutLink } from '../../metadata/index.ts';
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
-import { isBackupKey, isLeaderKey, parseObjectKey } from '../../tiering/index.ts';
-import { describeLoss, lostInGaps } from '../../tiering/index.ts';
+import { describeLoss, isBackupKey, isLeaderKey, lostInGaps, parseObjectKey } from '../../tiering/index.ts';
 import { type ClusterSource, schemaSeriesOf } from '../source/cluster-source.ts';
 import type { StoredPartition, StoredTopics } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
