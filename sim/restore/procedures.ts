@@ -1,5 +1,6 @@
 // Sequences of what the manual tells an operator to do with a cluster's store, with at most one mistake or fault.
 // The property: every acknowledged record is delivered after the restore, or the report says that it may be lost.
+// No report excuses a record that the source still has in an intact segment of its last point.
 import assert from 'node:assert/strict';
 import { commitOffsets, committedOffsets, createTopics, deleteRecordsBefore } from '../../src/client/index.ts';
 import type { ClusterRestoreRequest, RestoreReport } from '../../src/cluster/index.ts';
@@ -7,7 +8,7 @@ import { verdictOf } from '../../src/copies/index.ts';
 import { drill, readPoints } from '../../src/disaster-recovery/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { buildBatch, loadApi } from '../../src/protocol/index.ts';
-import { decodeManifest, parseObjectKey } from '../../src/tiering/index.ts';
+import { decodeManifest, parseObjectKey, type RemoteSegment } from '../../src/tiering/index.ts';
 import { type HostEnvironment, SimWorld } from '../host.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
 import { SeededRandom } from '../random.ts';
@@ -26,6 +27,8 @@ const MISHAPS = [
   'changed byte',
   'failing read',
   'abandoned restore',
+  'lost segment',
+  'point chosen too late',
 ] as const;
 const STEPS = [
   'write',
@@ -57,6 +60,7 @@ export function makeProcedure(seed: number) {
     // In its own store, a restore does not read every segment.
     'changed byte': ['from the store', 'from the copy'],
     'abandoned restore': ['in the store'],
+    'point chosen too late': ['in the store'],
   }[mishap as string] ?? ['in the store', 'from the store', 'from the copy'];
   const steps = Array.from({ length: random.between(4, 9) }, () => random.pick(STEPS));
   return {
@@ -64,7 +68,7 @@ export function makeProcedure(seed: number) {
     mishap,
     way: random.pick(ways),
     shape: random.pick(SHAPES),
-    retentionMs: random.pick([0, 10_000]),
+    retentionMs: mishap === 'point chosen too late' ? 60_000 : random.pick([0, 10_000]),
     steps,
   };
 }
@@ -109,6 +113,7 @@ class Operator {
   private readonly commits: { readonly offset: number; readonly timeMs: number }[] = [];
   private deletedTo = 0;
   private hasRehearsed = false;
+  private changedKey = '';
 
   constructor(plan: Plan, surroundings: Surroundings, environment: HostEnvironment) {
     this.plan = plan;
@@ -143,15 +148,44 @@ class Operator {
     production.cluster.lose();
     const source = plan.way === 'from the copy' ? copy : store;
     await this.harm(source);
+    const point = plan.mishap === 'point chosen too late' ? await this.restoreTooLate() : '';
+    const intact = await this.intactSegments(source, clusterId, point);
     const target = this.newSide(TARGET_ID, plan.way === 'in the store' ? store : this.newStore('new'), source);
     const from = plan.way === 'in the store' ? '' : SOURCE_ADDRESS;
-    const report = await this.restore(target, { from }).catch((error: unknown) => {
+    const report = await this.restore(target, { from, point }).catch((error: unknown) => {
       assert.notEqual(plan.mishap, 'none', String(error));
       assert.match(String(error), /--cluster|access is denied|good copy/);
       return this.restore(target, { from, clusterId });
     });
     source.faults.failingRead = 0;
-    await this.check(target, report, source === copy || ['lost object', 'changed byte'].includes(plan.mishap));
+    await this.check(target, report, source === copy || /^(lost|changed) /.test(plan.mishap), intact);
+  }
+
+  /** Restores the newest state on nodes that keep no points, which then delete records. Returns an earlier point. */
+  private async restoreTooLate(): Promise<string> {
+    const point = (await this.checkPoints()).at(-2)!;
+    const side = this.newSide(MISHAP_ID, this.store, this.store, SINGLE, 0);
+    await this.restore(side, {});
+    const after = this.writtenMs.length;
+    await deleteRecordsBefore(side.client, PLACES.map((place) => ({ ...place, before: 0, after, records: after })));
+    await side.client.sleep(8_000);
+    await this.checkPoints();
+    side.cluster.lose();
+    return point;
+  }
+
+  /** The usable segments of the point `id`, or with '' of the cluster's last one. */
+  private async intactSegments({ bucket }: Store, clusterId: string, id: string): Promise<RemoteSegment[]> {
+    const isIntact = (key: string): boolean => key !== this.changedKey && bucket.get(key) !== undefined;
+    const still = memoryStore(this.environment.clock);
+    for (const key of bucket.keys) if (key.startsWith(`clusters/${clusterId}/`)) await still.put(key, bucket.get(key)!);
+    let keys: string[] = [];
+    for await (const point of readPoints(still, () => {}))
+      if (id === '' || point.id === id) keys = Array.from(point.parts, (part) => part.join(''));
+    return keys
+      .filter((key) => parseObjectKey(key) !== undefined && isIntact(key))
+      .flatMap((key) => decodeManifest(bucket.get(key)!, key).segments)
+      .filter(({ key }) => isIntact(key));
   }
 
   private async take(step: (typeof STEPS)[number]): Promise<void> {
@@ -261,10 +295,11 @@ class Operator {
   private async harm({ bucket, faults }: Store): Promise<void> {
     const { plan, random, surroundings } = this;
     await this.production.client.sleep(100);
-    const key = random.pick(bucket.keys);
+    const key = random.pick(bucket.keys.filter((each) => plan.mishap !== 'lost segment' || /events.*segments/.test(each)));
+    if (plan.mishap === 'changed byte') this.changedKey = key;
     const body = Buffer.from(bucket.get(key)!);
     body[body.length >> 1]! ^= 1;
-    if (plan.mishap === 'lost object' || plan.mishap === 'changed byte')
+    if (/^(lost|changed) /.test(plan.mishap))
       bucket.remove(key, surroundings.world.scheduler.nowUs);
     if (plan.mishap === 'changed byte') bucket.store(key, body, surroundings.world.scheduler.nowUs);
     if (plan.mishap === 'failing read') faults.failingRead = random.between(1, 20);
@@ -289,7 +324,7 @@ class Operator {
     );
   }
 
-  private async check({ client }: Side, report: RestoreReport, mayBeDamaged: boolean): Promise<void> {
+  private async check({ client }: Side, report: RestoreReport, mayBeDamaged: boolean, intact: readonly RemoteSegment[] = []): Promise<void> {
     const isComplete = verdictOf(report.findings) === 'complete';
     const text = JSON.stringify(report);
     assert.ok(isComplete || mayBeDamaged, text);
@@ -300,6 +335,10 @@ class Operator {
       const ranges = [...row.problem.matchAll(/(\d+) to (\d+)/g)].map((match) => match.map(Number));
       for (const [offset, timeMs] of this.writtenMs.entries()) {
         if (offset < this.deletedTo || seen.some((each) => each.offset === offset)) continue;
+        const stored = intact.find(
+          (each) => parseObjectKey(each.key)!.id.topic === place.topic && offset >= each.baseOffset && offset < each.nextOffset,
+        );
+        assert.ok(stored === undefined, `${place.topic} lacks offset ${offset}, which is in ${stored?.key}: ${text}`);
         const isNamed =
           offset < row.endOffset
             ? !isComplete && ranges.some(([, from, to]) => offset >= from! && offset <= to!)
@@ -335,9 +374,9 @@ class Operator {
     return { bucket: store.bucket, faults: new FaultyStore(store, name, stalls) };
   }
 
-  private newSide(firstId: number, own: Store, other: Store, shape = SINGLE): Side {
+  private newSide(firstId: number, own: Store, other: Store, shape = SINGLE, retentionMs = this.plan.retentionMs): Side {
     const settings = {
-      'recovery.point.retention.ms': this.plan.retentionMs,
+      'recovery.point.retention.ms': retentionMs,
       'remote.log.manager.orphan.search.interval.ms': 1_000,
     };
     const cluster = new SimCluster(this.surroundings, firstId, shape, settings, {

@@ -1,5 +1,5 @@
 // Seeded weeks of nightly backups, changed settings, prunes and restores, with at most one mistake or fault. Every point
-// that is kept must restore what the topic had at its run, or the restore must report damage.
+// that is kept must restore what the topic had at its run, except for what the restore reports as lost.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { SeededRandom } from '../../sim/random.ts';
@@ -10,11 +10,14 @@ import { done, startCluster } from '../disaster-recovery/lab.ts';
 import { eventually } from '../support/patience.ts';
 import { backupsOf, removePoints } from './support.ts';
 
-const SEEDS = Number(process.env['BACKUP_PROCEDURES'] ?? 16);
+const SEEDS = Number(process.env['BACKUP_PROCEDURES'] ?? 20);
 const NIGHTS = 5;
+const DAILY_MAX = 3;
 const MISHAPS = [
   'no mishap',
   'a mistaken compaction',
+  'a compaction that is noticed a night later',
+  'a damaged segment',
   'an interrupted run',
   'an interrupted prune',
   'a lost object',
@@ -65,9 +68,17 @@ class Week {
     }
     if (this.#mishap === 'a lost object')
       await this.#store.remove([random.pick(await keysOf(this.#store, /segments|manifests/))]);
+    if (this.#mishap === 'a damaged segment')
+      await this.#store.put(random.pick((await keysOf(this.#store, /segments/)).slice(0, -1)), Buffer.from('?'));
     for (const night of this.#nights) await this.#check(night);
-    const { records, isDamaged } = await this.#restore(undefined, false);
-    if (!isDamaged) assert.deepEqual(records, [...this.#saved]);
+    // A prune after the mishap must leave what the last two points need.
+    if (!this.#isDamaged) await this.#prune(2);
+    for (const night of this.#nights.slice(0, 1)) await this.#check(night);
+    await this.#restore(undefined, false, [...this.#saved]);
+  }
+
+  get #isDamaged(): boolean {
+    return this.#mishap === 'a lost object' || this.#mishap === 'a damaged segment';
   }
 
   async #day(day: number, mishap: (typeof MISHAPS)[number]): Promise<void> {
@@ -79,12 +90,17 @@ class Week {
     }
     if (this.#end > 0 && random.permille(300))
       await done(cluster, `topic delete-records orders --before-offset ${this.#end} --yes`);
-    for (let count = random.between(2, 3); count > 0; count--)
+    if (mishap === 'a compaction that is noticed a night later') {
+      await done(cluster, 'config set topic:orders cleanup.policy=compact');
+      const { point } = await this.#backups.save({ groups: ['billing'] });
+      this.#nights.push({ ...this.#nights.at(-1)!, point: point!, records: await this.#records('orders') });
+    }
+    for (let count = random.between(2, DAILY_MAX); count > 0; count--)
       await done(cluster, 'produce orders --key k', `day${day}-${this.#end++}\n`);
     const messageBytes = 500_000 + day;
     await done(cluster, `config set topic:orders max.message.bytes=${messageBytes}`);
     await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
-    if (mishap === 'a mistaken compaction') {
+    if (mishap.includes('compaction')) {
       await done(cluster, 'config set topic:orders cleanup.policy=compact max.compaction.lag.ms=20');
       await eventually(async () => (await this.#records('orders')).length === 1, 'the compaction');
       await done(cluster, 'config set topic:orders cleanup.policy=delete');
@@ -116,23 +132,29 @@ class Week {
   }
 
   async #check({ point, records, committed, messageBytes }: Night): Promise<void> {
-    const restored = await this.#restore(point, true);
+    const restored = await this.#restore(point, true, records);
     if (restored.isDamaged) return;
-    assert.deepEqual(restored.records, records);
     assert.match(await done(this.#cluster, `topic describe ${restored.as}`), new RegExp(`${messageBytes}`));
     assert.match(await done(this.#cluster, 'group describe billing'), new RegExp(`${restored.as} +0 +${committed} `));
   }
 
-  async #restore(point: string | undefined, withoutDeleted: boolean) {
+  async #restore(point: string | undefined, withoutDeleted: boolean, expected: readonly string[]) {
     const as = `copy-${this.#copies++}`;
     const { findings } = await this.#backups.restore({ point, as, withoutDeleted, groups: true });
     const damage: string[] = [];
     const options = { ...this.#common, point, topics: null, transfer: new Transfer() };
     const checked = await verifyBackup(this.#store, { ...options, onDamage: (text) => damage.push(text) });
     damage.push(...checked.flatMap(({ error }) => error ?? []));
-    if (this.#mishap !== 'a lost object') assert.deepEqual([findings, damage], [[], []]);
+    if (!this.#isDamaged) assert.deepEqual([findings, damage], [[], []]);
     assert.ok(findings.length === 0 || damage.length > 0, 'a check finds the damage that a restore meets');
-    return { as, records: await this.#records(as), isDamaged: findings.length > 0 };
+    const text = findings.map((each) => each.text).join();
+    const [, from = 0, last = -1] = /lacks offsets (\d+) to (\d+)/.exec(text)?.map(Number) ?? [];
+    const isIntact = (record: string): boolean => Number.parseInt(record, 10) < from || Number.parseInt(record, 10) > last;
+    // A segment has the records of one day. Only a lost manifest, or the only segment, can cost everything.
+    const isAllLost = text.includes('/manifests/') || (text.includes('to its end') && expected.length <= DAILY_MAX);
+    assert.ok(last - from < DAILY_MAX, text);
+    assert.deepEqual(await this.#records(as), isAllLost ? [] : expected.filter(isIntact), text);
+    return { as, isDamaged: findings.length > 0 };
   }
 
   async #records(topic: string): Promise<string[]> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { systemRandom } from '../../src/base/index.ts';
 import type { RecoveryPoint } from '../../src/copies/index.ts';
+import { ChangeReports } from '../../src/disaster-recovery/copies/change-reports.ts';
 import { readPoints } from '../../src/disaster-recovery/index.ts';
 import { retainedPoints } from '../../src/disaster-recovery/points/kept-points.ts';
 import { confirmStoreId } from '../../src/disaster-recovery/points/store-id.ts';
@@ -52,10 +53,7 @@ test('a kept point brings back a deleted topic beside its running cluster, and f
   withFolder(async (folder) => {
     const store = await openObjectStore(`file://${folder}`);
     const production = await withOrders(t, store);
-    const { controller } = production.servers[0]!.parts.node;
-    const keepFor = (ms: number) =>
-      controller.alterConfigs(4, '', new Map([['recovery.point.retention.ms', `${ms}`]]), { validateOnly: false });
-    await keepFor(86_400_000);
+    await keepPointsFor(production, 86_400_000);
     await nextPoint(store);
     await done(production, 'topic delete orders');
     await nextPoint(store);
@@ -71,7 +69,7 @@ test('a kept point brings back a deleted topic beside its running cluster, and f
     );
     await done(rehearsal, `cluster restore --from file://${folder} --point ${point}`);
     assert.equal(await done(rehearsal, 'consume orders'), 'one\ntwo\n');
-    await keepFor(0);
+    await keepPointsFor(production, 0);
     await eventually(async () => (await keysOf(store, /^topics/)).length === 0, 'the deletion');
     await production.stop();
   }));
@@ -139,8 +137,7 @@ test('a restored topic keeps its wanted replication factor, and the start offset
 test('a second disaster does not undo the choice of an earlier point', async (t) => {
   const store = memoryStore();
   const lost = await withOrders(t, store);
-  const retention = new Map([['recovery.point.retention.ms', '86400000']]);
-  await lost.servers[0]!.parts.node.controller.alterConfigs(4, '', retention, { validateOnly: false });
+  await keepPointsFor(lost, 86_400_000);
   await nextPoint(store);
   await done(lost, 'topic delete-records orders --before-offset 2 --yes');
   await eventually(() => partitionOf(lost, 'orders').status.remoteHead?.startOffset === 2, 'the head');
@@ -156,3 +153,87 @@ test('a second disaster does not undo the choice of an earlier point', async (t)
   await done(second, 'cluster restore');
   assert.equal(await done(second, 'consume orders'), 'one\ntwo\n');
 });
+
+function keepPointsFor({ servers }: LostCluster, ms: number) {
+  const retention = new Map([['recovery.point.retention.ms', `${ms}`]]);
+  return servers[0]!.parts.node.controller.alterConfigs(4, '', retention, { validateOnly: false });
+}
+
+test('a first point that a node has missed is no complete source', async (t) => {
+  const store = memoryStore();
+  const allow = refuse(store, 'put', /\/points\//);
+  const { ask } = ChangeReports.prototype;
+  t.mock.method(ChangeReports.prototype, 'ask', async function (this: ChangeReports, nodeId: number, ms: number) {
+    return new Map([...(await ask.call(this, nodeId, ms))].filter(([folder]) => !/manifests|offsets/.test(folder)));
+  });
+  const lost = await startCluster(t, store);
+  await done(lost, `topic create orders --partitions 1 ${TIERED}`);
+  await done(lost, 'produce orders', 'one\n');
+  await done(lost, 'group reset-offsets billing --topic orders --to-latest');
+  await upload(partitionOf(lost, 'orders'), 1);
+  allow();
+  await nextPoint(store);
+  await lose(lost, store);
+  const point = (await keysOf(store, /\/points\//)).at(-1)!.split('/').at(-1);
+  const cluster = await startCluster(t, store);
+  const { code, stderr } = await run(cluster, `cluster restore --dry-run --point ${point}`);
+  assert.match(stderr, /point lacks topics\/orders.*point lacks clusters.*offsets/s);
+  assert.equal(code, 1);
+  await done(cluster, 'cluster restore --dry-run');
+});
+
+test('a restored cluster keeps the points of the lost one until the retention has passed', async (t) => {
+  const store = memoryStore();
+  const lost = await withOrders(t, store);
+  await keepPointsFor(lost, 1_000);
+  for (let count = 0; count < 2; count++) await nextPoint(store);
+  await lose(lost, store);
+  const ofLost = new RegExp(`${lost.servers[0]!.parts.node.metadata.clusterId}/points/|segments/0+-`);
+  const before = await keysOf(store, ofLost);
+  const cluster = await startCluster(t, store);
+  await keepPointsFor(cluster, 86_400_000);
+  await done(cluster, 'cluster restore');
+  await done(cluster, 'topic delete orders');
+  await eventually(async () => (await keysOf(store, /\/points\/0+-0+$/)).length === 0, 'the end of the restore');
+  for (let count = 0; count < 3; count++) await nextPoint(store);
+  assert.deepEqual(await keysOf(store, ofLost), before);
+  await keepPointsFor(cluster, 0);
+  await eventually(async () => (await keysOf(store, ofLost)).length === 1, 'only the last point');
+});
+
+test('one deleted topic comes back from a kept point of its running cluster', (t) =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    const cluster = await withOrders(t, store);
+    await keepPointsFor(cluster, 86_400_000);
+    await nextPoint(store);
+    const point = (await keysOf(store, /\/points\//))[0]!.split('/').at(-1);
+    await done(cluster, 'produce orders', 'later\n');
+    await upload(partitionOf(cluster, 'orders'), 3);
+    await done(cluster, 'topic delete orders');
+    await nextPoint(store);
+    await done(cluster, `backup verify --from ${folder} --point ${point}`);
+    await done(cluster, `restore orders --from ${folder} --tiered --point ${point}`);
+    assert.equal(await done(cluster, 'consume orders'), 'one\ntwo\n');
+    assert.match((await run(cluster, `restore --from ${folder} --point 7`)).stderr, /no usable recovery point 7/);
+    await cluster.stop();
+  }));
+
+test('every reader of a topic notices that one of its partitions has lost all objects', (t) =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    const source = await withOrders(t, store);
+    await done(source, 'topic alter orders --partitions 2');
+    await done(source, 'produce orders --partition 1', 'three\n');
+    await upload(partitionOf(source, 'orders', 1), 1);
+    await nextPoint(store);
+    refuse(store, 'put', /orders.*manifests/);
+    await store.remove(await keysOf(store, /^topics.*\/1\//));
+    const outcomes = [await run(source, 'topic restore orders --as copy')];
+    await source.stop();
+    const cluster = await startCluster(t, memoryStore());
+    for (const line of ['topic attach there --topic orders', 'backup verify orders', 'restore orders'])
+      outcomes.push(await run(cluster, `${line} --from file://${folder}`));
+    for (const { code, stderr } of outcomes) assert.match(`${code} ${stderr}`, /^1 .*orders-1: The recovery point names/s);
+    assert.equal(await done(cluster, 'consume orders'), 'one\ntwo\n');
+  }));

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import { makeProcedure, runProcedure } from '../../sim/restore/procedures.ts';
 
-const [first = 1, last = first] = (process.env['PROCEDURE_SEEDS'] ?? '1..12').split('..').map(Number);
+const [first = 1, last = first] = (process.env['PROCEDURE_SEEDS'] ?? '1..16').split('..').map(Number);
 
 for (let seed = first; seed <= last; seed++) {
   const plan = makeProcedure(seed);

@@ -194,18 +194,20 @@ test('an interrupted restore continues where it was', () =>
   withFolder(async (folder) => {
     await done('topic', 'create', 'long', '--config', 'retention.ms=-1');
     const value = Buffer.alloc(900_000, 'x');
-    for (let at = 0; at < 12; at++) await produce('long', 0, buildBatch([{ value }, { value: Buffer.from(`${at}`) }]));
-    await done('backup', 'long', '--to', folder);
+    for (let at = 0; at < 12; at++) {
+      await produce('long', 0, buildBatch([{ value }, { value: Buffer.from(`${at}`) }]));
+      if (at === 1 || at === 11) await done('backup', 'long', '--to', folder);
+    }
     const interruption = new AbortController();
-    // The first piece of the only segment is restored before the second one is found to be damaged.
-    const [file] = segmentFiles(folder);
+    // The first piece of the last segment is intact, and must not be written either.
+    const file = segmentFiles(folder).sort().at(-1);
     const bytes = readFileSync(file!);
     const damaged = Buffer.from(bytes);
     damaged.fill(0, 8_000_000, 8_000_100);
     writeFileSync(file!, damaged);
     assert.equal((await chronik(['restore', 'long', '--from', folder, '--as', 'resumed'])).code, 1);
     const partly = (await contents('resumed', 0)).length;
-    assert.ok(partly > 0 && partly < 12, `${partly} batches`);
+    assert.equal(partly, 2);
     writeFileSync(file!, bytes);
     interruption.abort();
     const interrupted = await chronik(['restore', 'long', '--from', folder, '--as', 'resumed'], {
