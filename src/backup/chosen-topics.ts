@@ -92,7 +92,7 @@ async function withLostManifests(store: ObjectStore, saved: SavedTopic): Promise
   const { topic, savedMs, ranges } = saved.note;
   const unreadable = new Map(saved.unreadable);
   for (const partition of saved.missing) {
-    const problem = savedMs === 0 ? await unnamedSegments(store, saved.manifests[partition]!) : null;
+    const problem = savedMs === 0 && !saved.isExact ? await unnamedSegments(store, saved.manifests[partition]!) : null;
     if (problem !== null) unreadable.set(partition, problem);
     else if ((ranges?.[partition]?.endOffset ?? 0) > 0)
       unreadable.set(partition, withoutManifest(store, topic, partition));
@@ -217,7 +217,7 @@ function notesOf(saved: SavedTopic, isLeftOut: boolean | undefined, isTable: boo
   const { manifests, missing } = saved;
   const { topic, ranges } = saved.note;
   const notes = missing.map((partition) => `${topic}-${partition} is empty: none of its records had been copied`);
-  notes.push(...saved.policyNotes);
+  notes.push(...saved.policyNotes, ...(saved.fallbacks ?? []));
   if (saved.damage !== undefined) notes.push(`${saved.damage}, so ${topic} may lack partitions and its newest records`);
   const deleted = manifests.reduce(
     (sum, { partition, startOffset, endOffset }) =>

@@ -1,6 +1,7 @@
 // Reads what no recovery point records from listings and notes: backups of releases up to 0.5.0, the topics of a run
 // that has not ended, and the tiered topics of a cluster without points.
 import {
+  type Finding,
   type Generation,
   generationAt,
   generationsByName,
@@ -52,6 +53,10 @@ export interface SavedTopic {
   readonly unreadable: ReadonlyMap<number, string>;
   /** Why the manifests of other partitions may not be those that a cluster's point names. */
   readonly doubts?: readonly string[];
+  /** See TopicPoint. */
+  readonly fallbacks?: readonly string[];
+  /** Whether it is read at a chosen point of a cluster, so that the store can have later uploads. */
+  readonly isExact?: boolean;
   /** See TieredTopic. */
   readonly isUnfinished: boolean;
   /** Tells the user if `note` lacks a cleanup policy that may be outdated. */
@@ -194,8 +199,8 @@ async function readGeneration(store: ObjectStore, id: TopicId, signal?: AbortSig
   }
 }
 
-/** The topics that the snapshots of the clusters in the store know. */
-export type FindTiered = () => Promise<readonly TieredTopic<RemoteManifest>[]>;
+/** The topics that the snapshots of the clusters in the store know. Adds the damage of their points to `findings`. */
+export type FindTiered = (findings: Finding[]) => Promise<readonly TieredTopic<RemoteManifest>[]>;
 
 /** Reads a topic's note and manifests from the store. Throws RemoteFormatError if all its manifests are damaged. */
 export async function importTopic(

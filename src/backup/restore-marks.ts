@@ -29,7 +29,7 @@ export class RestoreMarks {
       const mark = described?.[0]?.find((each) => each.name === RESTORE_POINT)?.value ?? '';
       if (mark !== '') this.#marks.set(name!, mark);
     });
-    return new Set(Array.from(this.#marks.values(), (mark) => mark.split(' ')[0]!));
+    return new Set([...this.#marks.values()].flatMap((mark) => /^\d+-\w+/.exec(mark)?.[0] ?? []));
   }
 
   gapsOf(topic: string): Gap[] {

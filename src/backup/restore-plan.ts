@@ -2,6 +2,7 @@
 import type { RemoteManifest, RemoteSegment } from '../tiering/index.ts';
 import type { SavedTopic } from './importer.ts';
 import type { RestoreTarget } from './partition-restore.ts';
+import { isCompacted } from './saved-settings.ts';
 
 /** The offsets in [from, to) of a partition, whose segments a restore has left out because they are lost. */
 export interface Gap {
@@ -15,6 +16,8 @@ export interface PartitionPlan {
   readonly manifest: RemoteManifest;
   readonly target: RestoreTarget;
   readonly gaps: readonly Gap[];
+  /** The gaps that earlier attempts have found, entered or not. */
+  readonly known: readonly Gap[];
 }
 
 export interface TopicPlan {
@@ -34,6 +37,7 @@ export function planTopic(
   const partitions = targets.map((target) => ({
     manifest: manifests[target.partition]!,
     target,
+    known: gapsOf.get(target.partition) ?? [],
     gaps: gapsOf.get(target.partition)?.filter(({ from }) => from < target.endOffset) ?? [],
   }));
   const isWhole = ({ manifest, target, gaps }: PartitionPlan): boolean =>
@@ -66,6 +70,15 @@ export function withGaps(plan: PartitionPlan, lost: ReadonlySet<RemoteSegment>):
     gaps.push({ partition, from: gaps.at(-1)?.to === from ? gaps.pop()!.from : from, to: segment.nextOffset });
   }
   return { ...plan, gaps };
+}
+
+/**
+ * Whether the user gets one chance to repair the backup, since no gap can be undone. That is so if the new gaps can
+ * bring back deleted keys, or have no records behind them.
+ */
+export function awaitsRepair({ manifest, gaps, known }: PartitionPlan, { note }: SavedTopic): boolean {
+  const [first] = gaps.filter((gap) => !known.some(({ from, to }) => from <= gap.from && to >= gap.to));
+  return first !== undefined && (isCompacted(note.configs) || first.to === manifest.segments.at(-1)!.nextOffset);
 }
 
 export function restoredBytes({ segments, startOffset }: RemoteManifest): number {

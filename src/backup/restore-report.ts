@@ -4,7 +4,7 @@ import { EMPTY_LEDGER, type Finding, finding, lastWriteMs, ledgerOf, missingIn, 
 import type { RemoteManifest } from '../tiering/index.ts';
 import { type ChosenTopic, uncopiedOffsets } from './chosen-topics.ts';
 import type { TopicWithGroups } from './restore-groups.ts';
-import type { TopicPlan } from './restore-plan.ts';
+import type { PartitionPlan, TopicPlan } from './restore-plan.ts';
 import { lackingIn } from './targets.ts';
 import type { PartitionProgress } from './topic-restore.ts';
 
@@ -24,6 +24,8 @@ interface RestoredPartition {
   readonly addedBytes: number;
   /** Ranges of offsets that the topic deleted between two backups. */
   readonly missing: readonly (readonly [from: number, to: number])[];
+  /** Ranges of offsets whose segments are missing or damaged. */
+  readonly lost: readonly (readonly [from: number, to: number])[];
 }
 
 export interface RestoredTopic {
@@ -39,9 +41,13 @@ export function restoredTopic({ name, saved: { note }, partitions }: TopicResult
   const rows = partitions.flatMap(({ damage, plan, intact, addedRecords, addedBytes }, partition) => {
     const { startOffset, endOffset } = intact;
     const missing = missingIn(plan.manifest, note.ranges?.[partition]?.startOffset ?? 0);
-    return damage === undefined ? [{ partition, startOffset, endOffset, addedRecords, addedBytes, missing }] : [];
+    return damage === undefined ? [{ partition, startOffset, endOffset, addedRecords, addedBytes, missing, lost: lostIn(plan) }] : [];
   });
   return { topic: name, from: note.topic, fromId: note.topicId, partitions: rows };
+}
+
+function lostIn({ gaps, manifest }: PartitionPlan): RestoredPartition['lost'] {
+  return gaps.map(({ from, to }) => [to > manifest.startOffset ? Math.max(from, manifest.startOffset) : from, to - 1]);
 }
 
 export function groupsOf({ name, topicId, saved: { groups }, plan, partitions }: TopicResult): TopicWithGroups {
@@ -118,14 +124,13 @@ export function findingsOf(
 function partitionFindings({ plan, damage, skipped, result }: PartitionProgress, partition: number): Finding[] {
   const findings: Finding[] = [];
   if (damage !== undefined) {
-    const text = `partition ${partition} is not restored to its end, and gets no offsets of groups: ${damage.replace(/\.$/, '')}. Repeat the command when the backup is repaired, or with an earlier --point`;
+    const text = `partition ${partition} is not restored to its end, and gets no offsets of groups: ${damage.replace(/\.$/, '')}. Repeat the command to continue, or choose an earlier --point`;
     findings.push(finding('damage', text));
   }
   if (plan.gaps.length > 0) {
-    const { manifest, gaps } = plan;
-    const ranges = listed(gaps.map(({ from, to }) => `${Math.max(from, manifest.startOffset)} to ${to - 1}`));
+    const ranges = listed(lostIn(plan).map((range) => range.join(' to ')));
     const reason = skipped?.replace(/\.$/, '') ?? 'an earlier restore has left out missing or damaged segments';
-    const split = ledgerOf(manifest).isUsed ? ', and transactions may be visible in part' : '';
+    const split = ledgerOf(plan.manifest).isUsed ? ', and transactions may be visible in part' : '';
     const text = `partition ${partition} lacks offsets ${ranges}: ${reason}. Keys that were changed or deleted there keep their earlier values${split}. If you can repair the backup, restore it into a new topic`;
     findings.push(finding('damage', text));
   }

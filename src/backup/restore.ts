@@ -139,6 +139,11 @@ async function surveyFor(store: ObjectStore, marks: RestoreMarks, options: Resto
   const begun = await marks.read(as === undefined ? (topics ?? [...surveyed.generations.keys()]) : [as]);
   if (asked !== undefined || begun.size === 0) return surveyed;
   const point = (await new BackupPoints(store).ids()).findLast((id) => begun.has(id));
+  // A cluster deletes its points by itself, so the user must know which one is needed.
+  if (point === undefined && surveyed.tiered.length > 0)
+    throw new BackupError(
+      `an unfinished restore has begun with a recovery point: add --point ${[...begun][0]} to continue it, or delete its topics`,
+    );
   if (point === undefined || point === surveyed.point) return surveyed;
   options.onNote(
     `continuing the unfinished restore of the recovery point ${point}. The backup has later runs: for their records, repeat the command when it is complete, or choose another point with --point`,

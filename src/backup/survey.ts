@@ -54,7 +54,7 @@ export async function survey(store: ObjectStore, options: SurveyOptions): Promis
   // A cluster that was restored within a backup continues its topics without the backup's points.
   const isOfCluster = !ids.includes(asked ?? '') && (await isClusterStore(store));
   const point = isOfCluster ? undefined : await readPoint(store, asked, ids, findings);
-  const { tiered, tieredError } = await readTiered(isOfCluster ? options : {});
+  const { tiered, tieredError } = await readTiered(isOfCluster ? options : {}, findings);
   const tieredById = new Map(tiered.map((each) => [each.topicId, each]));
   const recorded = new Map(point?.topics);
   const imported = asked === undefined ? await importGenerations(store, topics, signal) : [];
@@ -102,9 +102,9 @@ export async function survey(store: ObjectStore, options: SurveyOptions): Promis
   };
 }
 
-async function readTiered({ findTiered, point }: Partial<SurveyOptions>) {
+async function readTiered({ findTiered, point }: Partial<SurveyOptions>, findings: Finding[]) {
   try {
-    return { tiered: (await findTiered?.()) ?? [], tieredError: undefined };
+    return { tiered: (await findTiered?.(findings)) ?? [], tieredError: undefined };
   } catch (error) {
     if (point !== undefined || !(error instanceof ObjectStoreError)) throw error;
     return { tiered: [], tieredError: error };
@@ -113,14 +113,16 @@ async function readTiered({ findTiered, point }: Partial<SurveyOptions>) {
 
 async function readTieredTopic(tiered: TieredTopic<RemoteManifest>): Promise<SavedTopic> {
   const { point, hasName: _, isUnfinished, ...described } = tiered;
-  const { manifests, damage } = await point!.read();
+  const { manifests, damage, fallbacks } = await point!.read();
   // Partitions may have been added after the snapshot of the metadata.
   const partitions = [...manifests.keys(), ...damage.keys()].reduce((most, at) => Math.max(most, at + 1), tiered.partitions);
   const all = [...Array(partitions).keys()];
   return {
     note: { ...described, partitions, replicationFactor: -1, clusterId: '', savedMs: 0 },
     manifests: all.map((at) => manifests.get(at) ?? emptyManifest(tiered, at)),
-    missing: point!.isExact ? [] : all.filter((at) => !manifests.has(at) && !damage.has(at)),
+    fallbacks,
+    isExact: point!.isExact,
+    missing: all.filter((at) => !manifests.has(at) && !damage.has(at)),
     unreadable: new Map([...damage].filter(([at]) => !manifests.has(at))),
     doubts: [...damage].flatMap(([at, text]) => (manifests.has(at) ? [text] : [])),
     isUnfinished,

@@ -13,7 +13,7 @@ import {
   restorePartition,
   type TargetState,
 } from './partition-restore.ts';
-import { type Gap, type PartitionPlan, segmentsInGaps, type TopicPlan, unwrittenSegments, withGaps } from './restore-plan.ts';
+import { awaitsRepair, type Gap, type PartitionPlan, segmentsInGaps, type TopicPlan, unwrittenSegments, withGaps } from './restore-plan.ts';
 import { confirmTopic, type PreparedTopic } from './restored-topic.ts';
 import { hasLostEnd } from './same-log.ts';
 import { checkedSegment } from './segment-reader.ts';
@@ -23,6 +23,7 @@ import { inParallel } from './workers.ts';
 
 const UNRECORDED =
   'The restore cannot skip it, because it cannot record the gap in the setting restore.point: that needs feature level 9 and AlterConfigs, and has room for some hundred gaps';
+const LAST_CHANCE = 'Unless you put back a good copy, the next attempt leaves it out for good';
 
 export interface TopicContext extends RestoreContext, PreparedTopic {
   readonly name: string;
@@ -144,9 +145,11 @@ export class TopicRestore {
     }
     if (plans.size === 0) return;
     // Without the mark, a repeated restore would take the topic for complete.
-    if (!(await mark(this.#partitions.flatMap((each) => (plans.get(each) ?? each.plan).gaps)))) {
-      for (const each of plans.keys()) each.damage = `${each.damage!.replace(/\.$/, '')}. ${UNRECORDED}`;
-      return;
+    const isMarked = await mark(this.#partitions.flatMap((each) => (plans.get(each) ?? each.plan).gaps));
+    for (const [each, plan] of plans) {
+      if (isMarked && !awaitsRepair(plan, this.#saved)) continue;
+      each.damage = `${each.damage!.replace(/\.$/, '')}. ${isMarked ? LAST_CHANCE : UNRECORDED}`;
+      plans.delete(each);
     }
     await this.#each([...plans.keys()], async (each, log) => {
       [each.plan, each.skipped, each.damage] = [plans.get(each)!, each.damage, undefined];

@@ -92,8 +92,8 @@ async function listTopics(
         onDamage(error.message, name);
         continue;
       }
-      const { unreadable, doubts = [] } = listed.at(-1)!;
-      for (const text of [...unreadable.values(), ...doubts]) onDamage(text, name);
+      const { unreadable, doubts = [], fallbacks = [] } = listed.at(-1)!;
+      for (const text of [...unreadable.values(), ...doubts, ...fallbacks]) onDamage(text, name);
     }
   }
   return listed;
@@ -119,7 +119,7 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   await inParallel(parallel, manifests, async (manifest) => {
     results.set(manifest, await (tiered.has(manifest.topicId) ? verifyTiered : verifySaved)(store, manifest, options));
   });
-  for (const manifest of saved.flatMap(({ manifests: each, missing: some }) => some.map((at) => each[at]!))) {
+  for (const manifest of saved.flatMap((each) => each.isExact ? [] : each.missing.map((at) => each.manifests[at]!))) {
     const error = tiered.has(manifest.topicId) ? await unnamedSegments(store, manifest) : interrupted(store, manifest);
     results.set(manifest, { ...results.get(manifest)!, error });
   }

@@ -24,8 +24,15 @@ interface TopicPoint<Manifest> {
   readonly isExact: boolean;
   /** Whether the point names objects of the topic, and no restored cluster may have deleted them since. */
   readonly mustExist: boolean;
-  /** Returns the manifests, and sentences about lost or damaged ones, by partition. Rejects with ObjectStoreError. */
-  read(): Promise<{ readonly manifests: ReadonlyMap<number, Manifest>; readonly damage: ReadonlyMap<number, string> }>;
+  /** Rejects with ObjectStoreError. */
+  read(): Promise<{
+    /** By partition. */
+    readonly manifests: ReadonlyMap<number, Manifest>;
+    /** Sentences about lost or damaged manifests, by partition. */
+    readonly damage: ReadonlyMap<number, string>;
+    /** Sentences about damage that costs a restore no records, but fails readers of the newest manifest. */
+    readonly fallbacks: readonly string[];
+  }>;
 }
 
 /**

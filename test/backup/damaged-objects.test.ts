@@ -101,11 +101,12 @@ test('a restore brings all intact segments, and names their gaps in every attemp
   assert.doesNotMatch(await done(cluster, 'topic describe copy'), /retention/);
 });
 
-test('a restore continues with a last segment that is put back', async (t) => {
+test('a restore stops once before a lost last segment, and continues if it is put back', async (t) => {
   const { cluster, store, segments, restore, restored } = await savedNightly(t);
   const good = await store.get(segments[3]!);
   await store.remove([segments[3]!]);
-  assert.match((await restore()).failed[0]!.error, /lacks offsets 3 to 3/);
+  assert.match((await restore()).failed[0]!.error, /the next attempt leaves it out/);
+  assert.deepEqual((await restore()).topics[0]!.partitions[0]!.lost, [[3, 3]]);
   await store.put(segments[3]!, good);
   assert.deepEqual([(await restore()).findings, await restored()], [[], '0a1b2c3d']);
   assert.doesNotMatch(await done(cluster, 'topic describe copy'), /restore\.point/);

@@ -140,7 +140,9 @@ class Week {
 
   async #restore(point: string | undefined, withoutDeleted: boolean, expected: readonly string[]) {
     const as = `copy-${this.#copies++}`;
-    const { findings } = await this.#backups.restore({ point, as, withoutDeleted, groups: true });
+    const attempt = () => this.#backups.restore({ point, as, withoutDeleted, groups: true });
+    const first = await attempt();
+    const { findings } = first.failed.some(({ error }) => error.includes('the next attempt')) ? await attempt() : first;
     const damage: string[] = [];
     const options = { ...this.#common, point, topics: null, transfer: new Transfer() };
     const checked = await verifyBackup(this.#store, { ...options, onDamage: (text) => damage.push(text) });

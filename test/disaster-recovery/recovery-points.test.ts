@@ -8,6 +8,7 @@ import { retainedPoints } from '../../src/disaster-recovery/points/kept-points.t
 import { confirmStoreId } from '../../src/disaster-recovery/points/store-id.ts';
 import { PrivateResource, wantedFactor } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
+import { decodeManifest, encodeManifest, manifestKey, partitionPrefix, segmentKey } from '../../src/tiering/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { runInProcess } from '../support/run-command.ts';
@@ -216,7 +217,36 @@ test('one deleted topic comes back from a kept point of its running cluster', (t
     await done(cluster, `restore orders --from ${folder} --tiered --point ${point}`);
     assert.equal(await done(cluster, 'consume orders'), 'one\ntwo\n');
     assert.match((await run(cluster, `restore --from ${folder} --point 7`)).stderr, /no usable recovery point 7/);
+    await done(cluster, `config set topic:orders restore.point=${point}`);
+    assert.match((await run(cluster, `restore orders --from ${folder}`)).stderr, new RegExp(`add --point ${point}`));
     await cluster.stop();
+  }));
+
+for (const [name, pattern] of Object.entries({ 'a damaged point': /\/points\//, 'a lost snapshot': /\/metadata\// }))
+  test(`the restore of one topic reports ${name}, and brings all records`, (t) =>
+    withFolder(async (folder) => {
+      const store = await openObjectStore(`file://${folder}`);
+      await (await withOrders(t, store)).stop();
+      for (const key of await keysOf(store, pattern))
+        await (name === 'a lost snapshot' ? store.remove([key]) : store.put(key, Buffer.from('?')));
+      const cluster = await startCluster(t, memoryStore());
+      const { code, stderr } = await run(cluster, `restore orders --from ${folder}`);
+      assert.match(stderr, pattern);
+      assert.deepEqual([code, await done(cluster, 'consume orders')], [1, 'one\ntwo\n']);
+    }));
+
+test('a check fails for a lost segment whose records a restore finds through an older manifest', (t) =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    await (await withOrders(t, store)).stop();
+    const key = (await keysOf(store, /manifests/)).at(-1)!;
+    const manifest = decodeManifest(await store.get(key), key);
+    const writer = { term: 99, counter: 1 };
+    const segments = [{ ...manifest.segments[0]!, key: segmentKey(partitionPrefix(manifest), 0, writer) }];
+    await store.put(manifestKey(manifest, writer), encodeManifest({ ...manifest, segments }));
+    const cluster = await startCluster(t, memoryStore());
+    assert.equal((await run(cluster, `backup verify --from ${folder}`)).code, 1);
+    await done(cluster, `restore orders --from ${folder}`);
   }));
 
 test('every reader of a topic notices that one of its partitions has lost all objects', (t) =>

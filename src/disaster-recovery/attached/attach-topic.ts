@@ -78,7 +78,8 @@ async function attach(options: AttachOptions, topic: NewTopic): Promise<Attached
       `${source.topic} in ${url} was still being restored when the metadata of its cluster were last copied, and may lack records. Try again after that restore, or get what there is with "chronik restore".`,
     );
   }
-  const [damage] = (await tiered?.point?.read())?.damage.values() ?? [];
+  const surveyed = await tiered?.point?.read();
+  const [damage] = surveyed === undefined ? [] : [...surveyed.damage.values(), ...surveyed.fallbacks];
   if (damage !== undefined)
     throw refuse(`${url} is damaged. ${damage} Repair it, or get what there is with "chronik restore".`);
   // The keys of segments name only the source's topic id, by which reads find their store.

@@ -3,12 +3,12 @@ import { type Finding, PointError, type TieredTopic } from '../../copies/index.t
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { parseTopicKey, type RemoteManifest } from '../../tiering/index.ts';
-import { pointsPrefix } from '../format/keys.ts';
+import { copyPrefix, pointsPrefix } from '../format/keys.ts';
 import type { MetadataCopy } from '../format/metadata-copy.ts';
 import { readSuccession, withSuccessors } from '../restore/succession.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { readMetadataCopy } from './cluster-source.ts';
-import { pointIds, readSourcePoint, type SourcePoint, upTo } from './source-point.ts';
+import { missingPart, missingParts, pointIds, readSourcePoint, type SourcePoint, upTo } from './source-point.ts';
 import { surveyTopic } from './topic-survey.ts';
 
 const ATTEMPTS_MAX = 5;
@@ -25,10 +25,11 @@ interface Snapshot extends ListedCluster, MetadataCopy {
 
 /**
  * The topics of the point `asked`, or else those in the newest metadata snapshot of each cluster in the store; none if
- * the reader's keys exclude the snapshots. Rejects with ObjectStoreError, also if such a snapshot or point is damaged.
+ * the reader's keys exclude the snapshots. `findings` gets the damage of points, and the snapshots that they miss.
+ * Rejects with ObjectStoreError, also if such a snapshot is damaged.
  */
-export async function findTieredTopics(store: ObjectStore, asked = ''): Promise<readonly Topic[]> {
-  const snapshots = await readSnapshots(store, asked).catch((error: unknown) => {
+export async function findTieredTopics(store: ObjectStore, asked = '', findings: Finding[] = []): Promise<readonly Topic[]> {
+  const snapshots = await readSnapshots(store, asked, findings).catch((error: unknown) => {
     if (error instanceof ObjectStoreError && error.reason === 'denied' && asked === '') return [];
     throw error instanceof PointError ? new ObjectStoreError('invalid', error.message) : error;
   });
@@ -44,7 +45,7 @@ export async function findTieredTopics(store: ObjectStore, asked = ''): Promise<
     for (const { name, id, partitions, configs } of state.topics()) {
       const earlier = topics.get(id);
       const read = () => readAtPoint(store, snapshot, { topic: name, topicId: id });
-      const mustExist = stored.has(id) && later.length === 0;
+      const mustExist = later.length === 0 && (stored.has(id) || point.isExact && configs.get('remote.source') === RESTORING);
       const own = point.id === '' ? undefined : { isExact: point.isExact, mustExist, read };
       topics.set(id, {
         topic: name,
@@ -55,7 +56,7 @@ export async function findTieredTopics(store: ObjectStore, asked = ''): Promise<
         hasName: earlier?.hasName === true || later.every((each) => each.state.topic(name) === undefined),
         // The restore of a cluster in its own store leaves the objects of the lost one as they are.
         isUnfinished: earlier?.isUnfinished !== false && configs.get('remote.source') === RESTORING,
-        point: configs.has('remote.source') ? undefined : own,
+        point: configs.has('remote.source') && !mustExist ? undefined : own,
       });
     }
   }
@@ -72,22 +73,27 @@ async function readAtPoint(store: ObjectStore, { clusters, point }: Snapshot, to
   return {
     manifests: new Map(manifests.map((manifest) => [manifest.partition, manifest])),
     damage: new Map([...damage].map(([partition, all]) => [partition, all.map(({ text }) => text).join(' ')])),
+    fallbacks: stored.partitions
+      .filter(({ id, manifestKey, readKey }) => manifestKey !== readKey && !damage.has(id.partition))
+      .map(({ readKey }) => `Objects of ${readKey} are missing, and only an older manifest still has their records.`),
   };
 }
 
 /** Each cluster before those that were restored from it. A copy of the bucket changes the times of its objects. */
-async function readSnapshots(store: ObjectStore, asked: string, attempt = 1): Promise<Snapshot[]> {
+async function readSnapshots(store: ObjectStore, asked: string, findings: Finding[], attempt = 1): Promise<Snapshot[]> {
+  const damage: Finding[] = [];
   const snapshots: Snapshot[] = [];
   const clusters = await listClusters(store);
   for (const cluster of clusters.values()) {
     const { clusterId } = cluster;
     if (asked !== '' && !(await pointIds(store, clusterId)).includes(asked)) continue;
-    const findings: Finding[] = [];
-    const point = await readSourcePoint(store, clusterId, asked, findings);
-    const problems = findings.map(({ text }) => text);
+    const point = await readSourcePoint(store, clusterId, asked, damage);
+    const problems: string[] = [];
     const found = await readMetadataCopy(store, point.isExact ? upTo(cluster, point.parts) : cluster, problems);
+    const present = found === undefined ? [] : [found.copy.key];
+    damage.push(...missingParts(point, present, copyPrefix(clusterId, 'metadata')).map(missingPart));
     // A running cluster may have replaced its snapshot since the listing.
-    if (problems.length > 0 && attempt < ATTEMPTS_MAX) return readSnapshots(store, asked, attempt + 1);
+    if (problems.length + damage.length > 0 && attempt < ATTEMPTS_MAX) return readSnapshots(store, asked, findings, attempt + 1);
     if (problems.length > 0) {
       const advice = 'Put it back, or delete it to go on with older settings and partition counts, or none.';
       throw new ObjectStoreError('invalid', `${problems[0]} ${advice}`);
@@ -97,6 +103,7 @@ async function readSnapshots(store: ObjectStore, asked: string, attempt = 1): Pr
     const descendants = withSuccessors(clusters, clusterId).length - 1;
     snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs, point, clusters });
   }
+  findings.push(...damage);
   return snapshots.sort((a, b) => b.descendants - a.descendants || a.copiedMs - b.copiedMs);
 }
 

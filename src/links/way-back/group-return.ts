@@ -124,8 +124,11 @@ function isWithinReturned(
   { committed }: CommittedOffset,
   { topic, from, to }: ReturnedPartition,
 ): boolean {
-  const wasHere = hasDiverged(link, group) || link.moves.some((move) => move.group === group && move.topic === topic);
-  return committed < to && (committed > from || (committed === from && wasHere));
+  return committed < to && (committed > from || (committed === from && wasHere(link, group, topic)));
+}
+
+function wasHere(link: DescribedLink, group: string, topic: string): boolean {
+  return hasDiverged(link, group) || link.moves.some((move) => move.group === group && move.topic === topic);
 }
 
 /**
@@ -137,7 +140,7 @@ async function resetsOf(
   name: GroupHere,
   atSource: ReadonlyMap<string, CommittedOffset>,
 ): Promise<CommittedOffset[]> {
-  const { copy } = options.clients;
+  const { source, copy } = options.clients;
   const topics = new Map(options.link.topics.map((topic) => [topic.name, topic]));
   const sourceOffset = (at: TopicPartition): number => atSource.get(partitionKey(at))?.committed ?? -1;
   // A copied offset stops at the end of the mirror.
@@ -145,6 +148,8 @@ async function resetsOf(
     topics.get(topic)!.partitions[partition]?.endOffset ?? 0;
   let lower = name.offsets.filter((each) => each.committed < Math.min(sourceOffset(each), mirrorEnd(each)));
   if (lower.length === 0) return [];
+  // The copy of a group that has never left the source lags all the time.
+  if (!lower.some(({ topic }) => wasHere(options.link, name.group, topic)) && (await hasMembers(source, name))) return [];
   for (const deadlineMs = copy.clock.monotonicMs() + options.waitMs; ; await sleep(copy.clock, POLL_MS)) {
     options.signal?.throwIfAborted();
     const link = await options.describe();
@@ -160,7 +165,7 @@ async function resetsOf(
     // No move is recorded after a failover, or during a pause.
     if (isFailover || state === 'paused' || copy.clock.monotonicMs() >= deadlineMs)
       throw new Error(
-        `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: ${state === 'paused' ? 'resume the link, ' : ''}reset the group at the source, or delete it here`,
+        `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: delete the group here, unless you have reset it here. In that case, reset it at the source too`,
       );
   }
 }
