@@ -167,7 +167,10 @@ class Operator {
     const side = this.newSide(MISHAP_ID, this.store, this.store, SINGLE, 0);
     await this.restore(side, {});
     const after = this.writtenMs.length;
-    await deleteRecordsBefore(side.client, PLACES.map((place) => ({ ...place, before: 0, after, records: after })));
+    await deleteRecordsBefore(
+      side.client,
+      PLACES.map((place) => ({ ...place, before: 0, after, records: after })),
+    );
     await side.client.sleep(8_000);
     await this.checkPoints();
     side.cluster.lose();
@@ -295,12 +298,13 @@ class Operator {
   private async harm({ bucket, faults }: Store): Promise<void> {
     const { plan, random, surroundings } = this;
     await this.production.client.sleep(100);
-    const key = random.pick(bucket.keys.filter((each) => plan.mishap !== 'lost segment' || /events.*segments/.test(each)));
+    const key = random.pick(
+      bucket.keys.filter((each) => plan.mishap !== 'lost segment' || /events.*segments/.test(each)),
+    );
     if (plan.mishap === 'changed byte') this.changedKey = key;
     const body = Buffer.from(bucket.get(key)!);
     body[body.length >> 1]! ^= 1;
-    if (/^(lost|changed) /.test(plan.mishap))
-      bucket.remove(key, surroundings.world.scheduler.nowUs);
+    if (/^(lost|changed) /.test(plan.mishap)) bucket.remove(key, surroundings.world.scheduler.nowUs);
     if (plan.mishap === 'changed byte') bucket.store(key, body, surroundings.world.scheduler.nowUs);
     if (plan.mishap === 'failing read') faults.failingRead = random.between(1, 20);
     if (plan.mishap !== 'abandoned restore') return;
@@ -324,7 +328,12 @@ class Operator {
     );
   }
 
-  private async check({ client }: Side, report: RestoreReport, mayBeDamaged: boolean, intact: readonly RemoteSegment[] = []): Promise<void> {
+  private async check(
+    { client }: Side,
+    report: RestoreReport,
+    mayBeDamaged: boolean,
+    intact: readonly RemoteSegment[] = [],
+  ): Promise<void> {
     const isComplete = verdictOf(report.findings) === 'complete';
     const text = JSON.stringify(report);
     assert.ok(isComplete || mayBeDamaged, text);
@@ -336,7 +345,8 @@ class Operator {
       for (const [offset, timeMs] of this.writtenMs.entries()) {
         if (offset < this.deletedTo || seen.some((each) => each.offset === offset)) continue;
         const stored = intact.find(
-          (each) => parseObjectKey(each.key)!.id.topic === place.topic && offset >= each.baseOffset && offset < each.nextOffset,
+          (each) =>
+            parseObjectKey(each.key)!.id.topic === place.topic && offset >= each.baseOffset && offset < each.nextOffset,
         );
         assert.ok(stored === undefined, `${place.topic} lacks offset ${offset}, which is in ${stored?.key}: ${text}`);
         const isNamed =
@@ -374,7 +384,13 @@ class Operator {
     return { bucket: store.bucket, faults: new FaultyStore(store, name, stalls) };
   }
 
-  private newSide(firstId: number, own: Store, other: Store, shape = SINGLE, retentionMs = this.plan.retentionMs): Side {
+  private newSide(
+    firstId: number,
+    own: Store,
+    other: Store,
+    shape = SINGLE,
+    retentionMs = this.plan.retentionMs,
+  ): Side {
     const settings = {
       'recovery.point.retention.ms': retentionMs,
       'remote.log.manager.orphan.search.interval.ms': 1_000,

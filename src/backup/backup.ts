@@ -28,11 +28,11 @@ import {
   confirmTopicNote,
   type GroupNote,
   groupNoteWriter,
-  usableTopicNote,
   replaceTopicNote,
   type SavedRange,
   type TopicNote,
   topicsOfGroup,
+  usableTopicNote,
 } from './notes.ts';
 import type { CopiedPartition } from './partition-copy.ts';
 import { type BackupPoint, topicKey } from './points.ts';

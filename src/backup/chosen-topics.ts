@@ -78,7 +78,8 @@ export async function chooseTopics(
           `the backup also has records of ${name} from before it was compacted. They are left out; --with-deleted restores them`,
         );
       const { groups, damage } = choice.groups ? await survey.groups(saved.note) : { groups: [], damage: [] };
-      const readAgain = async () => withWantedRecords(store, await survey.topic(generation), choice.withoutDeleted, isTable);
+      const readAgain = async () =>
+        withWantedRecords(store, await survey.topic(generation), choice.withoutDeleted, isTable);
       chosen.push({ ...topic, groups, groupDamage: damage, notes, readAgain });
     } catch (error) {
       choice.onFailure(name, error);

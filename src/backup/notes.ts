@@ -90,7 +90,10 @@ export function readTopicNote(
 }
 
 /** Undefined also if the note is damaged. */
-export function usableTopicNote(store: ObjectStore, id: Pick<TopicNote, 'topic' | 'topicId'>): Promise<TopicNote | undefined> {
+export function usableTopicNote(
+  store: ObjectStore,
+  id: Pick<TopicNote, 'topic' | 'topicId'>,
+): Promise<TopicNote | undefined> {
   return readTopicNote(store, id).catch((error: unknown) => {
     if (!(error instanceof BackupError)) throw error;
     return undefined;
@@ -155,7 +158,9 @@ export interface DamagedGroupNote {
   readonly damage: string;
 }
 
-export async function* readGroupNotes(store: ObjectStore): AsyncGenerator<GroupNote | (DamagedGroupNote & { readonly key: string })> {
+export async function* readGroupNotes(
+  store: ObjectStore,
+): AsyncGenerator<GroupNote | (DamagedGroupNote & { readonly key: string })> {
   for await (const { key } of store.list(GROUPS)) {
     if (!GROUP_KEY.test(key)) continue;
     const note = await read<GroupNote>(store, key).catch((error: unknown) => {

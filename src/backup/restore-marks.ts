@@ -40,7 +40,9 @@ export class RestoreMarks {
 
   /** Without a point and gaps, removes the mark. Resolves with false if the cluster does not take it. */
   async set(topic: string, point: string | undefined, gaps: readonly Gap[]): Promise<boolean> {
-    const mark = [point ?? '', ...gaps.map(({ partition, from, to }) => `${partition}:${from}-${to - 1}`)].join(' ').trim();
+    const mark = [point ?? '', ...gaps.map(({ partition, from, to }) => `${partition}:${from}-${to - 1}`)]
+      .join(' ')
+      .trim();
     if (mark === (this.#marks.get(topic) ?? '')) return true;
     if (mark.length > MARK_LENGTH_MAX) return false;
     try {

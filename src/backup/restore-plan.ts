@@ -46,7 +46,9 @@ export function planTopic(
 }
 
 export function segmentsInGaps({ manifest, gaps }: PartitionPlan): RemoteSegment[] {
-  return manifest.segments.filter((each) => gaps.some(({ from, to }) => each.baseOffset >= from && each.nextOffset <= to));
+  return manifest.segments.filter((each) =>
+    gaps.some(({ from, to }) => each.baseOffset >= from && each.nextOffset <= to),
+  );
 }
 
 /** The segments of which the target has nothing yet. Only these can still be left out. */
@@ -91,4 +93,3 @@ export function oldestMs(manifests: readonly RemoteManifest[]): number {
   const times = first.map((segment) => segment?.maxTimestamp ?? -1).filter((timeMs) => timeMs >= 0);
   return times.reduce((oldest, timeMs) => Math.min(oldest, timeMs), Number.POSITIVE_INFINITY);
 }
-

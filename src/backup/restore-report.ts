@@ -1,6 +1,14 @@
 // What a restore says of its topics. Pure.
 import { listed } from '../base/index.ts';
-import { EMPTY_LEDGER, type Finding, finding, lastWriteMs, ledgerOf, missingIn, type RestoredTransactions } from '../copies/index.ts';
+import {
+  EMPTY_LEDGER,
+  type Finding,
+  finding,
+  lastWriteMs,
+  ledgerOf,
+  missingIn,
+  type RestoredTransactions,
+} from '../copies/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { type ChosenTopic, uncopiedOffsets } from './chosen-topics.ts';
 import type { TopicWithGroups } from './restore-groups.ts';
@@ -41,7 +49,9 @@ export function restoredTopic({ name, saved: { note }, partitions }: TopicResult
   const rows = partitions.flatMap(({ damage, plan, intact, addedRecords, addedBytes }, partition) => {
     const { startOffset, endOffset } = intact;
     const missing = missingIn(plan.manifest, note.ranges?.[partition]?.startOffset ?? 0);
-    return damage === undefined ? [{ partition, startOffset, endOffset, addedRecords, addedBytes, missing, lost: lostIn(plan) }] : [];
+    return damage === undefined
+      ? [{ partition, startOffset, endOffset, addedRecords, addedBytes, missing, lost: lostIn(plan) }]
+      : [];
   });
   return { topic: name, from: note.topic, fromId: note.topicId, partitions: rows };
 }
@@ -64,12 +74,16 @@ function lostTo({ intact, plan }: PartitionProgress): number {
 }
 
 /** `newestMs`: when the last of the chosen topics was saved. */
-export function transactionsOf({ name, saved, plan, partitions }: TopicResult, newestMs: number): RestoredTransactions[] {
+export function transactionsOf(
+  { name, saved, plan, partitions }: TopicResult,
+  newestMs: number,
+): RestoredTransactions[] {
   return (plan.isUnharmed ? [] : partitions).map((each, partition) => ({
     topic: name,
     partition,
     ledger: each.damage === undefined ? ledgerOf(each.intact) : EMPTY_LEDGER,
-    missingSinceMs: each.damage === undefined && each.plan.gaps.length === 0 ? missingSinceMs(saved, each.intact, newestMs) : 0,
+    missingSinceMs:
+      each.damage === undefined && each.plan.gaps.length === 0 ? missingSinceMs(saved, each.intact, newestMs) : 0,
     // The backup of a compacted partition may go on beyond the others.
     knownEnd: saved.note.ranges?.[partition]?.highWatermark ?? Number.POSITIVE_INFINITY,
     lostTo: lostTo(each),
@@ -102,7 +116,9 @@ export function findingsOf(
     const [targets, manifests] = [plan.partitions.map(({ target }) => target), partitions.map(({ intact }) => intact)];
     for (const text of lackingIn(targets, manifests)) add(isNeeded ? 'damage' : 'note', text);
   }
-  const incomplete = partitions.filter((each) => each.damage === undefined && uncopiedOffsets(saved.note, each.plan.manifest) > 0);
+  const incomplete = partitions.filter(
+    (each) => each.damage === undefined && uncopiedOffsets(saved.note, each.plan.manifest) > 0,
+  );
   for (const damage of new Set(saved.groupDamage))
     add(
       'damage',

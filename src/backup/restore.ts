@@ -1,6 +1,12 @@
 import type { Clock } from '../base/index.ts';
 import { type KafkaClient, KafkaError, requireRestore } from '../client/index.ts';
-import { type AffectedTransaction, affectedTransactions, type Finding, finding, type Generation } from '../copies/index.ts';
+import {
+  type AffectedTransaction,
+  affectedTransactions,
+  type Finding,
+  finding,
+  type Generation,
+} from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
@@ -11,7 +17,14 @@ import { BackupPoints } from './points.ts';
 import { type RestoredGroup, restoreGroups } from './restore-groups.ts';
 import { RestoreMarks } from './restore-marks.ts';
 import { oldestMs, planTopic, restoredBytes } from './restore-plan.ts';
-import { findingsOf, groupsOf, type RestoredTopic, restoredTopic, type TopicResult, transactionsOf } from './restore-report.ts';
+import {
+  findingsOf,
+  groupsOf,
+  type RestoredTopic,
+  restoredTopic,
+  type TopicResult,
+  transactionsOf,
+} from './restore-report.ts';
 import { prepareTopic } from './restored-topic.ts';
 import { portable } from './saved-settings.ts';
 import { type Survey, survey } from './survey.ts';
@@ -124,7 +137,11 @@ export async function restore(
       groups,
       transactions: affectedTransactions(results.flatMap((each) => transactionsOf(each, newestMs))),
       failed,
-      findings: [...surveyed.findings.filter(({ severity }) => severity !== 'note'), ...findings, ...groupFailures(groups)],
+      findings: [
+        ...surveyed.findings.filter(({ severity }) => severity !== 'note'),
+        ...findings,
+        ...groupFailures(groups),
+      ],
     };
   } finally {
     for (const each of clients) each.close();
@@ -176,6 +193,8 @@ async function restoreTopic(
 
 function groupFailures(groups: readonly RestoredGroup[]): Finding[] {
   return groups.flatMap(({ group, error }) =>
-    error === null ? [] : finding('failure', `the offsets of group ${group} are not restored: ${error}; the same command tries again`),
+    error === null
+      ? []
+      : finding('failure', `the offsets of group ${group} are not restored: ${error}; the same command tries again`),
   );
 }

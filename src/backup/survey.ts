@@ -115,7 +115,10 @@ async function readTieredTopic(tiered: TieredTopic<RemoteManifest>): Promise<Sav
   const { point, hasName: _, isUnfinished, ...described } = tiered;
   const { manifests, damage, fallbacks } = await point!.read();
   // Partitions may have been added after the snapshot of the metadata.
-  const partitions = [...manifests.keys(), ...damage.keys()].reduce((most, at) => Math.max(most, at + 1), tiered.partitions);
+  const partitions = [...manifests.keys(), ...damage.keys()].reduce(
+    (most, at) => Math.max(most, at + 1),
+    tiered.partitions,
+  );
   const all = [...Array(partitions).keys()];
   return {
     note: { ...described, partitions, replicationFactor: -1, clusterId: '', savedMs: 0 },

@@ -13,7 +13,15 @@ import {
   restorePartition,
   type TargetState,
 } from './partition-restore.ts';
-import { awaitsRepair, type Gap, type PartitionPlan, segmentsInGaps, type TopicPlan, unwrittenSegments, withGaps } from './restore-plan.ts';
+import {
+  awaitsRepair,
+  type Gap,
+  type PartitionPlan,
+  segmentsInGaps,
+  type TopicPlan,
+  unwrittenSegments,
+  withGaps,
+} from './restore-plan.ts';
 import { confirmTopic, type PreparedTopic } from './restored-topic.ts';
 import { hasLostEnd } from './same-log.ts';
 import { checkedSegment } from './segment-reader.ts';
@@ -184,7 +192,10 @@ export class TopicRestore {
   }
 
   /** Does `work` for each partition, and records the damage that it meets. */
-  #each(partitions: readonly PartitionProgress[], work: (each: PartitionProgress, log: RawPartition) => Promise<void>): Promise<void> {
+  #each(
+    partitions: readonly PartitionProgress[],
+    work: (each: PartitionProgress, log: RawPartition) => Promise<void>,
+  ): Promise<void> {
     const { clients, topicId, signal } = this.#context;
     return inParallel(clients.length, partitions, async (each, worker) => {
       signal.throwIfAborted();

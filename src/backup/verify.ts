@@ -119,7 +119,7 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
   await inParallel(parallel, manifests, async (manifest) => {
     results.set(manifest, await (tiered.has(manifest.topicId) ? verifyTiered : verifySaved)(store, manifest, options));
   });
-  for (const manifest of saved.flatMap((each) => each.isExact ? [] : each.missing.map((at) => each.manifests[at]!))) {
+  for (const manifest of saved.flatMap((each) => (each.isExact ? [] : each.missing.map((at) => each.manifests[at]!)))) {
     const error = tiered.has(manifest.topicId) ? await unnamedSegments(store, manifest) : interrupted(store, manifest);
     results.set(manifest, { ...results.get(manifest)!, error });
   }

@@ -20,7 +20,10 @@ export function finding(severity: Severity, text: string, topicId?: string): Fin
   return { severity, text, topicId };
 }
 
-export function damageIn({ topic, topicId, partition }: { readonly topic: string; readonly topicId: string; readonly partition: number }, text: string): Finding {
+export function damageIn(
+  { topic, topicId, partition }: { readonly topic: string; readonly topicId: string; readonly partition: number },
+  text: string,
+): Finding {
   return { severity: 'damage', text: `${topic}-${partition}: ${text}`, topicId, partition };
 }
 

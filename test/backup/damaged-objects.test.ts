@@ -33,7 +33,8 @@ for (const [name, pattern, isMissing] of [
     const { store, restore, restored } = await savedTwice(t);
     const good = new Map<string, Buffer>();
     for (const key of await keysOf(store, pattern)) good.set(key, await store.get(key));
-    for (const [key, { length }] of good) await (isMissing ? store.remove([key]) : store.put(key, Buffer.alloc(length)));
+    for (const [key, { length }] of good)
+      await (isMissing ? store.remove([key]) : store.put(key, Buffer.alloc(length)));
     const first = await restore({ groups: true });
     assert.match(first.failed[0]!.error, /^partition 0 /);
     assert.deepEqual(await restored(), ['a1', 'b1']);
@@ -93,7 +94,10 @@ test('a restore brings all intact segments, and names their gaps in every attemp
   await store.put(segments[2]!, Buffer.alloc(good[2]!.length));
   for (const added of [2, 0]) {
     const { findings, topics } = await restore({ groups: true });
-    assert.match(findings.map(({ severity, text }) => severity + text).join(), /^damage.*lacks offsets 0 to 0.* 2 to 2/);
+    assert.match(
+      findings.map(({ severity, text }) => severity + text).join(),
+      /^damage.*lacks offsets 0 to 0.* 2 to 2/,
+    );
     assert.deepEqual([await restored(), topics[0]!.partitions[0]!.addedRecords], ['1b3d', added]);
     for (const [at, key] of segments.entries()) await store.put(key, good[at]!);
   }

@@ -151,7 +151,8 @@ class Week {
     assert.ok(findings.length === 0 || damage.length > 0, 'a check finds the damage that a restore meets');
     const text = findings.map((each) => each.text).join();
     const [, from = 0, last = -1] = /lacks offsets (\d+) to (\d+)/.exec(text)?.map(Number) ?? [];
-    const isIntact = (record: string): boolean => Number.parseInt(record, 10) < from || Number.parseInt(record, 10) > last;
+    const isIntact = (record: string): boolean =>
+      Number.parseInt(record, 10) < from || Number.parseInt(record, 10) > last;
     // A segment has the records of one day. Only a lost manifest, or the only segment, can cost everything.
     const isAllLost = text.includes('/manifests/') || (text.includes('to its end') && expected.length <= DAILY_MAX);
     assert.ok(last - from < DAILY_MAX, text);

@@ -48,7 +48,10 @@ test('with ten changes in 10,000 partitions, a round sends and stores only their
   for (let at = 0; at < 10_000; at += 1_000) statusOf(at).highWatermark++;
   const [puts, answers] = [t.mock.method(store, 'put'), t.mock.method(calls, 'call')];
   await round();
-  assert.deepEqual(puts.mock.calls.map(({ arguments: [, body] }) => body.length < 300), [true]);
+  assert.deepEqual(
+    puts.mock.calls.map(({ arguments: [, body] }) => body.length < 300),
+    [true],
+  );
   assert.ok(JSON.stringify(await answers.mock.calls[0]!.result).length < 2_000);
   assert.deepEqual([(await stored(0))?.highWatermark, (await stored(1))?.highWatermark], [1, 7_919]);
 });

@@ -264,6 +264,7 @@ test('every reader of a topic notices that one of its partitions has lost all ob
     const cluster = await startCluster(t, memoryStore());
     for (const line of ['topic attach there --topic orders', 'backup verify orders', 'restore orders'])
       outcomes.push(await run(cluster, `${line} --from file://${folder}`));
-    for (const { code, stderr } of outcomes) assert.match(`${code} ${stderr}`, /^1 .*orders-1: The recovery point names/s);
+    for (const { code, stderr } of outcomes)
+      assert.match(`${code} ${stderr}`, /^1 .*orders-1: The recovery point names/s);
     assert.equal(await done(cluster, 'consume orders'), 'one\ntwo\n');
   }));

@@ -156,13 +156,19 @@ export class ClusterPoints implements PointServices {
   }
 
   /** Undefined unless this node is the controller of a cluster that writes points. */
-  async #asKeeper<Result>(work: (keeper: PointKeeper, reports: ChangeReports) => Promise<Result>): Promise<Result | undefined> {
+  async #asKeeper<Result>(
+    work: (keeper: PointKeeper, reports: ChangeReports) => Promise<Result>,
+  ): Promise<Result | undefined> {
     const { election, calls } = this.#options;
     await this.#turn.enter();
     try {
       if (!election.isActive || !this.isEnabled) this.#keeper = undefined;
       else if (this.#keeper?.term !== election.epoch)
-        this.#keeper = { term: election.epoch, keeper: new PointKeeper(this.#options), reports: new ChangeReports(calls, PARTS, election.epoch) };
+        this.#keeper = {
+          term: election.epoch,
+          keeper: new PointKeeper(this.#options),
+          reports: new ChangeReports(calls, PARTS, election.epoch),
+        };
       return this.#keeper && (await work(this.#keeper.keeper, this.#keeper.reports));
     } finally {
       this.#turn.leave();

@@ -72,8 +72,7 @@ export async function savedGroupProblems(
   }
   // The run may have failed before it wrote their notes.
   for (const id of backups)
-    for (const group of (await usableTopicNote(store, id))?.groups ?? [])
-      saved.push({ of: id.topicId, group });
+    for (const group of (await usableTopicNote(store, id))?.groups ?? []) saved.push({ of: id.topicId, group });
   const savedOf = Map.groupBy(saved, ({ of }) => of);
   const unrestored = backups.flatMap(({ topic, topicId }) => {
     const groups = new Set([topicId, topic].flatMap((of) => savedOf.get(of) ?? []).map(({ group }) => group));
@@ -97,7 +96,10 @@ function lacksMarkers(manifest: RemoteManifest): boolean {
   return broken.length > 0 || (!isCompacted(configs) && segments.some(isUnknownGap));
 }
 
-function reasonOf({ partitions, configs, ranges }: TopicNote, manifests: readonly RemoteManifest[]): string | undefined {
+function reasonOf(
+  { partitions, configs, ranges }: TopicNote,
+  manifests: readonly RemoteManifest[],
+): string | undefined {
   const isShort = ({ partition, endOffset }: RemoteManifest): boolean =>
     endOffset < (ranges?.[partition]?.endOffset ?? 0);
   const hasDeleted = ({ partition, startOffset }: RemoteManifest): boolean =>

@@ -10,7 +10,13 @@ import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from 
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { type ClusterSource, missingCopyNotes, readClusterSource } from './cluster-source.ts';
 import { missingPart, missingParts, readSourcePoint, type SourcePoint, unreportedPart, upTo } from './source-point.ts';
-import { type Choice, type Found, findStoredPartitions, type StoredPartition, type StoredTopics } from './stored-partitions.ts';
+import {
+  type Choice,
+  type Found,
+  findStoredPartitions,
+  type StoredPartition,
+  type StoredTopics,
+} from './stored-partitions.ts';
 
 const SURVEYS_MAX = 5;
 

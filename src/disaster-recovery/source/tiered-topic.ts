@@ -28,7 +28,11 @@ interface Snapshot extends ListedCluster, MetadataCopy {
  * the reader's keys exclude the snapshots. `findings` gets the damage of points, and the snapshots that they miss.
  * Rejects with ObjectStoreError, also if such a snapshot is damaged.
  */
-export async function findTieredTopics(store: ObjectStore, asked = '', findings: Finding[] = []): Promise<readonly Topic[]> {
+export async function findTieredTopics(
+  store: ObjectStore,
+  asked = '',
+  findings: Finding[] = [],
+): Promise<readonly Topic[]> {
   const snapshots = await readSnapshots(store, asked, findings).catch((error: unknown) => {
     if (error instanceof ObjectStoreError && error.reason === 'denied' && asked === '') return [];
     throw error instanceof PointError ? new ObjectStoreError('invalid', error.message) : error;
@@ -41,11 +45,14 @@ export async function findTieredTopics(store: ObjectStore, asked = '', findings:
   for (const snapshot of snapshots) {
     const { state, retentionDefaults = {}, successors, point } = snapshot;
     const later = snapshots.filter(({ clusterId }) => successors.includes(clusterId));
-    const stored = new Set([...point.parts.keys(), ...(point.unreported ?? [])].map((key) => parseTopicKey(key)?.topicId));
+    const stored = new Set(
+      [...point.parts.keys(), ...(point.unreported ?? [])].map((key) => parseTopicKey(key)?.topicId),
+    );
     for (const { name, id, partitions, configs } of state.topics()) {
       const earlier = topics.get(id);
       const read = () => readAtPoint(store, snapshot, { topic: name, topicId: id });
-      const mustExist = later.length === 0 && (stored.has(id) || point.isExact && configs.get('remote.source') === RESTORING);
+      const mustExist =
+        later.length === 0 && (stored.has(id) || (point.isExact && configs.get('remote.source') === RESTORING));
       const own = point.id === '' ? undefined : { isExact: point.isExact, mustExist, read };
       topics.set(id, {
         topic: name,
@@ -93,7 +100,8 @@ async function readSnapshots(store: ObjectStore, asked: string, findings: Findin
     const present = found === undefined ? [] : [found.copy.key];
     damage.push(...missingParts(point, present, copyPrefix(clusterId, 'metadata')).map(missingPart));
     // A running cluster may have replaced its snapshot since the listing.
-    if (problems.length + damage.length > 0 && attempt < ATTEMPTS_MAX) return readSnapshots(store, asked, findings, attempt + 1);
+    if (problems.length + damage.length > 0 && attempt < ATTEMPTS_MAX)
+      return readSnapshots(store, asked, findings, attempt + 1);
     if (problems.length > 0) {
       const advice = 'Put it back, or delete it to go on with older settings and partition counts, or none.';
       throw new ObjectStoreError('invalid', `${problems[0]} ${advice}`);
@@ -108,7 +116,11 @@ async function readSnapshots(store: ObjectStore, asked: string, findings: Findin
 }
 
 /** A cluster that has written a point after its restore was not lost, as after a rehearsal in a copy of its store. */
-async function refuseTwoHistories(store: ObjectStore, { clusterId, successors }: ListedCluster, { id }: SourcePoint): Promise<void> {
+async function refuseTwoHistories(
+  store: ObjectStore,
+  { clusterId, successors }: ListedCluster,
+  { id }: SourcePoint,
+): Promise<void> {
   const marks = await Promise.all(successors.map((successor) => readSuccession(store, clusterId, successor)));
   const lastPoints = marks.flatMap((mark) => (mark?.state === 'done' ? [mark.lastPoint ?? ''] : []));
   if (lastPoints.length === 0 || lastPoints.some((last) => last >= id)) return;

@@ -167,7 +167,11 @@ interface FoundSource {
   readonly problems: readonly string[];
 }
 
-async function findSource(options: TopicCopyOptions, { name, id }: TopicImage, point: SourcePoint): Promise<FoundSource> {
+async function findSource(
+  options: TopicCopyOptions,
+  { name, id }: TopicImage,
+  point: SourcePoint,
+): Promise<FoundSource> {
   const { store, calls, metadata } = options;
   // Before the listing, which then has at least these uploads.
   const uploaded = await uploadedEnds(calls, [...metadata.brokers.keys()], id);

@@ -149,7 +149,8 @@ async function resetsOf(
   let lower = name.offsets.filter((each) => each.committed < Math.min(sourceOffset(each), mirrorEnd(each)));
   if (lower.length === 0) return [];
   // The copy of a group that has never left the source lags all the time.
-  if (!lower.some(({ topic }) => wasHere(options.link, name.group, topic)) && (await hasMembers(source, name))) return [];
+  if (!lower.some(({ topic }) => wasHere(options.link, name.group, topic)) && (await hasMembers(source, name)))
+    return [];
   for (const deadlineMs = copy.clock.monotonicMs() + options.waitMs; ; await sleep(copy.clock, POLL_MS)) {
     options.signal?.throwIfAborted();
     const link = await options.describe();

@@ -78,7 +78,8 @@ export async function withBackup<Result>(
 /** The options with which a command reads the recovery point `point`, of a backup or of a cluster. */
 export function atPoint(store: ObjectStore, point: string | undefined) {
   // Loaded late, since a backup does not need it.
-  const findTiered = async (findings: Finding[]) => (await import('../../../disaster-recovery/index.ts')).findTieredTopics(store, point, findings);
+  const findTiered = async (findings: Finding[]) =>
+    (await import('../../../disaster-recovery/index.ts')).findTieredTopics(store, point, findings);
   return { point, findTiered };
 }
 

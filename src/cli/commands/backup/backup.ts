@@ -22,7 +22,10 @@ const INSTANCE_ROLE = [
   'take the keys for the bucket from the role of this machine at Amazon',
 ] as const;
 const TIERED = ['--tiered', 'read the tiered topics of a cluster, if its store also has a backup'] as const;
-const POINT = ['--point <id>', 'a recovery point, as "chronik backup points" or "chronik cluster points" shows; default: the newest'] as const;
+const POINT = [
+  '--point <id>',
+  'a recovery point, as "chronik backup points" or "chronik cluster points" shows; default: the newest',
+] as const;
 
 const PLACES = `
 FOLDER is a folder of this machine, or s3://BUCKET/PREFIX with the settings of the store behind it, such as
@@ -237,7 +240,12 @@ function printVerified(partitions: readonly VerifiedPartition[]): void {
 async function list(options: SourceOptions): Promise<void> {
   const damage: string[] = [];
   const topics = await withBackup(options.from, options, 'read', (store, signal) =>
-    listBackup(store, null, { ...atPoint(store, options.point), signal, onNote: note, onDamage: (text) => damage.push(text) }),
+    listBackup(store, null, {
+      ...atPoint(store, options.point),
+      signal,
+      onNote: note,
+      onDamage: (text) => damage.push(text),
+    }),
   );
   const rows = topics.map(({ note: { topic, topicId, savedMs }, manifests, generation }) => ({
     topic,
