@@ -31,7 +31,7 @@ export interface TopicWithGroups {
 
 interface RestoredRange {
   /** The records before this offset are lost. A group that is still there would begin where auto.offset.reset says. */
-  readonly lostTo: number;
+  readonly lostTo?: number;
   readonly endOffset: number;
   /** Whether the partition had no records before this restore. */
   readonly wasEmpty: boolean;
