@@ -166,7 +166,7 @@ async function resetsOf(
     // No move is recorded after a failover, or during a pause.
     if (isFailover || state === 'paused' || copy.clock.monotonicMs() >= deadlineMs)
       throw new Error(
-        `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: delete the group here, unless you have reset it here. In that case, reset it at the source too`,
+        `its offset in ${unknown.topic}-${unknown.partition} is lower here, and the link has not recorded a move: delete the group here, unless you have reset it here. In that case, reset the group at the source too`,
       );
   }
 }
