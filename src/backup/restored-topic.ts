@@ -10,7 +10,7 @@ import {
   SOURCE_TOPIC,
   topicRefusal,
 } from '../client/index.ts';
-import { isTrue } from '../config/index.ts';
+import { describedValue, isTrue } from '../config/index.ts';
 import {
   type KeptRetention,
   keptRetention,
@@ -153,7 +153,8 @@ function isLeftByRestore(settings: readonly Setting[], saved: Settings, planned:
   const temporary: Settings = WHILE_RESTORING;
   return RETENTION_SETTINGS.every((name) => {
     const value = settings.find((each) => each.name === name && each.configSource === SOURCE_TOPIC)?.value;
-    return name in temporary ? value === temporary[name] : value === saved[name] || value === planned[name];
+    const parsed = (text?: string | null) => text && describedValue(ResourceType.Topic, name, text);
+    return (name in temporary ? [temporary] : [saved, planned]).some((each) => parsed(each[name]) === parsed(value));
   });
 }
 

@@ -10,6 +10,7 @@ import {
   topicSynonyms,
 } from './schema/index.ts';
 import { ConfigSource, type LiveConfig, type Overrides, ResourceType, type SourcedValue } from './types.ts';
+import { reportedValue } from './values.ts';
 
 /** One row of DescribeConfigs. */
 export interface DescribedConfig {
@@ -47,7 +48,7 @@ function describe(
   const sensitive = setting.type === 'password';
   return {
     name: setting.name,
-    value: sensitive ? null : value,
+    value: sensitive || value === null ? null : reportedValue(setting, value),
     readOnly,
     source: synonyms[0]?.source ?? ConfigSource.Default,
     sensitive,
@@ -68,7 +69,8 @@ export function describeTopic(
     const synonym = topicSynonyms.get(setting.name);
     const inherited = synonym === undefined ? [] : config.sources(synonym);
     const fallback = inheritedValue(config, setting, synonym);
-    const ownLevel = own === undefined ? [] : [{ name: setting.name, value: own, source: ConfigSource.Topic }];
+    const ownLevel =
+      own === undefined ? [] : [{ name: setting.name, value: reportedValue(setting, own), source: ConfigSource.Topic }];
     return describe(setting, [...ownLevel, ...inherited], false, own ?? fallback);
   });
 }
@@ -125,7 +127,8 @@ export function describeGroup(
     const inherited = brokerSchema.has(broker)
       ? config.sources(broker)
       : [{ name: setting.name, value: setting.defaultValue, source: ConfigSource.Default }];
-    const ownLevel = own === undefined ? [] : [{ name: setting.name, value: own, source: ConfigSource.Group }];
+    const ownLevel =
+      own === undefined ? [] : [{ name: setting.name, value: reportedValue(setting, own), source: ConfigSource.Group }];
     return describe(setting, [...ownLevel, ...inherited], false, own ?? inherited[0]?.value ?? setting.defaultValue);
   });
 }

@@ -38,6 +38,7 @@ export {
   type WriteCaching,
 } from './types.ts';
 export {
+  describedValue,
   ineffectiveConfigs,
   invalidBrokerConfigs,
   invalidClientMetricsConfigs,

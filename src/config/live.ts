@@ -197,6 +197,7 @@ export class ServerConfig implements LiveConfig {
       localRetentionBytes: orElse('local.retention.bytes', 'retention.bytes'),
       writeCaching: flag('write.caching') ? writeCachingOf(number) : undefined,
       maxMessageBytes: number('max.message.bytes'),
+      decompressedRecordBytesMax: number('max.decompressed.message.bytes'),
       timestampType: text('message.timestamp.type') === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',
       timestampBeforeMsMax: number('message.timestamp.before.max.ms'),
       timestampAfterMsMax: number('message.timestamp.after.max.ms'),

@@ -63,6 +63,8 @@ export interface WriteCaching {
 /** The settings of a topic that the log and the write path use. */
 export interface TopicSettings extends LogSettings {
   readonly maxMessageBytes: number;
+  /** Limit for each record of a compressed batch. */
+  readonly decompressedRecordBytesMax: number;
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
   readonly timestampBeforeMsMax: number;
   readonly timestampAfterMsMax: number;

@@ -9,7 +9,7 @@ import {
 } from './schema/index.ts';
 import { STORE_SETTINGS } from './schema/security.ts';
 import { type LiveConfig, type Overrides, ResourceType, type TopicSettings } from './types.ts';
-import { invalidValue } from './values.ts';
+import { invalidValue, reportedValue } from './values.ts';
 
 function schemaOf(resourceType: number): ReadonlyMap<string, Setting> | undefined {
   switch (resourceType) {
@@ -135,6 +135,12 @@ export function invalidBrokerConfigs(overrides: Overrides, perBroker: boolean): 
 function unknown(resource: string, name: string, schema: ReadonlyMap<string, Setting>): string {
   const nearest = nearestName(canonicalName(name), [...schema.keys()]);
   return `Unknown ${resource} config name: ${name}.${nearest === undefined ? '' : ` Did you mean ${nearest}?`}`;
+}
+
+/** The text that DescribeConfigs returns for a setting with this value. */
+export function describedValue(resourceType: number, name: string, value: string): string {
+  const setting = schemaOf(resourceType)?.get(name);
+  return setting === undefined ? value : reportedValue(setting, value);
 }
 
 /** Whether a setting is a list, so that items can be appended and subtracted. */

@@ -39,6 +39,14 @@ export function normalValue(setting: Setting, text: string): string {
   return setting.type === 'list' ? splitList(value).map(spelled).join(',') : spelled(value);
 }
 
+/** A value as Kafka reports it, parsed by its type. Doubles keep their spelling, as in earlier releases. */
+export function reportedValue({ type }: Setting, text: string): string {
+  const value = text.trim();
+  if (type === 'boolean') return value.toLowerCase();
+  if (type === 'list') return splitList(value).join(',');
+  return type in INTEGER_BOUNDS && /^[+-]?\d+$/.test(value) ? String(BigInt(value)) : value;
+}
+
 /** Describes the allowed values, as the end of the sentence "it must be …". */
 export function describeAllowed(setting: Setting): string {
   if (setting.type === 'boolean') return 'true or false';

@@ -31,16 +31,21 @@ const NEWER_SETTINGS: readonly (readonly [level: number, names: RegExp])[] = [
   [OPERATIONS_LEVEL, /^(disk\.reserve\.bytes|log\.scrub\.interval\.ms|write\.caching|flush\.bytes)$/],
   [OPERATIONS_LEVEL, /^(balancer|iceberg|replica\.move)\./],
   [SCALE_LEVEL, /^(recovery\.point\.retention\.ms|restore\.point)$/],
+  [SCALE_LEVEL, /^(max\.decompressed\.message\.bytes|(group\.)?(consumer|share)\.assignor\.offload\.enable)$/],
+  [SCALE_LEVEL, /^errors\.deadletterqueue\.(auto\.create\.topics\.enable|topic\.name\.prefix)$/],
 ];
+
+/** Returns the error message for a setting that some members would ignore; undefined if all apply it. */
+export function unsupportedSetting(name: string, level: number): string | undefined {
+  if (!NEWER_SETTINGS.some(([from, names]) => level < from && names.test(name))) return undefined;
+  return `Some nodes run a release that ignores ${name}, or may return to one: upgrade them first, and finalize the upgrade.`;
+}
 
 /** Throws ApiError for a setting that some members would ignore. */
 export function checkSettingsSupported(settings: Iterable<readonly [string, string | null]>, level: number): void {
   for (const [name, value] of settings) {
-    if (value === null || !NEWER_SETTINGS.some(([from, names]) => level < from && names.test(name))) continue;
-    throw new ApiError(
-      ErrorCode.INVALID_CONFIG,
-      `Some nodes run a release that ignores ${name}, or may return to one: upgrade them first, and finalize the upgrade.`,
-    );
+    const refusal = value === null ? undefined : unsupportedSetting(name, level);
+    if (refusal !== undefined) throw new ApiError(ErrorCode.INVALID_CONFIG, refusal);
   }
 }
 

@@ -30,6 +30,7 @@ export {
   SAFETY_LEVEL,
   SCALE_LEVEL,
   unsupportedLevel,
+  unsupportedSetting,
 } from './feature-level.ts';
 export { changeFolder, forgetFolder, isFolderAwaited } from './former-folders.ts';
 export {

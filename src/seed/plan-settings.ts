@@ -1,5 +1,5 @@
 import { changeSettings, describeSettings, type KafkaClient, type Resource } from '../client/index.ts';
-import { isSecretSetting } from '../config/index.ts';
+import { describedValue, isSecretSetting } from '../config/index.ts';
 import type { SeedSetting } from './seed.ts';
 import { at, type Step } from './step.ts';
 
@@ -14,7 +14,10 @@ export async function planSettings(
   if (settings.length === 0) return [];
   const [present] = await at(settings[0]!.place, () => describeSettings(client, [shownBy]));
   const values = new Map(present!.map(({ name, value }) => [name, value]));
-  const changed = settings.filter(({ name, value }) => values.get(name) !== value);
+  const changed = settings.filter(
+    ({ name, value }) =>
+      values.get(name) !== value && values.get(name) !== describedValue(resource.resourceType, name, value),
+  );
   const change = (some: readonly SeedSetting[], validateOnly: boolean): Promise<void> => {
     const pairs = some.map(({ name, value }) => [name, value] as const);
     return changeSettings(client, resource, pairs, [], validateOnly);

@@ -58,7 +58,7 @@ describe('DescribeConfigs', () => {
     for (let version = 1; version <= 4; version++) {
       const { errorCode, configs } = await describeOne(admin, TOPIC, 't', null, version);
       // Those of Kafka, searchable, remote.copy.interval.ms, remote.source, link.source, restore.point, and six for schema validation.
-      assert.deepEqual([errorCode, configs.length], [0, 53]);
+      assert.deepEqual([errorCode, configs.length], [0, 54]);
       const row = configs.find(({ name }) => name === 'max.message.bytes');
       assert.deepEqual(
         row?.synonyms.map(({ name, value, source }) => [name, value, source]),
@@ -90,7 +90,7 @@ describe('DescribeConfigs', () => {
     assert.ok((await describeOne(admin, BROKER, '1', null)).configs.length > 350);
     assert.deepEqual(await rows(admin, BROKER, '', null), []);
     assert.deepEqual(await rows(admin, LOGGER, '1', null), [['root', 'INFO', 6, false, false]]);
-    assert.equal((await describeOne(admin, GROUP, 'g', null)).configs.length, 27);
+    assert.equal((await describeOne(admin, GROUP, 'g', null)).configs.length, 29);
   });
 
   it('DescribeConfigs rejects unknown resources and other brokers', async () => {

@@ -36,6 +36,17 @@ describe('live settings', () => {
     assert.equal(config.groupText(map({ [name]: 'read_committed ' }), name), 'read_committed');
   });
 
+  it('a value is described as Kafka prints it, however it was spelled', () => {
+    for (const [name, spelled, printed] of [
+      ['cleanup.policy', 'delete, compact', 'delete,compact'],
+      ['preallocate', 'TRUE', 'true'],
+      ['retention.ms', '+9223372036854775807 ', '9223372036854775807'],
+    ] as const) {
+      const [row] = describeTopic(new ServerConfig(), map({ [name]: spelled }), [name]);
+      assert.deepEqual([row?.value, row?.synonyms[0]?.value], [printed, printed]);
+    }
+  });
+
   it('reading an unknown setting fails an assertion', () => {
     assert.throws(() => new ServerConfig().number('no.such.name'), /AssertionError/);
     assert.throws(() => new ServerConfig().string('no.such.name'), /AssertionError/);
@@ -210,9 +221,9 @@ describe('described settings', () => {
     assert.equal(limits({ 'write.caching': 'false' }), undefined);
   });
 
-  it('all 53 topic settings are described, with documentation', () => {
+  it('all 54 topic settings are described, with documentation', () => {
     const rows = describeTopic(new ServerConfig(), new Map(), null);
-    assert.equal(rows.length, 53);
+    assert.equal(rows.length, 54);
     assert.ok(rows.every((row) => row.documentation.length > 10 && row.source === ConfigSource.Default));
   });
 

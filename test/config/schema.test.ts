@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
+import { describeBroker, describeGroup, describeTopic, ServerConfig } from '../../src/config/index.ts';
 import { brokerSchema, groupSchema, type Setting, topicSchema, topicSynonyms } from '../../src/config/schema/index.ts';
 import { invalidValue } from '../../src/config/values.ts';
 import { renderConfigReference } from '../../tools/generate-config-docs.ts';
@@ -36,6 +37,34 @@ describe('Kafka\u2019s settings', () => {
     for (const [name, , , , synonym] of facts.topic)
       assert.equal(topicSynonyms.get(name) ?? null, synonym ?? null, name);
   });
+});
+
+/** Kafka can change these while it runs. Here, key and trust stores can change only with the prefix of a listener. */
+const NEEDS_RESTART = /^(listeners|listener\.security\.protocol\.map|cordoned\.log\.dirs|(ssl|sasl)\..*)$/;
+
+// Recorded with `node compat/differential.ts --record-settings`.
+describe('DescribeConfigs of Apache Kafka', () => {
+  type Row = readonly [name: string, type: number, defaultValue: string | null, readOnly: boolean];
+  const text = readFileSync(new URL('../data/kafka-described-configs.json', import.meta.url), 'utf8');
+  const recorded = JSON.parse(text) as Record<keyof typeof facts, readonly Row[]>;
+  const config = new ServerConfig();
+
+  for (const [kind, schema, described] of [
+    ['topic', topicSchema, describeTopic(config, new Map(), null)],
+    ['broker', brokerSchema, describeBroker(config, null)],
+    ['group', groupSchema, describeGroup(config, new Map(), null)],
+  ] as const) {
+    it(`each of its ${kind} settings has the same type and default here, and can change if it can there`, () => {
+      const wrong = recorded[kind].flatMap(([name, type, defaultValue, readOnly]) => {
+        const row = described.find((each) => each.name === name);
+        if (row?.type !== type) return `${name} with type ${type} and default ${defaultValue} is missing`;
+        if (row.readOnly && !readOnly && !NEEDS_RESTART.test(name)) return `${name} is read-only`;
+        const own = schema.get(name)!.kafkaDefault ?? row.value;
+        return own === defaultValue || OWN_DEFAULT.has(name) ? [] : `${name} is ${own}, not ${defaultValue}`;
+      });
+      assert.deepEqual(wrong, []);
+    });
+  }
 });
 
 describe('all settings', () => {

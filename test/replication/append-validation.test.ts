@@ -42,6 +42,7 @@ const settings: PartitionSettings = {
   remoteSource: '',
   isLinked: false,
   maxMessageBytes: 1_048_588,
+  decompressedRecordBytesMax: 2_147_483_639,
   timestampType: 'CreateTime',
   timestampBeforeMsMax: Number.MAX_SAFE_INTEGER,
   timestampAfterMsMax: 3_600_000,
@@ -232,6 +233,7 @@ describe('a topic with a compression of its own', () => {
       { compressionType: 'uncompressed', maxMessageBytes: 5_000 },
       { cleanupCompact: true },
       { timestampBeforeMsMax: 1 },
+      { decompressedRecordBytesMax: 5_000 },
     ];
     for (const before of variants) {
       for (const now of variants) {
@@ -249,6 +251,18 @@ describe('a topic with a compression of its own', () => {
     assert.equal(into('uncompressed', { maxMessageBytes: 5_000 }), ErrorCode.MESSAGE_TOO_LARGE);
     assert.equal(into('uncompressed', { segmentBytesMax: 5_000 }), ErrorCode.RECORD_LIST_TOO_LARGE);
     assert.equal(into('zstd', { maxMessageBytes: 5_000 }), 'accepted');
+  });
+
+  test('max.decompressed.message.bytes limits each record of a batch that was sent compressed', () => {
+    // Six bytes of a record are not its value.
+    const records = [10, 40, 20].map((bytes) => ({ value: Buffer.alloc(bytes), timestamp: NOW }));
+    for (const compressionType of ['producer', 'uncompressed', 'lz4']) {
+      const sent = (compression: Compression, decompressedRecordBytesMax: number): number | string =>
+        refusal(judge(buildBatch(records, { compression }), { compressionType, decompressedRecordBytesMax }));
+      assert.equal(sent(Compression.Gzip, 46), 'accepted');
+      assert.equal(sent(Compression.Gzip, 45), ErrorCode.INVALID_RECORD);
+      assert.equal(sent(Compression.None, 45), 'accepted');
+    }
   });
 });
 

@@ -10,7 +10,7 @@ import { jsonOf, runInProcess } from '../support/run-command.ts';
 const SEED = `
 settings: {log.retention.ms: 5000000}
 topics:
-  - {name: orders, partitions: 2, configs: {retention.ms: 7000000}, records: [{value: first}]}
+  - {name: orders, partitions: 2, configs: {retention.ms: 7000000, flush.ms: '+500'}, records: [{value: first}]}
 groups:
   - {name: billing, offsets: [{topic: orders, offset: 1}]}
 users:

@@ -116,7 +116,8 @@ function created(services: HandlerServices, context: RequestContext, topic: Topi
     replicationFactor: topic.partitions[0]!.replicas.length,
     configs: describeTopic(services.config, topic.configs, null).map((config) => ({
       name: config.name,
-      value: config.value,
+      // Unlike DescribeConfigs, Kafka repeats the spelling of the request here.
+      value: topic.configs.get(config.name) ?? config.value,
       readOnly: config.readOnly,
       configSource: config.source,
       isSensitive: config.sensitive,

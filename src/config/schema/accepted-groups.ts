@@ -6,6 +6,7 @@ export const acceptedGroupSettings: readonly Setting[] = [
     'Share groups work without it: assignments are computed at once, and the logs of coordinators are like others.',
     `
 group.share.assignment.interval.ms int 1000 M C 0..
+group.share.assignor.offload.enable boolean true M C -
 group.share.assignors list simple M - -
 group.share.max.assignment.interval.ms int 15000 M C 0..
 group.share.min.assignment.interval.ms int 0 M C 0..
@@ -28,6 +29,10 @@ group.streams.assignor.offload.enable boolean true M C -
 `,
   ),
   ...accepted('Streams groups have one assignor, sticky.', 'group.streams.assignors list sticky M - -'),
+  ...accepted(
+    'The coordinator keeps descriptions of topologies without a plug-in.',
+    'group.streams.topology.description.plugin.class class ~ M - -',
+  ),
   ...accepted(
     'Clients of Kafka 4.4 cannot run warm-up tasks.',
     `

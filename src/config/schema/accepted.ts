@@ -144,6 +144,7 @@ create.topic.policy.class.name class ~ L - -
 config.providers list '' L C -
 cordoned.log.dirs list '' M - -
 group.consumer.assignment.interval.ms int 1000 M C 0..
+group.consumer.assignor.offload.enable boolean true M C -
 group.consumer.max.assignment.interval.ms int 15000 M C 0..
 group.consumer.min.assignment.interval.ms int 0 M C 0..
 group.coordinator.append.linger.ms int -1 M - -1..

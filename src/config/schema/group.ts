@@ -11,7 +11,10 @@ export const groupSettings: readonly Setting[] = [
   }),
   ...accepted(
     'Assignments are computed at once when the group changes.',
-    'consumer.assignment.interval.ms int 1000 M C 0..',
+    `
+consumer.assignment.interval.ms int 1000 M C 0..
+consumer.assignor.offload.enable boolean true M C -
+`,
   ),
   int(
     'share.session.timeout.ms',
@@ -76,7 +79,10 @@ export const groupSettings: readonly Setting[] = [
   ),
   ...accepted(
     'Assignments are computed at once when the group changes.',
-    'share.assignment.interval.ms int 1000 M C 0..',
+    `
+share.assignment.interval.ms int 1000 M C 0..
+share.assignor.offload.enable boolean true M C -
+`,
   ),
   int('streams.session.timeout.ms', 45_000, 'Members of the group that send no heartbeat for this long are removed.', {
     min: 1,
@@ -114,6 +120,6 @@ streams.assignment.interval.ms int 1000 M C 0..
 streams.assignor.offload.enable boolean true M C -
 `,
   ),
-  ...accepted('Streams groups have one assignor, sticky.', 'streams.assignor.name string ~ M C -'),
+  ...accepted('Streams groups have one assignor, sticky.', 'streams.assignor.name string sticky M C -'),
   ...accepted('Clients of Kafka 4.4 cannot run warm-up tasks.', 'streams.num.warmup.replicas int 2 M C 0..'),
 ];

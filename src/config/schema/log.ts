@@ -2,6 +2,17 @@ import { boolean, double, INT_MAX, int, LONG_MAX, list, long, type Setting, stri
 
 const dynamic = { update: 'cluster-wide' } as const;
 
+/** The longest array of Java, which Kafka uses for "no limit". */
+const ARRAY_MAX = INT_MAX - 8;
+
+/** A setting of both brokers and topics. */
+export const decompressedRecordLimit = int(
+  'max.decompressed.message.bytes',
+  ARRAY_MAX,
+  'Maximum size of one record in a compressed batch from a producer, after decompression.',
+  { ...dynamic, min: 1, max: ARRAY_MAX },
+);
+
 /** The values of compression.type; `producer` keeps batches as they were sent. */
 export const COMPRESSION_TYPES = ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'] as const;
 
@@ -204,6 +215,7 @@ export const logSettings: readonly Setting[] = [
     importance: 'high',
   }),
   ...compressionLevels,
+  decompressedRecordLimit,
   int(
     'producer.id.expiration.ms',
     86_400_000,

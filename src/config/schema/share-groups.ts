@@ -83,11 +83,13 @@ export const shareGroupSettings: readonly Setting[] = [
     'errors.deadletterqueue.auto.create.topics.enable',
     false,
     'Whether the topic for the dead letters of a group is created when it is needed.',
+    { update: 'cluster-wide' },
   ),
   string(
     'errors.deadletterqueue.topic.name.prefix',
     'dlq.',
     'Prefix that the names of topics for dead letters must have. Empty: any name is allowed.',
+    { update: 'cluster-wide' },
   ),
   int(
     'share.coordinator.snapshot.update.records.per.snapshot',

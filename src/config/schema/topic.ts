@@ -1,5 +1,5 @@
 import { icebergSettings } from './iceberg.ts';
-import { COMPRESSION_TYPES, compressionLevels } from './log.ts';
+import { COMPRESSION_TYPES, compressionLevels, decompressedRecordLimit } from './log.ts';
 import { schemaValidationSettings } from './schema-validation.ts';
 import { boolean, double, int, LONG_MAX, list, long, type Setting, string } from './setting.ts';
 
@@ -25,6 +25,7 @@ function unused(setting: Setting): Setting {
 /** Kafka's topic settings. */
 export const topicSettings: readonly Setting[] = [
   ...compressionLevels,
+  decompressedRecordLimit,
   ...icebergSettings,
   ...schemaValidationSettings,
   list(
@@ -201,6 +202,7 @@ export const topicSynonyms: ReadonlyMap<string, string> = new Map([
   ['local.retention.bytes', 'log.local.retention.bytes'],
   ['local.retention.ms', 'log.local.retention.ms'],
   ['max.compaction.lag.ms', 'log.cleaner.max.compaction.lag.ms'],
+  ['max.decompressed.message.bytes', 'max.decompressed.message.bytes'],
   ['max.message.bytes', 'message.max.bytes'],
   ['message.timestamp.after.max.ms', 'log.message.timestamp.after.max.ms'],
   ['message.timestamp.before.max.ms', 'log.message.timestamp.before.max.ms'],

@@ -1,5 +1,6 @@
 import { changeQuotas, changeSettings, createAcls, KafkaError, listQuotas } from '../../client/index.ts';
-import { ConfigSource, invalidGroupConfigs, ResourceType } from '../../config/index.ts';
+import { ConfigSource, describedValue, invalidGroupConfigs, ResourceType } from '../../config/index.ts';
+import { unsupportedSetting } from '../../metadata/index.ts';
 import { ErrorCode, errorInfo } from '../../protocol/index.ts';
 import { AclPermission, type AclRule, entityName, type QuotaEntity } from '../../security/index.ts';
 import { chooseAcls } from '../source/acl-choice.ts';
@@ -98,7 +99,7 @@ export class ValueSync {
             : settings.filter(({ configSource }) => configSource === ConfigSource.Group);
         return {
           group,
-          own: new Map(own.map(({ name, value }) => [name, value ?? ''])),
+          own: new Map(own.map(({ name, value }) => [name, describedValue(ResourceType.Group, name, value ?? '')])),
           error: settings instanceof KafkaError ? settings : undefined,
         };
       });
@@ -120,9 +121,12 @@ export class ValueSync {
         subject: group,
         message: 'the settings of the group are not copied: the login at the source lacks DescribeConfigs on it',
       });
+    const { config, metadata } = this.#sides.services;
     for (const { group, own } of set) {
       // Values such as a heartbeat interval and a session timeout are only valid together.
-      const refusal = invalidGroupConfigs(own, this.#sides.services.config);
+      const refusal =
+        invalidGroupConfigs(own, config) ??
+        [...own.keys()].map((name) => unsupportedSetting(name, metadata.featureLevel)).find(Boolean);
       if (refusal !== undefined)
         findings.push({ kind: 'group', subject: group, message: `its settings are not copied: ${refusal}` });
       const lost = deadLettersWithoutTopic(this.#sides, group, own.get('errors.deadletterqueue.topic.name') ?? '');

@@ -16,6 +16,8 @@ export interface RecordsSummary {
   readonly nullKeyIndex: number;
   /** Size of the records without compression. */
   readonly uncompressedBytes: number;
+  /** Size of the largest record without compression and without its length field. */
+  readonly largestRecordBytes: number;
 }
 
 /**
@@ -86,11 +88,13 @@ function walk(
   let maxTimestampOffsetDelta = -1;
   let minTimestamp = -1;
   let nullKeyIndex = -1;
+  let largestRecordBytes = 0;
   let lastDelta = -1;
   for (let index = 0; index < count; index++) {
     const length = cursor.varint();
     const recordEnd = cursor.position + length;
     if (length < 0 || recordEnd > end) throw malformed(index, `has length ${length}`);
+    if (length > largestRecordBytes) largestRecordBytes = length;
     cursor.position += 1;
     const timestamp = baseTimestamp + cursor.varlong();
     const delta = cursor.varint();
@@ -123,6 +127,7 @@ function walk(
     minTimestamp,
     nullKeyIndex,
     uncompressedBytes: end - start,
+    largestRecordBytes,
     lastDelta,
   };
 }

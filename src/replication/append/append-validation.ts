@@ -55,6 +55,16 @@ export function validateAppend(
 
   const check = currentCheck(records, options.recordsVerdict?.check, settings);
   if ('fault' in check) return refuse(check.errorCode, check.message);
+  const { largestRecordBytes } = check.summary;
+  if (
+    largestRecordBytes > settings.decompressedRecordBytesMax &&
+    batchHeader.compression(records, 0) !== Compression.None
+  ) {
+    return refuse(
+      ErrorCode.INVALID_RECORD,
+      `A record of ${largestRecordBytes} bytes is larger than max.decompressed.message.bytes, which is ${settings.decompressedRecordBytesMax}.`,
+    );
+  }
   if (hasFaultyRecord(check.summary, settings, nowMs)) {
     const faults = faultyRecords(
       readRecords(records, 0, { ...decompression, ownTimestamps: true }),
