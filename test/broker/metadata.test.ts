@@ -164,6 +164,8 @@ describe('Metadata', () => {
     const asked = { ...named('t'), includeClusterAuthorizedOperations: true, includeTopicAuthorizedOperations: true };
     const with8 = await metadata(admin, 8, asked);
     assert.deepEqual([with8.clusterAuthorizedOperations, with8.topics[0]?.topicAuthorizedOperations], [8096, 3576]);
+    const missing = await metadata(admin, 8, { ...asked, ...named('missing'), allowAutoTopicCreation: false });
+    assert.equal(missing.topics[0]?.topicAuthorizedOperations, 3576);
     const without = await metadata(admin, 10, named('t'));
     assert.deepEqual(
       [without.clusterAuthorizedOperations, without.topics[0]?.topicAuthorizedOperations],
@@ -229,6 +231,8 @@ describe('DescribeTopicPartitions', () => {
     );
     const refused = await ask(admin, { topics: ['c'], cursor: ['c', -1] });
     assert.equal(refused.topics[0]?.errorCode, ErrorCode.INVALID_REQUEST);
+    const unasked = await ask(admin, { topics: ['c'], cursor: ['b', 0] });
+    assert.equal(unasked.topics[0]?.errorCode, ErrorCode.INVALID_REQUEST);
   });
 });
 

@@ -154,3 +154,14 @@ test('a checkpoint gets the committed state of producers that changed since the 
   assert.ok(changes.has(1));
   assert.equal(changes.get(1), undefined);
 });
+
+test('the last timestamp of a producer is that of its batch, but in a transaction the time of the append', () => {
+  const table = new Table({ perLogMax: 10, nowMs: () => 1_000, changed: () => {} });
+  table.write(1, 5);
+  table.write(1, 6);
+  table.write(2, 7, TRANSACTIONAL);
+  assert.deepEqual(
+    table.list().map(({ lastTimestampMs }) => lastTimestampMs),
+    [6, 1_000],
+  );
+});

@@ -62,4 +62,5 @@ test('entities and quotas are checked as in Kafka', () => {
   assert.match(quotaProblem({ user: 'a' }, 'connection_creation_rate', 1)!, /Invalid configuration key/);
   assert.match(quotaProblem({ user: 'a' }, 'producer_byte_rate', 0)!, /greater than 0/);
   assert.match(quotaProblem({ user: 'a' }, 'producer_byte_rate', 1.5)!, /fractional/);
+  assert.match(quotaProblem({ user: 'a' }, 'producer_byte_rate', 1e19)!, /too large/);
 });

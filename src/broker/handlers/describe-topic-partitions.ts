@@ -25,10 +25,11 @@ export function describeTopicPartitionsHandler(
     access: 'each',
     handle(context, request) {
       const { cursor } = request;
-      if (cursor !== null && cursor.partitionIndex < 0) {
+      const all = request.topics.length === 0;
+      const isAsked = all || request.topics.some(({ name }) => name === cursor?.topicName);
+      if (cursor !== null && (cursor.partitionIndex < 0 || !isAsked)) {
         return { topics: request.topics.map(({ name }) => absent(name, ErrorCode.INVALID_REQUEST)) };
       }
-      const all = request.topics.length === 0;
       const pageMax = services.config.number('max.request.partition.size.limit');
       let remaining = Math.max(1, Math.min(pageMax, request.responsePartitionLimit));
       const topics: DescribeTopicPartitionsResponseTopicInput[] = [];
@@ -43,10 +44,9 @@ export function describeTopicPartitionsHandler(
         const described = describe(services, context, name, first, remaining);
         if (described === undefined) {
           const invalid = invalidTopicName(name) !== undefined;
-          if (!all)
-            topics.push(
-              absent(name, invalid ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
-            );
+          const errorCode = invalid ? ErrorCode.INVALID_TOPIC_EXCEPTION : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+          const topicAuthorizedOperations = context.authorizedOperations(AclResource.Topic, name);
+          if (!all) topics.push({ ...absent(name, errorCode), topicAuthorizedOperations });
           continue;
         }
         topics.push(described.topic);
@@ -60,14 +60,13 @@ export function describeTopicPartitionsHandler(
   };
 }
 
-/** Topic names from the cursor's topic on, sorted and without duplicates. The cursor's topic is always included. */
+/** Topic names from the cursor's topic on, sorted and without duplicates. */
 function namesFromCursor(services: HandlerServices, request: DescribeTopicPartitionsRequest): readonly string[] {
   const from = request.cursor?.topicName ?? '';
   if (request.topics.length === 0) {
     return services.metadata.topics().flatMap(({ name }) => (name >= from ? [name] : []));
   }
   const names = new Set(request.topics.map(({ name }) => name).filter((name) => name >= from));
-  if (request.cursor !== null) names.add(from);
   return [...names].sort();
 }
 

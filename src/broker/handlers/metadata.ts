@@ -216,8 +216,8 @@ function mayCreate(context: RequestContext, topic: string): boolean {
 }
 
 function addOperations(context: RequestContext, topic: MetadataResponseTopicInput): MetadataResponseTopicInput {
-  if (topic.errorCode !== ErrorCode.NONE) return topic;
-  return { ...topic, topicAuthorizedOperations: context.authorizedOperations(AclResource.Topic, topic.name!) };
+  if (topic.name === null || topic.errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return topic;
+  return { ...topic, topicAuthorizedOperations: context.authorizedOperations(AclResource.Topic, topic.name) };
 }
 
 function askedClusterOperations(context: RequestContext, request: MetadataRequest): number {

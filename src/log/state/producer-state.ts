@@ -61,12 +61,22 @@ export function lastSequenceOf(facts: ProducerFacts): number {
   return facts.length === FIELDS ? -1 : lastSequenceAt(facts, facts.length - BATCH_FIELDS);
 }
 
+/**
+ * The timestamp of the last batch, as in Kafka. For a transactional producer it is the time of the append instead,
+ * because a transaction with old records would look as if it hung.
+ */
+function reportedTimestampMs(facts: ProducerFacts): TimestampMs {
+  const isTransactional = facts[Field.TxnStartOffset] !== -1 || facts[Field.CoordinatorEpoch] !== -1;
+  if (isTransactional || facts.length === FIELDS) return facts[Field.LastTimestampMs]!;
+  return facts[facts.length - BATCH_FIELDS + BatchField.TimestampMs]!;
+}
+
 export function toActiveProducer(producerId: ProducerId, facts: ProducerFacts): ActiveProducer {
   return {
     producerId,
     producerEpoch: facts[Field.Epoch]!,
     lastSequence: lastSequenceOf(facts),
-    lastTimestampMs: facts[Field.LastTimestampMs]!,
+    lastTimestampMs: reportedTimestampMs(facts),
     coordinatorEpoch: facts[Field.CoordinatorEpoch]!,
     currentTxnStartOffset: facts[Field.TxnStartOffset]!,
   };

@@ -51,6 +51,7 @@ export function quotaProblem(entity: QuotaEntity, key: string, value: number): s
     return `${entity.ip} is not a valid IP address`;
   if (!(value > 0)) return `Quota ${key} must be greater than 0`;
   if (WHOLE.includes(key) && !Number.isInteger(value)) return `${key} cannot be a fractional value.`;
+  if (WHOLE.includes(key) && value > 2 ** 63) return `${key} is too large for a 64-bit integer.`;
   return undefined;
 }
 

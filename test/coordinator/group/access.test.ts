@@ -142,11 +142,14 @@ test('offsets of topics without permission are refused if they are named, and le
     ['open', NONE],
     ['secret', TOPIC_AUTHORIZATION_FAILED],
   ]);
-  const topics = ['open', 'secret'].map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
+  const topics = ['open', 'secret'].map((name) => ({
+    name,
+    partitions: [{ partitionIndex: 0 }, { partitionIndex: 7 }],
+  }));
   const deleted = await cluster.ask(offsetDeleteHandler, 0, { groupId: 'open', topics });
   assert.deepEqual(
-    deleted.topics.map(({ partitions }) => partitions[0]!.errorCode),
-    [NONE, TOPIC_AUTHORIZATION_FAILED],
+    deleted.topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),
+    [NONE, UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED],
   );
 });
 

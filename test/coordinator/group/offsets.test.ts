@@ -137,11 +137,9 @@ describe('Offset commit', () => {
     assert.deepEqual([a.memberEpoch, a.partitions(id)], [3, [0]]);
     const asA = { memberId: 'a', partitions: [0, 1] };
     assert.deepEqual(commit(harness, { ...asA, generationIdOrMemberEpoch: 3 }), [ErrorCode.NONE, ErrorCode.NONE]);
-    assert.deepEqual(
-      commit(harness, { ...asA, generationIdOrMemberEpoch: 2 }),
-      [ErrorCode.NONE, ErrorCode.STALE_MEMBER_EPOCH],
-      'a has owned partition 0 since epoch 2',
-    );
+    const former = { ...asA, generationIdOrMemberEpoch: 2 };
+    assert.deepEqual(commit(harness, { ...former, partitions: [0] }), [ErrorCode.NONE], 'a has owned it since epoch 2');
+    assert.deepEqual(commit(harness, former), [ErrorCode.STALE_MEMBER_EPOCH, ErrorCode.STALE_MEMBER_EPOCH]);
     assert.deepEqual(commit(harness, { memberId: 'b', generationIdOrMemberEpoch: 2, partitions: [1] }), [
       ErrorCode.STALE_MEMBER_EPOCH,
     ]);

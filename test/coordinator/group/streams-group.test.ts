@@ -274,7 +274,8 @@ describe('Streams group: topology', () => {
     ];
     a.send({ taskOffsets });
     const group = describeStreamsGroup(harness.core, APP);
-    assert.deepEqual([group.groupState, group.topology], ['Stable', COUNTING]);
+    const counted = JSON.stringify(COUNTING).replaceAll('"partitions":0', '"partitions":1');
+    assert.deepEqual([group.groupState, group.topology], ['Stable', JSON.parse(counted)]);
     assert.deepEqual(listOf(group.members[0]!.assignment.active), ['0_0', '1_0']);
     assert.deepEqual(group.members[0]!.restored.offsets, taskOffsets.slice(0, 1), 'unknown tasks are left out');
     assert.equal(describeStreamsGroup(harness.core, 'x').errorCode, ErrorCode.GROUP_ID_NOT_FOUND);

@@ -85,6 +85,20 @@ describe('StreamsGroupHeartbeat', () => {
     ]);
   });
 
+  it('internal topics are described with the partitions that they got', async () => {
+    const cluster = await started();
+    await beat(cluster);
+    const { topology } = (await describeGroups(cluster, [APP])).groups[0]!;
+    const topics = topology!.subtopologies!.flatMap((each) => [
+      ...each.stateChangelogTopics,
+      ...each.repartitionSourceTopics,
+    ]);
+    assert.deepEqual(
+      topics.map(({ partitions }) => partitions),
+      [2, 2],
+    );
+  });
+
   it('a client learns why internal topics are missing', async () => {
     const cluster = await started();
     cluster.onCreateTopic = ({ name }) => {

@@ -1,6 +1,12 @@
 import { AclOperation, AclResource, type ApiHandler, type RequestContext } from '../../../api/index.ts';
 import { offsetDeleteApi } from '../../../protocol/generated/offset-delete.ts';
-import { ErrorCode, type OffsetDeleteRequest, type OffsetDeleteResponseInput } from '../../../protocol/index.ts';
+import {
+  ErrorCode,
+  type OffsetDeleteRequest,
+  type OffsetDeleteRequestTopic,
+  type OffsetDeleteResponseInput,
+  type OffsetDeleteResponseTopic,
+} from '../../../protocol/index.ts';
 import { ask } from '../../runtime/index.ts';
 import { deleteOffsets, type OffsetDeleteResult, type TopicLookup } from '../core/index.ts';
 import type { GroupCoordinator } from '../group-coordinator.ts';
@@ -17,13 +23,11 @@ export function offsetDeleteHandler(
     access: onGroup(AclOperation.Delete, (errorCode) => ({ errorCode, topics: [] })),
     async handle(context, { groupId, topics }) {
       if (groupId === '') return { errorCode: ErrorCode.INVALID_GROUP_ID, topics: [] };
-      const refusals = new Map(topics.map(({ name }) => [name, refusalOf(context, groups.topics, name)]));
-      const known = topics
-        .filter(({ name }) => refusals.get(name) === ErrorCode.NONE)
-        .map(({ name, partitions }) => ({
-          topic: name,
-          partitions: partitions.map(({ partitionIndex }) => partitionIndex),
-        }));
+      const checked = topics.map((topic) => checkTopic(context, groups.topics, topic));
+      const known = checked.map(({ name, partitions }) => ({
+        topic: name,
+        partitions: partitions.filter(isValid).map(({ partitionIndex }) => partitionIndex),
+      }));
       const result = await ask(
         groups.runtime,
         groupId,
@@ -31,23 +35,35 @@ export function offsetDeleteHandler(
         (core, reply) => deleteOffsets(core, groupId, known, reply),
       );
       if (result.errorCode !== ErrorCode.NONE) return { errorCode: result.errorCode, topics: [] };
-      const errorCodes = new Map([
-        ...refusals,
-        ...result.topics.map(({ topic, errorCode }) => [topic, errorCode] as const),
-      ]);
       return {
         errorCode: ErrorCode.NONE,
-        topics: topics.map(({ name, partitions }) => ({
+        topics: checked.map(({ name, partitions }, at) => ({
           name,
-          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: errorCodes.get(name)! })),
+          partitions: partitions.map((each) =>
+            isValid(each) ? { ...each, errorCode: result.topics[at]!.errorCode } : each,
+          ),
         })),
       };
     },
   };
 }
 
-function refusalOf(context: RequestContext, topics: TopicLookup, name: string): number {
-  const errorCode = context.authorize(AclOperation.Read, AclResource.Topic, name);
-  if (errorCode !== ErrorCode.NONE) return errorCode;
-  return topics.byName(name) === undefined ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NONE;
+/** Gives an error to each partition that the client may not read, or that does not exist. */
+function checkTopic(
+  context: RequestContext,
+  topics: TopicLookup,
+  { name, partitions }: OffsetDeleteRequestTopic,
+): OffsetDeleteResponseTopic {
+  const refusal = context.authorize(AclOperation.Read, AclResource.Topic, name);
+  const count = topics.byName(name)?.partitionCount ?? 0;
+  const errorOf = (index: number): number =>
+    refusal === ErrorCode.NONE && (index < 0 || index >= count) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : refusal;
+  return {
+    name,
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: errorOf(partitionIndex) })),
+  };
+}
+
+function isValid({ errorCode }: { readonly errorCode: number }): boolean {
+  return errorCode === ErrorCode.NONE;
 }

@@ -28,7 +28,7 @@ const columnsFor = (topic: string): readonly Column<Producer>[] => [
     cell: (row) => row.partition,
   },
   {
-    title: 'Last write',
+    title: 'Last timestamp',
     sort: 'last',
     value: (row) => row.lastTimestampMs,
     cell: (row) => <Timestamp ms={row.lastTimestampMs} />,

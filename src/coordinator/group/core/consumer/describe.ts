@@ -25,7 +25,7 @@ export interface DescribedConsumerMember {
   readonly clientId: string;
   readonly clientHost: string;
   readonly subscribedTopicNames: readonly string[];
-  readonly subscribedTopicRegex: string | null;
+  readonly subscribedTopicRegex: string;
   readonly assignment: readonly DescribedTopic[];
   readonly targetAssignment: readonly DescribedTopic[];
   readonly memberType: number;
@@ -52,7 +52,7 @@ export function describeConsumerGroup(core: GroupCore, groupId: string): Describ
     clientId: member.facts.clientId,
     clientHost: member.facts.clientHost,
     subscribedTopicNames: member.facts.subscribedTopicNames,
-    subscribedTopicRegex: member.facts.subscribedTopicRegex,
+    subscribedTopicRegex: member.facts.subscribedTopicRegex ?? '',
     assignment: withNames(core, heldPartitions(member.current)),
     targetAssignment: withNames(core, group.target(member.memberId)),
     memberType: member.facts.classic === null ? MEMBER_TYPE_CONSUMER : MEMBER_TYPE_CLASSIC,

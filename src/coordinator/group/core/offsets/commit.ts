@@ -63,6 +63,7 @@ export function allWith({ topics }: CommitCommand, errorCode: number): CommitRes
 
 /**
  * Checks each partition of a command whose sender may commit. Returns the valid offsets, and the errors of the others.
+ * An epoch that is stale for one partition refuses them all, as in Kafka.
  */
 export function checkPartitions(
   core: GroupCore,
@@ -82,7 +83,10 @@ export function checkPartitions(
       return ErrorCode.NONE;
     }),
   );
-  return { errorCodes, offsets };
+  const isRefused = errorCodes.some((codes) => codes.includes(ErrorCode.STALE_MEMBER_EPOCH));
+  return isRefused
+    ? { errorCodes: allWith(command, ErrorCode.STALE_MEMBER_EPOCH), offsets: [] }
+    : { errorCodes, offsets };
 }
 
 function isStale(

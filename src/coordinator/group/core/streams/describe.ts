@@ -4,6 +4,7 @@ import { ErrorCode } from '../error-code.ts';
 import type { GroupCore } from '../group-core.ts';
 import type { TopologyDescription } from './derived-types.ts';
 import { descriptionOf } from './description.ts';
+import type { StreamsGroup } from './group.ts';
 import type { StreamsMember } from './member.ts';
 import { NO_OFFSETS, type TaskOffsets } from './task-offsets.ts';
 import { tasksOf } from './tasks.ts';
@@ -41,9 +42,25 @@ export function describeStreamsGroup(core: GroupCore, groupId: string): Describe
   });
   return {
     ...describedGroup(group, [...group.members.values()].map(describe)),
-    topology: group.topology ?? null,
+    topology: describedTopology(core, group),
     topologyDescription: descriptionOf(group) ?? null,
   };
+}
+
+/** Once the group can run, its internal topics have their real partition counts, where clients leave them open with 0. */
+function describedTopology(core: GroupCore, { topology, configured }: StreamsGroup): StreamsTopology | null {
+  if (topology === undefined || configured === undefined || configured.result.problem !== undefined)
+    return topology ?? null;
+  const counted = <Topic extends { readonly name: string; readonly partitions: number }>(topic: Topic): Topic => ({
+    ...topic,
+    partitions: core.env.topics.byName(topic.name)?.partitionCount ?? topic.partitions,
+  });
+  const subtopologies = topology.subtopologies.map((each) => ({
+    ...each,
+    stateChangelogTopics: each.stateChangelogTopics.map(counted),
+    repartitionSourceTopics: each.repartitionSourceTopics.map(counted),
+  }));
+  return { ...topology, subtopologies };
 }
 
 export function failedStreamsDescription(
