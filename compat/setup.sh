@@ -212,11 +212,15 @@ kafka_3() {
   done_with kafka-3 "$stamp"
 }
 
-# The newest Apache Kafka, as the peer of the published benchmark; only when it is asked for.
+# The newest Apache Kafka, for the published benchmark and the differential test; only when it is asked for.
 newest_kafka() {
+  local stamp
+  stamp=$(digest "$repo/bench/kafka-pom.xml")
+  fresh newest-kafka "$stamp" && return 0
   need mvn 'install Maven'
   rm -rf "$cache/java/newest"
   mvn -q -B -f "$repo/bench/kafka-pom.xml" dependency:copy-dependencies -DoutputDirectory="$cache/java/newest"
+  done_with newest-kafka "$stamp"
 }
 
 # Kafka's broker for tests, as a peer of bench/first-record.ts; only when it is asked for.

@@ -181,6 +181,13 @@ export const STAGES: readonly Stage[] = [
     commands: ['node compat/hostile.ts --seed $SEED', 'node tools/fuzz-protocol.ts --seed $SEED --mutations 200000'],
   },
   {
+    name: 'differential',
+    when: [...KAFKA, ...SECURITY, ...src('metadata', 'replication/append', 'log/state'), 'compat/differential'],
+    seconds: 120,
+    needs: ['java', 'newest-kafka'],
+    commands: ['node compat/differential.ts --seed $SEED'],
+  },
+  {
     name: 'crash',
     when: [...STORAGE, 'compat/crash.ts'],
     isRequired: true,

@@ -19,12 +19,14 @@ interface Call {
  */
 export class Wire {
   readonly #socket: Socket;
+  readonly #clientId: string;
   readonly #calls: Call[] = [];
   readonly #writer = new Writer({ passThroughBytesMin: Number.POSITIVE_INFINITY });
   #received: Buffer = Buffer.alloc(0);
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, clientId: string) {
     this.#socket = socket;
+    this.#clientId = clientId;
     socket.setNoDelay(true);
     socket.setTimeout(TIMEOUT_MS, () => {
       if (this.#calls.length > 0) socket.destroy(new Error(`no answer to ${this.#calls[0]!.api.name}`));
@@ -35,11 +37,11 @@ export class Wire {
   }
 
   /** `address`: HOST:PORT. */
-  static async open(address: string): Promise<Wire> {
+  static async open(address: string, clientId = 'chronik-compat'): Promise<Wire> {
     const at = address.lastIndexOf(':');
     const socket = connect({ host: address.slice(0, at), port: Number(address.slice(at + 1)) });
     await once(socket, 'connect');
-    return new Wire(socket);
+    return new Wire(socket, clientId);
   }
 
   /** Sends a request and returns the response. Rejects if the broker closes the connection instead. */
@@ -52,7 +54,7 @@ export class Wire {
     writer.int16(api.apiKey);
     writer.int16(version);
     writer.int32(0);
-    writer.nullableString('chronik-compat');
+    writer.nullableString(this.#clientId);
     if (api.requestHeaderVersion(version) >= FLEXIBLE_HEADER) writer.uvarint(0);
     api.writeRequest(writer, request, version);
     // Copied, because the writer uses its memory again.
