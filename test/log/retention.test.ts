@@ -314,7 +314,8 @@ for (const [retentionBytes, kept] of [
   test(`retention.bytes=${retentionBytes} keeps ${kept} records of a log that is too quiet for a flush`, async () => {
     const clock = new ManualClock();
     const settings = { retentionBytes, segmentMsMax: 10, segmentBytesMax: 1 << 20 };
-    const { manager, writer } = await filled(newDisk(), clock, settings);
+    const manager = await open(newDisk(), clock, { tailBytesMax: 4 << 20 });
+    const writer = await Writer.open(manager, logId('t'), settings);
     for (let at = 0; at < 4; at++) await fill(manager, writer, 1, clock.nowMs + 20 * at);
     await manager.runPeriodicTasks();
     assert.equal(writer.log.logStartOffset, 4 - kept);
