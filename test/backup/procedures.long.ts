@@ -88,7 +88,8 @@ class Week {
       this.#saved.clear();
       this.#end = 0;
     }
-    if (this.#end > 0 && random.permille(300))
+    // A compaction can only harm the saved records that the topic still has.
+    if (this.#end > 0 && random.permille(300) && !mishap.includes('compaction'))
       await done(cluster, `topic delete-records orders --before-offset ${this.#end} --yes`);
     if (mishap === 'a compaction that is noticed a night later') {
       await done(cluster, 'config set topic:orders cleanup.policy=compact');

@@ -92,6 +92,8 @@ class Migration {
   readonly #pair: Awaited<ReturnType<typeof linkedPair>>;
   readonly #random: SeededRandom;
   readonly #mishap: (typeof MISHAPS)[number];
+  /** Each mishap meets a group that moves last, without a commit in the second topic. Chance alone rarely gives that. */
+  readonly #movesLast: boolean;
   #producers: Side;
   #consumer: Consumer | undefined;
   #hasTrial = false;
@@ -102,6 +104,7 @@ class Migration {
     this.#pair = pair;
     this.#random = new SeededRandom(seed, 0);
     this.#mishap = MISHAPS[seed % MISHAPS.length]!;
+    this.#movesLast = seed <= MISHAPS.length;
     this.#producers = pair.source;
   }
 
@@ -115,7 +118,7 @@ class Migration {
     await this.#work();
     await here.done('link verify move');
     if (mishap.startsWith('a trial')) await this.#trial();
-    if (this.#consumer !== undefined && random.permille(400)) await this.#start(here);
+    if (this.#consumer !== undefined && random.permille(400) && !this.#movesLast) await this.#start(here);
     await this.#work();
     await this.#promote();
     if (this.#consumer !== undefined) await this.#write('refunds', 2);
@@ -141,7 +144,7 @@ class Migration {
   async #work(): Promise<void> {
     await this.#write('orders', this.#random.between(1, 3));
     if (this.#consumer === undefined) return;
-    if (this.#random.permille(200)) await this.#write('refunds', 3);
+    if (this.#random.permille(200) && !this.#movesLast) await this.#write('refunds', 3);
     if (this.#producers === this.#pair.source && this.#consumer.side === this.#pair.here)
       await this.#pair.here.done('link verify move');
     await this.#read(this.#random.between(1, 2));
