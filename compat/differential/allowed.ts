@@ -45,6 +45,8 @@ export const ALLOWED: readonly Allowance[] = [
     kinds: [
       /^Produce\..*: (\w+, here INVALID_REQUIRED_ACKS|UNSUPPORTED_COMPRESSION_TYPE, here \w+)$/,
       /^(\w*AlterConfigs|StreamsGroupHeartbeat)\..*: INVALID_REQUEST, here \w*(INVALID_CONFIG|TOPOLOGY|AUTHORIZATION_FAILED|OR_PARTITION)$/,
+      'StreamsGroupHeartbeat.errorCode: TOPIC_AUTHORIZATION_FAILED, here STREAMS_INVALID_TOPOLOGY',
+      'ListOffsets.topics.partitions.errorCode: TOPIC_AUTHORIZATION_FAILED, here UNSUPPORTED_VERSION',
     ],
     remark: 'malformed',
     when: (difference) => !isOfOutcome(difference),
@@ -82,6 +84,29 @@ export const ALLOWED: readonly Allowance[] = [
     kinds: ['Produce.responses.partitionResponses.logStartOffset'],
     remark: 'refused',
     when: ({ kafka, chronik }) => kafka === -1 || chronik === -1,
+  },
+  {
+    row: 'The heartbeat that creates a streams group asks for a shutdown',
+    kinds: ['StableStreamsGroup.members.status'],
+    remark: 'joins with a shutdown',
+    when: ({ path, kafka }) => path.endsWith('[4]') && kafka === undefined,
+    changesState: true,
+  },
+  {
+    row: 'A transaction repeats a batch of the previous one, and then sends the next',
+    kinds: ['Produce.responses.partitionResponses.errorCode: OUT_OF_ORDER_SEQUENCE_NUMBER, here NONE'],
+    remark: 'next after a repetition',
+  },
+  {
+    row: 'A member of a consumer group drops a topic before it has confirmed a revocation',
+    kinds: ['ConsumerGroupHeartbeat.assignment'],
+    remark: 'subscribes without confirming',
+    when: ({ chronik }) => chronik === null,
+    changesState: true,
+  },
+  {
+    row: 'ListOffsets by time meets a stored record above `max.decompressed.message.bytes`',
+    kinds: ['ListOffsets.topics.partitions.errorCode: INVALID_RECORD, here NONE'],
   },
 ];
 

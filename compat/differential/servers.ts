@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { freePort } from '../../test/support/free-port.ts';
 import type { BrokerKind } from '../../test/support/system/broker.ts';
 import { Cluster } from '../../test/support/system/cluster.ts';
+import { until } from '../../test/support/system/expect.ts';
 import { cacheRoot } from '../../test/support/system/paths.ts';
 
 export interface Shape {
@@ -90,5 +91,17 @@ export async function startServers(kind: BrokerKind, { nodes, cores }: Shape, di
   cluster.prepare();
   if (kind === 'chronik' && nodes === 1) cluster.nodes[0]!.launchAlone();
   await cluster.launch();
+  // A node answers before its further event loops are listed.
+  const brokers = kind === 'kafka' ? nodes : nodes * cores;
+  try {
+    await until(
+      START_MS,
+      `${kind} lists ${brokers} brokers`,
+      async () => (await cluster.describe())?.brokers.length === brokers,
+    );
+  } catch (error) {
+    await cluster.killAll();
+    throw error;
+  }
   return { kind, nodes, addresses: addresses[0]!, stop: () => cluster.killAll() };
 }

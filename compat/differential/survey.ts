@@ -1,5 +1,5 @@
 import { ALLOWED } from './allowed.ts';
-import { type Exchange, kindOf } from './compare.ts';
+import { type Difference, type Exchange, kindOf } from './compare.ts';
 import type { Tree } from './normal-form.ts';
 import { type Outcome, type Pair, play } from './play.ts';
 import type { Sequence, Step } from './sequences.ts';
@@ -23,12 +23,12 @@ const TEXT_MAX = 400;
 /** Plays the sequences, and prints one shrunk example for each kind of difference. Returns the number of kinds. */
 export async function survey(pair: Pair, sequences: readonly Sequence[], options: SurveyOptions): Promise<number> {
   const outcomes: Outcome[] = [];
-  const candidates = new Map<string, Sequence[]>();
+  const candidates = new Map<string, (Sequence & { readonly first: Difference })[]>();
   await withEachUser(sequences, async (sequence, user) => {
     const outcome = await play(pair, sequence, user);
     outcomes.push(outcome);
     for (const [kind, [first]] of Map.groupBy(outcome.differences, kindOf))
-      candidates.set(kind, [...(candidates.get(kind) ?? []), { ...sequence, steps: first!.steps }]);
+      candidates.set(kind, [...(candidates.get(kind) ?? []), { ...sequence, steps: first!.steps, first: first! }]);
   });
   printCounts(options.shape, outcomes);
 
@@ -51,6 +51,7 @@ export async function survey(pair: Pair, sequences: readonly Sequence[], options
         return printExample(kind, sequence, example!, options);
       }
       console.log(`REPEATED: seed ${sequence.seed} on ${options.shape} did not differ again in ${kind}`);
+      console.log(valuesOf(sequence.first, false));
     }
   });
   return confirmed;
@@ -87,15 +88,22 @@ function printExample(
   { shape, isVerbose }: SurveyOptions,
 ): void {
   const { path, kafka, chronik, steps } = outcome.differences.find((each) => kindOf(each) === kind)!;
-  const text = (tree: Tree | undefined): string =>
-    (JSON.stringify(tree) ?? 'missing').replaceAll('"', '').slice(0, isVerbose ? undefined : TEXT_MAX);
+  const text = (tree: Tree): string => textOf(tree, isVerbose);
   const line = ({ name, version, request, answer, remarks }: Exchange): string =>
     `${[`${name} v${version}`, ...remarks].join(', ')} ${text(request)}${isVerbose ? `\n      -> ${text(answer)}` : ''}`;
-  console.log(`\nDIFFERENT (${theme}): ${path}\n  Kafka:   ${text(kafka)}\n  Chronik: ${text(chronik)}`);
+  console.log(`\nDIFFERENT (${theme}): ${path}\n${valuesOf({ kafka, chronik }, isVerbose)}`);
   for (const [at, { number }] of steps.entries())
     for (const exchange of outcome.exchanges[at]!.filter(({ request }) => isVerbose || request !== null))
       console.log(`  ${number}: ${line(exchange)}`);
   console.log(
     `  node compat/differential.ts --shapes ${shape} --seed ${seed} --steps ${steps.map(({ number }) => number).join()}`,
   );
+}
+
+function valuesOf({ kafka, chronik }: Pick<Difference, 'kafka' | 'chronik'>, isWhole: boolean): string {
+  return `  Kafka:   ${textOf(kafka, isWhole)}\n  Chronik: ${textOf(chronik, isWhole)}`;
+}
+
+function textOf(tree: Tree | undefined, isWhole: boolean): string {
+  return (JSON.stringify(tree) ?? 'missing').replaceAll('"', '').slice(0, isWhole ? undefined : TEXT_MAX);
 }

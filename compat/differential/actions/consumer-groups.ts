@@ -37,6 +37,8 @@ export const heartbeatConsumer: Action = async (client) => {
     subscribedTopicNames: client.chance(15) ? subscribedTopicNames : null,
     topicPartitions: client.chance(80) ? (assignmentsOf(client).get(slot) ?? []) : null,
   };
+  if (memberEpoch > 0 && staying.subscribedTopicNames !== null && staying.topicPartitions === null)
+    client.remark('subscribes without confirming');
   const request = { groupId: group, memberId, instanceId, memberEpoch, ...(memberEpoch === 0 ? joining : staying) };
   const answer = await client.ask(consumerGroupHeartbeatApi, client.version(consumerGroupHeartbeatApi), request, {
     to: { group },

@@ -26,6 +26,8 @@ interface Identity {
 /** One epoch of a producer. The keys of the maps name partitions. */
 interface Producer extends Identity {
   readonly lastBatches: Map<string, Buffer>;
+  /** The partitions whose last accepted batch was a repetition. */
+  readonly repeated: Set<string>;
   readonly added: Map<string, Place>;
 }
 
@@ -33,7 +35,13 @@ const producersOf = perClient(() => new Map<Name, Producer>());
 
 function beginEpoch(client: Client, name: Name, { producerId, producerEpoch }: Identity): void {
   client.normalForm.alias(producerId, name);
-  producersOf(client).set(name, { producerId, producerEpoch, lastBatches: new Map(), added: new Map() });
+  producersOf(client).set(name, {
+    producerId,
+    producerEpoch,
+    lastBatches: new Map(),
+    repeated: new Set(),
+    added: new Map(),
+  });
 }
 
 function drawIdentity(client: Client, { producerId, producerEpoch }: Identity): Identity {
@@ -100,7 +108,12 @@ async function sendInSequence(
   };
   const batch = last !== undefined && client.chance(15) ? last : drawBatch(client, header);
   if (batch === last) client.remark('repeated batch');
-  if (await send(client, version, place, batch, transaction)) producer.lastBatches.set(key, batch);
+  else if (transaction !== null && producer.repeated.has(key) && header.baseSequence === next)
+    client.remark('next after a repetition');
+  if (!(await send(client, version, place, batch, transaction))) return;
+  producer.lastBatches.set(key, batch);
+  if (batch === last) producer.repeated.add(key);
+  else producer.repeated.delete(key);
 }
 
 export const initProducer: Action = (client) => init(client, client.random.pick(['idempotent', ...TRANSACTIONAL]));

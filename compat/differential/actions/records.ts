@@ -19,6 +19,13 @@ import { endOffset, startOffset } from '../propagation.ts';
 const MINUTE_MS = 60_000;
 const LARGE_BYTES = 5_000;
 const FUTURE_EPOCH = 1_000;
+/** The versions of ListOffsets that have added the special timestamps. */
+const FIRST_VERSIONS = new Map([
+  [-3, 7],
+  [-4, 8],
+  [-5, 9],
+  [-6, 11],
+]);
 
 /** Draws a time that cannot be mistaken for the broker's clock. */
 function drawTime(client: Client): number {
@@ -126,6 +133,7 @@ export const listOffsets: Action = async (client) => {
   const place = client.place();
   const version = client.version(listOffsetsApi);
   const timestamp = client.chance(40) ? drawTime(client) : client.mostly(client.random.pick([-1, -2, -3]), -4, -5, -6);
+  if (version < (FIRST_VERSIONS.get(timestamp) ?? 0)) client.remark('malformed');
   const partitions = [
     { partitionIndex: place.partition, timestamp, currentLeaderEpoch: client.mostly(-1, FUTURE_EPOCH) },
   ];

@@ -136,6 +136,9 @@ export const heartbeatStreams: Action = async (client) => {
     { shutdownApplication: true },
   );
   if (Object.keys(deviation).length > 0 && !('shutdownApplication' in deviation)) client.remark('malformed');
+  if (intent === joining && 'shutdownApplication' in deviation) client.remark('joins with a shutdown');
+  if (intent === joining && topology.subtopologies[0]!.stateChangelogTopics.some(({ partitions }) => partitions > 0))
+    client.remark('malformed');
   const answer = await client.ask(
     streamsGroupHeartbeatApi,
     client.version(streamsGroupHeartbeatApi),
