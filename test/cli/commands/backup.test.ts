@@ -336,6 +336,8 @@ test('a backup that did not finish fails its check and its restore, which brings
     const points = join(folder, 'backup', 'points');
     const [first, second] = readdirSync(points).sort() as [string, string];
     rmSync(join(points, second));
+    for (const kind of ['backup', 'cluster'])
+      assert.equal((await chronik([kind, 'points', '--from', join(folder, 'typo')])).code, 1);
     assert.match((await chronik(['backup', 'points', '--from', folder])).stdout, new RegExp(`^${first} `, 'm'));
     rmSync(manifests, { recursive: true });
     renameSync(join(folder, 'before'), manifests);

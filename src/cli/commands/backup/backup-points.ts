@@ -1,7 +1,8 @@
 import { BackupError, BackupPoints, planPrune, prune } from '../../../backup/index.ts';
 import { bytesText } from '../../../base/index.ts';
 import type { Finding } from '../../../copies/index.ts';
-import { note, printRecords, report } from '../../output/output.ts';
+import { CommandError } from '../../failure.ts';
+import { printRecords, report } from '../../output/output.ts';
 import { confirm } from '../link/link-options.ts';
 import { conclude, type StoreOptions, withBackup } from './backup-session.ts';
 
@@ -31,9 +32,11 @@ export function listPoints(options: StoreOptions & { readonly from: string }): P
         });
     }
     printRecords(options.output, rows, ['id', 'time', 'topics', 'cluster']);
-    if (rows.length === 0)
-      note(`${store.description} has no recovery points: each run of "chronik backup" ends with one`);
     conclude(findings);
+    if (rows.length === 0)
+      throw new CommandError(
+        `${store.description} has no recovery points: check --from, or run "chronik backup" there.`,
+      );
   });
 }
 

@@ -4,7 +4,7 @@ import { verdictOf } from '../../../copies/index.ts';
 import { asApiError, drill, readPoints } from '../../../disaster-recovery/index.ts';
 import { parseTopicKey } from '../../../tiering/index.ts';
 import { CommandError } from '../../failure.ts';
-import { note, printJson, printTable } from '../../output/output.ts';
+import { printJson, printTable } from '../../output/output.ts';
 import { StepProgress } from '../../output/progress.ts';
 import { type StoreOptions, withBackup } from './backup-session.ts';
 import { printClusterReport } from './restore-report.ts';
@@ -67,6 +67,8 @@ export function listPoints(options: PointsOptions): Promise<void> {
       );
     if (damage.length > 0) throw new CommandError(damage.join(' '));
     if (points.length === 0)
-      note(`${store.description} has no recovery points: clusters write them from feature level 9 on`);
+      throw new CommandError(
+        `${store.description} has no recovery points: check --from. Clusters write them from feature level 9 on.`,
+      );
   });
 }
