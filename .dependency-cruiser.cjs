@@ -5,7 +5,7 @@ const layers = [
   ['broker', 'http', 'admin', 'disaster-recovery', 'links'],
   ['coordinator', 'audit', 'backup', 'seed'],
   ['cluster', 'tiering', 'diagnosis', 'json-records'],
-  ['metadata', 'client', 'copies', 'decoding'],
+  ['metadata', 'client', 'recovery-points', 'decoding'],
   ['replication', 'schemas'],
   ['log', 'transport'],
   ['security', 'object-store'],

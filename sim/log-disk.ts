@@ -198,7 +198,7 @@ export class LogDisk implements ReplicaDisk {
       walBytesMax: limits.walSlots * limits.walSlotBytes,
       walSlotBytes: limits.walSlotBytes,
       openFilesMax: limits.openFilesMax,
-      ownEntriesMax: limits.ownEntriesMax,
+      raftOnlyEntriesMax: limits.raftOnlyEntriesMax,
       maintenance: () => (compactionMs === undefined ? {} : { cleanerBackoffMs: compactionMs }),
       defer: (callback) => machine.after(0, () => letGo(machine, callback)),
     });

@@ -32,9 +32,9 @@ export function withRetainedCompaction(plan: Plan, random: SeededRandom): Plan {
   });
 }
 
-/** Large writes that go directly to their segments, and uploads that add Raft's own entries between them. */
+/** Large writes that go directly to their segments, and uploads that add Raft-only entries between them. */
 export function withUploads(plan: Plan, random: SeededRandom): Plan {
-  const limits = { ...plan.limits, segmentBytesMax: 262_144, ownEntriesMax: random.pick([5, 8]) };
+  const limits = { ...plan.limits, segmentBytesMax: 262_144, raftOnlyEntriesMax: random.pick([5, 8]) };
   return withRounds(busy({ ...plan, limits }, 3_000), 500, (atMs) => {
     return Array.from({ length: 6 }, (): Fault => {
       const time = { atMs: atMs + random.below(100) };

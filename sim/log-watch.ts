@@ -18,7 +18,7 @@ export class LogWatch {
   private readonly machine: Machine;
   private readonly condition: DiskCondition;
   private readonly listener: AppendListener;
-  private readonly ownEntriesMax: number;
+  private readonly raftOnlyEntriesMax: number;
   private log: UnifiedLog | undefined;
   private checkpointSyncs = 0;
   private followsUnsyncedCheckpoint: boolean;
@@ -33,7 +33,7 @@ export class LogWatch {
     this.machine = machine;
     this.condition = condition;
     this.listener = listener;
-    this.ownEntriesMax = limits.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax;
+    this.raftOnlyEntriesMax = limits.raftOnlyEntriesMax ?? LOG_DEFAULTS.raftOnlyEntriesMax;
     this.followsUnsyncedCheckpoint = killed?.isCheckpointUnsynced === true;
   }
 
@@ -82,17 +82,18 @@ export class LogWatch {
   }
 
   private beforeCommit({ segments, entryLog, isBeingCompacted }: UnifiedLog): void {
-    const { listener, ownEntriesMax } = this;
+    const { listener, raftOnlyEntriesMax } = this;
     if (this.followsUnsyncedCheckpoint) listener.reach('a node writes after a kill that left its checkpoint unsynced');
     this.followsUnsyncedCheckpoint = false;
     if (isBeingCompacted && entryLog.isBeingReplaced) listener.reach('a snapshot replaces a log in compaction');
     const { open } = segments;
     if (open === undefined) return;
-    let count = open.ownEntryCount;
-    if (open.sizeBytes === 0 && count >= ownEntriesMax) listener.reach('own entries fill a segment without records');
+    let count = open.raftOnlyEntryCount;
+    if (open.sizeBytes === 0 && count >= raftOnlyEntriesMax)
+      listener.reach('own entries fill a segment without records');
     if (open.directTo <= open.sizeBytes) return;
     for (const { kind } of entryLog.unflushed()) if (kind !== EntryKind.Data) count++;
-    if (count >= ownEntriesMax) listener.reach('own entries fill a segment that is written directly');
+    if (count >= raftOnlyEntriesMax) listener.reach('own entries fill a segment that is written directly');
   }
 }
 

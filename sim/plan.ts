@@ -88,7 +88,7 @@ export interface LogLimits {
   readonly walSlots: number;
   readonly openFilesMax: number;
   /** Missing: the log's default. */
-  readonly ownEntriesMax?: number | undefined;
+  readonly raftOnlyEntriesMax?: number | undefined;
   /** The pause between passes of compaction. Missing: the log is not compacted. */
   readonly compactionMs?: number;
 }

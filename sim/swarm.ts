@@ -101,7 +101,7 @@ function singleFaultsPlan(seed: number, layer: Layer): Plan {
     layer,
     group: { ...group, firstId: firstIdOf(seed), backsOff: group.storageMode !== 'responses' && seed % 2 === 0 },
     storage: storagePlan(random),
-    limits: { ...logLimits(random), ownEntriesMax: [1_000, 2, 1_000, 5, 1][seed % 5] },
+    limits: { ...logLimits(random), raftOnlyEntriesMax: [1_000, 2, 1_000, 5, 1][seed % 5] },
     load: loadPlan(random, layer),
     linkQuality: linkPlan(random),
     chaosMs,

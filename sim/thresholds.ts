@@ -5,7 +5,7 @@ import { registerHooks } from 'node:module';
  * be read where it is used, not in another constant.
  */
 export const THRESHOLDS: Readonly<Record<string, readonly number[]>> = {
-  'log/options.ts LOG_DEFAULTS.ownEntriesMax': [2, 3, 6],
+  'log/options.ts LOG_DEFAULTS.raftOnlyEntriesMax': [2, 3, 6],
   'log/options.ts LOG_DEFAULTS.openFilesMax': [2, 8],
   'log/wal/wal.ts COMMIT_FRAMES_MAX': [2, 8],
   'log/wal/wal.ts OWNERS_PER_TURN': [1, 2],
@@ -42,9 +42,9 @@ export const THRESHOLDS: Readonly<Record<string, readonly number[]>> = {
   'coordinator/runtime/record-writer.ts BATCH_RECORDS_MAX': [2],
   'coordinator/runtime/loader.ts READ_BYTES_MAX': [256, 2_048],
   'coordinator/transaction/markers/node-queue.ts MARKERS_PER_REQUEST_MAX': [1],
-  'tiering/copy/copy-plan.ts MERGED_MIN': [2, 3],
-  'tiering/copy/uploads.ts OBJECTS_MAX': [1, 2],
-  'tiering/copy/object-removals.ts BATCH_MAX': [1],
+  'tiering/upload/upload-plan.ts MERGED_MIN': [2, 3],
+  'tiering/upload/uploads.ts OBJECTS_MAX': [1, 2],
+  'tiering/upload/object-removals.ts BATCH_MAX': [1],
 };
 
 /** Lowered while a cluster is created, so that it begins as one of an older release. */

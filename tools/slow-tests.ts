@@ -129,7 +129,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/sim/links.test.ts',
   'test/sim/restore.test.ts',
   'test/sim/simulation.test.ts',
-  'test/tiering/copy/policy-changes.test.ts',
+  'test/tiering/upload/policy-changes.test.ts',
   'test/tiering/read/random-reads.test.ts',
   'test/tiering/read/remote-reads.test.ts',
   'test/transport/codec.test.ts',

@@ -18,7 +18,7 @@ const WHILE_WRITING = {
   'transaction.state.log.num.partitions': '3',
   'share.coordinator.state.topic.num.partitions': '3',
 };
-/** A segment is closed when it has 1,000 of Raft's own entries. Deletions add them much faster than uploads. */
+/** A segment is closed when it has 1,000 of the Raft-only entries. Deletions add them much faster than uploads. */
 const DELETIONS = 1_020;
 
 /** Lets the servers and commands of `checkout` write an archive. The nodes end with SIGKILL. */

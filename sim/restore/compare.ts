@@ -1,4 +1,4 @@
-import type { AffectedTransaction } from '../../src/copies/index.ts';
+import type { AffectedTransaction } from '../../src/recovery-points/index.ts';
 import { check } from '../violation.ts';
 import { isCommitted, type ModelPartition, type ModelRecord, type ModelTransaction } from './model.ts';
 import type { SeenRecord } from './sim-consumer.ts';

@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict';
 import { commitOffsets, committedOffsets, createTopics, deleteRecordsBefore } from '../../src/client/index.ts';
 import type { ClusterRestoreRequest, RestoreReport } from '../../src/cluster/index.ts';
-import { verdictOf } from '../../src/copies/index.ts';
 import { drill, readPoints } from '../../src/disaster-recovery/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { buildBatch, loadApi } from '../../src/protocol/index.ts';
+import { verdictOf } from '../../src/recovery-points/index.ts';
 import { decodeManifest, parseObjectKey, type RemoteSegment } from '../../src/tiering/index.ts';
 import { type HostEnvironment, SimWorld } from '../host.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';

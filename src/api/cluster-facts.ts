@@ -113,7 +113,7 @@ export interface TroubledTable {
 }
 
 /** What the diagnosis of a cluster needs beyond Kafka's APIs. */
-export interface HealthFacts {
+export interface DiagnosisInput {
   readonly cluster: ClusterFacts;
   readonly loads: readonly NodeLoad[];
   /** The findings on the security of the node that responds. */

@@ -13,7 +13,7 @@ export {
 } from './audit.ts';
 export {
   type ClusterFacts,
-  type HealthFacts,
+  type DiagnosisInput,
   HIDDEN_TOPIC,
   type ImpairedPartitionFacts,
   laggingReplicas,
@@ -22,7 +22,6 @@ export {
   type TroubledTable,
   visibleStorage,
 } from './cluster-facts.ts';
-export type { CopyError, CopyState } from './copy-state.ts';
 export type { Access, AnyApiHandler, ApiHandler, SupportedApi } from './handler.ts';
 export type { Login, LoginAnswer } from './login.ts';
 export { NodeRequestError, type NodeRequests } from './node-requests.ts';
@@ -37,3 +36,4 @@ export {
   type SchemaRule,
   type SchemaRules,
 } from './schema-checks.ts';
+export type { UploadError, UploadState } from './upload-state.ts';

@@ -14,9 +14,9 @@ import {
   SOURCE_TOPIC,
   type TopicPartition,
 } from '../client/index.ts';
-import { type Finding, orderAfter, RETENTION_SETTINGS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { MetadataResponseTopic } from '../protocol/index.ts';
+import { type Finding, orderAfter, RETENTION_SETTINGS } from '../recovery-points/index.ts';
 import { isBackupKey } from '../tiering/index.ts';
 import { anotherBackup, BackupError, DamageError, isDamage, REPAIR } from './errors.ts';
 import { otherGenerations, partitionsIn } from './importer.ts';
@@ -34,7 +34,7 @@ import {
   topicsOfGroup,
   usableTopicNote,
 } from './notes.ts';
-import type { CopiedPartition } from './partition-copy.ts';
+import type { BackedUpPartition } from './partition-backup.ts';
 import { type BackupPoint, topicKey } from './points.ts';
 import { checkSameLog } from './same-log.ts';
 import { hasAttachedSource, isBeingRestored, KEEPS_EVERYTHING, portable } from './saved-settings.ts';
@@ -63,7 +63,7 @@ export interface BackupOptions {
 export interface BackedUpTopic {
   readonly topic: string;
   readonly topicId: string;
-  readonly partitions: readonly CopiedPartition[];
+  readonly partitions: readonly BackedUpPartition[];
   /** Records after the start of an open transaction, which the next backup will include. */
   readonly pendingRecords: number;
 }
@@ -173,7 +173,7 @@ async function copyTopics(
   const current = new Map(notes.map((note) => [note.topic, note]));
   const raiseStart = startRaiser(store, current, options.clock);
   const copies = new Map(
-    notes.map(({ topic }) => [topic, { partitions: [] as CopiedPartition[], manifestKeys: [] as string[] }]),
+    notes.map(({ topic }) => [topic, { partitions: [] as BackedUpPartition[], manifestKeys: [] as string[] }]),
   );
   // The largest first, so that the last one does not keep the others waiting.
   const largestFirst = sources.toSorted((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));

@@ -1,5 +1,5 @@
-import { chooseGeneration, type Generation, hasLostName } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
+import { chooseGeneration, type Generation, hasLostName } from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, isDamage, withoutManifest, withoutNote } from './errors.ts';
 import { isAttached, type SavedGeneration, type SavedTopic } from './importer.ts';

@@ -1,5 +1,7 @@
 // Reads what no recovery point records from listings and notes: backups of releases up to 0.5.0, the topics of a run
 // that has not ended, and the tiered topics of a cluster without points.
+
+import type { ObjectStore } from '../object-store/index.ts';
 import {
   type Finding,
   type Generation,
@@ -9,8 +11,7 @@ import {
   outdatedPolicyNotes,
   type TieredTopic,
   withoutOutdated,
-} from '../copies/index.ts';
-import type { ObjectStore } from '../object-store/index.ts';
+} from '../recovery-points/index.ts';
 import {
   isBackupKey,
   isLeaderKey,

@@ -4,7 +4,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { replaceTopicNote, type TopicNote } from './notes.ts';
-import { type CopiedPartition, type CopyContext, copyPartition } from './partition-copy.ts';
+import { type BackedUpPartition, type BackupContext, backUpPartition } from './partition-backup.ts';
 import type { PartitionSource } from './source-reader.ts';
 
 type RaiseStart = (source: PartitionSource) => Promise<void>;
@@ -27,10 +27,10 @@ export async function copyRemaining(
   client: KafkaClient,
   source: PartitionSource,
   found: StoredManifest | undefined,
-  context: CopyContext & { readonly raiseStart: RaiseStart },
-): Promise<CopiedPartition> {
+  context: BackupContext & { readonly raiseStart: RaiseStart },
+): Promise<BackedUpPartition> {
   try {
-    return await copyPartition(source, found, new RawPartition(client, source, source.topicId), context);
+    return await backUpPartition(source, found, new RawPartition(client, source, source.topicId), context);
   } catch (error) {
     if (!(error instanceof KafkaError && error.is(ErrorCode.OFFSET_OUT_OF_RANGE))) throw error;
     const starts = await offsetsAt(client, [source], EARLIEST, { patienceMs: 15_000 });

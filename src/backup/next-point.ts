@@ -1,6 +1,6 @@
 import { newUuid, type Random } from '../base/index.ts';
-import { nextPointId } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
+import { nextPointId } from '../recovery-points/index.ts';
 import { topicPrefix } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import { groupImporter, importPoint, MANIFESTS_AT_ONCE } from './importer.ts';

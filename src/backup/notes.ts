@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
 import type { Clock } from '../base/index.ts';
 import type { CommittedOffset } from '../client/index.ts';
-import type { RetentionDefaults } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import type { RetentionDefaults } from '../recovery-points/index.ts';
 import { topicPrefix } from '../tiering/index.ts';
 import { anotherBackup, BackupError } from './errors.ts';
 

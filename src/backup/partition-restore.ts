@@ -1,8 +1,8 @@
 import type { Clock } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
-import { hasTransactions, lastWriteMs, ledgerOf, RestoredLog, type Transaction } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
+import { hasTransactions, lastWriteMs, ledgerOf, RestoredLog, type Transaction } from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, DamageError } from './errors.ts';
 import { batchesFrom, isSameBatch, OFFSETS_COMPARED } from './same-records.ts';

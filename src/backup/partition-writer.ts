@@ -1,8 +1,8 @@
 import type { Clock, Random } from '../base/index.ts';
 import type { AbortedProducer } from '../client/index.ts';
-import { EMPTY_LEDGER, type Ledger, ledgerOf, TransactionTracker } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
+import { EMPTY_LEDGER, type Ledger, ledgerOf, TransactionTracker } from '../recovery-points/index.ts';
 import {
   encodeManifest,
   manifestKey,

@@ -6,8 +6,9 @@
 // <topic>:<id>/damage            why it lacks offsets of groups, if it does
 //
 // A note has no time if the point's own run has saved it, so a part stays the same until its subject changes.
-import { PointError, PointFolder, type RecoveryPoint } from '../copies/index.ts';
+
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { PointError, PointFolder, type RecoveryPoint } from '../recovery-points/index.ts';
 import { manifestsPrefix } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import type { GroupNote, SavedRange, TopicNote } from './notes.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '../copies/index.ts';
 import type { ObjectStore, StoredObject } from '../object-store/index.ts';
+import type { Finding } from '../recovery-points/index.ts';
 import { isBackupKey, parseObjectKey, partitionPrefix } from '../tiering/index.ts';
 import { BackupError, DamageError, isDamage } from './errors.ts';
 import { refuseClusterStore } from './location.ts';

@@ -8,7 +8,7 @@ import {
   ledgerOf,
   missingIn,
   type RestoredTransactions,
-} from '../copies/index.ts';
+} from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { type ChosenTopic, uncopiedOffsets } from './chosen-topics.ts';
 import type { TopicWithGroups } from './restore-groups.ts';

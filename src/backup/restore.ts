@@ -1,14 +1,14 @@
 import type { Clock } from '../base/index.ts';
 import { type KafkaClient, KafkaError, requireRestore } from '../client/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { ErrorCode } from '../protocol/index.ts';
 import {
   type AffectedTransaction,
   affectedTransactions,
   type Finding,
   finding,
   type Generation,
-} from '../copies/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
-import { ErrorCode } from '../protocol/index.ts';
+} from '../recovery-points/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
 import { type ChosenTopic, chooseTopics } from './chosen-topics.ts';
 import { BackupError } from './errors.ts';

@@ -11,6 +11,7 @@ import {
   topicRefusal,
 } from '../client/index.ts';
 import { describedValue, isTrue } from '../config/index.ts';
+import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
 import {
   type KeptRetention,
   keptRetention,
@@ -18,8 +19,7 @@ import {
   RETENTION_SETTINGS,
   type RetentionDefaults,
   retentionNotes,
-} from '../copies/index.ts';
-import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
+} from '../recovery-points/index.ts';
 import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
 

@@ -1,8 +1,8 @@
 import { KafkaError } from '../client/index.ts';
-import { UNKNOWN_OFFSETS } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, ErrorCode, RecordsError } from '../protocol/index.ts';
 import { FORCED_TERM_STEP } from '../raft/index.ts';
+import { UNKNOWN_OFFSETS } from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, isDamage } from './errors.ts';
 import { batchAt, compareEnd, isSameBatch } from './same-records.ts';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isSameProducer } from '../copies/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
+import { isSameProducer } from '../recovery-points/index.ts';
 import type { RemoteSegment } from '../tiering/index.ts';
 import { readSegment } from './segment-reader.ts';
 import type { SourceReader } from './source-reader.ts';

@@ -1,5 +1,5 @@
-import { hasTransactions } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { hasTransactions } from '../recovery-points/index.ts';
 import {
   decodeSegmentIndex,
   encodeSegmentIndex,

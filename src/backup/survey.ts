@@ -1,5 +1,5 @@
-import { type Finding, generationsByName, type TieredTopic } from '../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { type Finding, generationsByName, type TieredTopic } from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError, isDamage } from './errors.ts';
 import {

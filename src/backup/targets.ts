@@ -1,5 +1,5 @@
 import { EARLIEST, type KafkaClient, LATEST, offsetsAt, openProducers, partitionKey } from '../client/index.ts';
-import { isAdopted } from '../copies/index.ts';
+import { isAdopted } from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import { type RestoreTarget, restoredEnd } from './partition-restore.ts';

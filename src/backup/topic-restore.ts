@@ -1,7 +1,7 @@
 // Executes the plan of one topic. Each step can be repeated.
 import { type KafkaClient, RawPartition } from '../client/index.ts';
-import { ledgerOf } from '../copies/index.ts';
 import { ObjectStoreError } from '../object-store/index.ts';
+import { ledgerOf } from '../recovery-points/index.ts';
 import { intactPart, type RemoteManifest, type RemoteSegment } from '../tiering/index.ts';
 import type { ChosenTopic } from './chosen-topics.ts';
 import { BackupError, isDamage } from './errors.ts';

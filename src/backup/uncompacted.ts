@@ -1,8 +1,9 @@
 // A partition is saved anew when compaction has removed records that its backup lacks. If the topic was not compacted
 // when it was last saved, the compaction may be a mistake, and the replaced copy has the only remaining records.
-import { ledgerOf } from '../copies/index.ts';
+
 import type { LogId } from '../log/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
+import { ledgerOf } from '../recovery-points/index.ts';
 import { decodeManifest, encodeManifest, partitionPrefix, type RemoteManifest } from '../tiering/index.ts';
 import { isCompacted } from './saved-settings.ts';
 

@@ -1,4 +1,4 @@
-import type { HealthFacts } from '../api/index.ts';
+import type { DiagnosisInput } from '../api/index.ts';
 import type { AuditLog } from '../audit/index.ts';
 import type { BufferPool, Clock, Logger, LogLevels, Random, Uuid } from '../base/index.ts';
 import type { Codecs } from '../codecs/index.ts';
@@ -57,7 +57,7 @@ export interface BrokerServices {
     | Promise<Pick<DescribeGroupProgressResponseInput, 'commitTimes' | 'lagSamples' | 'deliveries' | 'joins'>>
     | undefined;
   /** Set by `Broker.readHealthFrom`. Returns undefined while the node starts. */
-  readonly health?: (includeLoads: boolean) => Promise<HealthFacts> | undefined;
+  readonly health?: (includeLoads: boolean) => Promise<DiagnosisInput> | undefined;
   /** Set by `Broker.deleteTopicsThrough`. Calls `remove` after about `waitMs` at most. Undefined while the node starts. */
   readonly aroundDeletion?: (topicId: string, waitMs: number, remove: () => Promise<void>) => Promise<void> | undefined;
   /** Loads the code of links at its first call. */

@@ -3,7 +3,7 @@ export type { LinkedOffset, LinkedResult, UnusedOffset } from './group/core/inde
 export type { GroupCoordinator } from './group/group-coordinator.ts';
 export type { FirstJoin, FirstRead, JoinGate } from './group/join-gate.ts';
 export { isDeletedGroup, type LagLimits, measureLags, type TopicLag } from './group/lag-measurement.ts';
-export type { CoordinatedGroups, CopiedOffset, GroupOffsets } from './group/offset-copies.ts';
+export type { CoordinatedGroups, GroupOffsets, SnapshotOffset } from './group/offset-snapshots.ts';
 export { type ShareGroupSettings, shareGroupSettings } from './group/share-settings.ts';
 export type { ShareStarts } from './share-state/share-starts.ts';
 export { StoredProgress } from './stored-progress.ts';

@@ -1,4 +1,4 @@
-import { type HealthFacts, HIDDEN_TOPIC } from '../api/index.ts';
+import { type DiagnosisInput, HIDDEN_TOPIC } from '../api/index.ts';
 import { counted, Limiter, withTimeout } from '../base/index.ts';
 import { allGroups, type DescribedLink, describeLinks, type KafkaClient, KafkaError } from '../client/index.ts';
 import { describeHealthApi } from '../protocol/generated/describe-health.ts';
@@ -26,7 +26,7 @@ export interface Examination {
   /** The most urgent first; empty only if all checks have run and found nothing. */
   readonly findings: readonly Problem[];
   /** The evidence; undefined where a check has failed. */
-  readonly health?: HealthFacts | undefined;
+  readonly health?: DiagnosisInput | undefined;
   readonly disks?: readonly DiskFacts[] | undefined;
   readonly links?: readonly DescribedLink[] | undefined;
 }
@@ -68,14 +68,14 @@ export async function examineCluster(client: KafkaClient): Promise<Examination> 
   return { findings, health, disks, links };
 }
 
-function readHealth(client: KafkaClient): Promise<HealthFacts> {
+function readHealth(client: KafkaClient): Promise<DiagnosisInput> {
   return client.retry(async () => {
     const broker = await client.anyBroker();
     if (broker.versionOf(describeHealthApi) === undefined)
       throw new Error(`${broker.address} is not a Chronik node, or runs an earlier release`);
     const { errorCode, json } = await broker.ask(describeHealthApi, { includeLoads: true });
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
-    return JSON.parse(json.toString()) as HealthFacts;
+    return JSON.parse(json.toString()) as DiagnosisInput;
   });
 }
 

@@ -1,11 +1,11 @@
-import type { HealthFacts } from '../api/index.ts';
+import type { DiagnosisInput } from '../api/index.ts';
 import type { DescribedLink } from '../client/index.ts';
 import { groupProblems, linkProblems, mostUrgentFirst, problemsOf, tableProblems } from './cluster-problems.ts';
 import { type IsVisible, type Problem, RISKS } from './problem.ts';
 import type { DiskFacts } from './storage-problems.ts';
 
 /** What a caller could find out about a cluster. The Raft port gives only `cluster`. */
-interface Evidence extends Partial<HealthFacts> {
+interface Evidence extends Partial<DiagnosisInput> {
   readonly disks?: readonly DiskFacts[];
   readonly links?: readonly DescribedLink[] | undefined;
   /** Some of the groups with a problem, and the number of all of them. */

@@ -1,10 +1,10 @@
 export { type AttachOptions, attachTopic } from './attached/attach-topic.ts';
 export { AttachedSources } from './attached/attached-sources.ts';
 export { AttachedTopics, type AttachedTopicsOptions } from './attached/attached-topics.ts';
-export { ClusterCopies, type ClusterCopiesOptions } from './copies/cluster-copies.ts';
-export { OwnedStore } from './copies/owned-store.ts';
 export { drill } from './restore/drill.ts';
 export { Restores, type RestoresOptions } from './restores.ts';
+export { ClusterSnapshots, type ClusterSnapshotsOptions } from './snapshots/cluster-snapshots.ts';
+export { OwnedStore } from './snapshots/owned-store.ts';
 export { asApiError } from './source/api-error.ts';
 export { readPoints } from './source/source-point.ts';
 export { findTieredTopics } from './source/tiered-topic.ts';

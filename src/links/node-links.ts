@@ -2,7 +2,7 @@ import { IntervalTask } from '../base/index.ts';
 import type { LinkedResult } from '../coordinator/index.ts';
 import { metadataApi } from '../protocol/generated/metadata.ts';
 import { LinkAdmin } from './admin.ts';
-import { Copier } from './copier/copier.ts';
+import { MirrorFetcher } from './mirror/mirror-fetcher.ts';
 import { Promoter } from './promotion.ts';
 import { reasonOf } from './reason.ts';
 import { openSource } from './source/open-source.ts';
@@ -29,7 +29,7 @@ export class NodeLinks {
   readonly #services: LinkServices;
   readonly #store: LinkStore;
   readonly #gates: NodeGates;
-  readonly #copiers = new Map<string, Copier>();
+  readonly #copiers = new Map<string, MirrorFetcher>();
   readonly #controls = new Map<string, Control>();
   #task: IntervalTask | undefined;
   #stopListening = (): void => {};
@@ -105,7 +105,7 @@ export class NodeLinks {
     for (const [name, { createdMs }] of this.#controls)
       if (!isController || links.get(name)?.createdMs !== createdMs) void this.#endControl(name);
     for (const [name, link] of links) {
-      const copier = this.#copiers.get(name) ?? new Copier(this.#services, link, () => this.#laneCount());
+      const copier = this.#copiers.get(name) ?? new MirrorFetcher(this.#services, link, () => this.#laneCount());
       this.#copiers.set(name, copier);
       copier.follow(link, this.#store.topics(link));
       if (isController && !this.#controls.has(name)) this.#controls.set(name, this.#startControl(link));

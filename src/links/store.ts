@@ -25,7 +25,7 @@ export interface LinkUpdate {
   readonly topics?: readonly LinkedTopic[];
 }
 
-export interface NewCopy {
+export interface NewMirror {
   readonly name: string;
   readonly sourceTopicId: Uuid;
   readonly partitions: number;
@@ -142,7 +142,7 @@ export class LinkStore {
    */
   async addTopic(
     { name: linkName }: Pick<Link, 'name'>,
-    { name, sourceTopicId, partitions, configs }: NewCopy,
+    { name, sourceTopicId, partitions, configs }: NewMirror,
   ): Promise<void> {
     const link = this.link(linkName);
     if (link === undefined || link.ending === 'ended' || this.#recordsOf(linkName).get(name)?.promotion !== undefined)

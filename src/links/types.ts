@@ -6,7 +6,7 @@ import type { LiveConfig } from '../config/index.ts';
 import type { GroupCoordinator } from '../coordinator/index.ts';
 import type { Controller, MetadataView, TopicImage } from '../metadata/index.ts';
 import type { ReplicaManager } from '../replication/index.ts';
-import type { SourceEpoch } from './copier/source-epochs.ts';
+import type { SourceEpoch } from './mirror/source-epochs.ts';
 
 /** The parts of a node that links use. */
 export interface LinkServices {

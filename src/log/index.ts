@@ -30,7 +30,7 @@ export type * from './record-log.ts';
 export { encodeRemoteHead, epochBefore, type RemoteHead } from './remote-head.ts';
 export type { RemoteSegments } from './remote-segments.ts';
 export type { Pin } from './segment/pins.ts';
-export type * from './segment-copies.ts';
+export type * from './segments-to-upload.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';
 export type { ProducerStateRebuild } from './state/producer-state-rebuild.ts';
 export * from './types.ts';

@@ -91,7 +91,7 @@ export class LogReader {
   async #readSegments(request: LogReadRequest, startOffset = this.#segments.startOffset): Promise<LogRead | undefined> {
     const { all } = this.#segments;
     if (request.offset < startOffset) return undefined;
-    // Behind a gap, the next segment may have only Raft's own entries.
+    // Behind a gap, the next segment may have only Raft-only entries.
     const segment = all.find(({ nextOffset, sizeBytes }) => nextOffset > request.offset && sizeBytes > 0);
     if (segment === undefined) return this.#readTail(request);
     const { clock } = this.#options;

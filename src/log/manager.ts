@@ -122,7 +122,7 @@ class NodeLogManager implements LogManager {
       direct: options.bypassPageCache ?? true,
       wholeBlocksBytesMin: this.#flushLogBytes / 4,
       movesEntries: () => this.excludesRelease5,
-      ownEntriesMax: options.ownEntriesMax ?? LOG_DEFAULTS.ownEntriesMax,
+      raftOnlyEntriesMax: options.raftOnlyEntriesMax ?? LOG_DEFAULTS.raftOnlyEntriesMax,
     });
     const buffers = options.buffers ?? new BufferPool();
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;

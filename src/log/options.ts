@@ -66,10 +66,10 @@ export interface LogManagerOptions {
   /** Decompresses and compresses for compaction. Default: the event loop does. */
   readonly codecs?: Codecs;
   /**
-   * Raft's own entries in a segment, all of which are in memory and in checkpoints. At this number, the next batch begins
+   * Raft-only entries in a segment, all of which are in memory and in checkpoints. At this number, the next batch begins
    * a new segment, and a log without records forgets them. Default 1,000.
    */
-  readonly ownEntriesMax?: number | undefined;
+  readonly raftOnlyEntriesMax?: number | undefined;
   /** Open segment files. Default 512. */
   readonly openFilesMax?: number;
   /** Reusable memory for reads from segments. Default 32 MiB. */
@@ -114,7 +114,7 @@ export const LOG_DEFAULTS = {
   tailBytesMax: 64 << 20,
   walBytesMax: 256 << 20,
   walSlotBytes: 16 << 20,
-  ownEntriesMax: 1_000,
+  raftOnlyEntriesMax: 1_000,
   openFilesMax: 512,
   readBuffersBytesMax: 32 << 20,
   producersPerLogMax: 10_000,

@@ -10,7 +10,7 @@ import type { RaftLogStorage } from './raft-log-storage.ts';
 import type { RecordLog } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
 import type { Pin } from './segment/pins.ts';
-import type { LogExtent, SegmentCopies } from './segment-copies.ts';
+import type { LogExtent, SegmentsToUpload } from './segments-to-upload.ts';
 import type { ProducerStateRebuild } from './state/producer-state-rebuild.ts';
 import type { LeaderEpoch, LogId, LogSettings, Offset, TimestampMs, TrackedEnd } from './types.ts';
 
@@ -31,7 +31,7 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
    * The closed segments from `from` on whose records are committed and belong to no open transaction. `withOpen`: also
    * the records behind them up to there, whose segment is still open. Rejects with LogError.
    */
-  copySegments(from: Offset, withOpen?: boolean): Promise<SegmentCopies>;
+  copySegments(from: Offset, withOpen?: boolean): Promise<SegmentsToUpload>;
   /** Closes the open segment if it has records, so that it can be copied. Rejects with LogError. */
   closeSegment(): Promise<void>;
   /**

@@ -8,7 +8,7 @@ import type { EntryLog } from './entries/entry-log.ts';
 import { toLogError } from './errors.ts';
 import type { LogManagerOptions } from './options.ts';
 import type { LogRead, LogReadRequest } from './record-log.ts';
-import { readOwnEntries } from './segment/entries-file.ts';
+import { readRaftOnlyEntries } from './segment/entries-file.ts';
 import { IndexReader, type IndexReaderOptions } from './segment/index-reader.ts';
 import type { Segment } from './segment/segment.ts';
 import { verifySegment } from './segment/segment-check.ts';
@@ -18,7 +18,7 @@ import type { SegmentSet } from './segment/segment-set.ts';
 import { walkBatches } from './segment/segment-walk.ts';
 import { isHeld } from './segment/stable-reads.ts';
 import { movesToStore } from './segment/tiered-settings.ts';
-import type { OwnEntry } from './state/segment-image.ts';
+import type { RaftOnlyEntry } from './state/segment-image.ts';
 import type { StoredRecords } from './stored-records.ts';
 import { LogError, type Offset, type TimestampMs } from './types.ts';
 
@@ -85,11 +85,11 @@ export class SegmentAccess {
     return this.#indexes;
   }
 
-  /** All of Raft's own entries in a segment. Errors: LogError. */
-  ownEntries(segment: Segment): Promise<readonly OwnEntry[]> {
+  /** All of the Raft-only entries in a segment. Errors: LogError. */
+  ownEntries(segment: Segment): Promise<readonly RaftOnlyEntry[]> {
     return this.guard(async () => {
       this.#throwIfGone(segment);
-      return await readOwnEntries(this.#options, segment);
+      return await readRaftOnlyEntries(this.#options, segment);
     });
   }
 

@@ -3,7 +3,7 @@ import type { Index } from '../raft/index.ts';
 import type { LogContext } from './context.ts';
 import type { EntryLog } from './entries/entry-log.ts';
 import { NoteItem } from './entries/log-items.ts';
-import { readOwnEntries } from './segment/entries-file.ts';
+import { readRaftOnlyEntries } from './segment/entries-file.ts';
 import { type Pin, Pins } from './segment/pins.ts';
 import { Segment, withoutSideFiles } from './segment/segment.ts';
 import { finishSwaps, removeFiles, removeReplaced, setSegmentAside } from './segment/segment-names.ts';
@@ -125,7 +125,7 @@ export class SegmentOwner {
   }
 
   /** See SegmentSet.forgetEntriesIfEmpty. */
-  forgetOwnEntries(): Promise<void> {
+  forgetRaftOnlyEntries(): Promise<void> {
     return this.#inTurn(() =>
       this.#maintain(async () => {
         if (!this.isPinned) this.#segments.forgetEntriesIfEmpty();
@@ -133,7 +133,7 @@ export class SegmentOwner {
     );
   }
 
-  /** Moves index rows and Raft's own entries of a segment from memory to its files. Errors: DiskError. */
+  /** Moves index rows and Raft-only entries of a segment from memory to its files. Errors: DiskError. */
   storeSideFiles(segment: Segment): Promise<void> {
     return this.#maintain(async () => {
       if (this.#holds([segment])) await this.#context.writer.sideFiles.store(this.#segments, segment);
@@ -151,7 +151,7 @@ export class SegmentOwner {
     if (old === undefined) return false;
     await this.#context.checkpoint();
     const checked: SegmentWrite = async (target) => {
-      target.ownEntries = await readOwnEntries(this.#context, old);
+      target.ownEntries = await readRaftOnlyEntries(this.#context, old);
       await write(target);
       const isSame = target.firstIndex === old.firstIndex && target.lastIndex === old.lastIndex;
       assert(isSame && (target.compacted || target.sizeBytes > 0), 'a repaired segment has the same entries');

@@ -23,8 +23,8 @@ import type { RemoteHead } from './remote-head.ts';
 import type { Pin } from './segment/pins.ts';
 import { SegmentSet } from './segment/segment-set.ts';
 import { SegmentAccess } from './segment-access.ts';
-import type { LogExtent, SegmentCopies } from './segment-copies.ts';
 import { SegmentOwner } from './segment-owner.ts';
+import type { LogExtent, SegmentsToUpload } from './segments-to-upload.ts';
 import { LogSnapshots } from './snapshot/log-snapshots.ts';
 import { DerivedState } from './state/derived-state.ts';
 import type { LogFacts, LogImage } from './state/log-image.ts';
@@ -409,7 +409,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.reader.prepare(offset, bytesMax);
   }
 
-  copySegments(from: Offset, withOpen?: boolean): Promise<SegmentCopies> {
+  copySegments(from: Offset, withOpen?: boolean): Promise<SegmentsToUpload> {
     return this.snapshots.copySegments(from, withOpen);
   }
 

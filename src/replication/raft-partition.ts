@@ -10,7 +10,7 @@ import type {
   PartitionLog,
   Pin,
   RemoteHead,
-  SegmentCopies,
+  SegmentsToUpload,
   TimestampMs,
   TimestampOffset,
 } from '../log/index.ts';
@@ -26,10 +26,10 @@ import { LeadershipTransfers } from './members/leadership-transfers.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { type IsrListener, ReplicaSet } from './members/replica-set.ts';
 import { GroupMetrics } from './metrics.ts';
-import { OwnEntries } from './own-entries.ts';
 import { PartitionListeners } from './partition-listeners.ts';
 import { currentStatus } from './partition-status.ts';
 import { PeriodicTasks } from './periodic-tasks.ts';
+import { RaftOnlyEntries } from './raft-only-entries.ts';
 import type { ReplicationSettings } from './settings.ts';
 import type { SnapshotSource } from './snapshots/snapshot-types.ts';
 import type {
@@ -85,7 +85,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   readonly #appends: Appends;
   readonly #transfers: LeadershipTransfers;
   readonly #listeners: PartitionListeners;
-  readonly #ownEntries: OwnEntries;
+  readonly #raftOnlyEntries: RaftOnlyEntries;
   #settings: PartitionSettings;
   #status: PartitionStatus | undefined;
   /** The last write failed, and the error was logged. */
@@ -136,11 +136,11 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
       fitness: context.fitness,
       active: activeTasks,
     });
-    const ownEntries = new OwnEntries(group);
-    this.#ownEntries = ownEntries;
+    const raftOnlyEntries = new RaftOnlyEntries(group);
+    this.#raftOnlyEntries = raftOnlyEntries;
     group.events.setListeners(
-      [appends, this, ownEntries],
-      [replicas, appends, transfers, this.elections, this.tasks, ownEntries, this],
+      [appends, this, raftOnlyEntries],
+      [replicas, appends, transfers, this.elections, this.tasks, raftOnlyEntries, this],
     );
     replicas.setListeners([appends, this]);
   }
@@ -268,7 +268,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
 
   /** On the leader: deletes the records before `offset` with an entry. Resolves as `proposeRemoteHead` does. */
   proposeStart(offset: Offset): Promise<boolean> {
-    return this.#ownEntries.proposeStart(offset);
+    return this.#raftOnlyEntries.proposeStart(offset);
   }
 
   holdCompaction(): Promise<Pin> {
@@ -299,7 +299,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     return this.log.remoteHead;
   }
 
-  copySegments(from: Offset, withOpen?: boolean): Promise<SegmentCopies> {
+  copySegments(from: Offset, withOpen?: boolean): Promise<SegmentsToUpload> {
     return this.log.copySegments(from, withOpen);
   }
 
@@ -316,7 +316,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
    * false if it was not, or if that is unknown because leadership was lost: `remoteHead` shows it later.
    */
   proposeRemoteHead(head: RemoteHead): Promise<boolean> {
-    return this.#ownEntries.proposeHead(head);
+    return this.#raftOnlyEntries.proposeHead(head);
   }
 
   // --- for the copier of a link ---
@@ -358,7 +358,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   async storeMembership(): Promise<boolean> {
     await this.log.resume();
     // Followers write the commit index only along with an entry.
-    return await this.#ownEntries.proposeNoOp();
+    return await this.#raftOnlyEntries.proposeNoOp();
   }
 
   followerState(): readonly FollowerState[] {
@@ -394,7 +394,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     this.#appends.close(DELETED);
     this.#transfers.close();
     this.tasks.close();
-    this.#ownEntries.close();
+    this.#raftOnlyEntries.close();
     this.#snapshots?.forget(this.group);
     this.group.close();
     this.#listeners.stateChanged();

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { restorePartition } from '../../src/backup/partition-restore.ts';
 import type { RawPartition } from '../../src/client/index.ts';
-import { batchesOf, wordsOf } from '../copies/batches.ts';
+import { batchesOf, wordsOf } from '../recovery-points/batches.ts';
 import { scriptedBackup } from './scripted-backup.ts';
 
 const ABORTED = [{ producerId: 7, firstOffset: 0 }];

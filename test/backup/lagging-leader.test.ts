@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newestManifest } from '../../src/backup/manifests.ts';
-import { copyPartition } from '../../src/backup/partition-copy.ts';
+import { backUpPartition } from '../../src/backup/partition-backup.ts';
 import type { Transfer } from '../../src/backup/transfer.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import type { RawPartition } from '../../src/client/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
-import { batchesOf } from '../copies/batches.ts';
+import { batchesOf } from '../recovery-points/batches.ts';
 
 for (const [name, later, outcome] of [
   ['has further records', ['1:8', '2:7', '3:7 commit'], 'partial'],
@@ -23,7 +23,7 @@ for (const [name, later, outcome] of [
     const store = memoryStore();
     const transfer = { skip() {}, add() {} } as unknown as Transfer;
     const context = { store, clock: systemClock, random: systemRandom, signal: t.signal, transfer };
-    await copyPartition({ ...id, configs: {}, startOffset: 0, endOffset: 1 }, undefined, log, context);
+    await backUpPartition({ ...id, configs: {}, startOffset: 0, endOffset: 1 }, undefined, log, context);
     const { manifest } = (await newestManifest(store, id))!;
     assert.equal(manifest.ledger?.open[0]?.outcome, outcome);
   });

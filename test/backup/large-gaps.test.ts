@@ -5,10 +5,10 @@ import { PartitionWriter } from '../../src/backup/partition-writer.ts';
 import { checkSameLog } from '../../src/backup/same-log.ts';
 import type { SourceReader } from '../../src/backup/source-reader.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
-import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
 import { FORCED_TERM_STEP } from '../../src/raft/index.ts';
+import { UNKNOWN_OFFSETS } from '../../src/recovery-points/index.ts';
 
 /** Checks a compacted topic whose only record, at `UNKNOWN_OFFSETS`, is far behind the one in its backup. */
 async function checkAfterGap(savedEpoch: number, presentEpoch: number): Promise<void> {

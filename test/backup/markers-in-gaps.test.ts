@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newestManifest } from '../../src/backup/manifests.ts';
-import { copyPartition } from '../../src/backup/partition-copy.ts';
+import { backUpPartition } from '../../src/backup/partition-backup.ts';
 import { checkTarget, restorePartition } from '../../src/backup/partition-restore.ts';
 import { checkSameLog } from '../../src/backup/same-log.ts';
 import { SourceReader } from '../../src/backup/source-reader.ts';
 import type { RawPartition } from '../../src/client/index.ts';
 import { batchHeader } from '../../src/protocol/index.ts';
-import { batchesOf, wordsOf } from '../copies/batches.ts';
+import { batchesOf, wordsOf } from '../recovery-points/batches.ts';
 import { scriptedBackup } from './scripted-backup.ts';
 
 const abortedAt = (firstOffset: number, producerId: number) => ({ producerId, firstOffset });
@@ -24,7 +24,7 @@ function backup(signal: AbortSignal) {
     const { fetch } = log;
     let fetches = 0;
     log.fetch = (...request) => (fetches++ === 0 ? fetch(...request) : later(...request));
-    return copyPartition(source, await newestManifest(context.store, source), log, context);
+    return backUpPartition(source, await newestManifest(context.store, source), log, context);
   };
   const restored = async (): Promise<string> => {
     const words: string[] = [];

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { checkSameLog } from '../../src/backup/same-log.ts';
 import { SourceReader } from '../../src/backup/source-reader.ts';
 import { batchHeader, buildBatch } from '../../src/protocol/index.ts';
-import { batchesOf } from '../copies/batches.ts';
+import { batchesOf } from '../recovery-points/batches.ts';
 import { scriptedBackup } from './scripted-backup.ts';
 
 function record(offset: number, value: string): Buffer {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readIndex } from '../../src/backup/segment-reader.ts';
-import { batchesOf } from '../copies/batches.ts';
+import { batchesOf } from '../recovery-points/batches.ts';
 import { scriptedBackup } from './scripted-backup.ts';
 
 test('a partition that is saved anew lists only the aborted transactions that are left', async (t) => {

@@ -1,5 +1,5 @@
 import { newestManifest } from '../../src/backup/manifests.ts';
-import { copyPartition } from '../../src/backup/partition-copy.ts';
+import { backUpPartition } from '../../src/backup/partition-backup.ts';
 import { Transfer } from '../../src/backup/transfer.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import type { AbortedProducer, RawPartition } from '../../src/client/index.ts';
@@ -34,7 +34,7 @@ export function scriptedBackup(signal: AbortSignal) {
   const context = { store, clock: systemClock, random: systemRandom, signal, transfer: new Transfer() };
   const save = async (batches: readonly Buffer[], script?: Script) => {
     const { log, source } = logOf(batches, script);
-    return copyPartition(source, await newestManifest(store, ID), log, context);
+    return backUpPartition(source, await newestManifest(store, ID), log, context);
   };
   return { context, logOf, save, manifest: async () => (await newestManifest(store, ID))!.manifest };
 }

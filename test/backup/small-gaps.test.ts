@@ -1,19 +1,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newestManifest } from '../../src/backup/manifests.ts';
-import { type CopyContext, copyPartition } from '../../src/backup/partition-copy.ts';
+import { type BackupContext, backUpPartition } from '../../src/backup/partition-backup.ts';
 import { restorePartition } from '../../src/backup/partition-restore.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import type { RawPartition } from '../../src/client/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
-import { batchesOf, wordsOf } from '../copies/batches.ts';
+import { batchesOf, wordsOf } from '../recovery-points/batches.ts';
 
 /** Restores a backup that was interrupted after `0:7` and `1:8`, and that lacks offset 2, the abort marker of 8. */
 async function restored(signal: AbortSignal, endOf7: 'commit' | 'abort'): Promise<string[]> {
   const id = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
   const store = memoryStore();
   const transfer = { skip() {}, add() {} };
-  const context = { store, clock: systemClock, random: systemRandom, signal, transfer } as unknown as CopyContext;
+  const context = { store, clock: systemClock, random: systemRandom, signal, transfer } as unknown as BackupContext;
   const aborted = [
     { producerId: 8, firstOffset: 1 },
     ...(endOf7 === 'abort' ? [{ producerId: 7, firstOffset: 0 }] : []),
@@ -24,7 +24,7 @@ async function restored(signal: AbortSignal, endOf7: 'commit' | 'abort'): Promis
       return { bytes: batchesOf(...words), lastStableOffset: 6, aborted: listed };
     };
     const source = { ...id, configs: {}, startOffset, endOffset: 6 };
-    return copyPartition(source, await newestManifest(store, id), { fetch } as unknown as RawPartition, context);
+    return backUpPartition(source, await newestManifest(store, id), { fetch } as unknown as RawPartition, context);
   };
   await assert.rejects(run(0, ['0:7', '1:8'], aborted), /interrupted/);
   await run(3, [`3:7 ${endOf7}`, '4:8', '5:8 commit'], aborted.slice(1));

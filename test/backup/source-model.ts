@@ -1,6 +1,6 @@
 import type { RawBatches } from '../../src/client/index.ts';
 import { batchHeader, buildEmptyBatch } from '../../src/protocol/index.ts';
-import { batchesOf } from '../copies/batches.ts';
+import { batchesOf } from '../recovery-points/batches.ts';
 import type { SeededRandom } from '../support/system/random.ts';
 
 const KEYS = 6;

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
 import { newestManifest } from '../../src/backup/manifests.ts';
-import { type CopyContext, copyPartition } from '../../src/backup/partition-copy.ts';
+import { type BackupContext, backUpPartition } from '../../src/backup/partition-backup.ts';
 import { restorePartition } from '../../src/backup/partition-restore.ts';
 import { readIndex, readSegment } from '../../src/backup/segment-reader.ts';
 import type { RawPartition } from '../../src/client/index.ts';
-import { affectedTransactions, ledgerOf } from '../../src/copies/index.ts';
+import { affectedTransactions, ledgerOf } from '../../src/recovery-points/index.ts';
 import type { RemoteManifest } from '../../src/tiering/index.ts';
-import { wordsOf } from '../copies/batches.ts';
+import { wordsOf } from '../recovery-points/batches.ts';
 import { SeededRandom } from '../support/system/random.ts';
 import { scriptedBackup } from './scripted-backup.ts';
 import { type Entry, isAborted, SourceModel } from './source-model.ts';
@@ -30,7 +30,7 @@ interface History {
   readonly faults: readonly Fault[];
   readonly random: SeededRandom;
   readonly source: SourceModel;
-  readonly context: CopyContext;
+  readonly context: BackupContext;
   readonly trace: string[];
 }
 
@@ -70,7 +70,7 @@ async function backUp({ faults, random, source, context, trace }: History, faili
   };
   const configs = { 'cleanup.policy': faults.includes('compactions') ? 'compact,delete' : 'delete' };
   const found = await newestManifest(context.store, ID);
-  await copyPartition({ ...ID, configs, startOffset, endOffset }, found, log as RawPartition, context).catch(
+  await backUpPartition({ ...ID, configs, startOffset, endOffset }, found, log as RawPartition, context).catch(
     (error) => {
       if (error !== INTERRUPTION) throw error;
     },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
+import { UNKNOWN_OFFSETS } from '../../src/recovery-points/index.ts';
 import type { AppendResult, Partition } from '../../src/replication/index.ts';
 import { type TestNode, TestNodes } from './nodes.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
-import { UNKNOWN_OFFSETS } from '../../src/copies/index.ts';
+import { UNKNOWN_OFFSETS } from '../../src/recovery-points/index.ts';
 import { TestNodes } from './nodes.ts';
 
 const THREE = { members: [1, 2, 3], settings: { 'balancer.enable': 'false' } };

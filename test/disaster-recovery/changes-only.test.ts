@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
 import { NodeCalls } from '../../src/cluster/node-calls.ts';
-import { ChangeReports, serveChanges } from '../../src/disaster-recovery/copies/change-reports.ts';
-import { WatermarkCopies } from '../../src/disaster-recovery/copies/watermark-copies.ts';
-import { serveWatermarks } from '../../src/disaster-recovery/copies/watermark-reports.ts';
+import { ChangeReports, serveChanges } from '../../src/disaster-recovery/snapshots/change-reports.ts';
+import { serveWatermarks } from '../../src/disaster-recovery/snapshots/watermark-reports.ts';
+import { WatermarkSnapshots } from '../../src/disaster-recovery/snapshots/watermark-snapshots.ts';
 import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
 import { readClusterSource } from '../../src/disaster-recovery/source/cluster-source.ts';
 import { type Metadata, SCALE_LEVEL } from '../../src/metadata/index.ts';
@@ -31,7 +31,7 @@ function largeNode(featureLevel = SCALE_LEVEL) {
     calls,
     statusOf: (at: number) => partitions[at]!.status,
     roundsOf(term: number) {
-      const copies = new WatermarkCopies(options, { term, isLatest: async () => true });
+      const copies = new WatermarkSnapshots(options, { term, isLatest: async () => true });
       return () => copies.write(signal, undefined);
     },
     async stored(at: number) {

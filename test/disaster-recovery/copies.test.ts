@@ -2,16 +2,19 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { systemClock } from '../../src/base/index.ts';
+import { parseSnapshotKey, snapshotPrefix, successorKey } from '../../src/disaster-recovery/format/keys.ts';
 import {
-  ControllerCopies,
-  type ControllerCopiesOptions,
-} from '../../src/disaster-recovery/copies/controller-copies.ts';
-import { CopySeries, type SeriesWriter } from '../../src/disaster-recovery/copies/copy-series.ts';
-import { copyPrefix, parseCopyKey, successorKey } from '../../src/disaster-recovery/format/keys.ts';
-import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
-import { decodeOffsetsCopy, encodeOffsetsCopy } from '../../src/disaster-recovery/format/offsets-copy.ts';
-import { CopyError, packLines, unpackLines } from '../../src/disaster-recovery/format/packed-lines.ts';
-import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
+  decodeMetadataSnapshot,
+  encodeMetadataSnapshot,
+} from '../../src/disaster-recovery/format/metadata-snapshot.ts';
+import { decodeOffsetsSnapshot, encodeOffsetsSnapshot } from '../../src/disaster-recovery/format/offsets-snapshot.ts';
+import { packLines, SnapshotError, unpackLines } from '../../src/disaster-recovery/format/packed-lines.ts';
+import { Watermarks } from '../../src/disaster-recovery/format/watermarks-snapshot.ts';
+import {
+  ControllerSnapshots,
+  type ControllerSnapshotsOptions,
+} from '../../src/disaster-recovery/snapshots/controller-snapshots.ts';
+import { type SeriesWriter, SnapshotSeries } from '../../src/disaster-recovery/snapshots/snapshot-series.ts';
 import type { MetadataEvent } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
 
@@ -35,7 +38,7 @@ test('a copy that is damaged, cut off, of another kind or of a later release is 
   const refused = (bytes: Buffer, reason: RegExp): void =>
     assert.throws(
       () => unpackLines(FORMAT, bytes),
-      (error) => error instanceof CopyError && reason.test(error.message),
+      (error) => error instanceof SnapshotError && reason.test(error.message),
     );
   refused(Buffer.from('no gzip'), /damaged/);
   refused(body.subarray(0, body.length - 5), /damaged/);
@@ -64,7 +67,9 @@ test('the metadata is the same after it was copied', async () => {
     { kind: 'producer-ids-allocated', next: 5_001 },
   ];
   const defaults = { 'retention.ms': '5' };
-  const { state, retentionDefaults } = decodeMetadataCopy(await encodeMetadataCopy(events, systemClock, defaults));
+  const { state, retentionDefaults } = decodeMetadataSnapshot(
+    await encodeMetadataSnapshot(events, systemClock, defaults),
+  );
   assert.deepEqual(retentionDefaults, defaults);
   assert.equal(state.clusterId, 'abc');
   assert.equal(state.nextProducerId, 5_001);
@@ -74,7 +79,7 @@ test('the metadata is the same after it was copied', async () => {
 
 test('an event of a later release makes the copy unreadable for this one, and says so', async () => {
   const body = await packLines({ name: 'chronik-metadata', version: 1 }, ['topic-painted {"v":1}'], systemClock);
-  assert.throws(() => decodeMetadataCopy(body), /newer release/);
+  assert.throws(() => decodeMetadataSnapshot(body), /newer release/);
 });
 
 test('committed offsets keep epoch, metadata and topic id', async () => {
@@ -83,13 +88,13 @@ test('committed offsets keep epoch, metadata and topic id', async () => {
     { group: 'billing', offsets: [offset, { ...offset, partition: 4, metadata: 'note' }, { ...offset, topic: 'b' }] },
     { group: '', offsets: [{ ...offset, leaderEpoch: -1 }] },
   ];
-  assert.deepEqual(decodeOffsetsCopy(await encodeOffsetsCopy(groups, systemClock)), groups);
+  assert.deepEqual(decodeOffsetsSnapshot(await encodeOffsetsSnapshot(groups, systemClock)), groups);
 });
 
 test('offsets of a deleted topic and of a new one with its name keep their own topic ids', async () => {
   const old = { topic: 'orders', topicId: 'old', partition: 0, offset: 70, leaderEpoch: 4, metadata: '' };
   const groups = [{ group: 'billing', offsets: [old, { ...old, topicId: 'new', partition: 1 }] }];
-  assert.deepEqual(decodeOffsetsCopy(await encodeOffsetsCopy(groups, systemClock)), groups);
+  assert.deepEqual(decodeOffsetsSnapshot(await encodeOffsetsSnapshot(groups, systemClock)), groups);
 });
 
 test('high watermarks only grow, whoever tells them', async () => {
@@ -109,24 +114,24 @@ test('high watermarks only grow, whoever tells them', async () => {
 
 test('the newest leader’s last version is the last key, and older ones are deleted', async () => {
   const store = memoryStore();
-  const prefix = copyPrefix('abc', 'offsets', 7);
-  const old = new CopySeries(store, prefix, { term: 9, isLatest: async () => false });
+  const prefix = snapshotPrefix('abc', 'offsets', 7);
+  const old = new SnapshotSeries(store, prefix, { term: 9, isLatest: async () => false });
   await old.write(Buffer.from('1'), never);
   await old.write(Buffer.from('2'), never);
   assert.equal((await keysOf(store)).length, 1);
-  const next = new CopySeries(store, prefix, latest(10));
+  const next = new SnapshotSeries(store, prefix, latest(10));
   await next.write(Buffer.from('3'), never);
   await old.write(Buffer.from('late'), never);
   const keys = await keysOf(store, prefix);
   assert.equal(String(await store.get(keys.at(-1)!)), '3');
   assert.deepEqual(
-    keys.map((key) => parseCopyKey(key)).map((key) => [key?.clusterId, key?.kind, key?.partition, key?.term]),
+    keys.map((key) => parseSnapshotKey(key)).map((key) => [key?.clusterId, key?.kind, key?.partition, key?.term]),
     [
       ['abc', 'offsets', 7, 9],
       ['abc', 'offsets', 7, 10],
     ],
   );
-  assert.equal(parseCopyKey(successorKey('abc', 'def')), undefined);
+  assert.equal(parseSnapshotKey(successorKey('abc', 'def')), undefined);
 });
 
 test('a version that may have been written is deleted later', async () => {
@@ -139,7 +144,7 @@ test('a version that may have been written is deleted later', async () => {
       if (fails) throw new Error('the answer was lost');
     },
   };
-  const series = new CopySeries(flaky, copyPrefix('abc', 'metadata'), latest(1));
+  const series = new SnapshotSeries(flaky, snapshotPrefix('abc', 'metadata'), latest(1));
   await assert.rejects(series.write(Buffer.from('1'), never));
   fails = false;
   await series.write(Buffer.from('2'), never);
@@ -149,14 +154,14 @@ test('a version that may have been written is deleted later', async () => {
 test('versions of later terms are overtaken only by a leader without a successor', async () => {
   for (const term of [3, 9]) {
     const store = memoryStore();
-    const prefix = copyPrefix('abc', 'metadata');
+    const prefix = snapshotPrefix('abc', 'metadata');
     const read = async () => Promise.all((await keysOf(store)).map(async (key) => String(await store.get(key))));
-    const givenUp = new CopySeries(store, prefix, latest(9));
+    const givenUp = new SnapshotSeries(store, prefix, latest(9));
     for (let count = 0; count < 3; count++) await givenUp.write(Buffer.from('given up'), never);
-    await new CopySeries(store, prefix, { term: 2, isLatest: async () => false }).write(Buffer.from('late'), never);
+    await new SnapshotSeries(store, prefix, { term: 2, isLatest: async () => false }).write(Buffer.from('late'), never);
     assert.deepEqual(await read(), ['late', 'given up']);
     const owned = { ...bound(store), isStarting: true };
-    const series = new CopySeries(owned, prefix, latest(term));
+    const series = new SnapshotSeries(owned, prefix, latest(term));
     assert.equal(await series.write(Buffer.from('of a copy?'), never), false);
     assert.deepEqual((await read()).at(-1), 'given up');
     owned.isStarting = false;
@@ -167,7 +172,7 @@ test('versions of later terms are overtaken only by a leader without a successor
 
 test('metadata that a copy has hidden is written again, also without a further change', async () => {
   const store = memoryStore();
-  const prefix = copyPrefix('abc', 'metadata');
+  const prefix = snapshotPrefix('abc', 'metadata');
   const owned = { ...bound(store), isStarting: true };
   const metadata = {
     clusterId: 'abc',
@@ -184,16 +189,16 @@ test('metadata that a copy has hidden is written again, also without a further c
     intervalMs: () => 1,
     clock: systemClock,
   };
-  const copies = new ControllerCopies(options as unknown as ControllerCopiesOptions, 3);
-  const newestTerm = async () => parseCopyKey((await keysOf(store, prefix)).at(-1)!)!.term;
-  await new CopySeries(store, prefix, latest(9)).write(Buffer.from('given up'), never);
+  const copies = new ControllerSnapshots(options as unknown as ControllerSnapshotsOptions, 3);
+  const newestTerm = async () => parseSnapshotKey((await keysOf(store, prefix)).at(-1)!)!.term;
+  await new SnapshotSeries(store, prefix, latest(9)).write(Buffer.from('given up'), never);
   await copies.write(never);
   assert.equal(await newestTerm(), 9);
   owned.isStarting = false;
   await copies.write(never);
   assert.equal(await newestTerm(), 10);
   // A copy writes until it has noticed its original.
-  await new CopySeries(store, prefix, latest(20)).write(Buffer.from('of a copy'), never);
+  await new SnapshotSeries(store, prefix, latest(20)).write(Buffer.from('of a copy'), never);
   metadata.appliedEnd++;
   await copies.write(never);
   assert.equal(await newestTerm(), 21);

@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
 import { successorKey } from '../../src/disaster-recovery/format/keys.ts';
-import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
-import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
+import {
+  decodeMetadataSnapshot,
+  encodeMetadataSnapshot,
+} from '../../src/disaster-recovery/format/metadata-snapshot.ts';
+import { markSuccessor } from '../../src/disaster-recovery/restore/restore-marker.ts';
 import { OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -145,11 +148,11 @@ test('below feature level 8, the manifests of a restore sort after those of the 
   withSource(async (source, from) => {
     await lose(t, source);
     for (const key of await keysOf(source, /^clusters\/.*\/metadata\//)) {
-      const { state, retentionDefaults } = decodeMetadataCopy(await source.get(key));
+      const { state, retentionDefaults } = decodeMetadataSnapshot(await source.get(key));
       const events = [...state.snapshot()].map((event) =>
         event.kind === 'feature-level' ? { ...event, level: OPERATIONS_LEVEL } : event,
       );
-      await source.put(key, await encodeMetadataCopy(events, systemClock, retentionDefaults));
+      await source.put(key, await encodeMetadataSnapshot(events, systemClock, retentionDefaults));
     }
     const store = memoryStore();
     const epochs: number[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { copyPrefix, versionName } from '../../src/disaster-recovery/format/keys.ts';
+import { snapshotPrefix, versionName } from '../../src/disaster-recovery/format/keys.ts';
 import { memoryStore, type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { runInProcess } from '../support/run-command.ts';
@@ -31,7 +31,7 @@ const damages: Record<string, (store: ObjectStore) => Promise<void>> = {
   'no first segment': async (store) => store.remove((await keysOf(store, '/segments/')).slice(0, 2)),
   'no last segment': async (store) => store.remove((await keysOf(store, '/segments/')).slice(2)),
   'a damaged snapshot': (store) =>
-    store.put(copyPrefix('lost', 'metadata') + versionName({ term: 1, counter: 1 }), Buffer.alloc(9)),
+    store.put(snapshotPrefix('lost', 'metadata') + versionName({ term: 1, counter: 1 }), Buffer.alloc(9)),
 };
 
 for (const [name, damage] of Object.entries(damages)) {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Transfer, verifyBackup } from '../../src/backup/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
-import { from } from '../../src/tiering/copy/appended-segments.ts';
 import { decodeManifest, encodeManifest } from '../../src/tiering/index.ts';
+import { from } from '../../src/tiering/upload/appended-segments.ts';
 import { keysOf } from './disasters.ts';
 import { storePartition } from './stored-topic.ts';
 

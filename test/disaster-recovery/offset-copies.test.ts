@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OffsetCopies, type OffsetCopiesOptions } from '../../src/disaster-recovery/copies/offset-copies.ts';
-import { copyPrefix, versionName } from '../../src/disaster-recovery/format/keys.ts';
+import { snapshotPrefix, versionName } from '../../src/disaster-recovery/format/keys.ts';
+import {
+  OffsetSnapshots,
+  type OffsetSnapshotsOptions,
+} from '../../src/disaster-recovery/snapshots/offset-snapshots.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
@@ -10,16 +13,16 @@ const CLUSTER_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 test('an empty partition replaces the snapshot of a history that was given up, and writes no other', async () => {
   const clock = new ManualClock(1_750_000_000_000);
   const store = Object.assign(memoryStore(clock), { isStarting: true });
-  const keyOf = (term: number): string => copyPrefix(CLUSTER_ID, 'offsets', 1) + versionName({ term, counter: 0 });
+  const keyOf = (term: number): string => snapshotPrefix(CLUSTER_ID, 'offsets', 1) + versionName({ term, counter: 0 });
   await store.put(keyOf(3), Buffer.from('lost'));
   const empty = { leaderEpoch: 7, highWatermark: 0, groups: () => [], committed: async () => true };
-  const copies = new OffsetCopies({
+  const copies = new OffsetSnapshots({
     store,
     clock,
     metadata: { clusterId: CLUSTER_ID },
     partitions: { get: () => undefined },
     groups: { coordinatedGroups: () => [0, 1].map((partition) => ({ ...empty, partition })) },
-  } as unknown as OffsetCopiesOptions);
+  } as unknown as OffsetSnapshotsOptions);
   const round = async (): Promise<string[]> => {
     await copies.write(new AbortController().signal);
     const keys: string[] = [];

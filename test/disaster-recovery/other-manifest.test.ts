@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { EMPTY_LEDGER, TransactionTracker } from '../../src/copies/index.ts';
 import { memoryStore, ObjectStoreError } from '../../src/object-store/index.ts';
+import { EMPTY_LEDGER, TransactionTracker } from '../../src/recovery-points/index.ts';
 import {
   encodeManifest,
   encodeSegmentIndex,
@@ -11,7 +11,7 @@ import {
   SegmentIndexBuilder,
   segmentKey,
 } from '../../src/tiering/index.ts';
-import { batchesOf } from '../copies/batches.ts';
+import { batchesOf } from '../recovery-points/batches.ts';
 import { done, run, startCluster } from './lab.ts';
 
 const ID = { topic: 'orders', topicId: 'EEEEEEEEEEEEEEEEEEEEEA', partition: 0 };

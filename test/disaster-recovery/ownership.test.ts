@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { successorKey, successorsPrefix } from '../../src/disaster-recovery/format/keys.ts';
-import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
+import { markSuccessor } from '../../src/disaster-recovery/restore/restore-marker.ts';
 import { memoryStore, type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { Folders, INTERVAL_MS } from './folders.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
+import { Watermarks } from '../../src/disaster-recovery/format/watermarks-snapshot.ts';
 import { findStoredPartitions } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { encodeManifest } from '../../src/tiering/index.ts';

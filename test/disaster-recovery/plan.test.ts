@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock, ZERO_UUID } from '../../src/base/index.ts';
-import { CopySeries } from '../../src/disaster-recovery/copies/copy-series.ts';
-import { copyPrefix } from '../../src/disaster-recovery/format/keys.ts';
-import { encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
-import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
+import { snapshotPrefix } from '../../src/disaster-recovery/format/keys.ts';
+import { encodeMetadataSnapshot } from '../../src/disaster-recovery/format/metadata-snapshot.ts';
+import { Watermarks } from '../../src/disaster-recovery/format/watermarks-snapshot.ts';
 import { chooseCluster } from '../../src/disaster-recovery/restore/choose-cluster.ts';
 import { firstHead } from '../../src/disaster-recovery/restore/log-plan.ts';
+import { markSuccessor } from '../../src/disaster-recovery/restore/restore-marker.ts';
 import { planRestore } from '../../src/disaster-recovery/restore/restore-plan.ts';
-import { markSuccessor } from '../../src/disaster-recovery/restore/succession.ts';
 import { surveyClusters } from '../../src/disaster-recovery/restore/survey.ts';
+import { SnapshotSeries } from '../../src/disaster-recovery/snapshots/snapshot-series.ts';
 import { listClusters } from '../../src/disaster-recovery/source/cluster-listing.ts';
 import type { ClusterSource } from '../../src/disaster-recovery/source/cluster-source.ts';
 import { findStoredPartitions } from '../../src/disaster-recovery/source/stored-partitions.ts';
@@ -192,11 +192,11 @@ test('a cluster with fewer topics than the one it was restored from is no full r
   };
   const copy = async (clusterId: string, ...topics: string[]) => {
     const events: MetadataEvent[] = [{ kind: 'cluster-created', clusterId }, ...topics.map(topic)];
-    const body = await encodeMetadataCopy(events, systemClock);
-    await new CopySeries(store, copyPrefix(clusterId, 'metadata'), { term: 1, isLatest: async () => true }).write(
-      body,
-      new AbortController().signal,
-    );
+    const body = await encodeMetadataSnapshot(events, systemClock);
+    await new SnapshotSeries(store, snapshotPrefix(clusterId, 'metadata'), {
+      term: 1,
+      isLatest: async () => true,
+    }).write(body, new AbortController().signal);
   };
   const chosen = async () => {
     const clusters = await surveyClusters(store, await listClusters(store));

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { systemRandom } from '../../src/base/index.ts';
-import type { RecoveryPoint } from '../../src/copies/index.ts';
-import { ChangeReports } from '../../src/disaster-recovery/copies/change-reports.ts';
 import { readPoints } from '../../src/disaster-recovery/index.ts';
 import { retainedPoints } from '../../src/disaster-recovery/points/kept-points.ts';
 import { confirmStoreId } from '../../src/disaster-recovery/points/store-id.ts';
+import { ChangeReports } from '../../src/disaster-recovery/snapshots/change-reports.ts';
 import { PrivateResource, wantedFactor } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
+import type { RecoveryPoint } from '../../src/recovery-points/index.ts';
 import { decodeManifest, encodeManifest, manifestKey, partitionPrefix, segmentKey } from '../../src/tiering/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';

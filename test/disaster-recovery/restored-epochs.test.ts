@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
+import { Watermarks } from '../../src/disaster-recovery/format/watermarks-snapshot.ts';
 import { planRestore } from '../../src/disaster-recovery/restore/restore-plan.ts';
 import { MetadataState, SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
-import { keptRetention } from '../../src/copies/index.ts';
-import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
+import {
+  decodeMetadataSnapshot,
+  encodeMetadataSnapshot,
+} from '../../src/disaster-recovery/format/metadata-snapshot.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
+import { keptRetention } from '../../src/recovery-points/index.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
 import { done, type LostCluster, run, startCluster } from './lab.ts';
@@ -86,7 +89,7 @@ test('the defaults of every old and every new node count', async (t) => {
   await done(lost, 'topic create events');
   await eventually(async () => {
     const body = await store.get((await metadataKeys(store)).at(-1)!).catch(() => undefined);
-    const copy = body && decodeMetadataCopy(body);
+    const copy = body && decodeMetadataSnapshot(body);
     return copy?.state.topic('events') !== undefined && copy.retentionDefaults?.['retention.ms'] === undefined;
   }, 'a copy that knows of the disagreement');
   await lost.stop();
@@ -107,8 +110,8 @@ test('topics keep their records if the store has no static defaults, until the u
   await eventually(() => lost.servers[0]!.partitions.get('events', 0)!.status.remoteHead?.endOffset === 1, 'the copy');
   await lost.stop();
   for (const key of await metadataKeys(store)) {
-    const { state } = decodeMetadataCopy(await store.get(key));
-    await store.put(key, await encodeMetadataCopy([...state.snapshot()], systemClock));
+    const { state } = decodeMetadataSnapshot(await store.get(key));
+    await store.put(key, await encodeMetadataSnapshot([...state.snapshot()], systemClock));
   }
   const cluster = await startCluster(t, store);
   const { stdout, stderr } = await run(cluster, 'cluster restore');

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
-import { decodeMetadataCopy, encodeMetadataCopy } from '../../src/disaster-recovery/format/metadata-copy.ts';
+import {
+  decodeMetadataSnapshot,
+  encodeMetadataSnapshot,
+} from '../../src/disaster-recovery/format/metadata-snapshot.ts';
 import { OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -14,11 +17,11 @@ async function asBeforeRecords(store: ObjectStore): Promise<void> {
   for await (const { key } of store.list('clusters/')) {
     if (/\/(watermarks|points)\//.test(key)) await store.remove([key]);
     if (!key.includes('/metadata/')) continue;
-    const { state, retentionDefaults } = decodeMetadataCopy(await store.get(key));
+    const { state, retentionDefaults } = decodeMetadataSnapshot(await store.get(key));
     const events = [...state.snapshot()].map((event) =>
       event.kind === 'feature-level' ? { ...event, level: OPERATIONS_LEVEL } : event,
     );
-    await store.put(key, await encodeMetadataCopy(events, systemClock, retentionDefaults));
+    await store.put(key, await encodeMetadataSnapshot(events, systemClock, retentionDefaults));
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CopySeries } from '../../src/disaster-recovery/copies/copy-series.ts';
-import { copyPrefix, parseCopyKey, versionName } from '../../src/disaster-recovery/format/keys.ts';
+import { parseSnapshotKey, snapshotPrefix, versionName } from '../../src/disaster-recovery/format/keys.ts';
+import { SnapshotSeries } from '../../src/disaster-recovery/snapshots/snapshot-series.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';
 import { eventually } from '../support/patience.ts';
 import { keysOf } from './disasters.ts';
@@ -10,11 +10,11 @@ import { done, startCluster } from './lab.ts';
 const SNAPSHOTS = /\/(metadata|offsets|schemas|watermarks)\//;
 
 async function kindsIn(store: ObjectStore): Promise<number> {
-  return new Set((await keysOf(store, SNAPSHOTS)).map((key) => parseCopyKey(key)?.kind)).size;
+  return new Set((await keysOf(store, SNAPSHOTS)).map((key) => parseSnapshotKey(key)?.kind)).size;
 }
 
 async function rounds(store: ObjectStore, count: number): Promise<void> {
-  const round = async () => parseCopyKey((await keysOf(store, /\/alive\//)).at(-1) ?? '')?.counter ?? 0;
+  const round = async () => parseSnapshotKey((await keysOf(store, /\/alive\//)).at(-1) ?? '')?.counter ?? 0;
   const end = (await round()) + count;
   await eventually(async () => (await round()) >= end, 'the rounds');
 }
@@ -41,9 +41,9 @@ test('an idle cluster writes the snapshots again that the store has lost, also w
 
 test('a version is lost if the store has only older ones, and not if another writer has replaced it', async (t) => {
   const store = memoryStore();
-  const prefix = copyPrefix('abc', 'offsets', 1);
+  const prefix = snapshotPrefix('abc', 'offsets', 1);
   const keyOf = (term: number, counter = 0): string => prefix + versionName({ term, counter });
-  const series = new CopySeries(store, prefix, { term: 5, isLatest: async () => true });
+  const series = new SnapshotSeries(store, prefix, { term: 5, isLatest: async () => true });
   assert.equal(series.noticeLoss([]), false);
   await series.write(Buffer.from('below the mount point'), t.signal);
   assert.equal(series.noticeLoss([keyOf(5)]), false);

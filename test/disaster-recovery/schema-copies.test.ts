@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SchemaCopies, type SchemaCopiesOptions } from '../../src/disaster-recovery/copies/schema-copies.ts';
-import { Watermarks } from '../../src/disaster-recovery/format/watermarks-copy.ts';
+import { Watermarks } from '../../src/disaster-recovery/format/watermarks-snapshot.ts';
 import { planRestore } from '../../src/disaster-recovery/restore/restore-plan.ts';
+import {
+  SchemaSnapshots,
+  type SchemaSnapshotsOptions,
+} from '../../src/disaster-recovery/snapshots/schema-snapshots.ts';
 import { findStoredPartitions } from '../../src/disaster-recovery/source/stored-partitions.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { batchAt, storePartition } from './stored-topic.ts';
@@ -42,7 +45,7 @@ test('a read that waits for the object store does not cut the snapshot of the sc
     },
   };
   const options = { store, metadata: { clusterId: CLUSTER }, partitions: { get: () => partition } };
-  const copies = new SchemaCopies({ ...options, schemaTopic: ID.topic } as unknown as SchemaCopiesOptions);
+  const copies = new SchemaSnapshots({ ...options, schemaTopic: ID.topic } as unknown as SchemaSnapshotsOptions);
   for (let round = 0; round < 2; round++) await copies.write(t.signal);
   let newest = '';
   for await (const { key } of store.list('clusters/')) newest = key;

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SchemaCopies, type SchemaCopiesOptions } from '../../src/disaster-recovery/copies/schema-copies.ts';
+import {
+  SchemaSnapshots,
+  type SchemaSnapshotsOptions,
+} from '../../src/disaster-recovery/snapshots/schema-snapshots.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { batchAt } from './stored-topic.ts';
 
@@ -17,7 +20,9 @@ test('a leader that has not committed in its term does not replace the snapshot 
       },
     };
     const options = { store, metadata: { clusterId: 'AAAAAAAAAAAAAAAAAAAAAQ' }, partitions: { get: () => partition } };
-    return new SchemaCopies({ ...options, schemaTopic: '_schemas' } as unknown as SchemaCopiesOptions).write(t.signal);
+    return new SchemaSnapshots({ ...options, schemaTopic: '_schemas' } as unknown as SchemaSnapshotsOptions).write(
+      t.signal,
+    );
   };
   await writeAs(1, 2, true);
   await writeAs(2, 1, false);

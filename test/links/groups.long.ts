@@ -13,7 +13,7 @@ import {
   writeShareOffsets,
 } from '../../src/client/index.ts';
 import { GroupCoordinator } from '../../src/coordinator/group/group-coordinator.ts';
-import { CopyLog } from '../../src/links/copier/copy-log.ts';
+import { MirrorLog } from '../../src/links/mirror/mirror-log.ts';
 import type { OffsetsCall } from '../../src/links/status.ts';
 import { GroupSync } from '../../src/links/sync/group-sync.ts';
 import { Sides } from '../../src/links/sync/sides.ts';
@@ -318,7 +318,7 @@ test('a running group begins a topic that is added at its offset of the source, 
   }
   await pair.create('--topics orders');
   await joined(PROTOCOLS.consumer, here, 'billing');
-  const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
+  const slow = t.mock.method(MirrorLog.prototype, 'append', () => false);
   await here.done('link update move --topics orders,payments');
   await eventually(async () => (await startOf(here, 'payments')) === 'held', 'the hold');
   await here.reports(/^held billing: .* payments-0 has not reached its offset 4/);
@@ -484,7 +484,7 @@ test('a trial beyond the end of a lagging mirror does not count as the move of t
   const { source, here } = pair;
   await source.topic('orders', 10);
   await source.commit('billing', 'orders', 2);
-  const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
+  const slow = t.mock.method(MirrorLog.prototype, 'append', () => false);
   await pair.create();
   await here.reaches('billing', 0);
   await here.commit('billing', 'orders', 8);
@@ -506,7 +506,7 @@ test('a trial fails the promotion if the mirror falls behind in the last round o
   const rounds = t.mock.method(GroupSync.prototype, 'run', async function (this: GroupSync, finalTopics?: string[]) {
     if (finalTopics === undefined) return run.call(this);
     rounds.mock.restore();
-    const slow = t.mock.method(CopyLog.prototype, 'append', () => false);
+    const slow = t.mock.method(MirrorLog.prototype, 'append', () => false);
     await source.send('orders', 10);
     await here.commit('billing', 'orders', 18);
     await source.commit('billing', 'orders', 12);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withLostMarkers } from '../../src/links/copier/lost-markers.ts';
-import { ABORTED_SEQUENCE } from '../../src/links/copier/source-batches.ts';
+import { withLostMarkers } from '../../src/links/mirror/lost-markers.ts';
+import { ABORTED_SEQUENCE } from '../../src/links/mirror/source-batches.ts';
 import { batchHeader, buildBatch, buildEmptyBatch, buildTransactionMarker } from '../../src/protocol/index.ts';
 
 const RECORD = { key: null, value: Buffer.from('value'), timestamp: 1 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Steps, silentLogger, systemClock } from '../../src/base/index.ts';
-import { PartitionMirror, type Route } from '../../src/links/copier/partition-mirror.ts';
+import { PartitionMirror, type Route } from '../../src/links/mirror/partition-mirror.ts';
 import type { Link } from '../../src/links/types.ts';
 import type { LinkNote } from '../../src/log/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';

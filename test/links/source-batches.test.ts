@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FetchRate } from '../../src/links/copier/fetch-rate.ts';
-import { ABORTED_SEQUENCE, readBatches, type SourceBatches } from '../../src/links/copier/source-batches.ts';
-import { truncationOf, withEpochs } from '../../src/links/copier/source-epochs.ts';
+import { FetchRate } from '../../src/links/mirror/fetch-rate.ts';
+import { ABORTED_SEQUENCE, readBatches, type SourceBatches } from '../../src/links/mirror/source-batches.ts';
+import { truncationOf, withEpochs } from '../../src/links/mirror/source-epochs.ts';
 import {
   batchHeader,
   buildBatch,

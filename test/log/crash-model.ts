@@ -74,7 +74,7 @@ export class CrashRun {
   readonly #writesDirectly: boolean;
   /** With the larger sizes, the first WAL file is smaller than the others. */
   readonly #walSlotBytes: number;
-  readonly #ownEntriesMax: number;
+  readonly #raftOnlyEntriesMax: number;
   readonly #openLogs: typeof openLogManager;
   readonly statistics = { lives: 0, entriesFound: 0, checkpoints: 0, truncations: 0, removals: 0, directBytes: 0 };
 
@@ -87,7 +87,7 @@ export class CrashRun {
     this.#settings = { ...SETTINGS, segmentBytesMax: seed % 4 < 2 ? 24_000 : 200_000 };
     this.#writesDirectly = seed % 4 !== 0;
     this.#walSlotBytes = seed % 3 === 0 ? 2 << 16 : 1 << 16;
-    this.#ownEntriesMax = [1_000, 1, 2, 1_000, 4][seed % 5]!;
+    this.#raftOnlyEntriesMax = [1_000, 1, 2, 1_000, 4][seed % 5]!;
     this.#disk = new SimulatedDisk({
       random: new SeededRandom(seed, 1),
       delay: async () => {
@@ -151,7 +151,7 @@ export class CrashRun {
       defaultSettings: this.#settings,
       directSegmentWrites: () => this.#writesDirectly,
       walSlotBytes: this.#walSlotBytes,
-      ownEntriesMax: this.#ownEntriesMax,
+      raftOnlyEntriesMax: this.#raftOnlyEntriesMax,
       ...LIMITS,
     });
   }

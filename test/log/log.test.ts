@@ -69,7 +69,7 @@ test('a log larger than memory, write-ahead log and one segment is read back com
   });
 });
 
-test("Raft's own entries take no offset, and all entries come back by index, from memory and from segments", async () => {
+test('Raft-only entries take no offset, and all entries come back by index, from memory and from segments', async () => {
   await withFolder(async (folder) => {
     let manager = await openIn(folder);
     let log = (await Writer.open(manager)).log;

@@ -48,7 +48,7 @@ for (const closesSegments of [true, false]) {
   });
 }
 
-test("Raft's own entries leave the checkpoint only once release 0.5 is excluded", async () => {
+test('Raft-only entries leave the checkpoint only once release 0.5 is excluded', async () => {
   const node = await new CountedNode().open(false);
   await age(node, 3);
   await node.manager.runPeriodicTasks();
@@ -61,7 +61,7 @@ test("Raft's own entries leave the checkpoint only once release 0.5 is excluded"
   assert.deepEqual(await everything(node), expected);
 });
 
-test("a snapshot brings Raft's own entries along, and replaces those of the receiver", async () => {
+test('a snapshot brings Raft-only entries along, and replaces those of the receiver', async () => {
   const [leader, follower] = [await new CountedNode().open(), await new CountedNode().open()];
   await age(leader, 5, false);
   await age(follower, 2);
@@ -75,7 +75,7 @@ test("a snapshot brings Raft's own entries along, and replaces those of the rece
   }
 });
 
-test("skipping damaged records keeps Raft's own entries at their indexes", async () => {
+test('skipping damaged records keeps Raft-only entries at their indexes', async () => {
   const node = await new CountedNode().open();
   await age(node, 5, false);
   const kinds = async () => (await allEntries(node.log)).map(({ index, term, kind }) => [index, term, kind]);

@@ -95,7 +95,7 @@ class Source implements FlushableLog {
 function newWriter(disk: Disk, files: FileCache, random: Random): SegmentWriter {
   const metrics = newLogMetrics();
   const clock = new ManualClock();
-  const limits = { wholeBlocksBytesMin: 4 * BLOCK, ownEntriesMax: 1_000, movesEntries: () => true };
+  const limits = { wholeBlocksBytesMin: 4 * BLOCK, raftOnlyEntriesMax: 1_000, movesEntries: () => true };
   const pacing = { background: new BackgroundScheduler(clock, setImmediate), isHurried: () => true };
   return new SegmentWriter({ ...pacing, disk, files, clock, random, metrics, direct: true, ...limits });
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { EntryKind } from '../../src/raft/index.ts';
 import { openIn, readAll, SMALL, Writer, withFolder } from './opened.ts';
 
-test("the size of a log is that of its record batches, without Raft's own entries, before and after they are in segments", async () => {
+test('the size of a log is that of its record batches, without Raft-only entries, before and after they are in segments', async () => {
   await withFolder(async (folder) => {
     const manager = await openIn(folder, SMALL);
     const writer = await Writer.open(manager);

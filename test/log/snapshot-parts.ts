@@ -56,7 +56,7 @@ export async function receive(
 }
 
 /**
- * Fills a log with everything that a snapshot contains: several terms, Raft's own entries, producers, and a committed,
+ * Fills a log with everything that a snapshot contains: several terms, Raft-only entries, producers, and a committed,
  * an aborted and an open transaction.
  */
 export async function fillWithEverything(writer: Writer, count: number): Promise<void> {

@@ -37,7 +37,7 @@ test('the largest timestamp is found although a segment has a larger one behind 
   assert.deepEqual(await writer.log.maxTimestamp(1), found, 'the end is before the segment');
 });
 
-test("a search for a time before 1970 passes Raft's own entries", async () => {
+test('a search for a time before 1970 passes Raft-only entries', async () => {
   const writer = await Writer.open(await openOn(memoryDisk()), ID, KEPT);
   writer.log.append([noOp(1)]);
   await writer.append({ timestamps: [500] });

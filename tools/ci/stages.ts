@@ -31,7 +31,7 @@ const STORAGE = src('raft', 'log', 'replication', 'transport', 'base');
 const CLUSTER = src('cluster', 'metadata', 'server', 'admin');
 const KAFKA = src('broker', 'coordinator', 'protocol', 'api', 'codecs');
 const SECURITY = src('security', 'config', 'broker/security');
-const STORE = src('tiering', 'object-store', 'copies', 'disaster-recovery');
+const STORE = src('tiering', 'object-store', 'recovery-points', 'disaster-recovery');
 const LINKS = src('links', 'client', 'cli/commands/link');
 
 const CLIENTS = ['debian', 'python', 'javascript', 'go', 'java', 'native'];

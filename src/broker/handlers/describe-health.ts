@@ -2,7 +2,7 @@ import {
   AclOperation,
   AclResource,
   type ApiHandler,
-  type HealthFacts,
+  type DiagnosisInput,
   HIDDEN_TOPIC,
   visibleStorage,
 } from '../../api/index.ts';
@@ -17,7 +17,7 @@ import { asRefusal } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
 /**
- * DescribeHealth, version 0, which only Chronik has: HealthFacts as JSON. Unlike the status on the Raft port, it is
+ * DescribeHealth, version 0, which only Chronik has: DiagnosisInput as JSON. Unlike the status on the Raft port, it is
  * available on a standalone node and with the login of a Kafka client.
  */
 export function describeHealthHandler({
@@ -45,7 +45,7 @@ export function describeHealthHandler({
 }
 
 /** Hidden topics are numbered, so that their partitions can still be told apart. */
-function withVisibleNames(facts: HealthFacts, isVisible: (topic: string) => boolean): HealthFacts {
+function withVisibleNames(facts: DiagnosisInput, isVisible: (topic: string) => boolean): DiagnosisInput {
   const names = new Map<string, string>();
   const renamed = <Partition extends { readonly topic: string }>(each: Partition): Partition => {
     const topic = names.get(each.topic) ?? (isVisible(each.topic) ? each.topic : `${HIDDEN_TOPIC}${names.size}`);

@@ -1,5 +1,4 @@
 import { Steps } from '../../base/index.ts';
-import { adoptBatch } from '../../copies/index.ts';
 import {
   batchHeader,
   ErrorCode,
@@ -9,6 +8,7 @@ import {
   STORED_UNCOMPRESSED_BYTES_MAX,
   validateBatch,
 } from '../../protocol/index.ts';
+import { adoptBatch } from '../../recovery-points/index.ts';
 import type { BrokerServices } from '../types.ts';
 
 const decompression = { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX, gapsAllowed: true };

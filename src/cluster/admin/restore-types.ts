@@ -1,6 +1,6 @@
 import type { Uuid } from '../../base/index.ts';
-import type { AffectedTransaction, Finding } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
+import type { AffectedTransaction, Finding } from '../../recovery-points/index.ts';
 import type { Progress } from './admin-types.ts';
 
 export interface ClusterRestoreRequest {

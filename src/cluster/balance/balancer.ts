@@ -24,7 +24,7 @@ import type { NodeId } from '../../raft/index.ts';
 import type { PlannedMove } from '../admin/admin-types.ts';
 import type { ControllerTask } from '../controller/controller-election.ts';
 import type { MemberController } from '../controller/member-controller.ts';
-import { blocked, freedomOf, isAdvancing, isBeingRepaired, obstacleOf } from './guards.ts';
+import { blocked, freedomOf, isAdvancing, isBeingRepaired, reasonNotToMove } from './guards.ts';
 import { isLost, planLayout, type Work } from './planner.ts';
 import { inSteps, type Survey, type SurveyedPartition, type Surveyor } from './survey.ts';
 
@@ -227,7 +227,7 @@ export class Balancer implements ControllerTask {
     const isOver = running.length + this.#waiting.length === 0;
     this.#movesEnded = isOver ? 0 : this.#movesEnded + this.#running.length - running.length;
     this.#running = running;
-    const obstacle = obstacleOf(metadata, gone);
+    const obstacle = reasonNotToMove(metadata, gone);
     if (obstacle !== undefined) {
       this.#dropPlan(obstacle);
       return;
@@ -244,7 +244,7 @@ export class Balancer implements ControllerTask {
   }
 
   /** Why only repairs are possible now; undefined if the cluster can be balanced. */
-  #unrest(gone: ReadonlySet<NodeId>, moving: number): string | undefined {
+  #reasonToWait(gone: ReadonlySet<NodeId>, moving: number): string | undefined {
     const { state } = this.#options.metadata;
     for (const { nodeId, fenced, draining } of state.members.values()) {
       if (draining) return `node ${state.ownerOf(nodeId)} is being removed`;
@@ -261,13 +261,13 @@ export class Balancer implements ControllerTask {
     const epoch = this.#epoch;
     const nowMs = clock.monotonicMs();
     this.#plannedMs = nowMs;
-    let unrest = this.#unrest(gone, moving);
+    let reasonToWait = this.#reasonToWait(gone, moving);
     if (gone.size === 0) this.#unrepaired = 0;
     const isRepairing = [...metadata.state.unsettled()].some(({ topic, partition }) =>
       isBeingRepaired(metadata.state, topic.id, partition, gone),
     );
-    if (gone.size === 0 && !isRepairing && unrest !== undefined) {
-      this.#dropPlan(waiting(unrest));
+    if (gone.size === 0 && !isRepairing && reasonToWait !== undefined) {
+      this.#dropPlan(waiting(reasonToWait));
       return;
     }
     for (const [key, { atMs }] of this.#left) if (nowMs - atMs >= NO_RETURN_MS) this.#left.delete(key);
@@ -284,17 +284,17 @@ export class Balancer implements ControllerTask {
       this.#dropPlan(blocked(text, 'Check its load and its network.'));
       return;
     }
-    if (partitions.some(({ freedom }) => freedom === 'none')) unrest ??= 'partitions lack a majority';
+    if (partitions.some(({ freedom }) => freedom === 'none')) reasonToWait ??= 'partitions lack a majority';
     const lacksReplicas = ({ replicas, replicasMin = 0, stuck = [] }: SurveyedPartition): boolean =>
       replicas.length < replicasMin || stuck.length > 0 || replicas.some((member) => gone.has(member));
-    if (partitions.some(lacksReplicas)) unrest ??= 'replicas are lost';
-    const { moves, unrepaired } = await inSteps(clock, planMoves(survey, gone, unrest !== undefined));
+    if (partitions.some(lacksReplicas)) reasonToWait ??= 'replicas are lost';
+    const { moves, unrepaired } = await inSteps(clock, planMoves(survey, gone, reasonToWait !== undefined));
     if (epoch !== this.#epoch) return;
     this.#unrepaired = unrepaired;
     // A stuck repair must not take the place of the move that replaces it.
     const stuck = new Set(partitions.filter((each) => (each.stuck?.length ?? 0) > 0).map(keyOf));
     this.#running = this.#running.filter(({ source }) => !stuck.has(keyOf(source)));
-    if (unrest === undefined && moves.length > 0) {
+    if (reasonToWait === undefined && moves.length > 0) {
       this.#unevenSinceMs ??= nowMs;
       const leftMs = this.#unevenSinceMs + config.number('balancer.delay.ms') - nowMs;
       if (leftMs > 0) {
@@ -304,10 +304,10 @@ export class Balancer implements ControllerTask {
     }
     this.#unevenSinceMs = undefined;
     this.#waiting = moves;
-    this.#finding = moves.length > 0 ? CHECKING : this.#whyNoMoves(unrest);
+    this.#finding = moves.length > 0 ? CHECKING : this.#whyNoMoves(reasonToWait);
   }
 
-  #whyNoMoves(unrest: string | undefined): BalancerStatus {
+  #whyNoMoves(reasonToWait: string | undefined): BalancerStatus {
     const { metadata, isAtReserve } = this.#options;
     if (this.#unrepaired > 0) {
       return blocked(
@@ -315,7 +315,7 @@ export class Balancer implements ControllerTask {
         'Each needs a majority of its replicas, and another node with room. Start the nodes that are down, or add one.',
       );
     }
-    if (unrest !== undefined) return waiting(unrest);
+    if (reasonToWait !== undefined) return waiting(reasonToWait);
     const full = [...metadata.state.brokers.keys()].find(isAtReserve);
     if (full !== undefined) {
       const text = `no partition can leave the full disk of node ${metadata.state.ownerOf(full)}`;

@@ -19,7 +19,7 @@ export function blocked(text: string, advice: string): BalancerStatus {
 }
 
 /** Why nothing may move automatically now; undefined if there is no such reason. */
-export function obstacleOf(
+export function reasonNotToMove(
   { state, featureLevelsKnown }: Metadata,
   gone: ReadonlySet<NodeId>,
 ): BalancerStatus | undefined {

@@ -1,8 +1,8 @@
-import { offsetsToSkip } from '../../copies/index.ts';
 import type { PartitionLog } from '../../log/index.ts';
 import { coordinatorTopics, LINK_SOURCE, type MetadataState, type TopicImage } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
 import { FORCED_TERM_STEP } from '../../raft/index.ts';
+import { offsetsToSkip } from '../../recovery-points/index.ts';
 import { writeInitialVoters } from '../../replication/index.ts';
 import type { ClusterOptions } from '../cluster-options.ts';
 import { forceSoleVoter } from '../majority-loss/forced-log.ts';

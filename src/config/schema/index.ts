@@ -10,7 +10,6 @@ import { linkSettings } from './links.ts';
 import { logSettings } from './log.ts';
 import { networkSettings } from './network.ts';
 import { objectStoreSettings } from './object-store.ts';
-import { remoteCopySettings } from './remote-copies.ts';
 import { remoteReadSettings } from './remote-reads.ts';
 import { securitySettings } from './security.ts';
 import { clusterSettings, serverSettings } from './server.ts';
@@ -18,6 +17,7 @@ import type { Setting } from './setting.ts';
 import { shareGroupSettings } from './share-groups.ts';
 import { topicSettings } from './topic.ts';
 import { transactionSettings } from './transactions.ts';
+import { uploadSettings } from './uploads.ts';
 import { webSettings } from './web.ts';
 
 export type { Setting, SettingType } from './setting.ts';
@@ -29,7 +29,7 @@ export const brokerSections: readonly { readonly title: string; readonly setting
   { title: 'Cluster', settings: clusterSettings },
   { title: 'Node, connections and requests', settings: networkSettings },
   { title: 'Topics and logs', settings: logSettings },
-  { title: 'Object store', settings: [...objectStoreSettings, ...remoteCopySettings, ...remoteReadSettings] },
+  { title: 'Object store', settings: [...objectStoreSettings, ...uploadSettings, ...remoteReadSettings] },
   { title: 'Groups and offsets', settings: coordinatorSettings },
   { title: 'Transactions', settings: transactionSettings },
   { title: 'Share groups', settings: shareGroupSettings },

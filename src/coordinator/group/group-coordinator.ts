@@ -22,7 +22,7 @@ import type { GroupRuntime } from './group-definition.ts';
 import { groupDefinition } from './group-definition.ts';
 import { InternalTopicCreator } from './internal-topic-creator.ts';
 import type { JoinGate } from './join-gate.ts';
-import { type CoordinatedGroups, coordinatedGroups, type GroupOffsets, restoreOffsets } from './offset-copies.ts';
+import { type CoordinatedGroups, coordinatedGroups, type GroupOffsets, restoreOffsets } from './offset-snapshots.ts';
 import { RecentJoins } from './recent-joins.ts';
 import { RegexEngine } from './regex-engine.ts';
 import { LiveGroupSettings } from './settings.ts';

@@ -1,6 +1,6 @@
 import type { MetadataView } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import type { CoordinatedGroups, CopiedOffset } from '../group/offset-copies.ts';
+import type { CoordinatedGroups, SnapshotOffset } from '../group/offset-snapshots.ts';
 import type { ShareStateClient } from './client.ts';
 import type { ShareStateRuntime } from './share-state-coordinator.ts';
 
@@ -12,7 +12,7 @@ export interface ShareStarts {
   /** By partition of `__share_group_state` that this node coordinates. */
   coordinatedGroups(): Iterable<CoordinatedGroups>;
   /** Keeps a state that was restored or reset already. The topic must exist. Resolves with an error code. */
-  restore(groupId: string, start: CopiedOffset): Promise<number>;
+  restore(groupId: string, start: SnapshotOffset): Promise<number>;
 }
 
 export function shareStartsOf(

@@ -1,9 +1,9 @@
 import { type Clock, newUuid, type Random, type Uuid } from '../../base/index.ts';
-import { hasLostName, ledgerOf, type TieredTopic, wholeEnd } from '../../copies/index.ts';
 import type { LogId, Offset, RemoteHead } from '../../log/index.ts';
 import { ApiError, type Metadata, type NewTopic } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { hasLostName, ledgerOf, type TieredTopic, wholeEnd } from '../../recovery-points/index.ts';
 import {
   decodeManifest,
   isBackupKey,

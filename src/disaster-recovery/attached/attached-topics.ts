@@ -6,7 +6,7 @@ import type { Metadata, MetadataChange } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { decodeManifest, isBackupKey, manifestKey, manifestsPrefix, topicPrefix } from '../../tiering/index.ts';
-import type { OwnedStore } from '../copies/owned-store.ts';
+import type { OwnedStore } from '../snapshots/owned-store.ts';
 import { backupProblem } from '../source/backups.ts';
 import { headOf } from './attach-topic.ts';
 import type { AttachedSources } from './attached-sources.ts';

@@ -1,5 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
-import { CopyError, parseLine } from './packed-lines.ts';
+import { parseLine, SnapshotError } from './packed-lines.ts';
 
 /** A heartbeat object, which shows that a cluster is running. */
 export interface Alive {
@@ -14,11 +14,11 @@ export function encodeAlive(alive: Alive): Buffer {
   return Buffer.from(`${JSON.stringify(alive)}\n`);
 }
 
-/** Throws CopyError. */
+/** Throws SnapshotError. */
 export function decodeAlive(body: Buffer): Alive {
   const { clusterId, writtenMs, intervalMs } = parseLine<Partial<Alive>>(body.toString());
   if (typeof clusterId !== 'string' || typeof writtenMs !== 'number' || typeof intervalMs !== 'number') {
-    throw new CopyError('it does not say when the cluster was alive');
+    throw new SnapshotError('it does not say when the cluster was alive');
   }
   return { clusterId, writtenMs, intervalMs };
 }

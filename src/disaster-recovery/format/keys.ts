@@ -20,12 +20,12 @@ export const CLUSTERS = 'clusters/';
 
 const KINDS = ['metadata', 'watermarks', 'advances', 'offsets', 'shares', 'schemas', 'alive'] as const;
 
-export type CopyKind = (typeof KINDS)[number];
+export type SnapshotKind = (typeof KINDS)[number];
 
 /**
  * Key prefix of one kind of snapshot. `partition`: the partition for offsets, or the {@link schemasNumber} for schemas.
  */
-export function copyPrefix(clusterId: Uuid, kind: CopyKind, partition?: number): string {
+export function snapshotPrefix(clusterId: Uuid, kind: SnapshotKind, partition?: number): string {
   const folder = `${CLUSTERS}${clusterId}/${kind}/`;
   return partition === undefined ? folder : `${folder}${partition}/`;
 }
@@ -49,7 +49,7 @@ export function successorKey(clusterId: Uuid, successorId: Uuid): string {
 }
 
 /** Version of a snapshot: the term of the leader that wrote it, and the number of that leader's earlier writes. */
-export interface CopyVersion {
+export interface SnapshotVersion {
   readonly term: number;
   readonly counter: number;
 }
@@ -58,15 +58,15 @@ const SUCCESSORS = 'successors';
 const DIGITS = 16;
 
 /** Names sort by term and counter, so a leader that was replaced cannot write a newer version. */
-export function versionName({ term, counter }: CopyVersion): string {
+export function versionName({ term, counter }: SnapshotVersion): string {
   return `${String(term).padStart(DIGITS, '0')}-${String(counter).padStart(DIGITS, '0')}`;
 }
 
 /** The parsed key of a snapshot. */
-export interface CopyKey extends CopyVersion {
+export interface SnapshotKey extends SnapshotVersion {
   readonly key: string;
   readonly clusterId: Uuid;
-  readonly kind: CopyKind;
+  readonly kind: SnapshotKind;
   /** -1 if the key has no number. */
   readonly partition: number;
 }
@@ -75,14 +75,14 @@ const COPY = new RegExp(`^${CLUSTERS}([\\w-]+)/(${KINDS.join('|')})/(?:(\\d+)/)?
 const SUCCESSOR = new RegExp(`^${CLUSTERS}([\\w-]+)/${SUCCESSORS}/([\\w-]+)$`);
 
 /** Returns undefined if `key` is not the key of a snapshot. */
-export function parseCopyKey(key: string): CopyKey | undefined {
+export function parseSnapshotKey(key: string): SnapshotKey | undefined {
   const [, clusterId, kind, partition, term, counter] = COPY.exec(key) ?? [];
   if (clusterId === undefined) return undefined;
   if (kind !== 'schemas' && (partition !== undefined) !== (kind === 'offsets' || kind === 'shares')) return undefined;
   return {
     key,
     clusterId,
-    kind: kind as CopyKind,
+    kind: kind as SnapshotKind,
     partition: Number(partition ?? -1),
     term: Number(term),
     counter: Number(counter),

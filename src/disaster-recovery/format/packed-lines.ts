@@ -7,12 +7,12 @@ const PIECE_LENGTH = 131_072;
 const UNPACKED_BYTES_MAX = 1_073_741_824;
 
 /** A snapshot cannot be read. The message says why. */
-export class CopyError extends Error {
-  override readonly name = 'CopyError';
+export class SnapshotError extends Error {
+  override readonly name = 'SnapshotError';
 }
 
 /** The kind of a snapshot, and the version of its line format. */
-export interface CopyFormat {
+export interface SnapshotFormat {
   readonly name: string;
   readonly version: number;
 }
@@ -21,7 +21,7 @@ export interface CopyFormat {
  * Compresses lines of text with gzip, so that `zcat` shows them. The first line names the format, the last one counts
  * the others. Pauses between pieces for other work; `lines` must not depend on anything that changes meanwhile.
  */
-export async function packLines(format: CopyFormat, lines: Iterable<string>, clock: Clock): Promise<Buffer> {
+export async function packLines(format: SnapshotFormat, lines: Iterable<string>, clock: Clock): Promise<Buffer> {
   const steps = new Steps(clock);
   const pieces: Buffer[] = [];
   let text = `${format.name} ${format.version}\n`;
@@ -39,16 +39,18 @@ export async function packLines(format: CopyFormat, lines: Iterable<string>, clo
   return Buffer.concat(pieces);
 }
 
-/** Returns the lines that {@link packLines} was given. Throws CopyError. */
-export function unpackLines({ name, version }: CopyFormat, body: Buffer): readonly string[] {
+/** Returns the lines that {@link packLines} was given. Throws SnapshotError. */
+export function unpackLines({ name, version }: SnapshotFormat, body: Buffer): readonly string[] {
   const lines = textOf(body).split('\n');
   const [head = '', end] = [lines[0], lines.at(-2)];
   const found = /^(\S+) (\d+)$/.exec(head);
-  if (found?.[1] !== name) throw new CopyError(`it is no ${name}`);
+  if (found?.[1] !== name) throw new SnapshotError(`it is no ${name}`);
   if (Number(found[2]) > version) {
-    throw new CopyError(`it has version ${found[2]} and this release reads version ${version}: use a newer release`);
+    throw new SnapshotError(
+      `it has version ${found[2]} and this release reads version ${version}: use a newer release`,
+    );
   }
-  if (lines.at(-1) !== '' || end !== `end ${lines.length - 3}`) throw new CopyError('it is not complete');
+  if (lines.at(-1) !== '' || end !== `end ${lines.length - 3}`) throw new SnapshotError('it is not complete');
   return lines.slice(1, -2);
 }
 
@@ -56,15 +58,15 @@ function textOf(body: Buffer): string {
   try {
     return gunzipSync(body, { maxOutputLength: UNPACKED_BYTES_MAX }).toString();
   } catch (error) {
-    throw new CopyError(`it is damaged (${error instanceof Error ? error.message : String(error)})`);
+    throw new SnapshotError(`it is damaged (${error instanceof Error ? error.message : String(error)})`);
   }
 }
 
-/** Parses one line. Throws CopyError. */
+/** Parses one line. Throws SnapshotError. */
 export function parseLine<Value>(line: string): Value {
   try {
     return JSON.parse(line) as Value;
   } catch {
-    throw new CopyError('it has a line that is no JSON');
+    throw new SnapshotError('it has a line that is no JSON');
   }
 }

@@ -1,7 +1,7 @@
 import { Limiter, type Logger, Steps } from '../../base/index.ts';
 import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
-import type { RecoveryPoint } from '../../copies/index.ts';
 import { type Controller, SCALE_LEVEL } from '../../metadata/index.ts';
+import type { RecoveryPoint } from '../../recovery-points/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import {
   hasObject,
@@ -11,8 +11,8 @@ import {
   TOPICS_PREFIX,
   type Unneeded,
 } from '../../tiering/index.ts';
-import { ChangeReports, serveChanges } from '../copies/change-reports.ts';
 import { partOf, SOURCE_POINT } from '../format/keys.ts';
+import { ChangeReports, serveChanges } from '../snapshots/change-reports.ts';
 import { asApiError } from '../source/api-error.ts';
 import { needs } from './kept-points.ts';
 import { groupsFolder, UNSTORED } from './part-folders.ts';

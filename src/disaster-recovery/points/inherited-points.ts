@@ -1,6 +1,6 @@
 import type { Uuid } from '../../base/index.ts';
-import { PointFolder, type RecoveryPoint } from '../../copies/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { PointFolder, type RecoveryPoint } from '../../recovery-points/index.ts';
 import { pointsPrefix } from '../format/keys.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { pointIds } from '../source/source-point.ts';

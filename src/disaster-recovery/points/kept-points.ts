@@ -1,5 +1,5 @@
 // Which recovery points stay, and which objects they need. Pure.
-import type { RecoveryPoint } from '../../copies/index.ts';
+import type { RecoveryPoint } from '../../recovery-points/index.ts';
 import {
   isBackupKey,
   manifestsByAge,

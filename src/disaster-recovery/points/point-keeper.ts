@@ -1,11 +1,11 @@
 import { type Clock, type Random, runInSteps } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { nextPointId, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
 import type { Metadata } from '../../metadata/index.ts';
+import { nextPointId, PointFolder, type RecoveryPoint } from '../../recovery-points/index.ts';
 import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
-import type { OwnedStore } from '../copies/owned-store.ts';
-import { parseCopyKey, partOf, pointsPrefix, SOURCE_POINT, schemasNumber } from '../format/keys.ts';
-import { readSuccession } from '../restore/succession.ts';
+import { parseSnapshotKey, partOf, pointsPrefix, SOURCE_POINT, schemasNumber } from '../format/keys.ts';
+import { readRestoreMarker } from '../restore/restore-marker.ts';
+import type { OwnedStore } from '../snapshots/owned-store.ts';
 import { readInherited, removeInherited } from './inherited-points.ts';
 import { ageStep, retainedPoints } from './kept-points.ts';
 import { expectedFolders, UNSTORED } from './part-folders.ts';
@@ -166,13 +166,13 @@ export class PointKeeper {
     const topic = id && metadata.topicById(id.topicId);
     if (id !== undefined)
       return topic === undefined ? topicIds.has(id.topicId) : id.partition < topic.partitions.length;
-    const [copy, schemas] = [parseCopyKey(key), metadata.topic(config.string('kafkastore.topic'))];
+    const [copy, schemas] = [parseSnapshotKey(key), metadata.topic(config.string('kafkastore.topic'))];
     return copy?.kind !== 'schemas' || (schemas !== undefined && copy.partition === schemasNumber(schemas.id));
   }
 
   async #needsSource({ clusterId }: RecoveryPoint): Promise<boolean> {
     const { store, metadata, clock, config } = this.#options;
-    if ((await readSuccession(store, clusterId, metadata.clusterId))?.state === 'begun') return true;
+    if ((await readRestoreMarker(store, clusterId, metadata.clusterId))?.state === 'begun') return true;
     this.#restoredMs ??= clock.monotonicMs();
     return clock.monotonicMs() - this.#restoredMs < SOURCE_INTERVALS * config.number('recovery.copy.interval.ms');
   }

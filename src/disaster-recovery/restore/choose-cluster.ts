@@ -1,7 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { UNKNOWN } from './succession.ts';
+import { UNKNOWN } from './restore-marker.ts';
 import type { SurveyedCluster } from './survey.ts';
 
 const ONLY_TOPICS: SurveyedCluster = {

@@ -1,6 +1,6 @@
 // The last stage of a restore or drill: the report, and the result that follows from its findings. Pure.
 import type { RestoreStep } from '../../cluster/index.ts';
-import { type Finding, finding, verdictOf } from '../../copies/index.ts';
+import { type Finding, finding, verdictOf } from '../../recovery-points/index.ts';
 import { lacksRecords } from './losses.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import type { PlannedPartition } from './restore-plan.ts';

@@ -1,13 +1,13 @@
 import type { Uuid } from '../../base/index.ts';
 import type { ClusterRestoreRequest, RestoreStep } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import type { Finding } from '../../copies/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { askForRetentionDefaults, commonDefaults } from '../copies/retention-defaults.ts';
+import type { Finding } from '../../recovery-points/index.ts';
 import { partOf } from '../format/keys.ts';
 import type { ClusterPoints } from '../points/cluster-points.ts';
+import { askForRetentionDefaults, commonDefaults } from '../snapshots/retention-defaults.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { pointIds } from '../source/source-point.ts';
 import { surveySource } from '../source/source-survey.ts';
@@ -23,9 +23,9 @@ import {
   markSuccessor,
   otherSuccessors,
   ownersOf,
-  type Succession,
+  type RestoreMarker,
   withSuccessors,
-} from './succession.ts';
+} from './restore-marker.ts';
 import { surveyClusters } from './survey.ts';
 import { topicsToReplace } from './target-check.ts';
 import type { DamagedSegments } from './transfer.ts';
@@ -191,9 +191,9 @@ export class ClusterRestore {
     }
   }
 
-  #mark(clusterId: Uuid, succession: Succession): Promise<void> {
+  #mark(clusterId: Uuid, marker: RestoreMarker): Promise<void> {
     const { store, metadata } = this.#options;
-    return markSuccessor(store, clusterId, metadata.clusterId, succession);
+    return markSuccessor(store, clusterId, metadata.clusterId, marker);
   }
 }
 

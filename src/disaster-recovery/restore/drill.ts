@@ -1,7 +1,7 @@
 import type { ClusterRestoreRequest, RestoreStep } from '../../cluster/index.ts';
-import { finding } from '../../copies/index.ts';
 import { MetadataState } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { finding } from '../../recovery-points/index.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { surveySource } from '../source/source-survey.ts';
 import { chooseCluster } from './choose-cluster.ts';

@@ -2,10 +2,10 @@
 
 import type { Uuid } from '../../base/index.ts';
 import type { ClusterRestoreRequest } from '../../cluster/index.ts';
-import { type Finding, finding } from '../../copies/index.ts';
 import { ApiError, type Metadata } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { type Finding, finding } from '../../recovery-points/index.ts';
 import { successorsPrefix } from '../format/keys.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
 import { pointIds } from '../source/source-point.ts';
@@ -13,10 +13,10 @@ import {
   type Attempt,
   otherSuccessors,
   readOwnRestores,
-  readSuccession,
+  readRestoreMarker,
   unfinishedRestore,
   wasSameStore,
-} from './succession.ts';
+} from './restore-marker.ts';
 
 interface Stores {
   readonly store: ObjectStore;
@@ -30,20 +30,20 @@ export async function unfinishedAttempts(
 ): Promise<ReadonlyMap<Uuid, Attempt>> {
   const { store, metadata } = stores;
   const attempts = new Map<Uuid, Attempt>();
-  for (const [clusterId, succession] of await readOwnRestores(store, own, metadata.clusterId)) {
-    if (succession.state === 'done') {
+  for (const [clusterId, marker] of await readOwnRestores(store, own, metadata.clusterId)) {
+    if (marker.state === 'done') {
       throw new ApiError(
         ErrorCode.INVALID_REQUEST,
         `This cluster was restored from ${clusterId || 'its topics'} already. To restore it again, start the nodes with empty data folders.`,
       );
     }
-    if (succession.unreadable !== undefined) {
+    if (marker.unreadable !== undefined) {
       throw new ApiError(
         ErrorCode.INVALID_REQUEST,
-        `${succession.unreadable} Put a good copy of it back to continue, or start the nodes with empty data folders to restore again.`,
+        `${marker.unreadable} Put a good copy of it back to continue, or start the nodes with empty data folders to restore again.`,
       );
     }
-    attempts.set(clusterId, succession);
+    attempts.set(clusterId, marker);
   }
   await refuseReplaced(stores);
   return attempts;
@@ -95,7 +95,7 @@ export async function inheritedFindings(
 async function successorFindings(source: ObjectStore, lost: Uuid, successors: readonly Uuid[]): Promise<Finding[]> {
   const all: Finding[] = [];
   for (const id of successors) {
-    const mark = await readSuccession(source, lost, id);
+    const mark = await readRestoreMarker(source, lost, id);
     if (mark?.state === 'begun' && mark.unreadable !== undefined) all.push(finding('note', mark.unreadable));
     if ((await pointIds(source, id)).length > 0) {
       all.push(

@@ -2,17 +2,17 @@
 import { type Logger, listed } from '../../base/index.ts';
 import type { RestoreStep } from '../../cluster/index.ts';
 import type { GroupOffsets } from '../../coordinator/index.ts';
-import { type AffectedTransaction, type Finding, finding } from '../../copies/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { type AffectedTransaction, type Finding, finding } from '../../recovery-points/index.ts';
 import { asApiError } from '../source/api-error.ts';
 import { interrupted } from './fill-log.ts';
 import { type ClusterPlan, failureOf } from './plan-cluster.ts';
+import { type Attempt, markSuccessor } from './restore-marker.ts';
 import { type RestoreOffsetsOptions, restoreGroup } from './restore-offsets.ts';
 import type { PlannedTopic } from './restore-plan.ts';
 import { restoreSettings } from './restore-settings.ts';
 import { fetchSegments, type RestoreTopicOptions, restoreTopic } from './restore-topic.ts';
-import { type Attempt, markSuccessor } from './succession.ts';
 import { deleteReplaced, topicsToReplace } from './target-check.ts';
 import type { DamagedSegments } from './transfer.ts';
 

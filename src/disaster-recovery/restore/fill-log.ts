@@ -1,8 +1,8 @@
-import { hasTransactions, lastWriteMs, RestoredLog, type Transaction } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { batchHeader, ErrorCode, iterateBatches } from '../../protocol/index.ts';
+import { hasTransactions, lastWriteMs, RestoredLog, type Transaction } from '../../recovery-points/index.ts';
 import { abortedIn, storedBatches } from '../../tiering/index.ts';
 import type { LogPlan } from './log-plan.ts';
 import { finishLog, type RefillOptions, sendBatches, type TopicToFill } from './refill.ts';

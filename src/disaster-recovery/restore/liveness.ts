@@ -2,8 +2,8 @@ import { type Clock, sleep, type Uuid } from '../../base/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { type Alive, decodeAlive } from '../format/alive.ts';
 import { CLUSTERS } from '../format/keys.ts';
-import { CopyError } from '../format/packed-lines.ts';
-import { type ListedCopy, listClusters } from '../source/cluster-listing.ts';
+import { SnapshotError } from '../format/packed-lines.ts';
+import { type ListedSnapshot, listClusters } from '../source/cluster-listing.ts';
 
 /** A cluster that has not written for this many intervals is not running. */
 const INTERVALS = 2;
@@ -43,16 +43,16 @@ export async function* watchLiveness(options: LivenessOptions): AsyncGenerator<n
   }
 }
 
-async function newestAlive({ store, clusterId }: LivenessOptions): Promise<ListedCopy | undefined> {
+async function newestAlive({ store, clusterId }: LivenessOptions): Promise<ListedSnapshot | undefined> {
   return (await listClusters(store, clusterId)).get(clusterId)?.copies.get('alive')?.[0];
 }
 
-async function intervalOf(store: ObjectStore, { key }: ListedCopy): Promise<number> {
+async function intervalOf(store: ObjectStore, { key }: ListedSnapshot): Promise<number> {
   try {
     const alive: Alive = decodeAlive(await store.get(key));
     return alive.intervalMs;
   } catch (error) {
-    if (error instanceof CopyError) return INTERVAL_DEFAULT_MS;
+    if (error instanceof SnapshotError) return INTERVAL_DEFAULT_MS;
     throw error;
   }
 }

@@ -1,6 +1,6 @@
-import { firstHiddenOffset, type Ledger } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset, RemoteHead } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { firstHiddenOffset, type Ledger } from '../../recovery-points/index.ts';
 import { ledgerAtEnd, type RemoteManifest, type RemoteSegment } from '../../tiering/index.ts';
 
 /** The part of a stored partition that is restored. */

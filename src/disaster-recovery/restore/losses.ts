@@ -1,8 +1,8 @@
 import type { Uuid } from '../../base/index.ts';
-import { affectedTransactions, EMPTY_LEDGER, lastWriteMs } from '../../copies/index.ts';
+import { affectedTransactions, EMPTY_LEDGER, lastWriteMs } from '../../recovery-points/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
+import type { Losses } from './restore-marker.ts';
 import type { PlannedPartition, RestorePlan } from './restore-plan.ts';
-import type { Losses } from './succession.ts';
 
 /** Computes the losses of a restore. A topic that `exists` keeps those of the `earlier` attempt. */
 export function lossesOf(

@@ -1,14 +1,14 @@
 // The second stage of a restore or drill: decides what the new cluster gets, and what the report says. Pure.
 import type { Uuid } from '../../base/index.ts';
-import { type Finding, finding, type RetentionDefaults, retentionNotes } from '../../copies/index.ts';
 import { ApiError, isDeletedRestore, type MetadataState, RESTORING, SHARE_GROUP_STATE } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { type Finding, finding, type RetentionDefaults, retentionNotes } from '../../recovery-points/index.ts';
 import type { ClusterSource } from '../source/cluster-source.ts';
 import type { Survey } from '../source/source-survey.ts';
 import { continued, sourceOf } from './continuation.ts';
 import { lossesOf } from './losses.ts';
+import type { Attempt } from './restore-marker.ts';
 import { type PlannedTopic, planRestore, type RestorePlan, unfinishedTopics, withoutTopics } from './restore-plan.ts';
-import type { Attempt } from './succession.ts';
 
 const NAMED_MAX = 10;
 const UNKNOWN_POLICY =

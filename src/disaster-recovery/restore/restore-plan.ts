@@ -1,7 +1,10 @@
 import { listed, type Uuid, ZERO_UUID } from '../../base/index.ts';
 import type { RestoredPartition } from '../../cluster/index.ts';
 import { isTrue, REPLACING } from '../../config/index.ts';
-import type { CopiedOffset, GroupOffsets } from '../../coordinator/index.ts';
+import type { GroupOffsets, SnapshotOffset } from '../../coordinator/index.ts';
+import type { LeaderEpoch, Offset } from '../../log/index.ts';
+import { RESTORING, SAFETY_LEVEL, wantedFactor, withoutLink } from '../../metadata/index.ts';
+import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import {
   chooseGeneration,
   type Finding,
@@ -17,10 +20,7 @@ import {
   UNKNOWN_EPOCHS,
   UNKNOWN_OFFSETS,
   withoutOutdated,
-} from '../../copies/index.ts';
-import type { LeaderEpoch, Offset } from '../../log/index.ts';
-import { RESTORING, SAFETY_LEVEL, wantedFactor, withoutLink } from '../../metadata/index.ts';
-import { batchHeader, iterateBatches } from '../../protocol/index.ts';
+} from '../../recovery-points/index.ts';
 import { describeLoss, isBackupKey, isLeaderKey, lostInGaps, parseObjectKey } from '../../tiering/index.ts';
 import { type ClusterSource, schemaSeriesOf } from '../source/cluster-source.ts';
 import type { StoredPartition, StoredTopics } from '../source/stored-partitions.ts';
@@ -64,7 +64,7 @@ export interface PlannedTopic {
   readonly policyNotes: readonly string[];
   readonly partitions: readonly PlannedPartition[];
   /** The start offsets of share groups. */
-  readonly shares: readonly (CopiedOffset & { readonly group: string })[];
+  readonly shares: readonly (SnapshotOffset & { readonly group: string })[];
 }
 
 export interface RestorePlan {
@@ -338,7 +338,7 @@ function withAllPartitions(topics: readonly TopicInfo[], stored: StoredTopics, s
  */
 function offsetsOf(topics: readonly TopicInfo[], groups: readonly GroupOffsets[]): readonly GroupOffsets[] {
   const named = new Map(topics.map((each) => [each.name, each]));
-  const isRestored = ({ topic, topicId, partition }: CopiedOffset): boolean => {
+  const isRestored = ({ topic, topicId, partition }: SnapshotOffset): boolean => {
     const restored = named.get(topic);
     return restored !== undefined && partition < restored.partitions && [ZERO_UUID, restored.id].includes(topicId);
   };
@@ -358,7 +358,7 @@ function largestCommitted(
 ): ReadonlyMap<string, Offset> {
   const ids = new Map(topics.map(({ name, id }) => [name, id]));
   const largest = new Map<string, Offset>();
-  const note = ({ topic, partition, offset }: CopiedOffset): void => {
+  const note = ({ topic, partition, offset }: SnapshotOffset): void => {
     const key = `${topic}/${partition}`;
     const saved = watermarks.get(ids.get(topic)!, partition)?.highWatermark;
     const reachable = saved === undefined ? END_MAX : saved + GROWTH_MAX;

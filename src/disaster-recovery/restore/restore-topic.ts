@@ -1,10 +1,16 @@
 import { ResourceType } from '../../config/index.ts';
 import type { ShareStarts } from '../../coordinator/index.ts';
-import { EMPTY_LEDGER, type Ledger, RestoredLog, type Transaction, TransactionTracker } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
 import { ApiError, type Controller, type Metadata, type NewTopic, RESTORING } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { batchHeader, ErrorCode } from '../../protocol/index.ts';
+import {
+  EMPTY_LEDGER,
+  type Ledger,
+  RestoredLog,
+  type Transaction,
+  TransactionTracker,
+} from '../../recovery-points/index.ts';
 import {
   counterAt,
   encodeManifest,

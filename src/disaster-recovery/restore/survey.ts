@@ -1,9 +1,9 @@
 import type { Uuid } from '../../base/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
-import { readMetadataCopy } from '../source/cluster-source.ts';
+import { readMetadataSnapshot } from '../source/cluster-source.ts';
 import { pointIds } from '../source/source-point.ts';
-import { readSuccession } from './succession.ts';
+import { readRestoreMarker } from './restore-marker.ts';
 
 export interface SurveyedCluster extends ListedCluster {
   /**
@@ -26,7 +26,7 @@ export async function surveyClusters(
 ): Promise<ReadonlyMap<Uuid, SurveyedCluster>> {
   const topics = new Map<Uuid, number>();
   for (const [id, cluster] of clusters) {
-    const metadata = await readMetadataCopy(store, cluster, []);
+    const metadata = await readMetadataSnapshot(store, cluster, []);
     if (metadata !== undefined)
       topics.set(id, metadata.value.state.topics().filter(({ internal }) => !internal).length);
   }
@@ -35,7 +35,7 @@ export async function surveyClusters(
     const restoredAs: Uuid[] = [];
     const points = await pointIds(store, id);
     for (const successor of cluster.successors) {
-      const mark = await readSuccession(store, id, successor);
+      const mark = await readRestoreMarker(store, id, successor);
       // A cluster that has written a point since was not lost: the restore was a drill on a copy of its store.
       if (mark?.state === 'done' && points.every((point) => point <= (mark.lastPoint ?? '')))
         restoredAs.push(successor);

@@ -1,7 +1,7 @@
-import { PointError } from '../../copies/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { PointError } from '../../recovery-points/index.ts';
 import { RemoteFormatError } from '../../tiering/index.ts';
 
 /** The error for the caller of a restore; undefined for an unexpected one. */

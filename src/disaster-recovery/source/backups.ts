@@ -1,8 +1,8 @@
 import { isCompacted, readGroupNotes, type TopicNote, topicNoteKey, usableTopicNote } from '../../backup/index.ts';
 import type { Uuid } from '../../base/index.ts';
-import { COMPACTION_DELAYS, generationsByName, ledgerOf, type RetentionDefaults } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { COMPACTION_DELAYS, generationsByName, ledgerOf, type RetentionDefaults } from '../../recovery-points/index.ts';
 import type { RemoteManifest } from '../../tiering/index.ts';
 
 /**

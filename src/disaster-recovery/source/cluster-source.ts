@@ -1,16 +1,16 @@
 import type { Uuid } from '../../base/index.ts';
 import type { GroupOffsets } from '../../coordinator/index.ts';
-import type { RetentionDefaults } from '../../copies/index.ts';
 import { CONSUMER_OFFSETS, type MetadataState } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { dynamicDefaultsOf } from '../copies/retention-defaults.ts';
+import type { RetentionDefaults } from '../../recovery-points/index.ts';
 import { schemasNumber } from '../format/keys.ts';
-import { decodeMetadataCopy, type MetadataCopy } from '../format/metadata-copy.ts';
-import { decodeOffsetsCopy } from '../format/offsets-copy.ts';
-import { CopyError } from '../format/packed-lines.ts';
-import { decodeSchemasCopy } from '../format/schemas-copy.ts';
-import { Watermarks } from '../format/watermarks-copy.ts';
-import { type ListedCluster, type ListedCopy, seriesOf } from './cluster-listing.ts';
+import { decodeMetadataSnapshot, type MetadataSnapshot } from '../format/metadata-snapshot.ts';
+import { decodeOffsetsSnapshot } from '../format/offsets-snapshot.ts';
+import { SnapshotError } from '../format/packed-lines.ts';
+import { decodeSchemasSnapshot } from '../format/schemas-snapshot.ts';
+import { Watermarks } from '../format/watermarks-snapshot.ts';
+import { dynamicDefaultsOf } from '../snapshots/retention-defaults.ts';
+import { type ListedCluster, type ListedSnapshot, seriesOf } from './cluster-listing.ts';
 
 /** The snapshots of a lost cluster, read and checked. */
 export interface ClusterSource {
@@ -47,7 +47,7 @@ export async function readClusterSource(
     if (found !== undefined) keys.push(found.copy.key);
     return found;
   };
-  const metadata = await newest('metadata', decodeMetadataCopy);
+  const metadata = await newest('metadata', decodeMetadataSnapshot);
   // The first round of snapshots has the metadata. A store without any snapshots may just hold backups.
   if (cluster.copies.size > 0 && !cluster.copies.has('metadata'))
     problems.push(`The store has copies of the cluster ${cluster.clusterId}, but none of its metadata.`);
@@ -56,7 +56,7 @@ export async function readClusterSource(
   const groupsIn = async (kind: string): Promise<GroupOffsets[] | undefined> => {
     const found: (readonly GroupOffsets[])[] = [];
     for (const series of cluster.copies.keys())
-      if (series.startsWith(kind)) found.push((await newest(series, decodeOffsetsCopy))?.value ?? []);
+      if (series.startsWith(kind)) found.push((await newest(series, decodeOffsetsSnapshot))?.value ?? []);
     return found.length === 0 ? undefined : found.flat();
   };
   const ofSchemas = schemaSeries(cluster, state?.topic(schemaTopic)?.id, copiedMs);
@@ -71,7 +71,7 @@ export async function readClusterSource(
     groups: (await groupsIn('offsets/')) ?? [],
     shares: await groupsIn('shares/'),
     keys,
-    schemas: (await newest(ofSchemas, decodeSchemasCopy))?.value,
+    schemas: (await newest(ofSchemas, decodeSchemasSnapshot))?.value,
     schemaSeries: ofSchemas,
     problems,
   };
@@ -81,7 +81,7 @@ const NO_WATERMARKS =
   'The store has no copy of the high watermarks, so more records may be lost than the report shows.';
 
 /** Sentences about snapshots that others imply. They need not be lost: the cluster may have ended before their turn. */
-export function missingCopyNotes({ copies }: ListedCluster, { metadata, watermarks }: ClusterSource): string[] {
+export function missingSnapshotNotes({ copies }: ListedCluster, { metadata, watermarks }: ClusterSource): string[] {
   if (metadata === undefined) return [];
   if (!copies.has('watermarks')) return [NO_WATERMARKS];
   const topic = metadata.topic(CONSUMER_OFFSETS);
@@ -115,20 +115,20 @@ function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined, copi
 }
 
 /** The newest usable metadata snapshot. Unusable ones are reported in `problems`. */
-export function readMetadataCopy(
+export function readMetadataSnapshot(
   store: ObjectStore,
   { copies }: ListedCluster,
   problems: string[],
-): Promise<{ readonly value: MetadataCopy; readonly copy: ListedCopy } | undefined> {
-  return newestUsable(store, copies.get('metadata'), decodeMetadataCopy, problems);
+): Promise<{ readonly value: MetadataSnapshot; readonly copy: ListedSnapshot } | undefined> {
+  return newestUsable(store, copies.get('metadata'), decodeMetadataSnapshot, problems);
 }
 
 async function newestUsable<Value>(
   store: ObjectStore,
-  copies: readonly ListedCopy[] | undefined,
+  copies: readonly ListedSnapshot[] | undefined,
   decode: (body: Buffer) => Value,
   problems: string[],
-): Promise<{ readonly value: Value; readonly copy: ListedCopy } | undefined> {
+): Promise<{ readonly value: Value; readonly copy: ListedSnapshot } | undefined> {
   for (const copy of copies ?? []) {
     const value = await read(store, copy, decode, problems);
     if (value !== undefined) return { value, copy };
@@ -138,7 +138,7 @@ async function newestUsable<Value>(
 
 async function read<Value>(
   store: ObjectStore,
-  { key }: ListedCopy,
+  { key }: ListedSnapshot,
   decode: (body: Buffer) => Value,
   problems: string[],
 ): Promise<Value | undefined> {
@@ -146,7 +146,7 @@ async function read<Value>(
     return decode(await store.get(key));
   } catch (error) {
     const isGone = error instanceof ObjectStoreError && error.reason === 'missing';
-    if (!isGone && !(error instanceof CopyError)) throw error;
+    if (!isGone && !(error instanceof SnapshotError)) throw error;
     problems.push(`The copy ${key} cannot be used: ${error.message}.`);
     return undefined;
   }

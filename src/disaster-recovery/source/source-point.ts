@@ -1,6 +1,13 @@
 import type { Uuid } from '../../base/index.ts';
-import { damageIn, type Finding, finding, PointError, PointFolder, type RecoveryPoint } from '../../copies/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import {
+  damageIn,
+  type Finding,
+  finding,
+  PointError,
+  PointFolder,
+  type RecoveryPoint,
+} from '../../recovery-points/index.ts';
 import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
 import { partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';

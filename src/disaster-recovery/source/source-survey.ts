@@ -1,14 +1,14 @@
 // The first stage of a restore or drill: reads all that its plan depends on, and changes nothing.
 import type { Uuid } from '../../base/index.ts';
-import { type Finding, finding, type RetentionDefaults } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { type Finding, finding, type RetentionDefaults } from '../../recovery-points/index.ts';
 import { isBackupKey } from '../../tiering/index.ts';
 import { partOf } from '../format/keys.ts';
-import { withSuccessors } from '../restore/succession.ts';
+import { withSuccessors } from '../restore/restore-marker.ts';
 import { backupProblem, replacedBackups, savedDelays, savedGroupProblems } from './backups.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
-import { type ClusterSource, missingCopyNotes, readClusterSource } from './cluster-source.ts';
+import { type ClusterSource, missingSnapshotNotes, readClusterSource } from './cluster-source.ts';
 import { missingPart, missingParts, readSourcePoint, type SourcePoint, unreportedPart, upTo } from './source-point.ts';
 import {
   type Choice,
@@ -130,7 +130,7 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
     ...[...listed.copies.values()]
       .flatMap(([newest]) => unreportedPart(point, newest!.key) ?? [])
       .map((text) => finding('damage', text)),
-    ...missingCopyNotes(cluster, lost).map((text) => finding('note', text)),
+    ...missingSnapshotNotes(cluster, lost).map((text) => finding('note', text)),
     ...topics.findings,
   ];
   return { ...topics, store: store.description, point, lost, unknown: [...unknown.values()], findings: all };

@@ -1,8 +1,8 @@
 import { topicNoteKey } from '../../backup/index.ts';
 import { Limiter, type Uuid } from '../../base/index.ts';
-import { damageIn, type Finding } from '../../copies/index.ts';
 import type { LogId, Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { damageIn, type Finding } from '../../recovery-points/index.ts';
 import {
   decodeManifest,
   type IntactPart,
@@ -21,7 +21,7 @@ import {
   TOPICS_PREFIX,
   topicPrefix,
 } from '../../tiering/index.ts';
-import type { Watermarks } from '../format/watermarks-copy.ts';
+import type { Watermarks } from '../format/watermarks-snapshot.ts';
 import { compareWithPoint, type SourcePoint, unreportedPart } from './source-point.ts';
 
 /** Number of manifests read concurrently. */

@@ -1,13 +1,13 @@
 import type { Uuid } from '../../base/index.ts';
-import { type Finding, PointError, type TieredTopic } from '../../copies/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { type Finding, PointError, type TieredTopic } from '../../recovery-points/index.ts';
 import { parseTopicKey, type RemoteManifest } from '../../tiering/index.ts';
-import { copyPrefix, pointsPrefix } from '../format/keys.ts';
-import type { MetadataCopy } from '../format/metadata-copy.ts';
-import { readSuccession, withSuccessors } from '../restore/succession.ts';
+import { pointsPrefix, snapshotPrefix } from '../format/keys.ts';
+import type { MetadataSnapshot } from '../format/metadata-snapshot.ts';
+import { readRestoreMarker, withSuccessors } from '../restore/restore-marker.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
-import { readMetadataCopy } from './cluster-source.ts';
+import { readMetadataSnapshot } from './cluster-source.ts';
 import { missingPart, missingParts, pointIds, readSourcePoint, type SourcePoint, upTo } from './source-point.ts';
 import { surveyTopic } from './topic-survey.ts';
 
@@ -15,7 +15,7 @@ const ATTEMPTS_MAX = 5;
 
 type Topic = TieredTopic<RemoteManifest>;
 
-interface Snapshot extends ListedCluster, MetadataCopy {
+interface Snapshot extends ListedCluster, MetadataSnapshot {
   readonly descendants: number;
   readonly copiedMs: number;
   readonly point: SourcePoint;
@@ -96,9 +96,9 @@ async function readSnapshots(store: ObjectStore, asked: string, findings: Findin
     if (asked !== '' && !(await pointIds(store, clusterId)).includes(asked)) continue;
     const point = await readSourcePoint(store, clusterId, asked, damage);
     const problems: string[] = [];
-    const found = await readMetadataCopy(store, point.isExact ? upTo(cluster, point.parts) : cluster, problems);
+    const found = await readMetadataSnapshot(store, point.isExact ? upTo(cluster, point.parts) : cluster, problems);
     const present = found === undefined ? [] : [found.copy.key];
-    damage.push(...missingParts(point, present, copyPrefix(clusterId, 'metadata')).map(missingPart));
+    damage.push(...missingParts(point, present, snapshotPrefix(clusterId, 'metadata')).map(missingPart));
     // A running cluster may have replaced its snapshot since the listing.
     if (problems.length + damage.length > 0 && attempt < ATTEMPTS_MAX)
       return readSnapshots(store, asked, findings, attempt + 1);
@@ -121,7 +121,7 @@ async function refuseTwoHistories(
   { clusterId, successors }: ListedCluster,
   { id }: SourcePoint,
 ): Promise<void> {
-  const marks = await Promise.all(successors.map((successor) => readSuccession(store, clusterId, successor)));
+  const marks = await Promise.all(successors.map((successor) => readRestoreMarker(store, clusterId, successor)));
   const lastPoints = marks.flatMap((mark) => (mark?.state === 'done' ? [mark.lastPoint ?? ''] : []));
   if (lastPoints.length === 0 || lastPoints.some((last) => last >= id)) return;
   throw new ObjectStoreError(

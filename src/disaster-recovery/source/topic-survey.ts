@@ -1,9 +1,9 @@
 import type { Uuid } from '../../base/index.ts';
-import type { Finding } from '../../copies/index.ts';
 import type { LogId } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import type { Finding } from '../../recovery-points/index.ts';
 import { topicPrefix } from '../../tiering/index.ts';
-import { withSuccessors } from '../restore/succession.ts';
+import { withSuccessors } from '../restore/restore-marker.ts';
 import type { ListedCluster } from './cluster-listing.ts';
 import { missingPart, missingParts, type SourcePoint } from './source-point.ts';
 import { untilConfirmed } from './source-survey.ts';

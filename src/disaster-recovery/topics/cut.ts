@@ -1,4 +1,7 @@
 import type { RestorePoint } from '../../cluster/index.ts';
+import type { Offset, TimestampMs } from '../../log/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
+import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
 import {
   CLOCK_SKEW_MS,
   EMPTY_LEDGER,
@@ -7,10 +10,7 @@ import {
   ledgerOf,
   type Transaction,
   TransactionTracker,
-} from '../../copies/index.ts';
-import type { Offset, TimestampMs } from '../../log/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
-import { batchHeader, iterateBatches, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
+} from '../../recovery-points/index.ts';
 import { abortedIn, isBackupKey, type RemoteManifest, type RemoteSegment, storedBatches } from '../../tiering/index.ts';
 
 /** The end of a partition in a point-in-time restore. */

@@ -1,7 +1,6 @@
 import { newUuid, type Random } from '../../base/index.ts';
 import type { RestoredPartition, RestoreStep, TopicRestoreRequest } from '../../cluster/index.ts';
 import { isTrue, type LiveConfig } from '../../config/index.ts';
-import { affectedTransactions, EMPTY_LEDGER, lastWriteMs, type RestoredTransactions } from '../../copies/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
 import {
   ApiError,
@@ -15,13 +14,19 @@ import {
 } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import {
+  affectedTransactions,
+  EMPTY_LEDGER,
+  lastWriteMs,
+  type RestoredTransactions,
+} from '../../recovery-points/index.ts';
 import { describeLoss, lostInGaps } from '../../tiering/index.ts';
-import { askForWatermarks } from '../copies/watermark-reports.ts';
-import { type Watermark, Watermarks } from '../format/watermarks-copy.ts';
+import { type Watermark, Watermarks } from '../format/watermarks-snapshot.ts';
 import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import type { TopicToFill } from '../restore/refill.ts';
 import { openTopic } from '../restore/restore-topic.ts';
+import { askForWatermarks } from '../snapshots/watermark-reports.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { readSourcePoint, type SourcePoint } from '../source/source-point.ts';
 import type { StoredPartition } from '../source/stored-partitions.ts';

@@ -15,14 +15,14 @@ import { type GroupName, hasMembers, offsetsOf } from '../source/source-group.ts
 import { deadLettersToCopy } from './dead-letters.ts';
 import { divergedText, Move } from './move.ts';
 import {
-  copyEnds,
   linkedOffsets,
+  mirrorEnds,
   offsetsHere,
   placeOffsets,
   unmatchedOffset,
   withinLog,
   writeOffsets,
-} from './offset-copy.ts';
+} from './offset-sync.ts';
 import type { PresentTopic, PresentTopics, Sides } from './sides.ts';
 import { dropStaleOffsets } from './stale-offsets.ts';
 
@@ -309,7 +309,7 @@ export class GroupGate {
       return `it has an offset in ${uncopied.topic}-${uncopied.partition}, which has no copy yet`;
     const offsets = linkedOffsets(committed, topics);
     if (offsets.length === 0) return undefined;
-    const ends = await copyEnds(sides, topics, offsets);
+    const ends = await mirrorEnds(sides, topics, offsets);
     const placed = await withinLog(sides, move, placeOffsets(offsets, topics, ends));
     const lost = placed.find(({ isAfterLoss }) => isAfterLoss);
     if (lost !== undefined)

@@ -5,16 +5,16 @@ import type { Finding } from '../source/scope.ts';
 import { type GroupName, hasMembers, offsetsOf, selectedGroups } from '../source/source-group.ts';
 import { type BasedOffset, divergedText, Move } from './move.ts';
 import {
-  type CopyEnds,
-  copyEnds,
   linkedOffsets,
+  type MirrorEnds,
+  mirrorEnds,
   offsetsHere,
   placeOffsets,
   unmatchedOffset,
   type WrittenOffset,
   withinLog,
   writeOffsets,
-} from './offset-copy.ts';
+} from './offset-sync.ts';
 import type { PresentTopics, Sides } from './sides.ts';
 import { dropStaleOffsets } from './stale-offsets.ts';
 import { startOffsets } from './start-offsets.ts';
@@ -93,7 +93,7 @@ export class GroupSync {
       }
     });
     const concerned = read.filter(({ offsets }) => offsets.some(({ topic }) => finalTopics?.includes(topic) ?? true));
-    const ends = await copyEnds(
+    const ends = await mirrorEnds(
       sides,
       topics,
       concerned.flatMap(({ offsets }) => offsets),
@@ -103,7 +103,7 @@ export class GroupSync {
       try {
         const { offsets, findings } = await this.#copy(group, topics, ends, finalTopics);
         const final = offsets.filter(({ topic }) => finalTopics?.includes(topic) ?? false);
-        const obstacle = obstacleOf(group, final) ?? runningAgain(group, final);
+        const obstacle = reasonToWithhold(group, final) ?? runningAgain(group, final);
         if (obstacle !== undefined) obstacles.push(obstacle);
         return findings;
       } catch (error) {
@@ -140,7 +140,7 @@ export class GroupSync {
   async #copy(
     group: SourceGroup,
     topics: PresentTopics,
-    ends: CopyEnds,
+    ends: MirrorEnds,
     finalTopics: readonly string[] | undefined,
   ): Promise<{ readonly offsets: readonly BasedOffset[]; readonly findings: Finding[] }> {
     const sides = this.#sides;
@@ -188,7 +188,7 @@ export class GroupSync {
       ? 'it has members on both sides, which get the same records: stop those at the source'
       : (lossText(move, offsets) ??
         (isLate ? 'it still has members at the source: keep the link until they have moved' : undefined));
-    const obstacle = obstacleOf(
+    const obstacle = reasonToWithhold(
       group,
       offsets.filter((_, at) => !changes[at]!.isShort),
     );
@@ -200,7 +200,7 @@ export class GroupSync {
 }
 
 /** Why the group could skip records of these partitions. */
-function obstacleOf({ group, move }: SourceGroup, offsets: readonly BasedOffset[]): Finding | undefined {
+function reasonToWithhold({ group, move }: SourceGroup, offsets: readonly BasedOffset[]): Finding | undefined {
   const diverged = offsets.find((each) => move.isDiverged(each));
   if (diverged !== undefined) return { kind: 'diverged', subject: group, message: divergedText(diverged) };
   const refused = offsets.find(({ isRefused }) => isRefused);

@@ -8,7 +8,7 @@ import {
 } from '../../client/index.ts';
 import { offsetForLeaderEpochApi } from '../../protocol/generated/offset-for-leader-epoch.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { truncationOf } from '../copier/source-epochs.ts';
+import { truncationOf } from '../mirror/source-epochs.ts';
 import type { Finding } from '../source/scope.ts';
 import { isOtherTopic } from '../source/source-topics.ts';
 import type { PartitionEnd } from '../types.ts';

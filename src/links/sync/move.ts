@@ -3,7 +3,7 @@
 import type { CommittedOffset } from '../../client/index.ts';
 import type { GroupName } from '../source/source-group.ts';
 import type { LinkedTopic } from '../types.ts';
-import type { WrittenOffset } from './offset-copy.ts';
+import type { WrittenOffset } from './offset-sync.ts';
 import type { PresentTopic, Sides } from './sides.ts';
 
 const KEY_PREFIX = 'group:';

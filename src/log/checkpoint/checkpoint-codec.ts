@@ -4,7 +4,7 @@ import type { LogFacts } from '../state/log-image.ts';
 import type { MembershipImage } from '../state/membership-record.ts';
 import { BATCH_FIELDS, BatchField, FIELDS, Field, type ProducerFacts } from '../state/producer-state.ts';
 import type { RemoteImage } from '../state/remote-record.ts';
-import type { OwnEntry, SegmentImage } from '../state/segment-image.ts';
+import type { RaftOnlyEntry, SegmentImage } from '../state/segment-image.ts';
 import type { TermStart } from '../state/term-history.ts';
 import type { TransactionsImage } from '../state/transaction-table.ts';
 import type { LogId, ProducerId } from '../types.ts';
@@ -218,7 +218,7 @@ function readSegment(reader: NumberReader): SegmentImage {
   const firstTimestamp = reader.int();
   const createdMs = reader.int();
   const swapNumber = reader.int();
-  const ownEntries = reader.list((): OwnEntry => {
+  const ownEntries = reader.list((): RaftOnlyEntry => {
     const index = firstIndex + reader.uint();
     const term = reader.uint();
     const kind = reader.uint() as EntryKind;

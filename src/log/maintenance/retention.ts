@@ -38,7 +38,7 @@ export class Retention {
       await log.applyCommittedStart();
       if (baseline !== undefined) await this.#expire(log, baseline, isAlone);
       if (hasDeletedEnd(log)) await flusher.maintain(log, () => unlessFull(closeDeleted(log, writer)));
-      await this.#forgetOwnEntries(log);
+      await this.#forgetRaftOnlyEntries(log);
       await unlessFull(this.#storeSideFiles(log));
     } finally {
       // Even the frame of a new start may find no room until this is done.
@@ -74,12 +74,12 @@ export class Retention {
     await space.measure();
   }
 
-  async #forgetOwnEntries({ segments, owner }: UnifiedLog): Promise<void> {
+  async #forgetRaftOnlyEntries({ segments, owner }: UnifiedLog): Promise<void> {
     const { writer, flusher, space } = this.#options;
     // This frees no space, so the extra runs for a full disk leave the entries to their readers.
     if (space.isShort || flusher.diskFull !== undefined) return;
-    if (segments.open === undefined || !writer.rollPolicy.isFullOfOwnEntries(segments.open)) return;
-    await owner.forgetOwnEntries();
+    if (segments.open === undefined || !writer.rollPolicy.isFullOfRaftOnlyEntries(segments.open)) return;
+    await owner.forgetRaftOnlyEntries();
   }
 
   /** Flushes do this for the open segment. Others need it after an upgrade, a snapshot or a repair. */

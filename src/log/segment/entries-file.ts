@@ -1,12 +1,12 @@
 import { crc32c } from '@node-rs/crc32';
 import { EntryKind } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
-import type { OwnEntry, StoredEntries } from '../state/segment-image.ts';
+import type { RaftOnlyEntry, StoredEntries } from '../state/segment-image.ts';
 import { LogError } from '../types.ts';
 import type { IndexCache } from './index-cache.ts';
 import { ENTRIES_SUFFIXES, type Segment } from './segment.ts';
 
-// A segment's `.entries` file has Raft's own entries, one line of JSON each. Only followers that lag, snapshots and
+// A segment's `.entries` file has Raft-only entries, one line of JSON each. Only followers that lag, snapshots and
 // repairs need them. The checkpoint says which bytes count, and has their CRC.
 
 const NONE: StoredEntries = { count: 0, from: 0, to: 0, crc: 0 };
@@ -22,7 +22,7 @@ const DECODED_FACTOR = 2;
  * waiting, and so does the newest entry, for `SegmentSet.forgetEntriesIfEmpty`. None move while the segment has a
  * temporary name: unlike an index, this file could not be built again after a failed rename.
  */
-export function entriesToMove({ ownEntries, swapNumber }: Segment): readonly OwnEntry[] | undefined {
+export function entriesToMove({ ownEntries, swapNumber }: Segment): readonly RaftOnlyEntry[] | undefined {
   if (ownEntries.length < 2 || swapNumber !== 0) return undefined;
   const movable = ownEntries.slice(0, -1).filter(({ kind }) => kind !== EntryKind.ConfChange);
   return movable.reduce((sum, { data }) => sum + ENTRY_BYTES + data.length, 0) < MOVED_BYTES_MIN ? undefined : movable;
@@ -32,7 +32,7 @@ export function entriesToMove({ ownEntries, swapNumber }: Segment): readonly Own
 export async function appendEntries(
   files: FileCache,
   segment: Segment,
-  entries: readonly OwnEntry[],
+  entries: readonly RaftOnlyEntry[],
 ): Promise<StoredEntries> {
   const { count, from, to, crc } = segment.storedEntries ?? NONE;
   const bytes = Buffer.from(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
@@ -41,11 +41,11 @@ export async function appendEntries(
   return { count: count + entries.length, from, to: to + bytes.length, crc: crc32c(bytes, crc) };
 }
 
-/** All of Raft's own entries that the segment has at the call, in order. Errors: DiskError, LogError('damaged'). */
-export async function readOwnEntries(
+/** All of the Raft-only entries that the segment has at the call, in order. Errors: DiskError, LogError('damaged'). */
+export async function readRaftOnlyEntries(
   { files, indexCache }: { readonly files: FileCache; readonly indexCache: IndexCache },
   segment: Segment,
-): Promise<readonly OwnEntry[]> {
+): Promise<readonly RaftOnlyEntry[]> {
   const { id, ownEntries, storedEntries: { count, from, to, crc } = NONE } = segment;
   if (count === 0) return ownEntries;
   const stored = await indexCache.get(`entries ${id} ${to}`, DECODED_FACTOR * (to - from), async () => {
@@ -53,7 +53,7 @@ export async function readOwnEntries(
       const bytes = await files.read(segment.finalPath(suffix), from, to - from);
       if (bytes.length < to - from || crc32c(bytes) !== crc) continue;
       const lines = bytes.toString().trimEnd().split('\n');
-      return lines.map((line) => JSON.parse(line) as OwnEntry);
+      return lines.map((line) => JSON.parse(line) as RaftOnlyEntry);
     }
     throw new LogError(
       'damaged',

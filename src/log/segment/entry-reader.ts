@@ -4,9 +4,9 @@ import type { Disk } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { READ_BYTES_MAX, type ReadBuffers } from '../disk/read-buffers.ts';
 import type { EntriesRead } from '../raft-log-storage.ts';
-import type { OwnEntry } from '../state/segment-image.ts';
+import type { RaftOnlyEntry } from '../state/segment-image.ts';
 import type { Offset } from '../types.ts';
-import { readOwnEntries } from './entries-file.ts';
+import { readRaftOnlyEntries } from './entries-file.ts';
 import type { IndexCache } from './index-cache.ts';
 import type { IndexReader } from './index-reader.ts';
 import type { IndexedPlace } from './index-rows.ts';
@@ -51,7 +51,7 @@ export class EntryReader {
   async read(segment: Segment, asked: EntriesRequest): Promise<EntriesRead> {
     // Entries that are flushed from now on are not among `ownEntries`.
     const request = { ...asked, to: Math.min(asked.to, segment.lastIndex + 1) };
-    const ownEntries = await readOwnEntries(this.#options, segment);
+    const ownEntries = await readRaftOnlyEntries(this.#options, segment);
     let place = await this.#locate(segment, request.from);
     let wantedBytes = READ_BYTES_MAX;
     for (;;) {
@@ -107,7 +107,7 @@ class EntryCut {
 
   constructor(
     segment: Segment,
-    ownEntries: readonly OwnEntry[],
+    ownEntries: readonly RaftOnlyEntry[],
     bytes: Buffer,
     begin: IndexedPlace,
     request: EntriesRequest,
@@ -118,7 +118,7 @@ class EntryCut {
     this.#request = request;
     this.next = begin;
     this.#expected = expectedAt(segment, begin.position);
-    // Raft's own entries are not in the file, but have Raft indexes too.
+    // Raft-only entries are not in the file, but have Raft indexes too.
     let ownAt = ownEntries.findIndex((own) => own.index >= begin.index);
     while (this.next.index < request.to) {
       const own = ownEntries[ownAt];
@@ -128,7 +128,7 @@ class EntryCut {
     }
   }
 
-  #takeOwn({ index, term, kind, data }: OwnEntry): boolean {
+  #takeOwn({ index, term, kind, data }: RaftOnlyEntry): boolean {
     return this.#take({ index, term, kind, data: Buffer.from(data, 'base64') }, 0);
   }
 

@@ -2,7 +2,7 @@ import type { Index } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
-import { readOwnEntries } from './entries-file.ts';
+import { readRaftOnlyEntries } from './entries-file.ts';
 import type { IndexCache } from './index-cache.ts';
 import { type IndexedPlace, type IndexRow, isIntactRow, ROW_BYTES, readRow } from './index-rows.ts';
 import { readOldIndex } from './kafka-indexes.ts';
@@ -125,7 +125,7 @@ export class IndexReader {
     do {
       const { sizeBytes } = segment;
       // Records stay readable without Raft indexes.
-      const ownEntries = await readOwnEntries(this.#options, segment).catch(unlessDamage);
+      const ownEntries = await readRaftOnlyEntries(this.#options, segment).catch(unlessDamage);
       const start = { position: earlier.sizeBytes, index: ownEntries ? nextIndex : Number.POSITIVE_INFINITY };
       const visit = (batch: WalkedBatch): boolean => {
         indexBatch(index, earlier, batch, indexIntervalBytes);

@@ -19,21 +19,21 @@ interface Unflushed {
 export class RollPolicy {
   readonly #clock: Clock;
   readonly #random: Random;
-  readonly #ownEntriesMax: number;
+  readonly #raftOnlyEntriesMax: number;
   /**
    * Random part of the time until an open segment rolls: drawn once per segment, so that many logs do not roll at once.
    */
   readonly #jitterMs = new WeakMap<Segment, number>();
 
-  /** `ownEntriesMax`: see LogManagerOptions. */
-  constructor(clock: Clock, random: Random, ownEntriesMax: number) {
+  /** `raftOnlyEntriesMax`: see LogManagerOptions. */
+  constructor(clock: Clock, random: Random, raftOnlyEntriesMax: number) {
     this.#clock = clock;
     this.#random = random;
-    this.#ownEntriesMax = ownEntriesMax;
+    this.#raftOnlyEntriesMax = raftOnlyEntriesMax;
   }
 
-  isFullOfOwnEntries(segment: Segment): boolean {
-    return segment.ownEntryCount >= this.#ownEntriesMax;
+  isFullOfRaftOnlyEntries(segment: Segment): boolean {
+    return segment.raftOnlyEntryCount >= this.#raftOnlyEntriesMax;
   }
 
   /**
@@ -46,7 +46,7 @@ export class RollPolicy {
     if (hasMoved) return true;
     // No limit applies before the first batch: the next segment would have the same base offset, and so the same file.
     if (sizeBytes === 0) return baseOffsetFor(segment.baseOffset, entry) !== segment.baseOffset;
-    if (this.isFullOfOwnEntries(segment)) return true;
+    if (this.isFullOfRaftOnlyEntries(segment)) return true;
     const { segmentBytesMax, indexBytesMax } = settings;
     if (sizeBytes + entry.sizeBytes > segmentBytesMax || !segment.canAddress(entry.nextOffset, entry.index))
       return true;

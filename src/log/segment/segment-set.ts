@@ -1,6 +1,6 @@
 import { assert, type Clock, NO_ITEMS } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
-import type { LogExtent } from '../segment-copies.ts';
+import type { LogExtent } from '../segments-to-upload.ts';
 import type { DerivedState } from '../state/derived-state.ts';
 import type { LogFacts, LogImage } from '../state/log-image.ts';
 import type { SegmentImage } from '../state/segment-image.ts';
@@ -69,7 +69,7 @@ export class SegmentSet {
   lastReceived = 0;
   /** Set while the frame of a swap is written. */
   isSwapping = false;
-  /** Counts the writes of index rows and Raft's own entries, each of which changes the image of a segment. */
+  /** Counts the writes of index rows and Raft-only entries, each of which changes the image of a segment. */
   sideFileWrites = 0;
   readonly reads = new StableReads();
 
@@ -170,7 +170,7 @@ export class SegmentSet {
   }
 
   /**
-   * Removes Raft's own entries, except the last, from a log whose only segment has no records and so never expires. The
+   * Removes Raft-only entries, except the last, from a log whose only segment has no records and so never expires. The
    * files stay as they are, so a crash only brings these entries back.
    */
   forgetEntriesIfEmpty(): void {
@@ -205,7 +205,7 @@ export class SegmentSet {
     return count === -1 ? this.#all : this.#all.slice(0, count);
   }
 
-  /** A segment with only Raft's own entries begins and ends at the same offset. At the log start, it is not below it. */
+  /** A segment with only Raft-only entries begins and ends at the same offset. At the log start, it is not below it. */
   #isBelowStart({ baseOffset, nextOffset }: Segment): boolean {
     return nextOffset <= this.#startOffset && baseOffset < this.#startOffset;
   }

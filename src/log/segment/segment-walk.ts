@@ -3,7 +3,7 @@ import type { Index } from '../../raft/index.ts';
 import { DiskError, type DiskFile } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
-import type { OwnEntry } from '../state/segment-image.ts';
+import type { RaftOnlyEntry } from '../state/segment-image.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import type { IndexedPlace } from './index-rows.ts';
 import type { Segment } from './segment.ts';
@@ -127,8 +127,8 @@ export async function readSegment(
 interface WalkOptions {
   readonly whole?: boolean;
   readonly checkContents?: boolean;
-  /** All of Raft's own entries in the segment, which take Raft indexes between the batches. */
-  readonly ownEntries?: readonly OwnEntry[] | undefined;
+  /** All of the Raft-only entries in the segment, which take Raft indexes between the batches. */
+  readonly ownEntries?: readonly RaftOnlyEntry[] | undefined;
 }
 
 /**
@@ -149,7 +149,7 @@ export async function walkBatches(
   let expected = expectedAt(segment, start.position);
   const { ownEntries = [] } = options;
   let ownAt = ownEntries.findIndex((own) => own.index >= index);
-  const skipOwnEntries = (): void => {
+  const skipRaftOnlyEntries = (): void => {
     while (ownAt >= 0 && ownEntries[ownAt]?.index === index) {
       index++;
       ownAt++;
@@ -171,7 +171,7 @@ export async function walkBatches(
           break;
         }
         if (options.checkContents === true) checkBatch(segment, buffer, at, position + at);
-        skipOwnEntries();
+        skipRaftOnlyEntries();
         const lastOffset = batchHeader.lastOffset(buffer, at);
         expected = lastOffset + 1;
         const more = visit({

@@ -59,7 +59,7 @@ export interface SegmentWriterOptions extends SideFilesOptions {
   /** A smaller write past the page cache is not worth it, and can wait. */
   readonly wholeBlocksBytesMin: number;
   /** See LogManagerOptions. */
-  readonly ownEntriesMax: number;
+  readonly raftOnlyEntriesMax: number;
 }
 
 /** Flushes entries to segment files. `Flusher` sees to it that one log gets one call at a time. */
@@ -81,7 +81,7 @@ export class SegmentWriter {
     this.#lane = options.background.lane('flush', options);
     this.unsynced = new UnsyncedFiles(options);
     this.sideFiles = new SideFiles(options, this.unsynced);
-    this.rollPolicy = new RollPolicy(options.clock, options.random, options.ownEntriesMax);
+    this.rollPolicy = new RollPolicy(options.clock, options.random, options.raftOnlyEntriesMax);
   }
 
   get #canGoDirect(): boolean {

@@ -1,6 +1,6 @@
 import { NO_ITEMS, withItem } from '../../base/index.ts';
 import { EntryKind, type Index } from '../../raft/index.ts';
-import type { OwnEntry, SegmentImage, StoredEntries } from '../state/segment-image.ts';
+import type { RaftOnlyEntry, SegmentImage, StoredEntries } from '../state/segment-image.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LeaderEpoch, Offset, TimestampMs } from '../types.ts';
 import { SegmentIndex } from './segment-index.ts';
@@ -55,7 +55,7 @@ export function baseOffsetFor(offset: Offset, batch: TailEntry): Offset {
 }
 
 /** The image for a copy of a segment's `.log` file alone. `ownEntries`: all of them. */
-export function withoutSideFiles(image: SegmentImage, ownEntries: readonly OwnEntry[]): SegmentImage {
+export function withoutSideFiles(image: SegmentImage, ownEntries: readonly RaftOnlyEntry[]): SegmentImage {
   return { ...image, ownEntries, storedEntries: undefined, indexRows: undefined };
 }
 
@@ -81,8 +81,8 @@ export class Segment {
   compacted: boolean;
   hasGaps: boolean;
   swapNumber: number;
-  /** See SegmentImage; `readOwnEntries` returns all of them. */
-  ownEntries: readonly OwnEntry[];
+  /** See SegmentImage; `readRaftOnlyEntries` returns all of them. */
+  ownEntries: readonly RaftOnlyEntry[];
   storedEntries: StoredEntries | undefined;
   index: SegmentIndex;
   /** When this process created the segment or last checked all of it. */
@@ -150,7 +150,7 @@ export class Segment {
     return this.maxTimestamp >= 0 ? this.maxTimestamp : this.writtenMs;
   }
 
-  get ownEntryCount(): number {
+  get raftOnlyEntryCount(): number {
     return this.ownEntries.length + (this.storedEntries?.count ?? 0);
   }
 

@@ -26,7 +26,7 @@ export interface SideFilesOptions {
 }
 
 /**
- * Moves index rows and Raft's own entries from memory to the files beside a segment's `.log`. The next checkpoint syncs
+ * Moves index rows and Raft-only entries from memory to the files beside a segment's `.log`. The next checkpoint syncs
  * them. As for a flush, nothing else may write to the log's files meanwhile.
  */
 export class SideFiles {

@@ -3,12 +3,12 @@ import type { Pin } from '../segment/pins.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { Chunk } from '../segment/segment-chunk.ts';
 import type { BatchPlace, SegmentAccess } from '../segment-access.ts';
-import type { SegmentCopy } from '../segment-copies.ts';
+import type { SegmentToUpload } from '../segments-to-upload.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { Offset, TimestampMs } from '../types.ts';
 
 /** A segment, or some of its batches, that is being copied elsewhere. */
-export class CopiedSegment implements SegmentCopy {
+export class CopiedSegment implements SegmentToUpload {
   readonly baseOffset: Offset;
   readonly nextOffset: Offset;
   readonly sizeBytes: number;
@@ -47,7 +47,7 @@ export class CopiedSegment implements SegmentCopy {
     this.#verifyTo = access.verifier(segment, start.position, end.position);
   }
 
-  async from(offset: Offset): Promise<SegmentCopy> {
+  async from(offset: Offset): Promise<SegmentToUpload> {
     const start = await this.#access.placeOf(this.#segment, offset);
     const aborted = this.abortedTransactions.filter(({ lastOffset }) => lastOffset >= start.offset);
     return new CopiedSegment(this.#access, this.#pin, this.#segment, start, this.#end, aborted);

@@ -7,8 +7,8 @@ import type { LogSnapshot, SnapshotInstall } from '../raft-log-storage.ts';
 import { type Segment, withoutSideFiles } from '../segment/segment.ts';
 import { isNeededWhole, type SegmentSet } from '../segment/segment-set.ts';
 import type { BatchPlace, SegmentAccess } from '../segment-access.ts';
-import type { SegmentCopies, SegmentCopy } from '../segment-copies.ts';
 import type { SegmentOwner } from '../segment-owner.ts';
+import type { SegmentsToUpload, SegmentToUpload } from '../segments-to-upload.ts';
 import type { AbortedRange } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import type { SegmentImage } from '../state/segment-image.ts';
@@ -87,7 +87,7 @@ export class LogSnapshots {
     }
   }
 
-  /** The receiver gets only the `.log` files, so the manifest lists all of Raft's own entries. */
+  /** The receiver gets only the `.log` files, so the manifest lists all of the Raft-only entries. */
   async #withAllEntries(images: readonly SegmentImage[], files: readonly Segment[]): Promise<SegmentImage[]> {
     const complete: SegmentImage[] = [];
     for (const [at, image] of images.entries()) {
@@ -140,7 +140,7 @@ export class LogSnapshots {
   }
 
   /** See PartitionLog.copySegments. */
-  async copySegments(from: Offset, withOpen = false): Promise<SegmentCopies> {
+  async copySegments(from: Offset, withOpen = false): Promise<SegmentsToUpload> {
     const { entryLog, segments, owner, access } = this.#log;
     entryLog.throwIfFailed();
     const pin = owner.pin(from);
@@ -149,7 +149,7 @@ export class LogSnapshots {
       const { maintain, writer } = this.#context;
       const mayClose = entryLog.unflushedBytes > segments.settings.segmentBytesMax;
       if (withOpen || mayClose) await maintain(this.#log, () => writer.flush(this.#log));
-      const copies: SegmentCopy[] = [];
+      const copies: SegmentToUpload[] = [];
       for (const { segment, fromOffset, toOffset, whole, aborted } of this.#partsToCopy(from, withOpen)) {
         const end = toOffset === whole.offset ? whole : await access.placeOf(segment, toOffset);
         const start = await access.placeOf(segment, fromOffset);

@@ -1,8 +1,8 @@
 import type { EntryKind, Index, Term } from '../../raft/index.ts';
 import type { Offset, TimestampMs } from '../types.ts';
 
-/** One of Raft's own entries between the batches of a segment. The file itself contains only batches. */
-export interface OwnEntry {
+/** One of the Raft-only entries between the batches of a segment. The file itself contains only batches. */
+export interface RaftOnlyEntry {
   readonly index: Index;
   readonly term: Term;
   readonly kind: EntryKind;
@@ -50,7 +50,7 @@ export interface SegmentImage {
    */
   readonly swapNumber: number;
   /** Those that are not in the `.entries` file. Manifests and the write-ahead log have all of them here. */
-  readonly ownEntries: readonly OwnEntry[];
+  readonly ownEntries: readonly RaftOnlyEntry[];
   readonly storedEntries?: StoredEntries | undefined;
   /** Valid rows of the `.raft` file. Missing if 0. */
   readonly indexRows?: number | undefined;

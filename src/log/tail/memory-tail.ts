@@ -29,7 +29,7 @@ export class MemoryTail implements TailHolder {
   #head = 0;
   #flushed: FlushedEnd;
   #unflushedBytes = 0;
-  /** The part of `#unflushedBytes` that belongs to Raft's own entries, which segments do not contain. */
+  /** The part of `#unflushedBytes` that belongs to Raft-only entries, which segments do not contain. */
   #unflushedOwnBytes = 0;
   /** See RaftLogStorage.peerNextIndex. */
   #peerNextIndex: Index = 0;
@@ -55,7 +55,7 @@ export class MemoryTail implements TailHolder {
     return this.#unflushedBytes;
   }
 
-  /** Size of the unflushed batches, without Raft's own entries. */
+  /** Size of the unflushed batches, without Raft-only entries. */
   get unflushedBatchBytes(): number {
     return this.#unflushedBytes - this.#unflushedOwnBytes;
   }

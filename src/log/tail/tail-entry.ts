@@ -27,7 +27,7 @@ export class TailEntry implements Entry, WalItem {
   readonly payloadCrc: number;
   readonly owner: WalOwner;
   readonly logNumber: number;
-  /** Offset of the first record; for Raft's own entries, the offset that the next record gets. */
+  /** Offset of the first record; for Raft-only entries, the offset that the next record gets. */
   readonly baseOffset: Offset;
   /** Offset after the last record. */
   readonly nextOffset: Offset;

@@ -29,14 +29,14 @@ export interface NodeRestores extends ClusterRecovery {
   /** The store for everything that deletes objects. */
   readonly ownedStore: OwnedStore;
   readonly points: PointServices;
-  /** See ClusterCopies.finish. */
+  /** See ClusterSnapshots.finish. */
   finishCopies(): Promise<void>;
   close(): Promise<void>;
 }
 
 /** Starts to upload metadata and offsets to the object store, and to follow attached topics. */
 export async function openRestores(options: NodeRestoresOptions): Promise<NodeRestores> {
-  const { attachTopic, AttachedTopics, ClusterCopies, OwnedStore, Restores } = await import(
+  const { attachTopic, AttachedTopics, ClusterSnapshots, OwnedStore, Restores } = await import(
     '../../disaster-recovery/index.ts'
   );
   const { tiering, cluster, partitions, config } = options;
@@ -46,7 +46,7 @@ export async function openRestores(options: NodeRestoresOptions): Promise<NodeRe
   sources.follow(metadata);
   const attach = (topic: NewTopic): Promise<NewTopic> => attachTopic(services, topic);
   const ownedStore = new OwnedStore({ ...services, intervalMs: () => config.number('recovery.copy.interval.ms') });
-  const copies = new ClusterCopies({ ...services, store: ownedStore, partitions });
+  const copies = new ClusterSnapshots({ ...services, store: ownedStore, partitions });
   const attached = new AttachedTopics({ ...services, store: ownedStore, partitions: () => partitions.all() });
   const recovery = new Restores({ ...services, ownedStore, points: copies.points, partitions, attachTopic: attach });
   return {

@@ -1,4 +1,4 @@
-import type { CopyState } from '../../api/index.ts';
+import type { UploadState } from '../../api/index.ts';
 import type { BackgroundScheduler, Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
@@ -56,7 +56,7 @@ export interface Tiering {
   /** Starts to upload the partitions that the node leads. Returns a function that stops the uploads. */
   copy(node: TieredNode): () => Promise<void>;
   /** Upload progress of the topic's partitions that the node leads. Empty before `copy` is called. */
-  copyStates(topic: string): Promise<readonly CopyState[]>;
+  copyStates(topic: string): Promise<readonly UploadState[]>;
   /** Closes the stores; remote records can be read until then. */
   close(): Promise<void>;
 }
@@ -70,7 +70,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   const configured = objectStore === undefined ? await openConfiguredStore(dependencies) : undefined;
   const store = objectStore ?? configured?.store;
   if (store === undefined) return undefined;
-  const { CopyStates, copyFamilies, copyPartitionMetrics, RemoteCopier } = await import('../../tiering/index.ts');
+  const { UploadStates, uploadFamilies, uploadPartitionMetrics, NodeUploader } = await import('../../tiering/index.ts');
   const { AttachedSources } = await import('../../disaster-recovery/index.ts');
   const sources = new AttachedSources(
     dependencies.openOtherStore ?? ((url) => openOtherStore(url, { config, clock, random })),
@@ -85,13 +85,13 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     sources,
     openRemote: (id, head) => reads.open(id, head),
     families,
-    partitionMetrics: copyPartitionMetrics(clock),
+    partitionMetrics: uploadPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
     copy({ nodeId, partitions, background, metadata, ownedStore, points, confirmSettings, confirmedMs }) {
       // A new cluster keeps its first level until all founders have registered, and cannot claim its store before.
       const mayCopy = (): boolean =>
         metadata.featureLevel > NODE_ZERO_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
-      const copier = new RemoteCopier({
+      const copier = new NodeUploader({
         store: ownedStore,
         background,
         points,
@@ -123,8 +123,8 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         defer: (callback) => void defer(callback),
       });
       health = copier.health;
-      families.push(...copyFamilies(copier));
-      const states = new CopyStates(copier, clock, mayCopy);
+      families.push(...uploadFamilies(copier));
+      const states = new UploadStates(copier, clock, mayCopy);
       copyStates = (topic) =>
         states.of((metadata.topic(topic)?.partitions ?? []).flatMap((_, index) => partitions.get(topic, index) ?? []));
       copier.start();

@@ -5,10 +5,10 @@ import {
   StoredTransactions,
   type TransactionOutcome,
 } from '../../coordinator/index.ts';
-import { offsetsToSkip } from '../../copies/index.ts';
 import type { ActiveProducer, Offset, TimestampMs } from '../../log/index.ts';
 import { coordinatorTopics, LINK_SOURCE, TRANSACTION_STATE } from '../../metadata/index.ts';
 import { buildEmptyBatch, buildTransactionMarker } from '../../protocol/index.ts';
+import { offsetsToSkip } from '../../recovery-points/index.ts';
 
 /** A group that is further ahead of its partition has committed a wrong offset. It is out of range, and is told so. */
 const GROUP_LEAD_MAX = 2 ** 31 - 1;

@@ -1,4 +1,4 @@
-import type { Ledger, Outcome, Transaction } from '../../copies/index.ts';
+import type { Ledger, Outcome, Transaction } from '../../recovery-points/index.ts';
 import type { PackedReader, PackedWriter } from './packed-bytes.ts';
 
 /** The positions are stored: only append. */

@@ -1,6 +1,6 @@
 import { assert, type Uuid } from '../../base/index.ts';
-import type { Ledger } from '../../copies/index.ts';
 import type { LeaderEpoch, Offset, TimestampMs } from '../../log/index.ts';
+import type { Ledger } from '../../recovery-points/index.ts';
 import { readLedger, writeLedger } from './ledger-bytes.ts';
 import { type ObjectWriter, parseObjectKey, partitionPrefix, segmentKey, segmentWriter } from './object-keys.ts';
 import { PackedKind, PackedReader, PackedWriter } from './packed-bytes.ts';

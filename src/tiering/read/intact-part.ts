@@ -1,7 +1,7 @@
 import { listed } from '../../base/index.ts';
-import { type Ledger, ledgerOf } from '../../copies/index.ts';
 import type { Offset } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
+import { type Ledger, ledgerOf } from '../../recovery-points/index.ts';
 import type { RemoteManifest, RemoteSegment } from '../format/index.ts';
 import { abortedIn, ledgerAtEnd } from './stored-batches.ts';
 

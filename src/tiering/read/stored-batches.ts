@@ -1,3 +1,6 @@
+import type { Offset } from '../../log/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
 import {
   type AbortedTransaction,
   CLOCK_SKEW_MS,
@@ -5,10 +8,7 @@ import {
   type Ledger,
   lastWriteMs,
   TransactionTracker,
-} from '../../copies/index.ts';
-import type { Offset } from '../../log/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import { batchHeader } from '../../protocol/index.ts';
+} from '../../recovery-points/index.ts';
 import { decodeSegmentIndex, type RemoteSegment } from '../format/index.ts';
 import { segmentBatches } from './segment-batches.ts';
 

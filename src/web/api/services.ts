@@ -1,4 +1,4 @@
-import type { AuditActor, AuditChange, ClusterFacts, CopyState } from '../../api/index.ts';
+import type { AuditActor, AuditChange, ClusterFacts, UploadState } from '../../api/index.ts';
 import type { Logger } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
@@ -60,7 +60,7 @@ export interface NodeQuestions extends SessionQuestions, IcebergQuestions {
   /** In-flight records of a share group. Omits the partitions of nodes that do not respond. */
   readonly shareDeliveries: { readonly parameter: string; readonly answer: readonly ShareDeliveries[] };
   /** Upload progress of a topic's partitions to the object store. Omits those whose leaders do not respond. */
-  readonly copyStates: { readonly parameter: string; readonly answer: readonly CopyState[] };
+  readonly copyStates: { readonly parameter: string; readonly answer: readonly UploadState[] };
   /** Adds entries to the audit, for changes that no broker recognizes as such. */
   readonly recordChanges: {
     readonly parameter: { readonly actor: AuditActor; readonly changes: readonly AuditChange[] };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deleteTopics, describeLinks, EARLIEST, findOffsets, sendRecords } from '../../../src/client/index.ts';
-import { CopyLog } from '../../../src/links/copier/copy-log.ts';
+import { MirrorLog } from '../../../src/links/mirror/mirror-log.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { linkedPair, type Side } from '../../links/linked-pair.ts';
 import { eventually } from '../../support/patience.ts';
@@ -99,8 +99,8 @@ test('promote fails if the source got records right before the fence, and the st
   const { source, here } = pair;
   await source.topic('orders', 5);
   await pair.create();
-  const { fence } = CopyLog.prototype;
-  t.mock.method(CopyLog.prototype, 'fence', function (this: CopyLog, note: LinkNote) {
+  const { fence } = MirrorLog.prototype;
+  t.mock.method(MirrorLog.prototype, 'fence', function (this: MirrorLog, note: LinkNote) {
     fence.call(this, note, 7);
   });
   const { code, stdout, stderr } = await here.run('link promote move --quiet-seconds 0');
@@ -363,7 +363,7 @@ test('an idle copy follows the log start, and a promotion waits for that', async
     await source.done(`topic delete-records orders --before-offset ${offset} --yes`);
     await eventually(() => startsAt(offset), `the log start ${offset}`);
   }
-  const slow = t.mock.method(CopyLog.prototype, 'deleteBefore', () => {});
+  const slow = t.mock.method(MirrorLog.prototype, 'deleteBefore', () => {});
   await source.done('topic delete-records orders --before-offset 5 --yes');
   const promoting = here.done('link promote move --quiet-seconds 0');
   await eventually(

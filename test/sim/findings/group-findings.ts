@@ -13,7 +13,7 @@ function sealsWhenFull(condition: string): Edit {
   return {
     file: 'src/log/segment/segment-writer.ts',
     from: 'if (!this.rollPolicy.mustRoll(segments.settings, open, ',
-    to: `if (!(${condition} && this.rollPolicy.isFullOfOwnEntries(open)) && !this.rollPolicy.mustRoll(segments.settings, open, `,
+    to: `if (!(${condition} && this.rollPolicy.isFullOfRaftOnlyEntries(open)) && !this.rollPolicy.mustRoll(segments.settings, open, `,
   };
 }
 

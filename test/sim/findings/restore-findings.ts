@@ -1,9 +1,9 @@
 import type { Finding } from './finding.ts';
 
 const RESTORE = 'src/disaster-recovery/restore';
-const OWNED_STORE = 'src/disaster-recovery/copies/owned-store.ts';
+const OWNED_STORE = 'src/disaster-recovery/snapshots/owned-store.ts';
 const STORED_TRANSACTIONS = 'src/coordinator/transaction/stored-transactions.ts';
-const NO_UNKNOWN_OFFSETS = { file: 'src/copies/restored-log.ts', from: '= 1_000_000_000;', to: '= 0;' };
+const NO_UNKNOWN_OFFSETS = { file: 'src/recovery-points/restored-log.ts', from: '= 1_000_000_000;', to: '= 0;' };
 
 export const restoreFindings: readonly Finding[] = [
   {

@@ -1,10 +1,10 @@
 import type { LinkPlan } from '../../../sim/links/index.ts';
-import { TransactionTracker } from '../../../src/copies/index.ts';
-import { CopyLog } from '../../../src/links/copier/copy-log.ts';
-import { PartitionMirror } from '../../../src/links/copier/partition-mirror.ts';
+import { MirrorLog } from '../../../src/links/mirror/mirror-log.ts';
+import { PartitionMirror } from '../../../src/links/mirror/partition-mirror.ts';
 import { Move } from '../../../src/links/sync/move.ts';
 import type { LinkNote } from '../../../src/log/index.ts';
 import { batchHeader, buildEmptyBatch } from '../../../src/protocol/index.ts';
+import { TransactionTracker } from '../../../src/recovery-points/index.ts';
 import { patch } from './cluster-mutant.ts';
 
 /** A deliberate bug of links. */
@@ -24,8 +24,8 @@ const method =
     patch(prototype, name, ({ value }) => ({ value: replace(value) }));
 
 /** Leaves out the markers, so that every transaction of the copy is open at a failover. */
-const withoutMarkers = method(CopyLog.prototype, 'append', (original) => {
-  return function (this: CopyLog, batch: Buffer, copiedTo: number) {
+const withoutMarkers = method(MirrorLog.prototype, 'append', (original) => {
+  return function (this: MirrorLog, batch: Buffer, copiedTo: number) {
     const offset = batchHeader.baseOffset(batch, 0);
     return Reflect.apply(original, this, [
       batchHeader.isControl(batch, 0) ? buildEmptyBatch(offset, offset + 1) : batch,
@@ -45,8 +45,8 @@ function all(...sabotages: (() => () => void)[]): () => () => void {
 
 /** Counts as fenced as soon as the fence is committed. */
 const ignoringTransactions = () =>
-  patch(CopyLog.prototype, 'isFenced', () => ({
-    get(this: CopyLog) {
+  patch(MirrorLog.prototype, 'isFenced', () => ({
+    get(this: MirrorLog) {
       return this.partition.log.committedLinkNote?.fence !== undefined;
     },
   }));
@@ -101,8 +101,8 @@ export const linkMutants: readonly LinkMutant[] = [
     sabotage: all(
       withoutMarkers,
       ignoringTransactions,
-      method(CopyLog.prototype, 'fence', () => {
-        return function (this: CopyLog, note: LinkNote) {
+      method(MirrorLog.prototype, 'fence', () => {
+        return function (this: MirrorLog, note: LinkNote) {
           this.write({ ...note, fence: { endOffset: this.endOffset, sourceEndOffset: -1, splitOffsets: [] } });
         };
       }),

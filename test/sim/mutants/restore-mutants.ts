@@ -1,8 +1,8 @@
 import type { RestorePlan } from '../../../sim/restore/index.ts';
 import { PartitionWriter } from '../../../src/backup/partition-writer.ts';
 import { NodeCalls } from '../../../src/cluster/node-calls.ts';
-import { RestoredLog, TransactionTracker } from '../../../src/copies/index.ts';
-import { Watermarks } from '../../../src/disaster-recovery/format/watermarks-copy.ts';
+import { Watermarks } from '../../../src/disaster-recovery/format/watermarks-snapshot.ts';
+import { RestoredLog, TransactionTracker } from '../../../src/recovery-points/index.ts';
 import { patch } from './cluster-mutant.ts';
 
 /** A deliberate bug in copies or restores. */

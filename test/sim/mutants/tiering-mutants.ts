@@ -3,10 +3,10 @@ import { GOOD_STORE } from '../../../sim/object-store/store-quality.ts';
 import { Retention } from '../../../src/log/maintenance/retention.ts';
 import type { UnifiedLog } from '../../../src/log/unified-log.ts';
 import type { ObjectStore } from '../../../src/object-store/index.ts';
-import { OwnEntries } from '../../../src/replication/own-entries.ts';
+import { RaftOnlyEntries } from '../../../src/replication/raft-only-entries.ts';
 import { startServer } from '../../../src/server/server.ts';
-import { ObjectRemovals } from '../../../src/tiering/copy/object-removals.ts';
 import { Catalog } from '../../../src/tiering/read/catalog.ts';
+import { ObjectRemovals } from '../../../src/tiering/upload/object-removals.ts';
 import { type ClusterMutant, patch } from './cluster-mutant.ts';
 
 /** A store that works, so that leaders copy and delete as often as they can. */
@@ -60,8 +60,8 @@ export const tieringMutants: readonly ClusterMutant[] = [
     needs: hasPartitions,
     adapt: withBusyLeaders,
     sabotage: () =>
-      patch(OwnEntries.prototype, 'proposeHead', ({ value: propose }) => ({
-        value(this: OwnEntries, ...head: Parameters<OwnEntries['proposeHead']>) {
+      patch(RaftOnlyEntries.prototype, 'proposeHead', ({ value: propose }) => ({
+        value(this: RaftOnlyEntries, ...head: Parameters<RaftOnlyEntries['proposeHead']>) {
           void propose.apply(this, head);
           return Promise.resolve(true);
         },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CopyState } from '../../../src/api/index.ts';
+import type { UploadState } from '../../../src/api/index.ts';
 import type { PartitionSnapshot } from '../../../src/web/console/snapshot/types.ts';
 import { tieringOf } from '../../../src/web/console/topics/tiering.ts';
 
@@ -8,12 +8,12 @@ const topic = (sizeBytes: number | null) => ({
   partitions: [0, 1].map((partition) => ({ partition, sizeBytes }) as PartitionSnapshot),
 });
 
-function facts(partition: number, firstPendingMs: number | null, error: CopyState['error'] = null): CopyState {
+function facts(partition: number, firstPendingMs: number | null, error: UploadState['error'] = null): UploadState {
   return { partition, mode: 'copying', copiedOffset: 5, pendingRecords: 2, lagBytes: 10, firstPendingMs, error };
 }
 
 test('the recovery point is the oldest of all partitions, and unknown unless each has told its own', () => {
-  const totals = (...all: CopyState[]) => {
+  const totals = (...all: UploadState[]) => {
     const { pendingRecords, recoveryPointMs, missing } = tieringOf(topic(1), all);
     return [pendingRecords, recoveryPointMs, missing];
   };

@@ -1,6 +1,6 @@
 import { BackupError, BackupPoints, planPrune, prune } from '../../../backup/index.ts';
 import { bytesText } from '../../../base/index.ts';
-import type { Finding } from '../../../copies/index.ts';
+import type { Finding } from '../../../recovery-points/index.ts';
 import { CommandError } from '../../failure.ts';
 import { printRecords, report } from '../../output/output.ts';
 import { confirm } from '../link/link-options.ts';

@@ -1,7 +1,7 @@
 import { BackupError, type BucketAccess, LocationError, openBackup, openSource } from '../../../backup/index.ts';
 import { KafkaClient } from '../../../client/index.ts';
-import { type Finding, verdictOf } from '../../../copies/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../../object-store/index.ts';
+import { type Finding, verdictOf } from '../../../recovery-points/index.ts';
 import { RemoteFormatError } from '../../../tiering/index.ts';
 import { bootstrapBrokers } from '../../connection/addresses.ts';
 import type { GlobalOptions } from '../../connection/session.ts';

@@ -1,7 +1,7 @@
 // The commands that read the object store of a cluster directly, without any node.
 import type { RestoreReport } from '../../../cluster/index.ts';
-import { verdictOf } from '../../../copies/index.ts';
 import { asApiError, drill, readPoints } from '../../../disaster-recovery/index.ts';
+import { verdictOf } from '../../../recovery-points/index.ts';
 import { parseTopicKey } from '../../../tiering/index.ts';
 import { CommandError } from '../../failure.ts';
 import { printJson, printTable } from '../../output/output.ts';

@@ -1,4 +1,4 @@
-import type { AffectedTransaction } from '../../../copies/index.ts';
+import type { AffectedTransaction } from '../../../recovery-points/index.ts';
 
 /** Maximum number of transactions listed for each state; JSON output has all. */
 const NAMED_MAX = 10;

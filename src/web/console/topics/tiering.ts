@@ -1,10 +1,10 @@
-import type { CopyState } from '../../../api/index.ts';
+import type { UploadState } from '../../../api/index.ts';
 import type { TopicSnapshot } from '../snapshot/index.ts';
 
 const HIDDEN = 'Seeing the reason needs Describe on the cluster.';
 
 /** A topic's upload progress. The totals are null unless all leaders have responded. */
-export function tieringOf(topic: Pick<TopicSnapshot, 'partitions'>, facts: readonly CopyState[]) {
+export function tieringOf(topic: Pick<TopicSnapshot, 'partitions'>, facts: readonly UploadState[]) {
   // Errors name the store's URL. Only users with Describe on the cluster get sizes.
   const seesCluster = topic.partitions.some(({ sizeBytes }) => sizeBytes !== null);
   const known = new Map(facts.map((each) => [each.partition, each]));
