@@ -15,7 +15,7 @@ Object.defineProperty(process, 'platform', {
   get: () => (/node_modules|\(node:|at node:/.test(new Error().stack.split('\n')[2]) ? 'linux' : platform),
 });
 const constants = { ...fs.constants, O_DIRECT: undefined, ...(platform === 'win32' ? { O_DSYNC: undefined } : {}) };
-const ownFs = `data:text/javascript,export * from 'node:fs'; export const constants = ${JSON.stringify(constants)};`;
+const ownFs = `data:text/javascript,export * from 'node:fs'; export { default } from 'node:fs'; export const constants = ${JSON.stringify(constants)};`;
 registerHooks({
   resolve: (specifier, context, next) =>
     specifier === 'node:fs' && context.conditions.includes('import') && /\/(src|bundle)\//.test(context.parentURL)
