@@ -126,7 +126,7 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     for (const note of notes) await replaceTopicNote(store, note, options.clock);
     const onDamage = (topic: string, error: string) => failed.push({ topic, error });
     const copies = await copyTopics(clients, store, { notes, sources, saved }, { ...options, leaveOut, onDamage });
-    // The copy of a partition reports missing segments too.
+    // Saving a partition reports its missing segments too, so a topic that has failed is not named twice.
     failed.push(...damage.filter(({ topic }) => !failed.some((each) => each.topic === topic)), ...losses);
     for (const { write } of groupWrites.filter(isKept)) await write();
     const groups = committed.map((ofTopics) => ofTopics.filter(isKept)).filter(({ length }) => length > 0);

@@ -98,13 +98,16 @@ export async function checkSegments(store: ObjectStore, manifest: RemoteManifest
   return damage;
 }
 
-/** The first segments of the copies that `manifest` has replaced. They begin before its start if that is within a batch. */
+/**
+ * The first segments of the earlier versions that `manifest` has replaced. They begin before its start offset if that
+ * lies within a batch.
+ */
 async function replacedStarts(store: ObjectStore, manifest: RemoteManifest): Promise<ReadonlySet<string | undefined>> {
   const keys = new Set([(await readUncompacted(store, manifest))?.segments[0]?.key]);
   for (const key of await manifestKeys(store, manifest)) {
     try {
       const { startOffset, segments } = await readManifest(store, key);
-      // One that starts earlier was lost and put back, and has the only copy of old records.
+      // A manifest that starts earlier was lost and put back, and has the only copy of old records.
       if (startOffset >= manifest.startOffset) keys.add(segments[0]?.key);
     } catch (error) {
       if (!isDamage(error)) throw error;

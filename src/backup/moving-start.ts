@@ -22,7 +22,7 @@ export function startRaiser(store: ObjectStore, byName: Map<string, TopicNote>, 
   };
 }
 
-/** Retention may delete records while their partition is copied or waits for its turn. Continues behind them. */
+/** Retention may delete records while their partition is being saved or waits for its turn. Continues behind them. */
 export async function copyRemaining(
   client: KafkaClient,
   source: PartitionSource,

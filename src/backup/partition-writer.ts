@@ -65,7 +65,7 @@ export class PartitionWriter {
   #isOwnManifest = false;
   #manifestMs: number;
   #nextOffset: number;
-  /** A segment must begin here, so that it can follow the kept records of a replaced copy. */
+  /** A segment must begin here, so that it can follow the kept records of the backup that this one replaces. */
   #joint: number | undefined;
   /** Resolves with the ledger at the end of the last segment, when that is stored. */
   #upload: Promise<Ledger | undefined> = Promise.resolve(undefined);

@@ -174,7 +174,7 @@ function retentionFor(
 function checkExisting(existing: MetadataResponseTopic, { topicId, partitions }: TopicNote, target: TopicTarget): void {
   const { name, replicationFactor, onNote } = target;
   const isSaved = existing.topicId === topicId;
-  // A cluster that was restored from an earlier copy has the id, but not the partitions that were added later.
+  // A cluster that was restored from an earlier snapshot has the id, but not the partitions that were added later.
   if (isSaved && existing.partitions.length < partitions) {
     throw new BackupError(
       `${name} has ${existing.partitions.length} partitions; its backup has ${partitions}. Run "chronik topic alter ${name} --partitions ${partitions}" and restore again, or choose another name with --as`,

@@ -12,7 +12,7 @@ const RETRY_MS = 100;
 export interface PartitionSource extends PartitionId {
   readonly configs: Readonly<Record<string, string>>;
   readonly startOffset: number;
-  /** Where the copy is to end: the last stable offset. */
+  /** Where the backup is to end: the last stable offset. */
   readonly endOffset: number;
 }
 

@@ -1,5 +1,5 @@
 // A partition is saved anew when compaction has removed records that its backup lacks. If the topic was not compacted
-// when it was last saved, the compaction may be a mistake, and the replaced copy has the only remaining records.
+// when it was last saved, the compaction may be a mistake, and the replaced backup has the only remaining records.
 
 import type { LogId } from '../log/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
@@ -16,7 +16,7 @@ function keyOf(manifest: RemoteManifest): string {
   return prefixOf(manifest) + String(manifest.endOffset).padStart(20, '0');
 }
 
-/** The manifest of the copies that were replaced before `current`; undefined if none are kept. */
+/** The manifest of the partition's backups that were replaced before `current`; undefined if none are kept. */
 export async function readUncompacted(
   store: ObjectStore,
   current: LogId & { readonly endOffset: number },

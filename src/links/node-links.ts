@@ -23,7 +23,9 @@ interface Control {
   readonly promoter: Promoter;
 }
 
-/** Runs the links of the cluster on this node: a copier for each, and on the controller the sync and the promotions. */
+/**
+ * Runs the links of the cluster on this node: a fetcher for each, and on the controller the sync and the promotions.
+ */
 export class NodeLinks {
   readonly admin: LinkAdmin;
   readonly #services: LinkServices;

@@ -41,7 +41,7 @@ export interface Link extends SourceAddress {
   readonly topicPatterns: readonly string[];
   /** Rate limit for the whole cluster; 0: no limit. */
   readonly bytesPerSecond: number;
-  /** Copying continues after records or tombstones that the source deleted before they were copied. */
+  /** Mirroring continues after records or tombstones that the source deleted before they were mirrored. */
   readonly acceptsGaps: boolean;
   /** What is synced besides records (`scopeOf`), and single topics that accept gaps (`gaps.ts`). */
   readonly options: Readonly<Record<string, string>>;
@@ -64,12 +64,12 @@ export interface Link extends SourceAddress {
 /** `promoting` waits for the source to be quiet, and `stopping` for the fences in the logs. */
 export type TopicState = 'copying' | 'paused' | 'promoting' | 'stopping' | 'promoted';
 
-/** Where copying ended in a partition; see LinkNote.fence. */
+/** Where mirroring ended in a partition; see LinkNote.fence. */
 export interface PartitionEnd {
   readonly endOffset: number;
   readonly sourceEndOffset: number;
   readonly splitOffsets: readonly number[];
-  /** The leader epoch at the source of the last copied batch; missing if that is not known. */
+  /** The leader epoch at the source of the last mirrored batch; missing if that is not known. */
   readonly lastEpoch?: SourceEpoch | undefined;
   /** Set if the partition was stopped at its failover; see {@link PartitionReport}. */
   readonly reason?: StopReason | null;
@@ -105,9 +105,9 @@ export interface LinkedTopic {
 export type PartitionState = 'starting' | 'copying' | 'waiting' | 'paused' | 'stopped' | 'fenced' | 'offline';
 
 /**
- * - `truncated`: the source has lost copied records. Only this one is final;
+ * - `truncated`: the source has lost mirrored records. Only this one is final;
  * - `recreated`: the source's topic is another one of the same name;
- * - `deleted`, `tombstones`: the source has deleted records, or may have removed tombstones, before they were copied;
+ * - `deleted`, `tombstones`: the source has deleted records, or may have removed tombstones, before they were mirrored;
  * - `format`: message format 0 or 1;
  * - `invalid`: a batch is damaged or too large.
  */
@@ -147,18 +147,18 @@ export interface LinkTotals {
   readonly lagSeconds: number;
 }
 
-/** Something that the operator should know, such as a setting that is not copied. */
+/** Something that the operator should know, such as a setting that is not mirrored. */
 export interface LinkProblem {
   readonly kind: string;
   readonly subject: string;
   readonly message: string;
 }
 
-/** Copies everything but records. Runs for each link on the node of the controller. */
+/** Mirrors everything but records. Runs for each link on the node of the controller. */
 export interface LinkSync {
   readonly problems: readonly LinkProblem[];
   /**
-   * Called before the fence of a promotion, when the source of these topics is quiet and all records are copied.
+   * Called before the fence of a promotion, when the source of these topics is quiet and all records are mirrored.
    * Resolves with undefined to go on, or with the reason to wait.
    */
   prepare(topics: readonly LinkedTopic[]): Promise<string | undefined>;

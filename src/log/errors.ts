@@ -19,7 +19,7 @@ export function otherVersion(found: string, known: string): LogError {
   return new LogError('damaged', `${found}; this program reads ${known} only: use the program that wrote it`);
 }
 
-/** For a write that must not keep a full disk from the more important steps behind it, such as removing segments. */
+/** Ignores a write's failure on a full disk, so that the steps after it, such as removing segments, still run. */
 export async function unlessFull(writing: Promise<void>): Promise<void> {
   try {
     await writing;

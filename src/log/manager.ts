@@ -533,7 +533,7 @@ class NodeLogManager implements LogManager {
     return tasks;
   }
 
-  /** The log's own work has no limit, so it waits only to yield. It frees disk space, and a stop waits for it. */
+  /** Whether the log's background work runs unpaced: no commits are late, a stop waits for it, or space is short. */
   get #isHurried(): boolean {
     return !this.background.isYielding || this.#closed || this.space.isShort;
   }

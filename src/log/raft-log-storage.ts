@@ -152,8 +152,8 @@ export interface RaftLogStorage {
   /** Counts the unflushed entries towards the memory of this node's producers, as in a log that was just opened. */
   countAsLeader(): void;
   /**
-   * Counts them towards `LogManager.followerMemory`; call it again when the commit index has advanced. Leaders wait only
-   * for logs that are `isWorking`, since the others may never be flushed.
+   * Counts the unflushed entries towards `LogManager.followerMemory`; call it again when the commit index has advanced.
+   * Leaders wait only for logs that are `isWorking`, since the others may never be flushed.
    */
   countAsFollower(isWorking: boolean): void;
   /** Index of the first entry in memory; lastIndex + 1 if there is none. */

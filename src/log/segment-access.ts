@@ -79,7 +79,7 @@ export class SegmentAccess {
   /** Use it within `guard`. */
   get indexes(): IndexReader {
     this.#indexes ??= new IndexReader(this.#options, this.#segments, (segment) => {
-      // After a failure, the next round of retention stores it.
+      // After a failure, the next round of retention stores the rebuilt index.
       this.#log.owner.storeSideFiles(segment).catch(() => undefined);
     });
     return this.#indexes;

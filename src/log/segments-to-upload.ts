@@ -1,7 +1,7 @@
 import type { AbortedRange } from './state/aborted-transactions.ts';
 import type { Offset, TimestampMs } from './types.ts';
 
-/** Segments of a log for a copy elsewhere, oldest first. Their files are kept until `release`. */
+/** Segments of a log for an upload, oldest first. Their files are kept until `release`. */
 export interface SegmentsToUpload {
   readonly segments: readonly SegmentToUpload[];
   /** Must be called exactly once, and soon: retention and compaction wait for it. */
@@ -14,7 +14,7 @@ export interface SegmentToUpload {
   /** Offset after the last record. */
   readonly nextOffset: Offset;
   readonly sizeBytes: number;
-  /** Maximum timestamp of the whole segment, even if only a part is copied; -1 if no record has a timestamp. */
+  /** Maximum timestamp of the whole segment, even if only a part is uploaded; -1 if no record has a timestamp. */
   readonly maxTimestamp: TimestampMs;
   readonly maxTimestampOffset: Offset;
   /** No record was added after this time. */

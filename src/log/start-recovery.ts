@@ -69,14 +69,14 @@ export async function recoverLogs(parts: RecoveryParts): Promise<LogId[]> {
   slots.prepareFirst();
   const flusher = parts.startWriting(salt, end);
   await replay.finish();
-  // Otherwise the next start would miss the given-up commits again.
+  // Without a checkpoint, the next start would again find that the given-up commits are missing.
   if (isGivenUp) await flusher.checkpoint();
   await removeGivenUpFile(disk);
   // If a newer log has the same name, it found the folder free, so everything in there is its own.
   for (const { log, isKept } of replay.removed) {
     // Its first segment may be newer than the checkpoint.
     log.segments.hasFolder = true;
-    // `removeStrays` keeps the folder otherwise.
+    // A folder that must be kept is left to `removeStrays`.
     if (!isKept && registry.inFolder(log.segments.folder) === undefined) await parts.folders.setAside(log, undefined);
   }
   await parts.folders.removeStrays(registry);

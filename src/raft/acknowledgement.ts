@@ -37,7 +37,7 @@ function onAccepted(core: Core, peer: Progress, index: Index): void {
   // one: if it opened the window, each old pair of a refusal and an acknowledgement would send the window again.
   if (!isNews && !(peer.state === 'probe' && peer.match === index && !peer.paused)) return;
   if (peer.state === 'probe') {
-    // A lower index answers a message from before the probe, and the entries behind it may still arrive.
+    // Only an answer to the probe ends it. After an older answer, the entries behind it may still be on their way.
     if (peer.match + 1 === peer.next) peer.becomeReplicate();
   } else if (peer.state === 'snapshot') {
     // The peer may have installed any snapshot: what counts is that this log reaches back to it.

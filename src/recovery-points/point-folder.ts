@@ -16,7 +16,10 @@ const UNPACKED_BYTES_MAX = 268_435_456;
 
 type Parts = ReadonlyMap<string, string>;
 
-/** Everything that a copy consisted of at one time. It is written after all its parts, and never changes. */
+/**
+ * Everything that a backup, or a cluster's uploads and snapshots, consisted of at one time. It is written after all its
+ * parts, and never changes.
+ */
 export interface RecoveryPoint {
   /** A number and a random suffix. Ids sort by age, whatever the clocks have said. */
   readonly id: string;
@@ -95,8 +98,8 @@ export class PointFolder {
   }
 
   /**
-   * Stores a point. It shares the base of `previous`, which the store must still have, until the differences from that
-   * base have cost as much as a new one.
+   * Stores a point as its differences from the base of `previous`, which the store must still have. Writes a new base
+   * instead when the differences of all points on the old base add up to the size of a base.
    */
   async write(
     content: Omit<RecoveryPoint, 'base' | 'spent'>,

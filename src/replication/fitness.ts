@@ -5,15 +5,18 @@ import type { LogManager } from '../log/index.ts';
 export const LOOK_INTERVAL_MS = 250;
 /** A longer time between two looks is a pause of the process, which says nothing about its disk or network. */
 const RUNNING_MS_MAX = 1_000;
-/** A write or a commit that takes this long is a symptom, and after the second time a trouble. */
+/** Waiting for a write or a commit is a symptom from `SLOW_AFTER_MS` on, and a trouble from `STALLED_AFTER_MS` on. */
 const SLOW_AFTER_MS = 1_000;
 const STALLED_AFTER_MS = 4_000;
 /** A disk that finishes no write for this long hangs. Its node applies no metadata. */
 const HUNG_AFTER_MS = 20_000;
-/** A look that is this late, while the process had at most this share of a core, has found a pause and not work. */
+/** A look that is `PAUSE_MS_MIN` late shows a pause, not work, if the process used at most this share of a core. */
 const PAUSE_MS_MIN = 150;
 const PAUSED_CPU_SHARE = 0.25;
-/** Pauses add up to a trouble, but one alone never does. Their sum shrinks by a part of the time that passes. */
+/**
+ * Each pause counts up to `PAUSE_MS_MAX`, and a sum of `PAUSES_MS_MAX` is a trouble, so one pause alone never is. The
+ * sum shrinks by `PAUSES_DECAY` of the time that passes.
+ */
 const PAUSE_MS_MAX = 600;
 const PAUSES_MS_MAX = 1_000;
 const PAUSES_DECAY = 0.025;
@@ -44,8 +47,12 @@ export interface FitnessOptions {
 }
 
 /**
- * The rule for leading: a node leads only while it serves clients and commits in time. One in trouble hands its
- * partitions over, and only one that is well takes them. Between the two, and if no node is well, nothing moves.
+ * Decides whether this node should lead: only while it serves clients and commits in time. A node in trouble hands its
+ * partitions over, and only a node that is well takes them. A node with mere symptoms does neither, so an overload of
+ * all nodes moves nothing.
+ *
+ * Example: a write has waited for the disk for 1 s. The node is no longer well, but keeps its partitions. After 4 s it
+ * is in trouble, and hands over each partition whose other replicas can go on without it.
  */
 export class Fitness {
   readonly #options: FitnessOptions;
@@ -76,7 +83,7 @@ export class Fitness {
 
   get isWell(): boolean {
     const { clock, calmMs } = this.#options;
-    // A process that wakes from a pause may ping before it looks.
+    // After a pause, the process may send a ping before `look` has noticed that pause.
     const isCurrent = clock.monotonicMs() - this.#lookedMs <= 2 * LOOK_INTERVAL_MS;
     const wellFromMs = Math.max(this.#symptomMs + calmMs(), this.#recoveredMs);
     return isCurrent && this.#lookedMs >= wellFromMs && this.trouble === undefined;
@@ -112,7 +119,7 @@ export class Fitness {
     this.#diskWaitMs = commit !== undefined && commit === this.#commit ? this.#diskWaitMs + ranMs : 0;
     this.#commit = commit;
     this.#noteWait('disk', this.#diskWaitMs);
-    // With full memory, this node holds back its leaders, which must not blame themselves.
+    // Full memory delays this node's acknowledgements. As a symptom, it keeps its leaders from blaming themselves.
     if (!isServing() || logs.isFollowerMemoryFull) this.#symptomMs = this.#lookedMs;
   }
 

@@ -42,7 +42,10 @@ export interface MoveThrottleOptions {
  */
 export class MoveThrottle {
   readonly #options: MoveThrottleOptions;
-  /** Apart, so that a repair does not wait behind a slow move, and no copy for the budget of another follower. */
+  /**
+   * Reads queue separately for each follower, and for throttled moves. So a repair does not wait behind a slow move,
+   * and no read waits for the budget of another follower.
+   */
   readonly #reads = { throttled: new Map<NodeId, Limiter>(), others: new Map<NodeId, Limiter>() };
   readonly #sending: Lane;
   readonly #fetching: Lane;

@@ -9,7 +9,7 @@ import type { ReplicaSet } from './members/replica-set.ts';
 
 /** Limits for all partitions together, so that a node that returns or is replaced does not stop the producers. */
 export interface TaskBudget {
-  /** Transfers of leadership that are under way. Each refuses producers for longer, the more there are. */
+  /** Transfers of leadership that are under way. The more there are, the longer each one refuses producers. */
   transfers: number;
   transfersMax: number;
   /** Membership changes that may still begin in this run. */
@@ -131,7 +131,10 @@ export class PeriodicTasks implements StateListener {
     if (preferred !== undefined) void this.#transfer(preferred, budget);
   }
 
-  /** Heartbeats keep a leader in office even if its entries reach nobody, as behind a wrong MTU. */
+  /**
+   * Tells Fitness how long followers that are well have acknowledged nothing. Raft does not notice that by itself: with
+   * a wrong MTU, for example, small heartbeats arrive and keep the leader in office, while all entries are dropped.
+   */
   #watchCommits(): void {
     const { group, replicas, fitness } = this.#options;
     if (group.acknowledgedIndex >= group.lastIndex || !replicas.areFollowersWell) this.#stall = undefined;

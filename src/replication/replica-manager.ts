@@ -401,7 +401,7 @@ export class ReplicaManager implements PartitionDirectory {
   }
 
   #replication(): ReplicationSettings {
-    // Thousands of partitions ask in one step.
+    // Cached for the current step, in which thousands of partitions may ask.
     if (this.#settings === undefined)
       queueMicrotask(() => {
         this.#settings = undefined;

@@ -62,7 +62,7 @@ export class TaskRunner {
     const returns = fitness.isBusy ? 0 : RETURNS_AT_ONCE;
     this.#budget.changes = fitness.isBusy ? CHANGES_PER_RUN / 2 : CHANGES_PER_RUN;
     this.#budget.transfersMax = isInTrouble ? HAND_OVERS_AT_ONCE : returns;
-    // After the loss of a peer, thousands of ISRs shrink, which is logged and reported. Elections need the time more.
+    // After the loss of a peer, elections go first: logging and reporting thousands of shrunken ISRs can wait.
     const { isFailingOver } = context.scheduler;
     const steps = new Steps(clock, defer);
     for (const tasks of [...this.active]) {

@@ -8,7 +8,7 @@ import type { RaftPartition } from './raft-partition.ts';
  * election.
  */
 const ATTEMPTS_MAX = 2;
-/** A partition takes no records during its transfer, and each takes longer the more there are. */
+/** A partition takes no records during its transfer, and many concurrent transfers make each one slower. */
 const TRANSFERS_AT_ONCE = 384;
 
 /** See ReplicaManager.transferAllLeaderships. `isClosed`: the node does not wait any longer. */

@@ -9,9 +9,12 @@ import {
 } from '../../metadata/index.ts';
 
 /**
- * Returns how many replicas a healthy partition has. One that has lost a replica with a node needs it back, even if no
- * node is free. A cluster may be small on purpose, though: the factor counts only as far as there are nodes on a single
- * node, for a partition that still has the replicas of its creation, and for internal topics.
+ * Returns how many replicas a healthy partition has. A partition that has lost a replica with its node needs it back,
+ * even if no node is free. But a cluster may be small on purpose, so the number of nodes caps the factor in three
+ * cases: in a cluster of one node, for a partition that still has its first replicas, and for internal topics.
+ *
+ * Example: with factor 3, a partition that was created on two nodes is healthy with two replicas. One that had three
+ * until a node was removed is not.
  */
 export function expectedFactors(state: Metadata['state']): (topic: TopicImage, partition: number) => number {
   const isAlone = countNodes([...state.members.values()]) === 1;

@@ -54,8 +54,8 @@ export class MemberAddresses {
   }
 
   /**
-   * Called when the metadata has caught up with the controller. Until then the configured peers stay, because all the
-   * members that it names may have been replaced since.
+   * Called when the metadata has caught up with the controller. Until then, this node keeps the configured peers,
+   * because all members in its outdated metadata may have been replaced.
    */
   upToDate(): void {
     this.#isUpToDate = true;

@@ -3,15 +3,19 @@ import type { TimestampMs } from '../../log/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 
 /**
- * Keeps one wrong clock from deleting anything: data is stamped no earlier, and expires by no later time, than a majority
- * of the voters has reached. The others' clocks are continued with the monotonic one.
+ * Keeps one wrong clock from deleting anything. Data expires only by a time that a majority of the voters has reached,
+ * and is never stamped earlier than that time. Between their answers, the clocks of the other voters are advanced with
+ * this node's monotonic clock.
+ *
+ * Example: two of three voters say 12:00. If this node says 18:00, its records still expire as of 12:00. If it says
+ * 06:00, it stamps a tombstone with 12:00, so that the other nodes do not remove it six hours early.
  */
 export class MajorityClock {
   /** For components that stamp what expires: the node's clock, with the majority's time if that is later. */
   readonly forStamps: Clock;
   readonly #nodeId: NodeId;
   readonly #clock: Clock;
-  /** Each node's wall clock less this node's monotonic one. The time that its answer took makes it too low, which is safe. */
+  /** Each node's wall clock minus this node's monotonic clock. A slow answer makes the value too low, which is safe. */
   readonly #offsetsMs = new Map<NodeId, number>();
   /** The offset that a majority of the voters has reached without this node. */
   #floorMs = Number.NEGATIVE_INFINITY;
@@ -38,8 +42,8 @@ export class MajorityClock {
   }
 
   /**
-   * Sets the time of `forStamps` after a round of answers. Too few answers can only lower it, so that it outlasts the
-   * restart of a peer, but not the correction of its clock.
+   * Sets the time of `forStamps` after a round of answers. A voter that has not answered counts with the previous
+   * result. So that time survives the restart of a peer, but falls when a peer answers with a corrected clock.
    */
   adjustStamps(voters: readonly NodeId[]): void {
     const others = voters.filter((node) => node !== this.#nodeId);

@@ -185,7 +185,7 @@ export class ReplicaReconciler {
     }
   }
 
-  /** A new disk or a reassignment moves thousands of partitions one by one, so this looks at no other. */
+  /** Reconciles only the moved partition, since a new disk or a reassignment moves thousands of them one by one. */
   async #onMoved(topic: TopicImage, partition: number): Promise<void> {
     await this.#schedule(topic, partition);
     const unopened = this.#unopened.get(logKey({ topic: topic.name, topicId: topic.id, partition }));
@@ -312,7 +312,7 @@ export class ReplicaReconciler {
     if (!this.#mayRemoveLostVoter(id)) return;
     const { metadata, clock } = this.#options;
     const topic = metadata.state.topicById(id.topicId)!;
-    // A group must not be closed while it reports a change.
+    // Deferred, because a group must not be closed while it reports a change.
     clock.setTimer(0, () => void this.#schedule(topic, id.partition));
   }
 

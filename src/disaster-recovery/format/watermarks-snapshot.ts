@@ -35,7 +35,7 @@ export class Watermarks {
     return count;
   }
 
-  /** Adds `advances` to the snapshot with this key, unless it is later than they are. */
+  /** Applies `advances` to this snapshot, whose key is `key`. Ignores advances that continue an earlier snapshot. */
   advance(key: string, advances: Watermarks | undefined): this {
     if (advances !== undefined && advances.#base >= key) this.update(advances);
     return this;

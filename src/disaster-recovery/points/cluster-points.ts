@@ -41,11 +41,17 @@ interface Rounds {
   hurry(): void;
 }
 
-/** A node's share in the recovery points: it reports its parts to the controller, and asks that before it deletes one. */
+/**
+ * A node's side of the recovery points: it reports its snapshots and manifests to the controller, and asks the
+ * controller before it deletes an object.
+ */
 export class ClusterPoints implements PointServices {
   readonly #options: ClusterPointsOptions;
   readonly #rounds: Rounds;
-  /** Nothing is released between the reports for a point and its write. */
+  /**
+   * Keeps the controller from permitting deletions between collecting the reports for a point and writing it. Otherwise
+   * a leader could report manifest 5, commit manifest 6 and delete 5, before the point that names 5 is stored.
+   */
   readonly #turn = new Limiter(1);
   #keeper: { readonly term: number; readonly keeper: PointKeeper; readonly reports: ChangeReports } | undefined;
   #claim: Promise<void> | undefined;
@@ -62,7 +68,7 @@ export class ClusterPoints implements PointServices {
     );
   }
 
-  /** Nodes of earlier releases would delete what a point names. */
+  /** Points need the feature level, because nodes of earlier releases would delete what a point names. */
   get isEnabled(): boolean {
     return this.#options.metadata.featureLevel >= SCALE_LEVEL;
   }
@@ -129,13 +135,13 @@ export class ClusterPoints implements PointServices {
 
   async #release(keeper: PointKeeper, objects: readonly Unneeded[], from: number): Promise<string[]> {
     const { config, clock, store, metadata } = this.#options;
-    // A controller with a wrong store does not see the points in that of the other nodes.
+    // A controller that uses the wrong store cannot see the points, so it permits other nodes no deletion.
     if (from !== metadata.nodeId && (await lacksStoreId(this.#options))) return [];
     const ownMs = config.number('recovery.point.retention.ms');
     const isOverdue = ({ id, timeMs, clusterId, retentionMs = 0 }: RecoveryPoint): boolean =>
       id !== SOURCE_POINT &&
       Math.abs(clock.wallMs() - timeMs) >= Math.max(ownMs, clusterId === metadata.clusterId ? 0 : retentionMs);
-    // A full store takes no new point until something is deleted.
+    // While rounds fail, overdue points protect nothing: a full store takes no new point until something is deleted.
     const points = (await keeper.points()).filter((each) => !this.#rounds.isFailing() || !isOverdue(each));
     const released: string[] = [];
     const steps = new Steps(clock);

@@ -20,7 +20,10 @@ export async function readInherited(
   return points;
 }
 
-/** Leaves the last point of each cluster, by which another restore of it notices what has been deleted since. */
+/**
+ * Deletes inherited points, except for the last one of each cluster. That point lets another restore of the cluster
+ * notice which objects have been deleted since.
+ */
 export async function removeInherited(store: ObjectStore, points: readonly RecoveryPoint[]): Promise<void> {
   for (const [clusterId, all] of Map.groupBy(points, (point) => point.clusterId)) {
     const folder = new PointFolder(store, pointsPrefix(clusterId));

@@ -36,12 +36,15 @@ export function retainedPoints(
   return spread.slice(expired + 1);
 }
 
-/** The age of a point is the sum of the steps since. Each is limited, so that a wrong clock does not end all points. */
+/**
+ * How much older the points get between two consecutive ones. The step is limited, so that a wrong clock cannot expire
+ * all points at once: with a retention of ten hours, a jump of a year counts as one hour plus one interval.
+ */
 export function ageStep(elapsedMs: number, retentionMs: number, intervalMs: number): number {
   return Math.min(retentionMs / 10 + intervalMs, Math.abs(elapsedMs));
 }
 
-/** Many deleted topics can wait for one point, and each is asked about again and again. */
+/** Caches the topic ids of each point, since many deleted topics can ask about the same point again and again. */
 const topicIdsOf = new WeakMap<RecoveryPoint['parts'], ReadonlySet<string | undefined>>();
 
 function hasTopic(parts: RecoveryPoint['parts'], folder: string): boolean {
@@ -50,7 +53,12 @@ function hasTopic(parts: RecoveryPoint['parts'], folder: string): boolean {
   return topicIdsOf.get(parts)!.has(idIn(folder) ?? '');
 }
 
-/** Whether the point names the object, or a manifest that may name it. Reads no manifest, and errs towards keeping. */
+/**
+ * Whether the point names the object, or a manifest that may name it. Reads no manifest, and errs towards keeping.
+ *
+ * Example: a segment was uploaded for manifest 5, and manifest 9 (`since`) is the first without it. A point that names
+ * one of the manifests 5 to 8 needs the segment. A point that names manifest 4 or 9 does not.
+ */
 export function needs({ parts, clusterId }: RecoveryPoint, { key, since }: Unneeded, ownId: string): boolean {
   const [folder, version] = partOf(key);
   if (version === '') return hasTopic(parts, folder);
@@ -60,8 +68,8 @@ export function needs({ parts, clusterId }: RecoveryPoint, { key, since }: Unnee
   if (!parts.has(manifests)) return false;
   const named = manifests + parts.get(manifests);
   const { term, counter } = parseObjectKey(named)!;
-  // Restored segments keep the names of their source, and clocks differ, so neither number decides alone.
+  // Restored segments keep the names of their source, and clocks differ, so neither term nor counter decides alone.
   const isNewer = term > 0 && !isBackupKey(key) && segment.term >= term && segment.counter > counter;
-  // The manifests of a lost cluster do not continue the one with which its successor has begun.
+  // `since` orders only this cluster's manifests, so it proves nothing about an inherited point.
   return !isNewer && (clusterId !== ownId || manifestsByAge(named, since!) < 0);
 }

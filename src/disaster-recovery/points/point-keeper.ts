@@ -113,7 +113,9 @@ export class PointKeeper {
     this.#points = kept;
   }
 
-  /** A part that nobody reports keeps its version, but the first point has none to keep. */
+  /**
+   * The parts that no node has reported since the first point. They have no earlier version that a point could keep.
+   */
   #unreported(previous: RecoveryPoint | undefined, keys: readonly string[]): string[] | undefined {
     if (previous !== undefined && previous.unreported === undefined) return undefined;
     const expected = new Set(expectedFolders(this.#options.metadata, this.#options.config));
@@ -144,7 +146,8 @@ export class PointKeeper {
       const [folder, version] = partOf(key);
       if (version === UNSTORED) continue;
       const known = this.#reported.get(folder) ?? '';
-      // A deposed leader reports an older version. That of an earlier term's point may be of a history that was given up.
+      // Within this term the newest report wins, because a deposed leader reports an older version. A version from an
+      // earlier term's point is always replaced: it may belong to a history that was given up.
       if (version === '' || (version !== known && manifestsByAge(key, folder + known) > 0))
         this.#reported.set(folder, version);
       parts.set(folder, this.#reported.get(folder)!);

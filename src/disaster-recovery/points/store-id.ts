@@ -1,5 +1,5 @@
-// The first upload of a cluster gives its store an id, there and then in the metadata. A node with a wrong address, or
-// without the store's disk, does not find it, and so neither uploads its records nor deletes them.
+// The first upload of a cluster writes an id to the store, and then commits it to the metadata. A node with a wrong
+// address, or without the store's disk, does not find the id, and so neither uploads its records nor deletes them.
 import { newUuid, type Random } from '../../base/index.ts';
 import { ApiError, type Controller, type MetadataView, PrivateResource } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';

@@ -74,7 +74,7 @@ export class ClusterRestore {
     const aheadMs = await clockDifference(store, source, ownId, clock);
     const isSameStore = aheadMs !== undefined;
     refuseOtherSource(attempts, cluster, isSameStore, request.point);
-    // A chosen point does not change while its cluster runs on, and another store is only read.
+    // The source cluster may keep running if a point in another store is chosen: the point is fixed, and only read.
     if (!isSameStore && !(earlier?.point || request.point))
       yield* this.#refuseLive(source, withSuccessors(listed, clusterId), 0);
     const owners = ownersOf([...listed.values(), ...own.values()], clusterId).filter((id) => id !== ownId);
@@ -113,7 +113,7 @@ export class ClusterRestore {
       earlier: ({ topicId, partition }) => metadata.topicById(topicId) && earlier?.sources?.[topicId]?.[partition],
       damaged: this.#damaged,
     });
-    // A restore leaves its marks in the store of the new cluster.
+    // A restore leaves its markers in the store of the new cluster.
     const marked = await Promise.all([...new Set([source, store])].map((each) => listClusters(each)));
     const otherRestores = new Set(marked.flatMap((each) => otherSuccessors(each, clusterId, metadata.clusterId))).size;
     const answers = await Promise.all(
@@ -132,7 +132,7 @@ export class ClusterRestore {
   ): AsyncGenerator<RestoreStep, ClusterPlan> {
     const { source, store, points } = this.#options;
     const plan = await this.#plan(clusterId, earlier);
-    // A restore from a copy can also continue in the store of the lost cluster.
+    // Even if the source is a copy of the bucket, this cluster may write to the lost cluster's own store.
     if (earlier === undefined && (isSameStore || (await pointIds(store, clusterId)).length > 0)) {
       const { point, stored } = plan.survey;
       const parts = new Map(stored.partitions.map(({ manifestKey }) => partOf(manifestKey)));

@@ -1,4 +1,6 @@
-// A log cannot be begun again, so a repeated restore completes it from the same objects, or not at all.
+// A repeated restore completes a log from the objects with which it was begun, or fails: it cannot take back the
+// batches that are appended. For example, the first attempt plans offsets 0 to 299, and is interrupted. If the segment
+// with 200 to 299 is gone at the second attempt, the topic fails instead of getting a shorter plan.
 import type { Offset } from '../../log/index.ts';
 import type { MetadataState } from '../../metadata/index.ts';
 import type { Choice } from '../source/stored-partitions.ts';

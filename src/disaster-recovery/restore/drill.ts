@@ -71,7 +71,7 @@ export async function* drill(
   }
 }
 
-/** The next survey tells whether a missing segment was replaced or is lost. */
+/** Ignores a missing segment: the next survey tells whether it was replaced or is lost. */
 function unlessMissing(error: unknown): void {
   if (!(error instanceof ObjectStoreError && error.reason === 'missing')) throw error;
 }

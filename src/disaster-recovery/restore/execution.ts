@@ -99,7 +99,10 @@ export class Execution {
     });
   }
 
-  /** The restored offsets of `absent` topics may have been deleted with a topic of the same name. */
+  /**
+   * Restores a group's offsets. A group that is already restored gets only those of the `absent` topics again, since
+   * they may have been deleted with a topic of the same name.
+   */
   async #restoreGroup({ group, offsets }: GroupOffsets, absent: ReadonlySet<string>): Promise<void> {
     const missing = this.#groups.delete(group) ? offsets.filter(({ topic }) => absent.has(topic)) : offsets;
     await restoreGroup(this.#options, { group, offsets: missing });

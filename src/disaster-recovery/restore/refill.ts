@@ -100,7 +100,7 @@ async function appendBatches(partition: Partition, bytes: Buffer, clock: Clock):
         `${partition.topic}-${partition.partition} ends at offset ${copiedTo}, within a batch that is to be restored, so it cannot be completed. Delete the topic, or restore on empty data folders.`,
       );
     }
-    // The copy may still have the values that these tombstones delete, so their retention begins again.
+    // The stored log may still have the values that these tombstones delete, so their retention begins again.
     if (batchHeader.hasDeleteHorizon(bytes, at)) batchHeader.clearDeleteHorizon(bytes, at);
     appends.push(append(partition, bytes.subarray(at, at + batchHeader.sizeBytes(bytes, at)), copiedTo));
     copiedTo = batchHeader.lastOffset(bytes, at) + 1;

@@ -45,7 +45,7 @@ export interface PlannedPartition extends RestoredPartition {
   readonly log?: LogPlan;
   /** The batches of the schema registry's topic, which replace the segments. */
   readonly schemas?: Buffer;
-  /** A sentence, if the segments are newer than `schemas`, but incomplete. */
+  /** Error message, if the segments are newer than `schemas`, but incomplete. */
   readonly damage?: string;
 }
 

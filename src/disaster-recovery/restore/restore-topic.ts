@@ -118,7 +118,11 @@ export async function fetchSegments(
   return new Map(damaged.flatMap((each) => [...each]));
 }
 
-/** Keeps the search for orphans from the objects that follow the restored manifest, and after a loss from all. */
+/**
+ * Writes the marks that protect unrestored objects from the search for orphans. They cover all objects that were
+ * written after the restored manifest. If segments are lost, they also cover the older objects, which may have the
+ * missing records.
+ */
 async function markLeftOut(store: ObjectStore, topic: PlannedTopic, planned: PlannedPartition): Promise<void> {
   const { partition, stored, leaderEpoch } = planned;
   const id = { topic: topic.name, topicId: topic.id, partition };

@@ -36,7 +36,7 @@ export async function surveyClusters(
     const points = await pointIds(store, id);
     for (const successor of cluster.successors) {
       const mark = await readRestoreMarker(store, id, successor);
-      // A cluster that has written a point since was not lost: the restore was a drill on a copy of its store.
+      // A cluster that has written a point since was not lost: the restore was a rehearsal on a copy of its store.
       if (mark?.state === 'done' && points.every((point) => point <= (mark.lastPoint ?? '')))
         restoredAs.push(successor);
     }

@@ -1,5 +1,6 @@
-// A node answers the controller's repeated question with the differences from its last answer. After a lost answer, a
-// restart or a new controller, the two disagree about which one that was, and the node sends everything.
+// To save traffic, a node reports to the controller only what has changed since its last report. Each request names the
+// last report that the controller has received. If that is not the node's last one, as after a lost answer, a restart
+// or a change of controller, the node sends everything.
 import type { NodeCalls } from '../../cluster/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { applyDifferences, type Differences, differences } from '../../recovery-points/index.ts';

@@ -48,7 +48,7 @@ export class ControllerSnapshots {
     const { clusterId } = metadata;
     if (this.#metadataSnapshots.noticeLoss(listed)) this.#copied = '';
     await this.#alive.write(encodeAlive({ clusterId, writtenMs: clock.wallMs(), intervalMs: intervalMs() }), signal);
-    // The metadata does not wait for other nodes, which may be unreachable. Their answers rarely change it.
+    // The metadata is written first, since other nodes may be unreachable, and their answers rarely change it.
     await this.#writeMetadata(signal);
     await Promise.all([this.#askForDefaults(), this.#watermarkSnapshots.write(signal, listed)]);
     await this.#writeMetadata(signal);
@@ -57,7 +57,7 @@ export class ControllerSnapshots {
   async #writeMetadata(signal: AbortSignal): Promise<void> {
     const { metadata, config, clock } = this.#options;
     const defaults = commonDefaults([retentionDefaultsOf(config), ...this.#defaults.values()]);
-    // Each new token is one event, which no restore needs.
+    // Each new token adds one event to the metadata. No restore needs it, so it does not count as a change.
     const content = JSON.stringify([metadata.appliedEnd - storeTokenOf(metadata).generation, defaults]);
     if (content === this.#copied) return;
     const body = await encodeMetadataSnapshot(await this.#snapshot(), clock, defaults);

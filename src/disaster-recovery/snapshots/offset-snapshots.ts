@@ -52,7 +52,7 @@ export class OffsetSnapshots {
     if (copied.highWatermark === highWatermark) return;
     // An empty partition needs a snapshot only to replace one of a history that was given up.
     if (highWatermark === 0) {
-      // A cluster that is starting may be the copy itself.
+      // A cluster that is starting may itself be a copy of the data folders, whose original writes these snapshots.
       if (store.isStarting === true) return;
       if (await copied.series.isEmpty()) {
         copied.highWatermark = 0;

@@ -53,7 +53,10 @@ export class SnapshotSeries {
   /** The last listing had a version that a restore prefers to this writer's. */
   #isHidden = false;
 
-  /** `isRare`: the content may change so seldom that each write has to look for the versions of a copy. */
+  /**
+   * `isRare`: the content may change so seldom that each write has to look for versions that a copy of the data folders
+   * has written.
+   */
   constructor(store: SeriesStore, prefix: string, writer: SeriesWriter, { isRare = false } = {}) {
     this.#relistAfter = isRare ? 1 : RELIST_AFTER_WRITES;
     this.#store = store;
@@ -111,7 +114,8 @@ export class SnapshotSeries {
     const found: string[] = [];
     for await (const { key } of this.#store.list(this.#prefix)) found.push(key);
     const last = found.map(parseSnapshotKey).findLast((each) => each !== undefined);
-    // Without a successor, it is of a history that was given up. A cluster that is starting may be the copy itself.
+    // If nobody has led since, a later version is of a history that was given up, and this writer must overtake it. A
+    // cluster that is starting waits: it may itself be a copy of the data folders, whose original wrote that version.
     const isLater = last !== undefined && last.key >= this.#nextKey;
     if (isLater && this.#store.isStarting !== true && (await this.#writer.isLatest())) this.#term = last.term + 1;
     const newest = this.#nextKey;

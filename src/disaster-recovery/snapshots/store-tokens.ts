@@ -49,19 +49,22 @@ export class StoreTokens {
 
   constructor(options: StoreTokensOptions) {
     this.#options = options;
-    // A node that joins a cluster with a token may have joined a copy.
+    // A node that joins a cluster with a token may have joined one that runs on copied data folders.
     this.#isProven = options.isNewFolder && storeTokenOf(options.metadata).generation === 0;
   }
 
   /**
    * Whether this cluster has stored a token since this process started, or the store has none. Until then, the process
-   * may be part of a fresh copy whose original has not replaced their common token yet.
+   * may run on a fresh copy of the data folders, and must delete nothing.
+   *
+   * Example: the folders are copied at token 7, so both clusters find their own token in the store. The running
+   * original stores token 8 in its next round. The copy waits two intervals, finds token 8, and is refused.
    */
   get isProven(): boolean {
     return this.#isProven && !this.#isTakingOver;
   }
 
-  /** Whether a recovered cluster still waits for a sign of the lost one. It may be a rehearsal on a copy. */
+  /** Whether a recovered cluster still waits for a sign of the lost one. It may be a rehearsal on copied folders. */
   get isTakingOver(): boolean {
     return this.#isTakingOver;
   }
@@ -76,7 +79,7 @@ export class StoreTokens {
     if (found.length === 0 && storeTokenOf(metadata).generation + this.#foreignGeneration > 0)
       found = await this.#list();
     const generation = found.at(-1)?.generation ?? 0;
-    // A copy inherits a token that is committed but not stored, so storing that one proves nothing.
+    // Copied folders inherit a token that is committed but not stored, so storing that one proves nothing.
     const isNextCommitted = storeTokenOf(metadata).generation === generation + 1;
     this.#first ??= { generation: generation + Number(isNextCommitted), atMs: clock.monotonicMs() };
     if (generation > storeTokenOf(metadata).generation) await this.#catchUp();
@@ -127,7 +130,7 @@ export class StoreTokens {
         ? token.id !== this.#unstoredId || wasRefused
         : older.includes(tokenKey(metadata.clusterId, token));
     if (isStored) {
-      // The original of a copy gets the time to replace the token first.
+      // If these data folders are a copy, their original gets the time to replace the token first.
       if (!this.#isProven && !this.#isSilenceOver(clock.monotonicMs())) return [];
       const options = { validateOnly: false, basis: storeTokenSettings(token) };
       // The operator has deleted the tokens to give the store to this cluster. The other one may start again.

@@ -21,8 +21,11 @@ export interface WatermarkSnapshotsOptions {
 }
 
 /**
- * The snapshots of the watermarks during one term of the controller. A snapshot of all partitions is followed by
- * advances, which have only those that have changed since, until these have cost as much as another whole one.
+ * The snapshots of the watermarks during one term of the controller. A whole snapshot is followed by advances, each
+ * with the watermarks that have changed since that snapshot. When the advances add up to its size, another whole
+ * snapshot follows.
+ *
+ * Example: if the same 100 of 1,000 partitions change in each round, every tenth round writes a whole snapshot.
  */
 export class WatermarkSnapshots {
   readonly #options: WatermarkSnapshotsOptions;
@@ -34,7 +37,7 @@ export class WatermarkSnapshots {
   #changed: Watermarks | undefined;
   /** Number of watermarks in the advances of the last whole snapshot. */
   #spent = 0;
-  /** Once the store has advances, the points name them, so they need a writer. */
+  /** Once the store has advances, points name them. So they are written from then on, even with few partitions. */
   #hasAdvances = false;
   #isCopied = false;
 
@@ -67,7 +70,7 @@ export class WatermarkSnapshots {
     this.#hasAdvances ||= metadata.featureLevel >= SCALE_LEVEL && size >= ADVANCES_PARTITIONS_MIN;
     this.#spent += this.#changed?.size ?? 0;
     if (this.#changed === undefined || !this.#hasAdvances || this.#spent >= size) {
-      // A write that fails may have been stored, and would hide the advances of its predecessor.
+      // A failed write may still be stored. A restore would then ignore all advances of the previous snapshot.
       this.#changed = undefined;
       if (!(await this.#whole.write(await watermarks.encode(clock), signal))) return;
       this.#changed = new Watermarks(this.#whole.keys[0]);

@@ -102,8 +102,9 @@ export function schemaSeriesOf(topicId: Uuid): string {
 }
 
 /**
- * The snapshot series of the topic with this id, or else the most recently written series. One of another id that is
- * older than the metadata, `copiedMs`, is of a deleted topic. That of release 0.2 has no id.
+ * The series of schema snapshots for the topic with this id, or else the most recently written series. A series of
+ * another id belongs to a deleted topic if it is older than the metadata snapshot (`copiedMs`), and is then ignored.
+ * The series of release 0.2 has no id.
  */
 function schemaSeries({ copies }: ListedCluster, topicId: Uuid | undefined, copiedMs: number): string {
   const own = topicId === undefined ? '' : schemaSeriesOf(topicId);

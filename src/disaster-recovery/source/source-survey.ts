@@ -81,7 +81,7 @@ export async function untilConfirmed<Result extends Pick<Survey, 'findings'> & {
 async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<Survey> {
   const { clusterId, snapshots, schemaTopic } = request;
   const findings: Finding[] = [];
-  // Before the listings, which then have its parts or later ones.
+  // The point is read before the store is listed, so that the listings have its parts or later versions.
   const point = await readSourcePoint(store, clusterId, request.point, findings);
   const clusters = await listClusters(store);
   const listed: ListedCluster = clusters.get(clusterId) ?? { clusterId, copies: new Map(), successors: [] };
@@ -105,7 +105,8 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
     if (!metadata.topicsWithObjects.has(name.topicId)) unknown.set(name.topicId, name);
     return false;
   };
-  // A cluster continues the objects of those that it was restored from. Topics without a cluster can be of any but their heirs.
+  // A manifest counts if this cluster wrote it, or one that it was restored from. If the cluster is unknown, any writer
+  // counts, except the clusters that were restored from these topics.
   const isForeign = (writer: Uuid): boolean =>
     clusterId === ''
       ? withSuccessors(clusters, '').includes(writer)
@@ -115,7 +116,7 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
     ...[...cluster.copies.values()].map(([newest]) => newest!.key),
     ...found.partitions.map(({ readKey }) => readKey),
   ];
-  // The topics of a cluster are its own, also those that it has restored in the folder of their backup.
+  // With a metadata snapshot, no topic is imported as a backup, even if it lies in a backup's folder.
   const topics =
     metadata === undefined
       ? await importTopics(store, found)

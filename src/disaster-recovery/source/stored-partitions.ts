@@ -151,7 +151,13 @@ interface Candidate {
   readonly lost: readonly RemoteSegment[];
 }
 
-/** An older manifest replaces an incomplete one if it has as many of the records, as in the objects before a merge. */
+/**
+ * Chooses the manifest from which a partition is restored. If the newest one has lost segments, older ones are tried up
+ * to the first complete one, and the one with most intact offsets wins.
+ *
+ * Example: manifest 9 has merged eight small objects into one, which is lost. Manifest 8 names the small objects. If
+ * the store still has them, it has more of the records, and is used.
+ */
 async function readPartition(
   store: ObjectStore,
   { id, manifests, segments, mark }: Listing,
@@ -209,7 +215,7 @@ async function readPartition(
   };
 }
 
-/** Reads manifests, the newest first. That of another cluster is used only if there is no other, and counts as damage. */
+/** Reads the cluster's manifests, newest first. Another cluster's manifest is the last resort, and counts as damage. */
 async function* ownManifests(
   store: ObjectStore,
   keys: readonly string[],

@@ -38,7 +38,7 @@ import { uploadedEnds } from './uploaded-ends.ts';
 /** Retention is disabled for the restored topic, since its records may be older than the source's retention. */
 const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
 
-/** How often the copy of a partition is planned, if objects disappear meanwhile. */
+/** How often the restore of a partition is planned, if objects disappear meanwhile. */
 const ATTEMPTS_MAX = 10;
 
 export interface TopicCopyOptions extends FillOptions {
@@ -89,7 +89,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       firstHeads.push(copied?.head ?? null);
       const knownEnd = firstSeen.get(source.id, partition)?.highWatermark ?? 0;
       plans.push({ ...plan, log: copied?.plan, transactions: { ...plan.transactions, knownEnd } });
-      // A later listing may no longer show the damage that this copy has.
+      // A later listing may no longer show the damage that the restored topic has.
       problems.push(...found.problems.filter((text) => text.startsWith(`${source.name}-${partition}:`)));
     } catch (error) {
       // Retention, merging and compaction of the source go on meanwhile.
@@ -150,7 +150,7 @@ function newTopicOf({ metadata, request }: TopicCopyOptions, source: TopicImage)
     assignments: new Map(),
     isRestored: true,
     configs: new Map([
-      // A table would outlive the copy, which is often made only for a look.
+      // An Iceberg table would outlive the restored topic, which is often made only for a look.
       ...[...withoutLink(source.configs)].filter(([name]) => name !== 'iceberg.enable'),
       ...Object.entries(KEEPS_EVERYTHING),
       ['remote.source', RESTORING],
@@ -158,7 +158,7 @@ function newTopicOf({ metadata, request }: TopicCopyOptions, source: TopicImage)
   };
 }
 
-/** Settings are changed by name, and the name of a deleted copy may be that of another unfinished one. */
+/** Checks the topic id first: settings are changed by name, and another unfinished restore may have the name by now. */
 async function openCopy({ metadata, controller }: TopicCopyOptions, { name, id }: TopicToFill): Promise<void> {
   if (metadata.topicById(id) === undefined)
     throw new ApiError(ErrorCode.INVALID_REQUEST, `${name} was deleted while it was being restored.`);

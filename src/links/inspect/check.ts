@@ -63,7 +63,7 @@ export interface CheckedTopic {
 
 export interface Check {
   readonly topics: readonly CheckedTopic[];
-  /** Numbers of groups, ACLs and quotas that the link would copy; null if the source does not report them. */
+  /** Numbers of groups, ACLs and quotas that the link would mirror; null if the source does not report them. */
   readonly groups: number | null;
   readonly acls: number | null;
   readonly quotas: number | null;
@@ -73,7 +73,7 @@ export interface Check {
   readonly findings: readonly CheckFinding[];
 }
 
-/** Finds out what a link would copy and what it would not. Changes nothing on either side. */
+/** Finds out what a link would mirror and what it would not. Changes nothing on either side. */
 export function checkLink(options: CheckOptions): Promise<Check> {
   return new LinkCheck(options).run();
 }

@@ -17,9 +17,9 @@ const POLL_MS = 500;
 export interface GroupComparisonOptions {
   readonly clients: Readonly<Record<Side, KafkaClient>>;
   readonly patterns: readonly string[];
-  /** The partitions whose group offsets the link copies. */
+  /** The partitions whose group offsets the link mirrors. */
   readonly partitions: readonly TopicPartition[];
-  /** How long the link may take to copy an offset that is missing. */
+  /** How long the link may take to mirror an offset that is missing. */
   readonly waitMs: number;
   readonly signal: AbortSignal | undefined;
   /** The groups that the link reports as diverged; only the link knows where a higher offset came from. */

@@ -3,8 +3,9 @@ import type { LinkNote, LogSettings, TimestampMs } from '../../log/index.ts';
 type Settings = Pick<LogSettings, 'cleanupCompact' | 'deleteRetentionMs'>;
 
 /**
- * How long the source keeps tombstones that the copy lacks; undefined if it does not compact. A longer time, or the end
- * of compaction, counts only once the copy has caught up: the source may have removed tombstones by the former settings.
+ * How long the source keeps tombstones that the mirror lacks; undefined if it does not compact. A longer time, or the
+ * end of compaction, counts only once the mirror has caught up: the source may have removed tombstones by the former
+ * settings.
  */
 export class TombstoneTime {
   #currentMs: number | undefined;

@@ -30,7 +30,7 @@ const NARROWED =
 const PROMOTED = 'which is promoted: add it with "chronik acl add" if it should apply there';
 
 /**
- * Limits the source's ACLs to the link's topics and groups. Cluster ACLs are never copied, since the source's
+ * Limits the source's ACLs to the link's topics and groups. Cluster ACLs are never mirrored, since the source's
  * administrators would then administer this cluster. ACLs that are already in `ours` are skipped.
  */
 export function chooseAcls(
@@ -106,7 +106,7 @@ function overlaps(acl: AclRule, { patterns, copies }: Names): boolean {
 /**
  * Returns the ACL itself if it stays within the link, else narrower ACLs for prefixes and names. A permission never
  * covers one of `others`. A denial covers all that a pattern can match, and more if no prefix expresses that, so that
- * no copied permission bypasses it.
+ * no mirrored permission bypasses it.
  */
 function narrowed(acl: AclRule, { patterns, copies, others }: Names): AclRule[] {
   const avoided = isDenial(acl) ? [] : others;

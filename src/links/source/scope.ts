@@ -1,14 +1,14 @@
 import { type NameTest, namePattern } from '../../base/index.ts';
 import type { LinkProblem } from '../types.ts';
 
-/** The parts of a source that a link copies. */
+/** The parts of a source that a link mirrors. */
 export interface Scope {
   /** Names in which `*` stands for any text. */
   readonly topics: readonly string[];
   readonly groups: readonly string[];
   readonly acls: boolean;
   readonly quotas: boolean;
-  /** The topic of a schema registry, which is copied if it exists; '' for none. */
+  /** The topic of a schema registry, which is mirrored if it exists; '' for none. */
   readonly schemasTopic: string;
 }
 
@@ -27,7 +27,7 @@ export const NOT_SYNCED: Finding = {
   message: 'the controller has not compared both clusters yet',
 };
 
-/** Reads the scope from a link's options. By default, everything is copied. */
+/** Reads the scope from a link's options. By default, everything is mirrored. */
 export function scopeOf(link: {
   readonly topicPatterns: readonly string[];
   readonly options: Readonly<Record<string, string>>;

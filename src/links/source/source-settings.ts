@@ -15,7 +15,7 @@ import type { Finding, Scope } from './scope.ts';
 const RESOURCES_PER_REQUEST = 200;
 const UNLIMITED = '9223372036854775807';
 
-/** Settings that decide which records a topic accepts and retains; copied even if they are the source's defaults. */
+/** Settings that decide which records a topic accepts and retains; mirrored even if they are the source's defaults. */
 const ESSENTIAL: ReadonlySet<string> = new Set([
   'cleanup.policy',
   'compression.type',
@@ -67,7 +67,7 @@ export function withTimestampLimits(settings: readonly Setting[]): readonly Sett
   return [...settings.filter((each) => each !== old && !names.includes(each.name)), ...limits];
 }
 
-/** Returns the settings for a mirror topic, and findings for those not copied. `defaults` are this cluster's. */
+/** Returns the settings for a mirror topic, and findings for those left out. `defaults` are this cluster's. */
 export function copiedSettings(
   topic: string,
   settings: readonly Setting[],
@@ -98,7 +98,7 @@ export function copiedSettings(
   return { configs, findings };
 }
 
-/** Warns of a topic that validates schemas, in a link that copies none. */
+/** Warns of a topic that validates schemas, in a link that mirrors none. */
 export function schemasLeftOut(topic: string, configs: ReadonlyMap<string, string>, scope: Scope): Finding[] {
   if (scope.schemasTopic !== '' || schemaRulesOf(configs) === undefined) return [];
   const message =

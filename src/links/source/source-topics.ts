@@ -8,8 +8,8 @@ const { NONE, LEADER_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED } = ErrorCode;
 export type SourceTopic = MetadataResponseTopic & { readonly name: string };
 
 /**
- * The topics of the source that a link selects, sorted by name, and the patterns that select none. `copies` stay
- * selected when the patterns change.
+ * The topics of the source that a link selects, sorted by name, and the patterns that select none. The existing mirrors
+ * (`copies`) stay selected when the patterns change.
  */
 export async function sourceTopics(
   source: KafkaClient,

@@ -56,8 +56,8 @@ export async function syncAcls(sides: Sides): Promise<Finding[]> {
 }
 
 /**
- * Copies values that the operators of this cluster may also set: quotas, and the settings of groups. A value is written
- * if there is none here, or if it has changed at the source; another difference is reported. None is removed.
+ * Mirrors values that the operators of this cluster may also set: quotas, and the settings of groups. A value is
+ * written if there is none here, or if it has changed at the source; another difference is reported. None is removed.
  */
 export class ValueSync {
   readonly #sides: Sides;
@@ -151,7 +151,7 @@ export class ValueSync {
     return findings;
   }
 
-  /** Copies one value if allowed. Resolves with the reason if this cluster's value stays different. */
+  /** Mirrors one value if allowed. Resolves with the reason if this cluster's value stays different. */
   async #follow<Value>(
     name: string,
     value: Value,

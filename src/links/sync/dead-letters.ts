@@ -11,7 +11,7 @@ export function deadLettersToCopy(sides: Sides, group: string): string | undefin
 }
 
 /**
- * Warns if a group's dead-letter topic does not exist here. `topic` is the source's setting, perhaps not copied yet.
+ * Warns if a group's dead-letter topic does not exist here. `topic` is the source's setting, perhaps not mirrored yet.
  */
 export function deadLettersWithoutTopic({ services }: Sides, group: string, topic: string): string | undefined {
   const { deadLetterTopic, createsDeadLetterTopic } = shareGroupSettings(services.config, services.metadata, group);

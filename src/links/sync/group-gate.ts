@@ -57,7 +57,7 @@ interface Request extends GroupName {
   readonly mayBeMonitor?: boolean;
   /** Reads the group's offsets at the source. Resolves with undefined while it has members there. */
   read(): Promise<readonly CommittedOffset[] | undefined>;
-  /** Copies the offsets. Resolves with the reason to wait, if any. */
+  /** Mirrors the offsets. Resolves with the reason to wait, if any. */
   takeOver(found: AtSource, waiting: Waiting): Promise<string | undefined>;
   /** A reason to wait that does not depend on the source. */
   obstacle?(): string | undefined;
@@ -70,7 +70,7 @@ interface Waiting {
   validUntilMs: number;
   reason: string | undefined;
   hadMembers: boolean;
-  /** The partitions in which the decision copied a source offset to the group. */
+  /** The partitions in which the decision mirrored a source offset to the group. */
   copied: readonly TopicPartition[];
 }
 
@@ -123,7 +123,9 @@ export class GroupGate {
     });
   }
 
-  /** Holds an offset read until the source's offsets are copied. Promoted topics are skipped: they have all offsets. */
+  /**
+   * Holds an offset read until the source's offsets are mirrored. Promoted topics are skipped: they have all offsets.
+   */
   holdRead(read: FirstRead): Promise<string | undefined> | undefined {
     const sides = this.#sides;
     if (!anyPattern(sides.scope.groups)(read.group)) return undefined;
@@ -182,7 +184,7 @@ export class GroupGate {
   }
 
   /**
-   * Checks that copied offsets still exist. They are deleted with their group or topic, and a client would then begin
+   * Checks that mirrored offsets still exist. They are deleted with their group or topic, and a client would then begin
    * at its auto.offset.reset.
    */
   async #hasOffsets(name: GroupName, partitions: readonly TopicPartition[]): Promise<boolean> {

@@ -50,7 +50,7 @@ export interface GroupRound {
   readonly failure: Finding | undefined;
 }
 
-/** Copies the committed offsets of the source's groups. */
+/** Mirrors the committed offsets of the source's groups. */
 export class GroupSync {
   readonly #sides: Sides;
   readonly #limiter = new Limiter(GROUPS_AT_ONCE);
@@ -150,7 +150,7 @@ export class GroupSync {
       const known = before?.get(partitionKey(each));
       const last = known?.topicId === each.topicId ? known : undefined;
       const hasMoved = last !== undefined && each.committed !== last.committed;
-      // The offset may have been reset before this node began to sync. The gate may also have just copied a later
+      // The offset may have been reset before this node began to sync. The gate may also have just mirrored a later
       // offset of an active group, which the next round tells apart.
       const isSetBack =
         last === undefined

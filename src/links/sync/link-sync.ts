@@ -99,7 +99,7 @@ class Sync implements LinkSync {
       const subjects = new Set(latest.map(({ subject }) => subject));
       this.#groupFindings = [...latest, ...this.#groupFindings.filter(({ subject }) => !subjects.has(subject))];
       this.#report('groups', this.#groupFindings);
-      // Copy ACLs, quotas and group settings now, because they are not copied after the promotion.
+      // Mirror ACLs, quotas and group settings now, because they are not mirrored after the promotion.
       return failure === undefined ? this.#access(groups) : text(failure);
     });
   }

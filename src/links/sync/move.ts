@@ -98,7 +98,7 @@ export class Move {
       return based((runsHere && !each.isRefused) || each.own === each.committed ? each.committed : undefined);
     }
     if (stored !== undefined) return based(stored);
-    // A start offset that was copied can be above the one that the source reports now.
+    // A start offset that was mirrored can be above the one that the source reports now.
     if (this.#isShare) return based(runsHere && this.#needsRecord(each) ? NO_BASE : undefined);
     if (runsAtSource) return based(NO_BASE);
     // The gate has admitted these members without an answer from the source.

@@ -37,15 +37,15 @@ export interface OffsetChange extends PlacedOffset {
   readonly isShort: boolean;
 }
 
-/** The result of copying a source offset. */
+/** The result of mirroring a source offset. */
 export interface WrittenOffset extends PlacedOffset {
-  /** The offset that the group has reached here; -1 if it has only a copied one, or none. */
+  /** The offset that the group has reached here; -1 if it has only a mirrored one, or none. */
   readonly own: number;
   /** `own` is beyond records that the group has not read at the source. */
   readonly isAhead: boolean;
   /** `own` is lower, and stays. */
   readonly isKept: boolean;
-  /** Whether the offset may not have been copied, because the group has members here. */
+  /** Whether the offset may not have been mirrored, because the group has members here. */
   readonly isRefused: boolean;
 }
 
@@ -77,8 +77,8 @@ export function linkedOffsets(offsets: readonly CommittedOffset[], topics: Prese
 }
 
 /**
- * Returns the upper limits for copied offsets, which must not skip a promoted topic's own records, or records that the
- * source has lost.
+ * Returns the upper limits for mirrored offsets, which must not skip a promoted topic's own records, or records that
+ * the source has lost.
  */
 export async function mirrorEnds(
   { here, services, link }: Sides,
@@ -199,7 +199,7 @@ export async function writeOffsets<Change extends OffsetChange>(
   return { hasMembers, offsets, committedHere };
 }
 
-/** Writes a share group's start offsets. They only advance, because copied ones cannot be told from its own. */
+/** Writes a share group's start offsets. They only advance, because mirrored ones cannot be told from its own. */
 async function writeShareStarts<Change extends OffsetChange>(
   sides: Sides,
   name: GroupName,
@@ -241,8 +241,8 @@ async function startAddedPartitions(
 }
 
 /**
- * Fallback if the coordinator does not report which offsets were copied: any that differ from the source's count as the
- * group's own.
+ * Fallback if the coordinator does not report which offsets were mirrored: any that differ from the source's count as
+ * the group's own.
  */
 function asFound<Change extends OffsetChange>(
   changes: readonly Change[],

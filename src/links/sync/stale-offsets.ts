@@ -6,8 +6,8 @@ import { Move } from './move.ts';
 import type { Sides } from './sides.ts';
 
 /**
- * Deletes the copied offsets of a group that the source has deleted or expired, since the group would skip the records
- * before them. `atSource` are the partitions in which the source is known to have an offset.
+ * Deletes the mirrored offsets of a group that the source has deleted or expired, since the group would skip the
+ * records before them. `atSource` are the partitions in which the source is known to have an offset.
  */
 export async function dropStaleOffsets(
   sides: Sides,
@@ -17,9 +17,9 @@ export async function dropStaleOffsets(
   const name = { group, isShare: false };
   const suspects = followed(sides, group, without(await drop(sides, group, []), atSource));
   if (suspects.length === 0) return;
-  // Ask again: the offsets may have been copied after `atSource` was read, and a source may not list an idle group.
+  // Ask again: offsets may have been mirrored after `atSource` was read, and a source may not list an idle group.
   const missing = without(suspects, await offsetsOf(sides.source, name));
-  // If the source has lost the topic, the copy and its offsets may be all that is left.
+  // If the source has lost the topic, the mirror and its offsets may be all that is left.
   const topics = await sides.topicsAtSource(missing.map(({ topic }) => topic));
   const stale = followed(sides, group, missing).filter(({ topic }) => topics.has(topic));
   if (stale.length === 0) return;

@@ -77,7 +77,7 @@ export class TopicSync {
     return { findings: all, missing };
   }
 
-  /** Copies a topic's settings, and creates the mirror topic if there is none. */
+  /** Applies a source topic's settings, and creates the mirror topic if there is none. */
   async #applySettings(
     topic: SourceTopic,
     copy: PresentTopic | undefined,

@@ -117,7 +117,9 @@ export async function returnGroup(
   }
 }
 
-/** Whether the group itself has stopped before a record that was written here. A copied offset can be at the first. */
+/**
+ * Whether the group itself has stopped before a record that was written here. A mirrored offset can be at the first.
+ */
 function isWithinReturned(
   link: DescribedLink,
   group: string,
@@ -133,7 +135,7 @@ function wasHere(link: DescribedLink, group: string, topic: string): boolean {
 
 /**
  * Returns the offsets that are lower here although the source is still where the group left it. Any other lower offset
- * is a copy that lags, or a reset that the link has yet to record, so this waits for the link's next round.
+ * is a mirrored one that lags, or a reset that the link has yet to record, so this waits for the link's next round.
  */
 async function resetsOf(
   options: GroupReturnOptions,
@@ -143,12 +145,12 @@ async function resetsOf(
   const { source, copy } = options.clients;
   const topics = new Map(options.link.topics.map((topic) => [topic.name, topic]));
   const sourceOffset = (at: TopicPartition): number => atSource.get(partitionKey(at))?.committed ?? -1;
-  // A copied offset stops at the end of the mirror.
+  // A mirrored offset stops at the end of the mirror.
   const mirrorEnd = ({ topic, partition }: TopicPartition): number =>
     topics.get(topic)!.partitions[partition]?.endOffset ?? 0;
   let lower = name.offsets.filter((each) => each.committed < Math.min(sourceOffset(each), mirrorEnd(each)));
   if (lower.length === 0) return [];
-  // The copy of a group that has never left the source lags all the time.
+  // The mirrored offsets of a group that has never left the source lag all the time.
   if (!lower.some(({ topic }) => wasHere(options.link, name.group, topic)) && (await hasMembers(source, name)))
     return [];
   for (const deadlineMs = copy.clock.monotonicMs() + options.waitMs; ; await sleep(copy.clock, POLL_MS)) {

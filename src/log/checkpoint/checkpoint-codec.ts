@@ -100,7 +100,7 @@ export function writeLogFacts(writer: NumberWriter, facts: LogFacts): void {
   writeTransactions(writer, transactions);
   if (remote !== undefined) writer.text(JSON.stringify(remote));
   if (replicaId !== 0) writer.uint(replicaId);
-  // At the end, where release 0.5 skips them.
+  // The side files come last, where release 0.5 skips them.
   if (hasSideFiles) for (const segment of facts.segments) writeSideFiles(writer, segment);
 }
 

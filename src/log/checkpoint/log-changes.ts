@@ -46,14 +46,14 @@ function writeKept<Item extends object>(
   return now.slice(count);
 }
 
-/** Both have the same keys, and nested values never change. */
+/** A shallow comparison suffices: both items have the same keys, and nested values never change. */
 function isSame<Item extends object>(left: Item | undefined, right: Item | undefined): boolean {
   if (left === undefined || right === undefined) return false;
   if (left !== right) for (const key in left) if (left[key] !== right[key]) return false;
   return true;
 }
 
-/** `before` was read from the same file. Its lists are reused, so that a record costs only what it has. */
+/** Reuses the lists of `before`, the log's previous record in this file, so that the cost follows the changes. */
 export function readLogChanges(reader: NumberReader, before: LogFacts): LogFacts {
   const terms = readKept(reader, before.terms);
   const segments = readKept(reader, before.segments);

@@ -22,7 +22,7 @@ export class BatchRecords {
   readonly batch: Buffer;
   readonly #codec: Compression;
   readonly #codecs: Codecs;
-  /** There is one for all compaction, so it also serves as the owner of the codec work. */
+  /** All compaction shares this object, so it also identifies compaction when codec work takes turns. */
   readonly #pace: ScanPace;
   #isDecompressionDue: boolean;
   #whole: Buffer | undefined;

@@ -114,7 +114,7 @@ export class FileCache {
     await Promise.all(this.#closing);
   }
 
-  /** Nobody waits for it: on a busy node, each turn of the event loop would delay a flush or a read. */
+  /** Does not wait for the file to close: on a busy node, each turn of the event loop would delay a flush or a read. */
   #closeOldest(): void {
     for (const [key, cached] of this.#files) {
       if (cached.users > 0) continue;

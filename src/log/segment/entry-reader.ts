@@ -49,7 +49,7 @@ export class EntryReader {
 
   /** Errors: DiskError, LogError('damaged'). */
   async read(segment: Segment, asked: EntriesRequest): Promise<EntriesRead> {
-    // Entries that are flushed from now on are not among `ownEntries`.
+    // The read ends at the segment's present end, since `ownEntries` will lack what is flushed from now on.
     const request = { ...asked, to: Math.min(asked.to, segment.lastIndex + 1) };
     const ownEntries = await readRaftOnlyEntries(this.#options, segment);
     let place = await this.#locate(segment, request.from);

@@ -33,7 +33,7 @@ export class IndexReader {
   readonly #store: (segment: Segment) => void;
   readonly #rebuilding = new Map<Segment, Promise<void>>();
 
-  /** `store` has the new index of a segment written to its file. */
+  /** `store`: called with a segment whose index was rebuilt, to write that index to its file. */
   constructor(options: IndexReaderOptions, segments: SegmentSet, store: (segment: Segment) => void) {
     this.#options = options;
     this.#segments = segments;
@@ -57,7 +57,7 @@ export class IndexReader {
     const { index, swapNumber } = segment;
     const found = isFirst ? startOf(segment) : await this.#search(segment, isBefore);
     if (found !== undefined) return found;
-    // The file may only have changed its name.
+    // The search may have failed only because the index file is being renamed.
     if (swapNumber !== 0) await this.#segments.reads.renamed();
     if (segment.index === index && segment.swapNumber === swapNumber) await this.#rebuildOnce(segment);
     return (await this.#search(segment, isBefore)) ?? startOf(segment);
@@ -104,7 +104,7 @@ export class IndexReader {
   async #rebuild(segment: Segment): Promise<void> {
     const { files, defer } = this.#options;
     const index = new SegmentIndex(segment);
-    // Shows that the start is indexed, even if the first batch is large or damaged.
+    // This row shows that the start is indexed, even if the first batch is large or damaged.
     index.add({ ...startOf(segment), lastOffset: segment.baseOffset, maxTimestamp: -1, maxTimestampOffset: -1 });
     const oldRows = segment.sealed ? await readOldIndex(files, segment) : undefined;
     for (const row of oldRows ?? []) {

@@ -17,7 +17,7 @@ export async function finishSwaps(disk: Disk, files: FileCache, { folder, all }:
   const names = new Set(await disk.list(folder));
   try {
     for (const segment of waiting) {
-      // These files are of a replaced segment. The new one has all its entries in its image.
+      // Any `.entries` files here belong to the replaced segment. The new segment has all its entries in its image.
       for (const suffix of ENTRIES_SUFFIXES) {
         await disk.remove(segment.finalPath(suffix));
         await files.forget(segment.finalPath(suffix));

@@ -46,7 +46,7 @@ export class SideFiles {
   /** Stores what is due. Errors: DiskError. */
   async store(segments: SegmentSet, segment: Segment, occasion?: Occasion): Promise<void> {
     const { files, movesEntries } = this.#options;
-    // In the step in which the segment's image changes, since a checkpoint can take that at any time.
+    // Must run in the same step that changes the segment's image, since a checkpoint can take the image at any time.
     const noteWritten = (suffix: SegmentSuffix, isNew: boolean): void => {
       this.#unsynced.add(segment.filePath(suffix));
       if (isNew) this.#unsynced.addFolder(segments.folder);

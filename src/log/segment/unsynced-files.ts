@@ -48,8 +48,9 @@ export class UnsyncedFiles {
   }
 
   /**
-   * Syncs all that have changed before the call. `atOnce` may rise. Each sync waits for `turn`, which gets their number.
-   * Errors: DiskError, which must stop the node.
+   * Syncs all files and folders that have changed before the call. `atOnce`: the number of concurrent syncs, which may
+   * rise meanwhile. Each sync first waits for `turn`, which is told the total number of syncs. Errors: DiskError, which
+   * must stop the node.
    */
   async sync(atOnce: () => number, turn: (count: number) => Promise<void> | undefined): Promise<void> {
     const paths = [...this.#paths.values()].flatMap((some) => [...some.keys()]);
@@ -72,7 +73,7 @@ export class UnsyncedFiles {
     try {
       await this.#options.files.use(path, {}, (file) => file.sync());
     } catch (error) {
-      // A side file was removed with its segment. Otherwise its readers notice that it is missing.
+      // A missing side file is no error here: it was removed with its segment, or its readers will notice the loss.
       if (!(error instanceof DiskError && error.code === 'ENOENT') || /\/\d+\.log[^/]*$/.test(path)) throw error;
     }
     if (lastChange() === synced) this.delete(path);

@@ -65,7 +65,7 @@ export class AbortedTransactions {
     }
   }
 
-  /** Like `push`, for the first ones. Unpacks only one block at a time, since there may be millions. */
+  /** Adds the ranges with which a log begins. Unpacks only one block at a time, since there may be millions. */
   load(ranges: AbortedRanges, oldestOpen: Offset): void {
     const blocks: { readonly block: Block; readonly from: Offset }[] = [];
     const firstOf = (some: readonly AbortedRange[]): Offset => Math.min(...some.map(({ firstOffset }) => firstOffset));
@@ -158,7 +158,9 @@ export class PackedRanges implements AbortedRanges {
     yield* this.#newest;
   }
 
-  /** Those that were added since the image `before`. All others are the last ones of `before`. */
+  /**
+   * The ranges that were added since the image `before`. The remaining ranges of this image are the end of `before`.
+   */
   since(before: AbortedRanges): AbortedRanges {
     if (!(before instanceof PackedRanges) || before.#source !== this.#source) return this;
     const added = this.#pushedCount - before.#pushedCount;

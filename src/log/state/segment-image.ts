@@ -49,7 +49,9 @@ export interface SegmentImage {
    * they were received with a snapshot, 0 if they have their final names.
    */
   readonly swapNumber: number;
-  /** Those that are not in the `.entries` file. Manifests and the write-ahead log have all of them here. */
+  /**
+   * The Raft-only entries that are not in the `.entries` file. Manifests and the write-ahead log have all of them here.
+   */
   readonly ownEntries: readonly RaftOnlyEntry[];
   readonly storedEntries?: StoredEntries | undefined;
   /** Valid rows of the `.raft` file. Missing if 0. */

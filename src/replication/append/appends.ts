@@ -240,7 +240,8 @@ export class Appends implements EntryListener, StateListener, IsrListener {
 
   get #minInSync(): number {
     const { replicationFactor, epoch } = this.#replicas.target;
-    // A voter that has removed the other of two is a quorum, but not the majority of the replicas that acks=all promises.
+    // When one of two voters has removed the other, it is a quorum by itself. But acks=all promises a majority of the
+    // replicas, so such writes still need two.
     const least = this.#isReplicated || epoch === undefined ? 1 : 2;
     return Math.min(Math.max(least, this.#partition.settings.minInsyncReplicas), replicationFactor);
   }

@@ -6,7 +6,7 @@ import { PeerTurns } from './peer-turns.ts';
 export interface NodeFlowOptions {
   readonly budgets: Budgets | undefined;
   readonly logs: Pick<LogManager, 'followerMemory'>;
-  /** Never waits for a budget: it is small, and a node must learn of changes especially when it is behind. */
+  /** The topic that never waits for a budget: metadata is small, and a node needs it most when it is behind. */
   readonly exemptTopic: string | undefined;
   readonly defer: (callback: () => void) => void;
 }

@@ -8,7 +8,7 @@ const PIECE_SHARE = 1 / 4;
 const LIVE_SHARE = 1 / 2;
 /** While both wait, catching up gets one byte for this many live ones. */
 const LIVE_BYTES_PER_OLD = 3;
-/** In one turn of the event loop. */
+/** Number of groups that get a turn within one turn of the event loop. */
 const TURNS_AT_ONCE = 64;
 
 /** A group that has entries in memory for the peer. */
@@ -41,7 +41,7 @@ export class PeerTurns {
   #reservedBytes = 0;
   /** The part of that for entries that are being read from disk. */
   #readingBytes = 0;
-  /** What catching up may send before live entries, because it has waited for others. */
+  /** Bytes of old entries that may go before live ones, earned while they waited. See `LIVE_BYTES_PER_OLD`. */
   #owedBytes = 0;
   #current: LiveSender | undefined;
   #isScheduled = false;

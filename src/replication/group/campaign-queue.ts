@@ -103,7 +103,7 @@ export class CampaignQueue {
     this.#later = [];
   }
 
-  /** The time of the queue. It runs slower on a busy node, where an election takes as many turns, but longer ones. */
+  /** The queue's clock, which leaves out long delays of its timer: on a busy node, elections take longer too. */
   get #nowMs(): number {
     return this.#clock.monotonicMs() - this.#lostMs;
   }

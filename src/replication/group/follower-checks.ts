@@ -105,8 +105,11 @@ function hasRecords({ kind, data }: Entry): boolean {
 }
 
 /**
- * Raft ignores a whole message that begins below the commit index, as one does after acknowledgements were lost. Its new
- * entries would be sent a second time. The result is the message that the leader would send then.
+ * Removes the entries that this follower has committed from a message. Raft would ignore the whole message if it begins
+ * below the commit index, as it does after lost acknowledgements, and its new entries would be sent again.
+ *
+ * Example: the commit index is 7, and a message has the entries 6 to 9. The result has 8 and 9, like the message that
+ * the leader would send next.
  */
 function withoutCommitted(message: AppendMessage, commitIndex: Index): AppendMessage {
   const { prevIndex, entries } = message;

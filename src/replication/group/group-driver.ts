@@ -126,7 +126,10 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#loader?.noteProposed(sizeBytes, this.#node.membership.learners.length);
   }
 
-  /** Received entries take up their leader's budget until they are durable; cached ones only if memory is full. */
+  /**
+   * Holds the leader's budget for received entries until they are durable. With write caching, it is held only while
+   * memory is full.
+   */
   noteReceived(leader: NodeId, entries: readonly Entry[]): void {
     const { transport } = this.#context;
     const work = this.writes.newest;

@@ -38,7 +38,10 @@ export class HeartbeatPace {
     this.#peakedMs = this.#clock.monotonicMs();
   }
 
-  /** 0 if a member is of release 0.5, which would campaign, or if the leader must find out that it has no majority. */
+  /**
+   * The time between the ticks of a group that this node leads. It is 0, for every tick, if a member runs release 0.5,
+   * which would campaign between slow heartbeats, or if no majority is up, which the leader must notice soon.
+   */
   ofLeader(members: readonly { readonly id: NodeId; readonly isLearner: boolean }[]): number {
     if (this.#transport === undefined) return 0;
     let margin = 0;
@@ -50,7 +53,7 @@ export class HeartbeatPace {
     return margin > 0 ? this.intervalMs : 0;
   }
 
-  /** Slower than the leader, whose garbage collections take longer with many groups. */
+  /** A follower ticks more slowly than its leader, whose garbage collections take longer with many groups. */
   ofFollower(leader: NodeId): number {
     return Math.min(INTERVAL_MS_MAX, 2 * (this.#transport?.peer(leader).condition?.heartbeatMs ?? 0));
   }

@@ -68,7 +68,7 @@ export class LogWrites {
   /** Calls `onEnded` when the newest work is durable or dropped. */
   afterNewest(onEnded: () => void): void {
     const pending = this.#works.at(-1)!;
-    // A message that has caused no work of its own has added nothing to the log.
+    // If the newest work has a callback, it is an earlier message's: this message has added nothing to wait for.
     if (pending.onEnded === undefined) pending.onEnded = onEnded;
     else onEnded();
   }

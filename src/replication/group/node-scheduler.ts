@@ -47,7 +47,7 @@ export class NodeScheduler {
   readonly #options: SchedulerOptions;
   readonly #active = new Set<ScheduledGroup>();
   #scheduled: ScheduledGroup[] = [];
-  /** When pumping left a rest for the next turn; undefined if it left none. */
+  /** The time at which pumping left groups for the next turn of the event loop; undefined if it left none. */
   #cutMs: number | undefined;
   readonly #campaigns: CampaignQueue;
   #tickTimer: Timer | undefined;

@@ -13,8 +13,12 @@ import {
   replicaIdOf,
 } from '../../raft/index.ts';
 
-// A group of two voters cannot commit the removal of one that has lost its data. But it has committed nothing and
-// elected nobody without the other, which may therefore commit that removal alone. tools/model/replicas.pml checks this.
+// A group of two voters cannot commit the removal of one that has lost its data, because its quorum is both. For the
+// same reason, the surviving voter has every committed entry, and has voted for every leader. So it may commit the
+// removal alone, if it is certain that the group had no other quorum meanwhile. tools/model/replicas.pml checks this.
+//
+// Example: A and B vote, and B loses its disk. A removes B in a new term. But if A's log has a change that makes C a
+// voter, B and C may have committed entries without A, and A must stay offline.
 
 /** What the metadata says about a partition with lost replicas; see Assignment. */
 export interface Losses {
@@ -45,8 +49,8 @@ export function lostVoterOf(log: VoterLog, self: NodeId, losses: Losses): NodeId
   const { epoch: committedEpoch = 0 } = committed;
   const isConfirmed = committedEpoch >= doubtEpoch && committedEpoch < growthEpoch;
   if (!isConfirmed && losses.refilledBy !== self) return undefined;
-  // A voter that this membership has removed may not know it, and may have been elected by the lost one. A replica's id
-  // is the epoch of its assignment, and no change of that epoch removes it.
+  // A third holder may be a removed voter that does not know of its removal, and that the lost voter has elected. Only
+  // a newcomer is harmless: its replica id is the epoch that assigned it, and no change of that epoch removes it.
   const isNewcomer = (id: NodeId): boolean => replicaIdOf(losses, id) >= (committed.epoch ?? 1);
   if (!holders.every((id) => pair.includes(id) || isNewcomer(id))) return undefined;
   // The lost voter may have committed any change in this log, and then more entries together with a third voter.

@@ -77,8 +77,11 @@ export class ReplicaSet implements StateListener {
   }
 
   /**
-   * Whether a write may wait for `count` replicas. An inherited ISR may be outdated, whereas a majority has just elected
-   * this leader, and nothing is acknowledged without one.
+   * Whether enough replicas are in sync to accept a write that needs `count` of them. Just after an election, a
+   * majority counts as in sync: it has elected this leader, and the ISR from the metadata may be outdated. This is
+   * safe, because no such write is acknowledged before a majority has it.
+   *
+   * Example: the metadata lists only A as in sync, and B has just voted for A. A accepts a write that needs two.
    */
   hasInSync(count: number): boolean {
     if (this.#isr.length >= count) return true;
@@ -202,8 +205,11 @@ export class ReplicaSet implements StateListener {
   }
 
   /**
-   * The replica that can lead without the help of this node, which may be unable even to vote: the one with the longest
-   * log, if those that are well and have room are a majority. Busy ones count too, once the disk of this node hangs for good.
+   * The replica that can take over without this node, which may be unable even to vote. The other in-sync replicas that
+   * are well and have disk space must be a majority; the one with the longest log is chosen. Once this node's disk
+   * hangs for good, it suffices that they are not in trouble.
+   *
+   * Example: of three replicas, both followers must qualify. A group of two never has a stand-in.
    */
   standIn(): NodeId | undefined {
     const { nodeId, disks, fitness } = this.#context;
@@ -219,7 +225,10 @@ export class ReplicaSet implements StateListener {
     return able.reduce((best, id) => (endOf(id) > endOf(best) ? id : best));
   }
 
-  /** Whether entries that nobody acknowledges can only be the fault of this leader. Release 0.5 does not say how it is. */
+  /**
+   * Whether unacknowledged entries can only be this leader's fault. False if an in-sync follower runs release 0.5,
+   * which does not report its condition.
+   */
   get areFollowersWell(): boolean {
     if (this.#group.membership.votersOutgoing.length > 0 || this.standIn() === undefined) return false;
     return this.#isr.every((id) => id === this.#context.nodeId || this.#conditionOf(id) !== undefined);

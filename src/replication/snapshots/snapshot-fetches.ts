@@ -302,7 +302,7 @@ export class SnapshotFetches {
   #keepAlive(group: SnapshotGroup, fetch: Fetch): void {
     this.#options.after(KEEP_ALIVE_MS, () => {
       if (this.#fetches.get(group) !== fetch) return;
-      // With a hung disk the fetch gets no further, and the leader would keep expired segments for it.
+      // A fetch to a hung disk is not kept alive: the leader would keep expired segments for it in vain.
       if (!this.#options.isDiskHung()) void this.#askGrowth(fetch);
       this.#keepAlive(group, fetch);
     });

@@ -71,7 +71,7 @@ export function encodeManifest(manifest: RemoteManifest): Buffer {
     writer.uint(start - epochStart);
     [epoch, epochStart] = [next, start];
   }
-  // Segments may be those of another partition of which this one is a copy.
+  // A manifest may name segments in the folder of another partition.
   const prefixes: string[] = [];
   const prefixNumbers = segments.map(({ key, baseOffset }) => {
     const known = prefixes.findLastIndex((prefix) => key.startsWith(prefix));

@@ -185,7 +185,7 @@ export class CompactedSegments {
   }
 }
 
-/** Whether two copies have different objects before an offset. */
+/** Whether two versions of the uploaded log have different objects before an offset. */
 function differBefore(offset: Offset, one: RemoteContents, other: RemoteContents): boolean {
   const keysOf = ({ segments }: RemoteContents): string =>
     segments.flatMap(({ key, baseOffset }) => (baseOffset < offset ? [key] : [])).join();

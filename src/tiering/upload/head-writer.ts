@@ -234,7 +234,7 @@ export class HeadWriter {
     return head.manifest || manifestKey(this.#partition.log.id, this.#nextWriter());
   }
 
-  /** A partition that began as a copy of another one may name objects of that one. */
+  /** A manifest may name objects of another partition, which this one must not delete. */
   #isOwn(key: string): boolean {
     return key.startsWith(partitionPrefix(this.#partition.log.id));
   }

@@ -214,7 +214,7 @@ export class SegmentUploader {
     try {
       return await this.#heads.read(head, signal);
     } catch (error) {
-      // For a former leader, or a copy of a running cluster, the later manifests are those of the present history.
+      // For a former leader, or copied data folders, the later manifests are those of the present history.
       const mayReplace = isMissing(error) && mayCopy(partition.settings) && hasTakenOver();
       if (!mayReplace || !(await this.#heads.isLatestLeader())) throw error;
       const contents = await this.#rebuild(head, signal);
