@@ -102,12 +102,14 @@ export class Progress {
 
   /**
    * Starts to probe for the index at which the logs agree. After a snapshot, everything that it covers counts as
-   * received.
+   * received. The peer's response to the snapshot can still arrive, and would look like the response to a probe whose
+   * entries were lost. So these probes carry none.
    */
   becomeProbe(): void {
     const snapshotIndex = this.state === 'snapshot' ? this.pendingSnapshot : 0;
     this.#enter('probe');
     this.next = Math.max(this.match, snapshotIndex) + 1;
+    this.#probesAreEmpty = snapshotIndex > this.match;
     this.#clampSentCommit();
   }
 

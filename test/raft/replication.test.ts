@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EntryKind, MessageType, NO_NODE } from '../../src/raft/index.ts';
+import { EntryKind, type Message, MessageType, NO_NODE } from '../../src/raft/index.ts';
 import { appliedData, bytes, Cluster } from './cluster.ts';
 
 test('entries that a quorum has on disk are committed and applied by all members in order', () => {
@@ -151,6 +151,34 @@ test('entries are sent again if the probe that carried them was lost', () => {
   cluster.settle();
   cluster.tick(3);
   assert.deepEqual([attempts, appliedData(cluster.member(2))], [3, ['a']]);
+});
+
+test('the entries behind a snapshot are sent once, although its response arrives after a probe', () => {
+  const cluster = new Cluster(3);
+  cluster.elect(1);
+  cluster.isolate(3);
+  const { storage, node } = cluster.member(1);
+  node.proposeBatch(['a', 'b', 'c'].map(bytes));
+  cluster.settle();
+  storage.compact(3);
+  storage.newestSnapshot = { index: 3, term: 1, membership: node.membership, data: Buffer.alloc(0) };
+  const late: Message[] = [];
+  const sent: string[] = [];
+  cluster.passes = (message) => {
+    if (message.type === MessageType.Append) sent.push(...message.entries.map(({ data }) => `${data}`));
+    const isLate = message.type === MessageType.AppendResponse && !message.reject;
+    if (isLate) late.push(message);
+    return !isLate;
+  };
+  cluster.tick(3);
+  assert.equal(node.status().peers[2]!.pendingSnapshot, 3);
+  node.reportSnapshot(3, true);
+  cluster.tick(3);
+  for (const message of late.splice(0)) {
+    node.step(message);
+    cluster.settle();
+  }
+  assert.deepEqual([sent, cluster.node(3).commitIndex], [['c'], 4]);
 });
 
 test('after entries could not be sent, the leader continues with them once the earlier ones are acknowledged', () => {
