@@ -2,6 +2,7 @@ import type { Clock, Random } from '../base/index.ts';
 import type { Disk } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
 import type { ReadBuffers } from './disk/read-buffers.ts';
+import type { DiskSpace } from './disk-space.ts';
 import type { EntryLogContext } from './entries/entry-log.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
@@ -17,6 +18,7 @@ import type { LogError } from './types.ts';
 /** Services and settings that all logs of a node share. */
 export interface LogContext extends EntryLogContext {
   readonly disk: Disk;
+  readonly space: DiskSpace;
   readonly clock: Clock;
   readonly random: Random;
   readonly metrics: LogMetrics;
@@ -37,10 +39,6 @@ export interface LogContext extends EntryLogContext {
   syncWal(): Promise<void>;
   /** See LogManagerOptions. */
   commitsLogStart(): boolean;
-  /** Whether a write has just found no room. */
-  isDiskFull(): boolean;
-  /** Called when the files of a snapshot have found no room. */
-  onDiskFull(): void;
   /** A deletion of records is durable on this node, or a snapshot has failed, so files can be removed. */
   onDeleted(logNumber: number): void;
   /** Called after a disk error that leaves the contents of the disk unknown; stops the node. */

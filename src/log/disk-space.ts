@@ -11,6 +11,7 @@ import {
 } from '../base/index.ts';
 import type { Disk, DiskSize } from './disk/disk.ts';
 import type { LogMetrics } from './metrics.ts';
+import type { LogError } from './types.ts';
 
 const MEASURE_EVERY_MS = 1_000;
 /** The default reserve does not grow with the disk: a large disk that is 99 % full still has room for many records. */
@@ -50,8 +51,11 @@ interface Sample {
 }
 
 /**
- * Watches the free space of the disk. It is measured once a second; in between, what the logs accept is subtracted, so
- * that fast producers cannot pass the reserve. Without a measurement there is always room.
+ * The state of the disk, for all parts of a node. Free space is measured once a second; in between, what the logs
+ * accept is subtracted, so that fast producers cannot pass the reserve. Without a measurement there is always room.
+ *
+ * Measurements make the disk *short*, and then *at its reserve*. A failed write makes it *full*, whatever was measured,
+ * because a quota does not show in the free space.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions;
@@ -65,6 +69,7 @@ export class DiskSpace {
   #fullUntilMs = Number.NEGATIVE_INFINITY;
   /** The folder of the write-ahead log, if the last write that found no room was on a disk of its own. */
   #fullWalFolder: string | undefined;
+  #flushError: LogError | undefined;
   #samples: readonly Sample[] = [];
   #logged: { readonly state: DiskState; readonly atMs: number } = { state: 'ok', atMs: 0 };
   #timer: Timer | undefined;
@@ -85,8 +90,14 @@ export class DiskSpace {
     return this.#isAtReserve;
   }
 
+  /** Whether a write has just found no room, or flushes are still stopped for that. */
   get isFull(): boolean {
-    return this.#options.clock.monotonicMs() < this.#fullUntilMs;
+    return this.#flushError !== undefined || this.#options.clock.monotonicMs() < this.#fullUntilMs;
+  }
+
+  /** Set from a write to a segment or checkpoint that found no room, until a checkpoint succeeds. */
+  get flushError(): LogError | undefined {
+    return this.#flushError;
   }
 
   /** Whether half of the reserve is left after this much. */
@@ -122,8 +133,18 @@ export class DiskSpace {
 
   /** Called when a write has found no room. */
   noteFull(walFolder?: string): void {
-    this.#fullWalFolder = walFolder;
+    // A write-ahead log also fills up when it cannot be flushed. Then the disk of the segments is the cause.
+    this.#fullWalFolder = this.#flushError === undefined ? walFolder : undefined;
     this.#fullUntilMs = this.#options.clock.monotonicMs() + FULL_MS;
+  }
+
+  noteFailedFlush(error: LogError): void {
+    this.#flushError = error;
+    this.noteFull();
+  }
+
+  noteResumedFlushes(): void {
+    this.#flushError = undefined;
   }
 
   /** Calls the listener after each of the regular measurements. */

@@ -1,4 +1,4 @@
-import { DiskError } from './disk/disk.ts';
+import { DiskError, isNoRoom } from './disk/disk.ts';
 import { LogError } from './types.ts';
 
 /** A failed sync is never tried again: the page cache cannot be trusted afterwards. */
@@ -10,7 +10,7 @@ export function isFatal(error: unknown): boolean {
 export function toLogError(error: unknown, about: string): LogError {
   if (error instanceof LogError) return error;
   const message = error instanceof Error ? error.message : String(error);
-  const reason = error instanceof DiskError && error.code === 'ENOSPC' ? 'disk-full' : 'io-error';
+  const reason = isNoRoom(error) ? 'disk-full' : 'io-error';
   return new LogError(reason, `${about}: ${message}`, { cause: error });
 }
 
@@ -24,6 +24,6 @@ export async function unlessFull(writing: Promise<void>): Promise<void> {
   try {
     await writing;
   } catch (error) {
-    if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+    if (!isNoRoom(error)) throw error;
   }
 }

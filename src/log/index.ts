@@ -13,6 +13,7 @@ export {
   type DiskFile,
   type DiskLock,
   type DiskSize,
+  isNoRoom,
   type OpenOptions,
 } from './disk/disk.ts';
 export { memoryDisk } from './disk/memory-disk.ts';

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import { type Disk, DiskError } from './disk/disk.ts';
+import { type Disk, isNoRoom } from './disk/disk.ts';
 import type { DiskSpace } from './disk-space.ts';
 import type { LogRegistry } from './log-registry.ts';
 import type { TimestampMs } from './types.ts';
@@ -52,7 +52,7 @@ export class KeptFolders {
     try {
       await disk.rename(folder, name);
     } catch (error) {
-      if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+      if (!isNoRoom(error)) throw error;
       logger.warn({ folder }, `${folder} is no longer used: ${reason}. It is removed, because the disk is full`);
       return await disk.removeFolder(folder);
     }

@@ -1,5 +1,5 @@
 import { EntryKind } from '../raft/index.ts';
-import { type Disk, DiskError } from './disk/disk.ts';
+import { type Disk, isNoRoom } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
 import type { KeptFolders } from './kept-folders.ts';
 import type { LogRegistry } from './log-registry.ts';
@@ -54,7 +54,7 @@ export class LogFolders {
       }
       await disk.syncFolder(segments.folder);
     } catch (error) {
-      if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+      if (!isNoRoom(error)) throw error;
     }
   }
 
@@ -94,7 +94,7 @@ export class LogFolders {
         removals.add(aside, settings.fileDeleteDelayMs, () => disk.removeFolder(aside));
       } catch (error) {
         // A full disk may have no room for the longer name.
-        if (!(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+        if (!isNoRoom(error)) throw error;
         await disk.removeFolder(folder);
       }
     } else await kept.keep(folder, reason);

@@ -151,13 +151,12 @@ class NodeLogManager implements LogManager {
       defer,
       maintain: (log, job) => this.#flusher.maintain(log, job),
       commitsLogStart: options.commitsLogStart ?? (() => false),
-      isDiskFull: () => this.space.isFull || this.#flusher.diskFull !== undefined,
-      onDiskFull: () => this.space.noteFull(),
+      space: this.space,
       onDeleted: (number) => this.#periodicTasks?.removeSoon(number),
       checkpoint: () => this.checkpoint(),
       syncWal: () => this.#slots.sync(),
       onFatal: (error) => this.#onFatal(error),
-      refusal: () => this.#flusher.diskFull,
+      refusal: () => this.space.flushError,
       writeCache: new WriteCache({
         clock,
         bytesMax: tailBytesMax / 4,
@@ -238,7 +237,7 @@ class NodeLogManager implements LogManager {
       if (disk.persistent) await this.#recover();
       else this.#startVolatile();
       this.#periodicTasks = this.#startPeriodicTasks();
-      if (this.#flusher.diskFull !== undefined) void this.#periodicTasks.retainAll();
+      if (this.space.flushError !== undefined) void this.#periodicTasks.retainAll();
       await this.space.start();
       const progress = (): number => this.#queue.nextSequence + this.metrics.checkpointCount;
       this.#walFolder.watch(progress, (error) => this.#onFatal(error));
@@ -429,7 +428,7 @@ class NodeLogManager implements LogManager {
       fillCommit: () => this.#context.writeCache.fillCommit(),
       beforeCommit: directWriter && ((items, scratch) => directWriter.write(items, scratch)),
       shouldGather: () => smallBatches.isDirect,
-      onDiskFull: () => this.space.noteFull(this.#flusher.diskFull ? undefined : this.#options.walDisk?.description),
+      onDiskFull: () => this.space.noteFull(this.#options.walDisk?.description),
       onCommitted: this.#options.yieldsToCommits ? (...commit) => this.background.noteCommit(...commit) : undefined,
       onRotated: () => this.#flusher.onWalRotated(),
       onFatal: (error) => this.#onFatal(error),
@@ -495,10 +494,8 @@ class NodeLogManager implements LogManager {
       walSequence: () => this.#queue.nextSequence,
       nextLogNumber: () => this.#logs.nextNumber,
       onFatal: (error) => this.#onFatal(error),
-      onDiskFull: () => {
-        this.space.noteFull();
-        void this.#periodicTasks?.retainAll();
-      },
+      space: this.space,
+      onDiskFull: () => void this.#periodicTasks?.retainAll(),
     });
   }
 

@@ -244,7 +244,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.#context.commitsLogStart();
   }
   get isDiskFull(): boolean {
-    return this.#context.isDiskFull();
+    return this.#context.space.isFull;
   }
   get localStartOffset(): Offset {
     return this.segments.startOffset;

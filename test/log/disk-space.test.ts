@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { DiskSpace } from '../../src/log/disk-space.ts';
+import { LogError } from '../../src/log/types.ts';
 
 const MB = 1 << 20;
 const GB = 1 << 30;
@@ -82,4 +83,15 @@ test('a burst right after the start causes no warning', async () => {
   size.freeBytes -= 300 * MB;
   await measureAfter(10_000);
   assert.deepEqual([space.status()!.state, lines], ['ok', []]);
+});
+
+test('the disk is full until flushes resume, and is blamed for a write-ahead log that fills up meanwhile', async () => {
+  const { space, lines, measureAfter } = await watched(1_000 * MB, 900 * MB);
+  space.noteFailedFlush(new LogError('disk-full', 'over quota'));
+  space.noteFull('/wal');
+  await measureAfter(60_000);
+  assert.deepEqual([space.isFull, space.status()!.state, space.lacksRoomFor(0)], [true, 'full', true]);
+  assert.match(lines.at(-1)!, /^the disk of \/data /);
+  space.noteResumedFlushes();
+  assert.deepEqual([space.isFull, space.status()!.state, space.lacksRoomFor(0)], [false, 'ok', false]);
 });

@@ -1,5 +1,5 @@
 import { assert, newUuid, type Random, type Uuid } from '../../base/index.ts';
-import { type Disk, DiskError, readText } from '../../log/index.ts';
+import { type Disk, isNoRoom, readText } from '../../log/index.ts';
 import { ClusterError, type FeatureLevels, NODE_ZERO_LEVEL, unsupportedLevel } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { NodeIdentity, PeerStatus } from '../../transport/index.ts';
@@ -184,7 +184,7 @@ export class NodeState {
     );
     await store.save(state.record).catch((error: unknown) => {
       // Only the count of restarts is lost, and the node must run to free space.
-      if (known === undefined || !(error instanceof DiskError && error.code === 'ENOSPC')) throw error;
+      if (known === undefined || !isNoRoom(error)) throw error;
     });
     return state;
   }

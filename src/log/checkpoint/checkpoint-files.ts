@@ -1,4 +1,4 @@
-import { type Disk, DiskError, type DiskFile } from '../disk/disk.ts';
+import { type Disk, type DiskFile, isNoRoom } from '../disk/disk.ts';
 
 export const CHECKPOINT_FILE = 'checkpoint';
 export const CHECKPOINT_COPY = 'checkpoint.copy';
@@ -37,7 +37,7 @@ export async function writeFile<T>(
     if (isNew) await file.truncate(0);
     return await write(file);
   } catch (error) {
-    if (isNew && error instanceof DiskError && error.code === 'ENOSPC') await disk.remove(path);
+    if (isNew && isNoRoom(error)) await disk.remove(path);
     throw error;
   } finally {
     await file.close();

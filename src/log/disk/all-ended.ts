@@ -1,5 +1,5 @@
 import { isFatal } from '../errors.ts';
-import { DiskError } from './disk.ts';
+import { isNoRoom } from './disk.ts';
 
 /**
  * Waits for all concurrent writes before it reports a failure, so that none outlasts its caller. Reports the worst
@@ -10,6 +10,5 @@ export async function allEnded(writes: readonly Promise<void>[]): Promise<void> 
     each.status === 'rejected' ? [each.reason] : [],
   );
   if (errors.length === 0) return;
-  const isNoRoom = (error: unknown): boolean => error instanceof DiskError && error.code === 'ENOSPC';
   throw errors.find(isFatal) ?? errors.find((error) => !isNoRoom(error)) ?? errors[0];
 }

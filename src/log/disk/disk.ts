@@ -15,6 +15,11 @@ export class DiskError extends Error {
   }
 }
 
+/** Whether an operation has failed for lack of space, quota or file handles, so that it can be repeated. */
+export function isNoRoom(error: unknown): error is DiskError & { readonly code: 'ENOSPC' } {
+  return error instanceof DiskError && error.code === 'ENOSPC';
+}
+
 /** The path no longer leads to this disk: a restart would find another one, or an empty one, and continue with that. */
 export class LostDiskError extends DiskError {
   /** Supervisors must not restart the server before an operator has looked. */

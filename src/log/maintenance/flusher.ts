@@ -1,6 +1,7 @@
 import type { Logger, Timer } from '../../base/index.ts';
 import { allEnded } from '../disk/all-ended.ts';
-import { DiskError } from '../disk/disk.ts';
+import { type DiskError, isNoRoom } from '../disk/disk.ts';
+import type { DiskSpace } from '../disk-space.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { toLogError, unlessFull } from '../errors.ts';
 import type { FlushExtent } from '../segment/segment-writer.ts';
@@ -47,6 +48,7 @@ interface RoomWaiter {
 export interface FlusherOptions extends CheckpointerOptions {
   readonly logger: Logger;
   readonly budget: TailBudget;
+  readonly space: DiskSpace;
   /**
    * A log with this many unflushed bytes is flushed, in writes that are as large as possible. With half of them, it is
    * still written past the page cache when memory is short.
@@ -85,12 +87,13 @@ export class Flusher {
    */
   readonly #flushable = new Set<number>();
   #isMemoryShort = false;
-  #diskFull: LogError | undefined;
+  readonly #space: DiskSpace;
   #retryTimer: Timer | undefined;
   readonly #roomWaiters: RoomWaiter[] = [];
 
   constructor(options: FlusherOptions) {
     this.#options = options;
+    this.#space = options.space;
     const onError = (error: unknown): void => this.#onError(error);
     this.#checkpointer = new Checkpointer(options, () => this.queue.failure);
     this.queue = new MaintenanceQueue({ nextJob: () => this.#nextCheckpoint(), onError });
@@ -99,12 +102,7 @@ export class Flusher {
 
   /** Returns an error if appends must be refused: nothing can be flushed, and memory is full of unflushed entries. */
   refusal(): LogError | undefined {
-    return this.#diskFull !== undefined && this.#options.budget.isFull ? this.#diskFull : undefined;
-  }
-
-  /** Set while the last write to a segment or checkpoint found no room. */
-  get diskFull(): LogError | undefined {
-    return this.#diskFull;
+    return this.#options.budget.isFull ? this.#space.flushError : undefined;
   }
 
   /** Whether producers or the callers of `queue` wait for a flush or checkpoint, or soon would. */
@@ -192,7 +190,7 @@ export class Flusher {
     const { slotsPerCheckpoint, slotBytes, walGeneration } = this.#options;
     const generation = walGeneration() - Math.ceil(AGED_CHECKPOINTS * slotsPerCheckpoint);
     const aged = this.#flushableLogs().filter(({ entryLog }) => entryLog.oldestGeneration() === generation);
-    const { carried, flushed } = divideAged(this.#diskFull === undefined ? aged : [], slotBytes);
+    const { carried, flushed } = divideAged(this.#space.flushError === undefined ? aged : [], slotBytes);
     for (const { entryLog } of carried) entryLog.carryForward();
     for (const log of flushed) this.#aged.add(log);
     this.#flushes.wake();
@@ -213,7 +211,7 @@ export class Flusher {
   }
 
   #untilCheckpoint(isWalFull: boolean): Promise<void> {
-    const refusal = this.queue.failure ?? this.#diskFull;
+    const refusal = this.queue.failure ?? this.#space.flushError;
     if (refusal !== undefined) return Promise.reject(refusal);
     return new Promise((resolve, reject) => {
       this.#roomWaiters.push({ isWalFull, resolve, reject });
@@ -227,11 +225,11 @@ export class Flusher {
 
   #nextCheckpoint(): (() => Promise<void>) | undefined {
     const isDue = this.#roomWaiters.length > 0 || this.#checkpointer.isDue;
-    return isDue && this.#diskFull === undefined ? () => this.#makeCheckpoint() : undefined;
+    return isDue && this.#space.flushError === undefined ? () => this.#makeCheckpoint() : undefined;
   }
 
   #nextFlush(): (() => Promise<void>) | undefined {
-    if (this.#diskFull !== undefined) return undefined;
+    if (this.#space.flushError !== undefined) return undefined;
     const starting = awaitingSegment(this.#flushSoon);
     if (starting.length > 1) return () => allEnded(starting.map((log) => this.#flushOne(log)));
     if (this.#isMemoryShort) return () => this.#freeMemory();
@@ -252,7 +250,7 @@ export class Flusher {
   async #flushUnlessHeld(log: MaintainedLog, extent: FlushExtent = 'all'): Promise<void> {
     const { entryLog } = log;
     if (extent === 'all') this.#aged.delete(log);
-    if (this.#diskFull !== undefined || this.queue.failure !== undefined) return;
+    if (this.#space.flushError !== undefined || this.queue.failure !== undefined) return;
     if (this.#held.has(entryLog)) {
       this.#held.set(entryLog, log);
       return;
@@ -359,7 +357,7 @@ export class Flusher {
 
   async #makeCheckpoint(): Promise<void> {
     const { logs, slotsPerCheckpoint, walGeneration } = this.#options;
-    const diskFull = this.#diskFull;
+    const diskFull = this.#space.flushError;
     const old = walGeneration() - 2 * slotsPerCheckpoint;
     // A full WAL needs only a few free files. The retry on a full disk has to show that flushes succeed.
     const needed = this.#isWalFull ? this.#checkpointer.oldestGeneration + slotsPerCheckpoint : old;
@@ -368,9 +366,9 @@ export class Flusher {
     const due = [...logs.values()].filter(({ entryLog }) => (entryLog.oldestGeneration() ?? target) < target);
     while (due.length > 0)
       await allEnded(due.splice(0, FLUSHES_AT_ONCE).map((log) => this.#holding(log.entryLog, () => this.#flush(log))));
-    if (this.#diskFull === undefined) this.#carryOlderThan(old);
+    if (this.#space.flushError === undefined) this.#carryOlderThan(old);
     await this.#checkpointer.write(() => this.#roomWaiters.length > 0);
-    if (diskFull !== undefined && diskFull === this.#diskFull) this.#endDiskFull();
+    if (diskFull !== undefined && diskFull === this.#space.flushError) this.#endDiskFull();
     for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
   }
 
@@ -391,7 +389,7 @@ export class Flusher {
   // --- errors ---
 
   #onError(error: unknown): void {
-    if (error instanceof DiskError && error.code === 'ENOSPC') {
+    if (isNoRoom(error)) {
       this.#beginDiskFull(error);
       return;
     }
@@ -404,17 +402,18 @@ export class Flusher {
 
   #beginDiskFull(error: DiskError): void {
     const { budget, clock, logger, onDiskFull } = this.#options;
-    this.#diskFull = new LogError('disk-full', `the disk is full: ${error.message}`, { cause: error });
-    for (const waiter of this.#roomWaiters.splice(0)) waiter.reject(this.#diskFull);
+    const full = new LogError('disk-full', `the disk is full: ${error.message}`, { cause: error });
+    this.#space.noteFailedFlush(full);
+    for (const waiter of this.#roomWaiters.splice(0)) waiter.reject(full);
     budget.setUnlimited(true);
     onDiskFull();
-    logger.error({ retryMs: DISK_FULL_RETRY_MS }, `${this.#diskFull.message}; free some space`);
+    logger.error({ retryMs: DISK_FULL_RETRY_MS }, `${full.message}; free some space`);
     this.#retryTimer?.cancel();
     this.#retryTimer = clock.setTimer(DISK_FULL_RETRY_MS, () => this.queue.push(() => this.#makeCheckpoint()));
   }
 
   #endDiskFull(): void {
-    this.#diskFull = undefined;
+    this.#space.noteResumedFlushes();
     this.#options.budget.setUnlimited(false);
     this.#options.logger.info({}, 'the disk has free space again; the log accepts writes');
     this.#isMemoryShort ||= this.#options.budget.isFull;

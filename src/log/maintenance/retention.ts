@@ -66,7 +66,7 @@ export class Retention {
     // A replay may need segments that were written since the last checkpoint. A full disk has no room for another
     // checkpoint: then only the older ones are removed.
     const isCheckpointDue = segments.dead().some((segment) => writer.isReferenced(segment));
-    if (isCheckpointDue && flusher.diskFull === undefined) await unlessFull(flusher.checkpoint());
+    if (isCheckpointDue && space.flushError === undefined) await unlessFull(flusher.checkpoint());
     await log.owner.dropDead();
     if (!space.isShort) return;
     // If this has freed enough, the next logs keep their local copies.
@@ -75,9 +75,9 @@ export class Retention {
   }
 
   async #forgetRaftOnlyEntries({ segments, owner }: UnifiedLog): Promise<void> {
-    const { writer, flusher, space } = this.#options;
+    const { writer, space } = this.#options;
     // This frees no space, so the extra runs for a full disk leave the entries to their readers.
-    if (space.isShort || flusher.diskFull !== undefined) return;
+    if (space.isShort || space.flushError !== undefined) return;
     if (segments.open === undefined || !writer.rollPolicy.isFullOfRaftOnlyEntries(segments.open)) return;
     await owner.forgetRaftOnlyEntries();
   }
@@ -132,7 +132,7 @@ function factsOf(log: UnifiedLog, space: DiskSpace, isAlone: boolean): Retention
     beginsInStore,
     commitsStart,
     isAlone,
-    disk: { isShort: space.isShort, isFull: log.isDiskFull },
+    disk: { isShort: space.isShort, isFull: space.isFull },
   };
 }
 

@@ -1,5 +1,5 @@
 import { writeFile } from '../checkpoint/checkpoint-files.ts';
-import { type Disk, DiskError } from '../disk/disk.ts';
+import { type Disk, DiskError, isNoRoom } from '../disk/disk.ts';
 import { WAL_FOLDER } from '../wal/wal-slots.ts';
 
 const COPY_BYTES = 1 << 20;
@@ -25,7 +25,7 @@ export async function copyWalFiles(from: Disk, to: Disk): Promise<void> {
   try {
     for (const path of await walFiles(from)) await copyFile(from, to, path, buffer);
   } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+    if (!isNoRoom(error)) throw error;
     await removeWalFiles(to);
     const message = `${to.description} has no room for the write-ahead log, which stays in ${from.description}`;
     throw new DiskError('ENOSPC', `${message}; free some space, or undo the change of wal.dir`, { cause: error });

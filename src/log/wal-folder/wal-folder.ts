@@ -1,5 +1,5 @@
 import type { Timer } from '../../base/index.ts';
-import { DiskError, type DiskLock, LOCK_FILE } from '../disk/disk.ts';
+import { type DiskLock, isNoRoom, LOCK_FILE } from '../disk/disk.ts';
 import { toLogError } from '../errors.ts';
 import { LOG_DEFAULTS, type LogManagerOptions } from '../options.ts';
 import type { LogError } from '../types.ts';
@@ -103,7 +103,7 @@ async function unlessFull(writing: Promise<void>): Promise<boolean> {
     await writing;
     return true;
   } catch (error) {
-    if (error instanceof DiskError && error.code === 'ENOSPC') return false;
+    if (isNoRoom(error)) return false;
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 import { type Clock, fairStepMs, type Timer } from '../../base/index.ts';
 import { BlockWriter } from '../disk/block-writer.ts';
-import { type Disk, DiskError } from '../disk/disk.ts';
+import { type Disk, isNoRoom } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
 import { LogError } from '../types.ts';
 import { CommitPace } from './commit-pace.ts';
@@ -350,7 +350,7 @@ export class WriteAheadLog implements FrameQueue {
     const { slots, makeRoom, onRotated } = this.#options;
     let slot = await slots.take(sizeBytes, this.#generation + 1, this.#sequence, false).catch((error: unknown) => {
       // A quota does not show in the free space.
-      if (error instanceof DiskError && error.code === 'ENOSPC') return undefined;
+      if (isNoRoom(error)) return undefined;
       throw error;
     });
     if (slot === undefined) {
@@ -370,7 +370,7 @@ export class WriteAheadLog implements FrameQueue {
   }
 
   async #toLogError(error: unknown): Promise<LogError> {
-    if (error instanceof DiskError && error.code === 'ENOSPC') {
+    if (isNoRoom(error)) {
       // The next commit overwrites the failed one.
       if (this.#slot !== undefined) await this.#writer.startAt(this.#slot.file, this.#position);
       return new LogError('disk-full', `no space left for the write-ahead log: ${error.message}`, { cause: error });
