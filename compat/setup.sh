@@ -103,10 +103,10 @@ kubelet() {
 # Wine, QEMU or a root with musl.
 platform() { # name
   local stamp
-  stamp=$(digest "$here/platforms/setup.sh")
+  stamp=$(digest "$here/deployment/platforms/setup.sh")
   fresh "$1" "$stamp" && return 0
   rm -rf "${cache:?}/$1"
-  bash "$here/platforms/setup.sh" "$1" "$cache/$1"
+  bash "$here/deployment/platforms/setup.sh" "$1" "$cache/$1"
   done_with "$1" "$stamp"
 }
 
@@ -126,7 +126,7 @@ keycloak() {
 iceberg() {
   need python3 'install Python 3.11 or newer with its venv module'
   need mvn 'install Maven'
-  local source=$here/iceberg target=$cache/iceberg stamp
+  local source=$here/web/iceberg target=$cache/iceberg stamp
   stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$(python3 --version | tr " " -)
   if ! fresh iceberg "$stamp"; then
     rm -rf "$target"
@@ -142,7 +142,7 @@ iceberg() {
 engines() {
   need python3 'install Python 3.11 or newer with its venv module'
   need mvn 'install Maven'
-  local source=$here/engines target=$cache/engines stamp
+  local source=$here/web/engines target=$cache/engines stamp
   if ! compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null; then
     as_root apt-get -o DPkg::Lock::Timeout=300 update
     as_root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends postgresql
@@ -249,7 +249,7 @@ flink_clients() { # stamp of the other classes, which it uses
 }
 
 native() {
-  local source=$repo/bench/load/rdload.c faults=$here/native/faults.c stamp
+  local source=$repo/bench/load/rdload.c faults=$here/support/faults.c stamp
   stamp=$(digest "$source" "$faults")
   fresh native "$stamp" && [ -x "$cache/bin/rdload" ] && [ -f "$cache/bin/faults.so" ] && return 0
   gcc -O2 -Wall -Wextra -std=gnu11 -shared -fPIC -o "$cache/bin/faults.so" "$faults" -ldl

@@ -9,7 +9,7 @@ import { V8_FLAGS } from './v8-flags.ts';
 
 /** Time limit of one test. It only ends tests that hang, and is long enough for a busy machine. */
 const TEST_MS_MAX = 300_000;
-/** One test of the simulator may search 200 seeds, at low priority beside other stages. */
+/** One test of the simulator may search 200 seeds, at low priority beside other checks. */
 const SIMULATOR_TEST_MS_MAX = 1_800_000;
 
 /** More test files at a time than there are cores, since they wait for processes or timers a third of the time. */

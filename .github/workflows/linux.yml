@@ -1,4 +1,4 @@
-# .ci/run for every change, and all of its stages every night.
+# One job for each suite of .ci/run: the checks that a change concerns, and all checks every night.
 name: linux
 on:
   push:
@@ -16,6 +16,11 @@ permissions:
 
 jobs:
   checks:
+    name: ${{ matrix.suite }}
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: [basics, storage, cluster, releases, protocol, simulator, web, deployment, benchmarks]
     runs-on: ubuntu-latest
     # compat/setup.sh installs Debian's packages, and the checks need root for namespaces and mounts.
     container:
@@ -35,16 +40,18 @@ jobs:
       - name: .ci/run
         shell: bash
         env:
+          SUITE: ${{ matrix.suite }}
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
           ALL: ${{ inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
           git config --global --add safe.directory "$PWD"
-          # The kubelet of that stage needs cgroups v1, which these runners do not have.
-          options=(--without kubernetes)
+          # The kubelet of that check needs cgroups v1, which these runners do not have.
+          options=(--without deployment/kubernetes)
           if [[ $ALL == true ]]; then
             # The seed changes every night, also if the commit does not.
-            options+=(--all --seed "$((GITHUB_RUN_NUMBER * 10000))")
-          elif git cat-file -e "$BASE"; then
-            options+=(--base "$BASE")
+            options+=(--seed "$((GITHUB_RUN_NUMBER * 10000))")
+          else
+            options+=(--changed)
+            if git cat-file -e "$BASE"; then options+=(--base "$BASE"); fi
           fi
-          .ci/run "${options[@]}"
+          .ci/run "$SUITE" "${options[@]}"

@@ -68,7 +68,7 @@ jobs:
         with:
           name: packages
           path: ${{ runner.temp }}/use
-      - run: cp compat/platforms/{use-package.ts,test_fixture.py,pytest.ini,UseJar.java} "$RUNNER_TEMP/use"
+      - run: cp compat/deployment/platforms/{use-package.ts,test_fixture.py,pytest.ini,UseJar.java} "$RUNNER_TEMP/use"
       - name: The npm package
         working-directory: ${{ runner.temp }}/use
         run: |
@@ -111,7 +111,7 @@ jobs:
         with:
           name: packages
           path: /tmp/use
-      - run: cp compat/platforms/use-package.ts /tmp/use
+      - run: cp compat/deployment/platforms/use-package.ts /tmp/use
       - name: The npm package
         working-directory: /tmp/use
         run: |

@@ -42,7 +42,7 @@ describe('Kafka\u2019s settings', () => {
 /** Kafka can change these while it runs. Here, key and trust stores can change only with the prefix of a listener. */
 const NEEDS_RESTART = /^(listeners|listener\.security\.protocol\.map|cordoned\.log\.dirs|(ssl|sasl)\..*)$/;
 
-// Recorded with `node compat/differential.ts --record-settings`.
+// Recorded with `node compat/run.ts protocol/differential --record-settings`.
 describe('DescribeConfigs of Apache Kafka', () => {
   type Row = readonly [name: string, type: number, defaultValue: string | null, readOnly: boolean];
   const text = readFileSync(new URL('../data/kafka-described-configs.json', import.meta.url), 'utf8');

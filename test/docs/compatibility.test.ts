@@ -6,7 +6,7 @@ const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta
 
 test('the next run of the clients keeps the notes of the compatibility page', () => {
   assert.ok(
-    read('docs/compatibility.md').endsWith(read('compat/compatibility-notes.md')),
-    'docs/compatibility.md is generated: make the same change in compat/compatibility-notes.md',
+    read('docs/compatibility.md').endsWith(read('compat/protocol/clients/compatibility-notes.md')),
+    'docs/compatibility.md is generated: make the same change in compat/protocol/clients/compatibility-notes.md',
   );
 });

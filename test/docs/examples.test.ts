@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from './pages.ts';
 
-test('the code in the guide to testing is that of examples/, which compat/test-mode.sh runs', () => {
+test('the code in the guide to testing is that of examples/, which compat/deployment/test-mode.sh runs', () => {
   const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
   const examples = globSync('examples/{*/*.{mts,py,go},java/src/**/*.java}', { cwd: ROOT }).map(read);
   const blocks = [...read('docs/testing.md').matchAll(/^```(?:ts|python|java|go)\n(.+?)^```/gms)];

@@ -11,7 +11,7 @@ import { clientMetricsSchema, groupSchema, topicSchema } from '../../src/config/
 import { missing, type Page, ROOT, wordsOf } from './pages.ts';
 
 const SCRIPTS = ['{tools,bench,compat,sim}/**/*.{ts,mjs,sh}'];
-const CHECKS = ['bin/*', '.ci/stages/*', '.github/workflows/*'];
+const CHECKS = ['bin/*', '.ci/checks/*', '.github/workflows/*'];
 const DEPLOYMENTS = ['deploy/Dockerfile', 'deploy/**/*.{yaml,tpl}'];
 const program = await createProgram(['help']);
 

@@ -6,7 +6,7 @@ import { ConfigError } from '../../src/config/index.ts';
 import { AclAuthorizer, AclPermission, AclSet, certificateOwner, PatternType } from '../../src/security/index.ts';
 import { createAuthority } from '../../src/security/setup/certificates.ts';
 
-// compat/access.ts compares names and rules with Apache Kafka. These tests are about what Kafka has no answer to.
+// compat/protocol/access.ts compares names and rules with Apache Kafka. These tests are about what Kafka has no answer to.
 
 let certificate: X509Certificate;
 before(async () => {

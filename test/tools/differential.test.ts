@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ALLOWED, allowanceOf } from '../../compat/differential/allowed.ts';
-import { type Difference, differencesOf } from '../../compat/differential/compare.ts';
-import { NormalForm } from '../../compat/differential/normal-form.ts';
-import { shrink } from '../../compat/differential/shrink.ts';
+import { ALLOWED, allowanceOf } from '../../compat/protocol/differential/allowed.ts';
+import { type Difference, differencesOf } from '../../compat/protocol/differential/compare.ts';
+import { NormalForm } from '../../compat/protocol/differential/normal-form.ts';
+import { shrink } from '../../compat/protocol/differential/shrink.ts';
 import { buildBatch, Compression, ErrorCode } from '../../src/protocol/index.ts';
 import { readPage } from '../docs/pages.ts';
 

@@ -6,8 +6,8 @@ const RECENT_HOURS = 12;
 export interface Changes {
   /** The commit that the work tree is compared with. */
   readonly base: string;
-  /** Added and deleted lines of each file; 1 for a binary file. */
-  readonly lines: ReadonlyMap<string, number>;
+  /** Files that were added, changed or deleted. A moved file has both of its paths here. */
+  readonly files: readonly string[];
 }
 
 /** Returns the output of a Git command; empty if it fails. */
@@ -32,10 +32,5 @@ export function changesSince(base: string | undefined): Changes | undefined {
   const commit = base === undefined ? defaultBase() : git('merge-base', 'HEAD', base);
   if (commit === '' && base !== undefined) throw new Error(`--base: ${base} is no commit in this checkout's history`);
   if (commit === '') return undefined;
-  const lines = new Map<string, number>();
-  for (const line of git('diff', '--numstat', '--no-renames', commit).split('\n')) {
-    const [added, deleted, path] = line.split('\t');
-    if (path !== undefined) lines.set(path, Number(added) + Number(deleted) || 1);
-  }
-  return { base: commit, lines };
+  return { base: commit, files: git('diff', '--name-only', '--no-renames', commit).split('\n').filter(Boolean) };
 }

@@ -2,32 +2,47 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { commitSeed } from '../commit-seed.ts';
 import { changesSince } from './changes.ts';
+import type { Check } from './check.ts';
+import { CheckRunner, type Result } from './check-runner.ts';
 import { durationOf, lanesOf, type Plan, planFor } from './plan.ts';
-import { describeResult, describeSummary, namesOf } from './report.ts';
-import { type Result, StageRunner } from './stage-runner.ts';
-import { STAGES, type Stage } from './stages.ts';
+import { describePlan, describeResult, describeSuites, describeSummary, namesOf } from './report.ts';
+import { CHECKS, SUITES } from './suites/index.ts';
 
 interface Options {
   readonly quick?: true;
   readonly all?: true;
+  readonly changed?: true;
   readonly plan?: true;
   readonly base?: string;
   readonly seed?: number;
-  readonly without?: readonly Stage[];
+  readonly without?: readonly Check[];
 }
 
 /** First seed of every run without --all or --seed, so that a failure comes from the change. */
 const FIXED_SEED = 1;
 
-/** Runs before every other stage, so that they test the current sources. */
-const BUILD: Stage = { name: 'build', when: 'quick', seconds: 20, commands: ['npm run --silent build'] };
-const SETUP: Stage = { name: 'setup', when: 'always', seconds: 400, commands: [] };
+/** Runs before every other check, so that they test the current sources. */
+const BUILD: Check = {
+  name: 'build',
+  shows: 'the bundle',
+  when: 'quick',
+  seconds: 20,
+  commands: ['npm run --silent build'],
+};
+const SETUP: Check = { name: 'setup', shows: 'installs clients and tools', when: 'always', seconds: 400, commands: [] };
 
-function addStage(name: string, earlier: readonly Stage[] = []): readonly Stage[] {
-  const known = [BUILD, SETUP, ...STAGES];
-  const stage = known.find((each) => each.name === name);
-  if (stage === undefined) throw new InvalidArgumentError(`The stages are: ${namesOf(known)}`);
-  return [...earlier, stage];
+/** Adds the checks that a name stands for: a whole suite, or one check. */
+function addChecks(name: string, earlier: readonly Check[] = []): readonly Check[] {
+  const named = [BUILD, SETUP, ...CHECKS].filter((check) => check.name === name || check.name.startsWith(`${name}/`));
+  if (named.length > 0) return [...earlier, ...named];
+  const near = CHECKS.filter(
+    (check) => check.name.endsWith(`/${name}`) || check.name.startsWith(`${name.split('/')[0]}/`),
+  );
+  throw new InvalidArgumentError(
+    near.length > 0
+      ? `Similar checks are: ${namesOf(near)}`
+      : `The suites are: ${SUITES.map((suite) => suite.name).join(' ')}; --help lists their checks.`,
+  );
 }
 
 function parseSeed(text: string): number {
@@ -40,33 +55,34 @@ function elapsedSeconds(): number {
   return Number(process.env['CI_SECONDS_BEFORE'] ?? 0) + performance.now() / 1000;
 }
 
-function choose(named: readonly Stage[], options: Options): Plan {
-  const stages = STAGES.filter((stage) => !options.without?.includes(stage));
-  const only = (some: readonly Stage[]): Plan => ({ stages: some, deferred: [] });
-  if (named.length > 0) return only(stages.filter((stage) => named.includes(stage)));
-  if (options.all) return only(stages);
-  if (options.quick) return only(stages.filter(({ when }) => when === 'quick'));
+function choose(named: readonly Check[], options: Options): Plan {
+  const checks = CHECKS.filter(
+    (check) => (named.length === 0 || named.includes(check)) && !options.without?.includes(check),
+  );
+  const only = (some: readonly Check[]): Plan => ({ checks: some, deferred: [] });
+  if (options.all || (named.length > 0 && !options.changed)) return only(checks);
+  if (options.quick) return only(checks.filter(({ when }) => when === 'quick'));
   const changes = changesSince(options.base);
   console.log(
     changes === undefined
       ? 'the history does not show what has changed, so every file counts as changed'
-      : `${changes.lines.size} files have changed since ${changes.base.slice(0, 8)}`,
+      : `${changes.files.length} files have changed since ${changes.base.slice(0, 8)}`,
   );
-  return planFor(stages, changes?.lines);
+  return planFor(checks, changes?.files);
 }
 
-async function perform(plan: Plan, needs: ReadonlySet<string>, runner: StageRunner): Promise<Result[]> {
+async function perform(plan: Plan, needs: ReadonlySet<string>, runner: CheckRunner): Promise<Result[]> {
   const results: Result[] = [];
-  const lanes = lanesOf(plan.stages);
+  const lanes = lanesOf(plan.checks);
 
-  const run = async (stage: Stage): Promise<boolean> => {
-    const result = await runner.run(stage);
+  const run = async (check: Check): Promise<boolean> => {
+    const result = await runner.run(check);
     results.push(result);
     console.log(describeResult(result));
     return result.hasPassed;
   };
-  const runEach = async (stages: readonly Stage[]): Promise<void> => {
-    for (const stage of stages) await run(stage);
+  const runEach = async (checks: readonly Check[]): Promise<void> => {
+    for (const check of checks) await run(check);
   };
 
   if (await run(BUILD)) {
@@ -83,23 +99,29 @@ const command = new Command('.ci/run')
   .description(
     'Runs `npm test`, the checks of the package, the manual, earlier releases and real clients, and then the wider ' +
       'checks that the change concerns, as many as fit into 35 minutes on two cores. The same change gets the ' +
-      'same stages and seeds. Installs what they need.',
+      'same checks and seeds. Installs what they need.',
   )
-  .argument('[stages...]', `run only these: ${namesOf(STAGES)}`, addStage)
+  .argument(
+    '[names...]',
+    'run only these: a whole SUITE, one SUITE/CHECK, or `setup`, which installs everything',
+    addChecks,
+  )
   .addOption(new Option('--quick', 'a verdict in 10 minutes, without Java, Go or root').conflicts('all'))
-  .option('--all', 'run every stage, with new seeds')
-  .option('--plan', 'print the stages that would run, and end')
+  .option('--all', 'run every check, with new seeds')
+  .option('--changed', 'of the named checks, run only those that a default run would choose if it had no others')
+  .option('--plan', 'print the checks that would run, and end')
   .option('--base <commit>', 'compare with this commit (default: the upstream branch, else 12 hours before HEAD)')
   .option(
     '--seed <number>',
     `first seed of simulators and faults (default: ${FIXED_SEED}; with --all, from the hash of HEAD)`,
     parseSeed,
   )
-  .option('--without <stage>', 'leave out a stage that cannot run on this machine; can be repeated', addStage)
+  .option('--without <name>', 'leave out a suite or check that cannot run on this machine; can be repeated', addChecks)
+  .addHelpText('after', describeSuites(SUITES))
   .parse();
 const options = command.opts<Options>();
-const named = (command.processedArgs[0] ?? []) as readonly Stage[];
-if (named.length > 0 && (options.all || options.quick)) command.error('error: give either stages, --quick or --all');
+const named = (command.processedArgs[0] ?? []) as readonly Check[];
+if (named.length > 0 && (options.all || options.quick)) command.error('error: give either names, --quick or --all');
 const seed = options.seed ?? (options.all ? commitSeed() : FIXED_SEED);
 
 let plan: Plan;
@@ -108,14 +130,14 @@ try {
 } catch (error) {
   plan = command.error(`error: ${(error as Error).message}`);
 }
-const { stages, deferred } = plan;
-console.log(`seed ${seed}; about ${Math.ceil(durationOf(stages) / 60)} min for: ${namesOf(stages)}`);
-if (deferred.length > 0) console.log(`deferred: ${namesOf(deferred)}`);
+const { checks, deferred } = plan;
+console.log(`seed ${seed}; about ${Math.ceil(durationOf(checks) / 60)} min`);
+console.log(describePlan(SUITES, plan));
 
 if (!options.plan) {
-  const runner = new StageRunner(seed);
+  const runner = new CheckRunner(seed);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.stop());
-  const needs = new Set((named.includes(SETUP) ? STAGES : stages).flatMap((stage) => stage.needs ?? []));
+  const needs = new Set((named.includes(SETUP) ? CHECKS : checks).flatMap((check) => check.needs ?? []));
   const results = await perform(plan, needs, runner);
   const excluded = options.without ?? [];
   console.log(

@@ -1,60 +1,56 @@
-import type { Stage } from './stages.ts';
+import type { Check } from './check.ts';
 
-/** Time that a default run may plan for. The rest of its 35 minutes is for stages that take longer than usual. */
+/** Time that a default run may plan for. The rest of its 35 minutes is for checks that take longer than usual. */
 export const BUDGET_SECONDS = 32 * 60;
-/** A background stage gets only the CPU time that the others leave, so it takes this many times its usual duration. */
+/** A background check gets only the CPU time that the others leave, so it takes this many times its usual duration. */
 const BACKGROUND_SLOWDOWN = 1.6;
 
 export interface Plan {
-  /** Stages that run, however long they take. */
-  readonly stages: readonly Stage[];
-  /** Stages that the change concerns, but that do not fit. */
-  readonly deferred: readonly Stage[];
+  /** Checks that run, however long they take. */
+  readonly checks: readonly Check[];
+  /** Checks that the change concerns, but that do not fit. */
+  readonly deferred: readonly Check[];
 }
 
-function expectedSeconds(stage: Stage): number {
-  return stage.lane === 'background' ? stage.seconds * BACKGROUND_SLOWDOWN : stage.seconds;
+function expectedSeconds(check: Check): number {
+  return check.lane === 'background' ? check.seconds * BACKGROUND_SLOWDOWN : check.seconds;
 }
 
-/** Duration of a run of these stages. The background starts after `test` and the stages that run alone. */
-export function durationOf(stages: readonly Stage[]): number {
-  const sum = (some: readonly Stage[]): number => some.reduce((total, stage) => total + expectedSeconds(stage), 0);
-  const { first, foreground, background } = lanesOf(stages);
+/** Duration of a run of these checks. The background starts after `basics/test` and the checks that run alone. */
+export function durationOf(checks: readonly Check[]): number {
+  const sum = (some: readonly Check[]): number => some.reduce((total, check) => total + expectedSeconds(check), 0);
+  const { first, foreground, background } = lanesOf(checks);
   return sum(first) + Math.max(sum(foreground), sum(background));
 }
 
-export function lanesOf(stages: readonly Stage[]): Record<'first' | 'foreground' | 'background', Stage[]> {
-  const isFirst = ({ name, lane }: Stage): boolean => name === 'test' || lane === 'alone';
+export function lanesOf(checks: readonly Check[]): Record<'first' | 'foreground' | 'background', Check[]> {
+  const isFirst = ({ name, lane }: Check): boolean => name === 'basics/test' || lane === 'alone';
   return {
-    first: stages.filter(isFirst),
-    foreground: stages.filter((stage) => !isFirst(stage) && stage.lane === undefined),
-    background: stages.filter(({ lane }) => lane === 'background'),
+    first: checks.filter(isFirst),
+    foreground: checks.filter((check) => !isFirst(check) && check.lane === undefined),
+    background: checks.filter(({ lane }) => lane === 'background'),
   };
 }
 
 /**
- * Plans a default run: the stages of every run, the required ones that the change concerns, and then as many other
- * concerned ones as fit, those with the most changed lines first. The plan depends on nothing but the change, so neither
- * chance nor the machine's speed decides what is checked. `changedLines` is undefined if the change is unknown; then
- * it concerns every stage.
+ * Plans a default run: the checks of every run, the required ones that the change concerns, and then each other
+ * concerned one that still fits, in the order of `checks`. The plan depends only on which files have changed, so neither
+ * chance nor the machine's speed decides what is checked. `changedFiles` is undefined if the change is unknown; then
+ * it concerns every check.
  */
-export function planFor(stages: readonly Stage[], changedLines: ReadonlyMap<string, number> | undefined): Plan {
-  const lines = (stage: Stage): number => linesFor(stage, changedLines);
-  const concerned = stages.filter((stage) => lines(stage) > 0).sort((a, b) => lines(b) - lines(a));
+export function planFor(checks: readonly Check[], changedFiles: readonly string[] | undefined): Plan {
+  const concerned = checks.filter((check) => isConcerned(check, changedFiles));
   const chosen = [
-    ...stages.filter(({ when }) => when === 'quick' || when === 'always'),
+    ...checks.filter(({ when }) => when === 'quick' || when === 'always'),
     ...concerned.filter(({ isRequired }) => isRequired),
   ];
-  const deferred: Stage[] = [];
-  for (const stage of concerned.filter(({ isRequired }) => !isRequired))
-    (durationOf([...chosen, stage]) <= BUDGET_SECONDS ? chosen : deferred).push(stage);
-  return { stages: stages.filter((stage) => chosen.includes(stage)), deferred };
+  const deferred: Check[] = [];
+  for (const check of concerned.filter(({ isRequired }) => !isRequired))
+    (durationOf([...chosen, check]) <= BUDGET_SECONDS ? chosen : deferred).push(check);
+  return { checks: checks.filter((check) => chosen.includes(check)), deferred };
 }
 
-function linesFor({ when }: Stage, changedLines: ReadonlyMap<string, number> | undefined): number {
-  if (typeof when === 'string') return 0;
-  if (changedLines === undefined) return 1;
-  let lines = 0;
-  for (const [file, count] of changedLines) if (when.some((path) => file.startsWith(path))) lines += count;
-  return lines;
+function isConcerned({ when }: Check, changedFiles: readonly string[] | undefined): boolean {
+  if (typeof when === 'string') return false;
+  return changedFiles?.some((file) => when.some((path) => file.startsWith(path))) ?? true;
 }

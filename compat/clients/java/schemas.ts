@@ -1,6 +1,6 @@
 /** Lets Flink and Confluent's client for Java use the schema registry; records go to Python and come from there. */
 import { spawnSync } from 'node:child_process';
-import { flinkJava } from '../../checks.ts';
+import { flinkJava } from '../checks.ts';
 import { equal, runCheck, unique } from '../javascript/common.ts';
 import { inPython } from '../javascript/schema-samples.ts';
 

@@ -1,7 +1,7 @@
 /** Starts Apache Kafka's command line tools for the checks. */
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import { java } from '../../checks.ts';
+import { java } from '../checks.ts';
 import { bootstrap, expect, unique } from '../javascript/common.ts';
 
 interface Run {

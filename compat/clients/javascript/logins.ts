@@ -1,5 +1,5 @@
 /**
- * Logs in with each line of standard input (see compat/logins.ts), writes a record and reads it back. The argument names the client:
+ * Logs in with each line of standard input (see compat/protocol/logins.ts), writes a record and reads it back. The argument names the client:
  * kafkajs or @platformatic/kafka.
  */
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /** What the checks of schemas write, in every language. clients/python/schema_samples.py has the same. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { python } from '../../checks.ts';
+import { python } from '../checks.ts';
 import { bootstrap, equal } from './common.ts';
 
 const [host = '', port = ''] = bootstrap.split(',')[0]!.split(':');

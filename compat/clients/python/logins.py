@@ -1,4 +1,4 @@
-"""Logs in with each line of standard input (see compat/logins.ts), writes a record and reads it back.
+"""Logs in with each line of standard input (see compat/protocol/logins.ts), writes a record and reads it back.
 
 The argument names the client: confluent-kafka, kafka-python or aiokafka.
 """

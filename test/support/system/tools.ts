@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { java } from '../../../compat/checks.ts';
+import { java } from '../../../compat/clients/checks.ts';
 import type { ClusterNode } from './cluster.ts';
 import { repositoryRoot } from './paths.ts';
 

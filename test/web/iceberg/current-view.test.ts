@@ -7,7 +7,7 @@ import { START_MS, type TestTable, tableMaker } from './support.ts';
 
 const newTable = await tableMaker();
 
-/** Runs the view in DuckDB; compat/engines.ts does so in Spark. */
+/** Runs the view in DuckDB; compat/web/engines.ts does so in Spark. */
 async function current(table: TestTable) {
   await table.write();
   const { versions, schemas } = currentView('orders', (await table.version()).metadata);

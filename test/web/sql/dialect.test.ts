@@ -1,4 +1,4 @@
-// Queries that DuckDB 1.5 and 2.0 parse or compute differently. compat/duckdb.ts runs them with 2.0.
+// Queries that DuckDB 1.5 and 2.0 parse or compute differently. compat/web/duckdb.ts runs them with 2.0.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';

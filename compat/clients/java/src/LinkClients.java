@@ -24,7 +24,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The clients of compat/links.ts on both sides of a link. Reads a command a line, with tabs between the words, and answers with a
+ * The clients of compat/cluster/links.ts on both sides of a link. Reads a command a line, with tabs between the words, and answers with a
  * JSON object, or with "error" and the reason. The second word is a file with the address of a cluster and a login.
  */
 public final class LinkClients {

@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Logs in with each line of standard input (see compat/logins.ts), writes a record and reads it back. */
+/** Logs in with each line of standard input (see compat/protocol/logins.ts), writes a record and reads it back. */
 public class Logins {
     private static final String TOPIC = "logins";
     private static final int SECONDS = 15;

@@ -14,7 +14,7 @@ export function refusal(status: number, message: string): Reply {
   return [status, { error_code: status, message }];
 }
 
-/** A stand-in for states that a real worker cannot be brought into on demand. compat/console/checks/connect.ts uses a real one. */
+/** A stand-in for states that a real worker cannot be brought into on demand. compat/web/console/checks/connect.ts uses a real one. */
 export class FakeWorker {
   readonly connectors = new Map<string, Config>();
   /** Every request, as `METHOD path body`. */

@@ -1,4 +1,4 @@
-// Asks OpenSearch the generated searches and stores its answers. compat/record-opensearch.sh starts it and runs this.
+// Asks OpenSearch the generated searches and stores its answers. compat/web/record-opensearch.sh starts it and runs this.
 import { writeFileSync } from 'node:fs';
 import { brotliCompressSync } from 'node:zlib';
 import { parseJson, toJson } from '../../../../src/decoding/index.ts';

@@ -1,4 +1,4 @@
-// A franz-go client for compat/test-mode/sequences/run.ts. Its consumers have the same client id.
+// A franz-go client for compat/deployment/test-mode/sequences/run.ts. Its consumers have the same client id.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Command logins logs in with each line of standard input (see compat/logins.ts), writes a record and reads it back. The
+// Command logins logs in with each line of standard input (see compat/protocol/logins.ts), writes a record and reads it back. The
 // argument names the client: franz-go, sarama or kafka-go.
 package main
 

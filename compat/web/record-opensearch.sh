@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Records again what OpenSearch answers to the generated searches (test/data/opensearch-answers.json.br), which
+# test/web/search/opensearch.long.ts replays. Needs micromamba, which installs OpenSearch from conda-forge.
+#
+#   compat/web/record-opensearch.sh [SEED]
+set -euo pipefail
+
+repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+work=$(mktemp -d)
+server=
+finish() {
+  if [ -n "$server" ]; then kill "$server" 2> /dev/null && wait "$server" || true; fi
+  rm -rf "$work"
+}
+trap finish EXIT
+
+micromamba create -q -y -p "$work/env" -c conda-forge opensearch=3.5
+home=$work/env/libexec/opensearch
+run=$work/run
+mkdir -p "$home/plugins" "$run/tmp"
+cp -r "$home/config" "$run/config"
+# These write into the installation.
+sed -i '/Xlog\|HeapDumpPath\|ErrorFile\|^-Xm[sx]/d' "$run/config/jvm.options"
+cat > "$run/config/opensearch.yml" << END
+discovery.type: single-node
+network.host: 127.0.0.1
+http.port: 0
+transport.port: 0
+node.portsfile: true
+path.data: $run/data
+path.logs: $run/logs
+cluster.routing.allocation.disk.threshold_enabled: false
+END
+
+# OpenSearch refuses to run as root.
+as_user=()
+if [ "$(id -u)" = 0 ]; then
+  chmod 755 "$work"
+  chown -R nobody "$run"
+  as_user=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
+fi
+cd "$run"
+"${as_user[@]}" env HOME="$run" OPENSEARCH_JAVA_HOME="$work/env/lib/jvm" OPENSEARCH_PATH_CONF="$run/config" \
+  OPENSEARCH_TMPDIR="$run/tmp" OPENSEARCH_JAVA_OPTS='-Xms512m -Xmx512m' "$home/bin/opensearch" > "$work/log" 2>&1 &
+server=$!
+until [ -s "$run/logs/http.ports" ]; do
+  kill -0 "$server" 2> /dev/null || { tail -n 40 "$work/log" >&2; exit 1; }
+  sleep 1
+done
+
+"$repo/node_modules/.bin/node" "$repo/test/web/search/reference/record.ts" "http://$(head -n 1 "$run/logs/http.ports")" "${1:-1}"

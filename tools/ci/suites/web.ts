@@ -1,0 +1,61 @@
+import { suite } from '../check.ts';
+import { CLIENTS, src, tests } from './shared.ts';
+
+export const web = suite('web', 'the console, SQL and Iceberg', [
+  {
+    name: 'sql',
+    shows: 'generated queries',
+    when: src('web/sql', 'web/scan', 'decoding', 'schemas'),
+    seconds: 60,
+    lane: 'background',
+    commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.long.ts')}`],
+  },
+  {
+    name: 'duckdb-2',
+    shows: 'SQL and Iceberg with DuckDB 2.0',
+    when: [...src('web/sql', 'web/duckdb', 'web/iceberg'), 'test/web/sql/', 'test/web/iceberg/', 'compat/web/duckdb'],
+    seconds: 150,
+    commands: ['node compat/run.ts web/duckdb'],
+  },
+  {
+    name: 'iceberg',
+    shows: 'tables, read by PyIceberg and Java',
+    when: [...src('web/iceberg', 'web/duckdb'), 'src/server/node/iceberg-', 'compat/web/iceberg'],
+    seconds: 150,
+    needs: ['iceberg', 's3'],
+    commands: [tests("'test/web/iceberg/*.long.ts'"), 'node compat/run.ts web/iceberg --seed $SEED'],
+  },
+  {
+    name: 'console',
+    shows: 'every page in Chromium',
+    when: [...src('web', 'diagnosis'), 'ui/', 'compat/web/console'],
+    seconds: 330,
+    lane: 'alone',
+    needs: CLIENTS,
+    commands: ['node node_modules/typescript-native/bin/tsc -p compat/tsconfig.json', 'node compat/run.ts web/console'],
+  },
+  {
+    name: 'diagnosis',
+    shows: 'findings about real consumers',
+    when: [...src('diagnosis'), 'compat/web/diagnosis'],
+    seconds: 200,
+    needs: CLIENTS,
+    commands: ['node compat/run.ts web/diagnosis'],
+  },
+  {
+    name: 'keycloak',
+    shows: 'single sign-on',
+    when: ['src/web/host/login/', 'compat/web/keycloak.ts'],
+    seconds: 50,
+    needs: ['keycloak'],
+    commands: ['node compat/run.ts web/keycloak'],
+  },
+  {
+    name: 'engines',
+    shows: 'Spark, Polars, ClickHouse, Daft and Debezium',
+    when: 'all',
+    seconds: 150,
+    needs: ['engines'],
+    commands: ['node compat/run.ts web/engines'],
+  },
+]);
