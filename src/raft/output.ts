@@ -6,7 +6,7 @@ import type { AppendWork, EntryLoad, Ready, Role } from './ready.ts';
 import { flushAppends } from './replication.ts';
 import { storedVote } from './stored-vote.ts';
 import { type Entry, type HardState, NO_NODE, type NodeId } from './types.ts';
-import { cacheRaftOnlyEntries } from './write-caching.ts';
+import { cacheOwnEntries } from './write-caching.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 
@@ -112,7 +112,7 @@ export class Output {
     const core = this.#core;
     const { log, caching } = core;
     const entries = log.takeEntriesToWrite();
-    if (entries.length > 0 && core.role === 'leader') cacheRaftOnlyEntries(core);
+    if (entries.length > 0 && core.role === 'leader') cacheOwnEntries(core);
     const { write, mustWriteMark } = caching;
     caching.write = 'nothing';
     const snapshot = log.takeSnapshotToWrite();

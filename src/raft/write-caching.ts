@@ -41,7 +41,7 @@ export function mayHaveLostEntries({ tracker }: Core): boolean {
 }
 
 /** Called before the leader hands out entries. */
-export function cacheRaftOnlyEntries(core: Core): void {
+export function cacheOwnEntries(core: Core): void {
   if (isLeaderCaching(core)) {
     noteAcknowledged(core);
     if (core.self !== undefined) core.self.cachedMatch = core.log.lastIndex;
