@@ -49,10 +49,19 @@ export async function startProducer(t: TestContext, { bootstrapServers }: LostCl
   };
 }
 
-export async function keysOf(store: ObjectStore, pattern: RegExp): Promise<string[]> {
+export async function keysUnder(store: ObjectStore, prefix = ''): Promise<string[]> {
   const keys: string[] = [];
-  for await (const { key } of store.list('')) if (pattern.test(key)) keys.push(key);
+  for await (const { key } of store.list(prefix)) keys.push(key);
   return keys;
+}
+
+export async function keysOf(store: ObjectStore, pattern: RegExp): Promise<string[]> {
+  return (await keysUnder(store)).filter((key) => pattern.test(key));
+}
+
+/** The keys of the topic `orders` that contain `part`. */
+export async function keysOfOrders(store: ObjectStore, part = ''): Promise<string[]> {
+  return (await keysUnder(store, 'topics/orders/')).filter((key) => key.includes(part));
 }
 
 /** Lets the requests for some keys fail, until the returned function is called. */
