@@ -21,3 +21,25 @@ test('a repeated restore reports the deleted records that its target has, and de
   assert.equal(await done(cluster, 'consume copy'), 'c\n');
   assert.deepEqual((await restore()).failed, []);
 });
+
+test('a restore fails, and leaves the new topic alone, if its topic is deleted and created again', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const store = memoryStore();
+  const { save, restore } = backupsOf(t, cluster, store, 'orders');
+  await done(cluster, 'topic create orders --partitions 2');
+  for (const partition of [0, 1]) await done(cluster, `produce orders --partition ${partition}`, 'x\n');
+  await save();
+  const get = store.get.bind(store);
+  store.get = async (key, ...rest) => {
+    if (key.includes('/1/segments/')) {
+      store.get = get;
+      await done(cluster, 'topic delete copy');
+      await done(cluster, 'topic create copy --partitions 2 --config retention.ms=-1');
+    }
+    return get(key, ...rest);
+  };
+
+  assert.match((await restore()).failed[0]?.error ?? '', /deleted and created again/);
+  assert.equal(await done(cluster, 'consume copy'), '');
+  assert.equal(cluster.servers[0]!.parts.node.metadata.state.topic('copy')!.configs.get('retention.ms'), '-1');
+});

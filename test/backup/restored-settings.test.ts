@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SegmentCollector } from '../../src/backup/segment-collector.ts';
+import { systemClock } from '../../src/base/index.ts';
+import { prepareRestored } from '../../src/broker/produce/restored-batches.ts';
+import { Codecs } from '../../src/codecs/index.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { buildBatch, UNCOMPRESSED_BYTES_MAX } from '../../src/protocol/index.ts';
+import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { storePartition } from '../disaster-recovery/stored-topic.ts';
+import { backupsOf } from './support.ts';
+
+const [MIN, MAX] = ['min.compaction.lag.ms', 'max.compaction.lag.ms'];
+const [HOUR, DAY, WEEK] = ['3600000', '86400000', '604800000'];
+
+for (const [origin, setting] of [
+  ['its own', `topic:orders ${MIN}`],
+  ['the former default', `broker: log.cleaner.${MIN}`],
+]) {
+  test(`a restored topic keeps ${origin} minimum compaction lag under a lower default maximum`, async (t) => {
+    const cluster = await startCluster(t, memoryStore());
+    const { save, restore } = backupsOf(t, cluster, memoryStore(), 'orders');
+    const lagsOf = (topic: string) =>
+      [MIN, MAX].map((name) => cluster.servers[0]!.parts.node.metadata.state.topic(topic)!.configs.get(name));
+    await done(cluster, 'topic create orders --partitions 1 --config cleanup.policy=compact');
+    await done(cluster, `config set ${setting}=${DAY}`);
+    await done(cluster, 'produce orders --key k', 'a\n');
+    await save();
+    await done(cluster, `config set broker: log.cleaner.${MIN}=0 log.cleaner.${MAX}=${HOUR}`);
+
+    assert.deepEqual((await restore({ as: 'copy' })).failed, []);
+    assert.deepEqual(lagsOf('copy'), [DAY, DAY]);
+
+    assert.match((await restore({ as: 'given', settings: { [MAX]: HOUR } })).failed[0]!.error, /Conflict/);
+    assert.deepEqual((await restore({ as: 'given', settings: { [MAX]: WEEK } })).failed, []);
+    assert.deepEqual(lagsOf('given'), [DAY, WEEK]);
+  });
+}
+
+test('an existing topic gets settings that keep more before its records, and lower limits after them', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const store = memoryStore();
+  const { save, restore } = backupsOf(t, cluster, store, 'orders');
+  const settingsOf = (topic: string) =>
+    Object.fromEntries(cluster.servers[0]!.parts.node.metadata.state.topic(topic)!.configs);
+  for (const topic of ['orders', 'copy', 'other'])
+    await done(cluster, `topic create ${topic} --partitions 1 --config cleanup.policy=compact,delete`);
+  for (const topic of ['orders', 'other']) await done(cluster, `produce ${topic} --key k`, `${topic}\n`);
+  const { point } = await save();
+  const keeping = { 'cleanup.policy': 'delete', 'retention.ms': '-1' };
+  const settings = { ...keeping, 'retention.bytes': '1000000' };
+
+  assert.equal((await restore({ as: 'other', settings })).failed.length, 1);
+  assert.deepEqual(settingsOf('other'), { 'cleanup.policy': 'compact,delete' });
+
+  const get = store.get.bind(store);
+  let meanwhile: unknown;
+  store.get = (key, ...rest) => {
+    if (key.includes('/segments/')) meanwhile ??= settingsOf('copy');
+    return get(key, ...rest);
+  };
+  assert.deepEqual((await restore({ settings })).failed, []);
+  assert.deepEqual(meanwhile, { ...keeping, 'restore.point': point });
+  assert.deepEqual(settingsOf('copy'), settings);
+});
+
+test('without snapshots, a restore ignores the limits in a manifest, which may have been raised since', async (t) => {
+  const store = memoryStore();
+  const id = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
+  await storePartition(store, id, [[1]], { configs: { 'retention.ms': '60000', 'retention.bytes': '100000' } });
+  const cluster = await startCluster(t, memoryStore());
+  assert.deepEqual((await backupsOf(t, cluster, store, 'orders').restore()).failed, []);
+  const { configs } = cluster.servers[0]!.parts.node.metadata.state.topic('copy')!;
+  assert.deepEqual([configs.get('retention.ms'), configs.get('retention.bytes')], ['-1', undefined]);
+});
+
+const ZSTD = 4;
+
+test('a batch that compaction has enlarged beyond the limit of producers is saved and restored', async () => {
+  const records = [{ key: Buffer.from('key'), value: Buffer.alloc(UNCOMPRESSED_BYTES_MAX), timestamp: 1 }];
+  const batch = buildBatch(records, { baseOffset: 0, compression: ZSTD });
+  const collector = new SegmentCollector();
+  collector.add(batch, [0], []);
+  assert.doesNotThrow(() => collector.take());
+  assert.ok(Array.isArray(await prepareRestored({ clock: systemClock, codecs: new Codecs() }, batch, 0, 1 << 20)));
+});
