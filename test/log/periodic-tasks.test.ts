@@ -8,17 +8,13 @@ import { buildBatch } from '../../src/protocol/index.ts';
 import { dataEntry } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn, Writer } from './opened.ts';
+import { passTurns } from './snapshot-parts.ts';
 
 const SMALL = { tailBytesMax: 20_000, walBytesMax: 4 << 16, walSlotBytes: 1 << 16 };
 const COMPACTED = { cleanupCompact: true, cleanupDelete: false, segmentBytesMax: 4_000, minCleanableDirtyRatio: 0.01 };
 
 function newDisk(): SimulatedDisk {
   return new SimulatedDisk({ random: new SeededRandom(11) });
-}
-
-/** Lets pending work end. */
-async function settle(): Promise<void> {
-  for (let hops = 0; hops < 500; hops++) await new Promise((resolve) => setImmediate(resolve));
 }
 
 test('compaction can be switched off, and its settings changed, while the log is open', async () => {
@@ -31,17 +27,17 @@ test('compaction can be switched off, and its settings changed, while the log is
     const record = { key: Buffer.from('one'), value: Buffer.alloc(400), timestamp: clock.nowMs };
     await writer.appendBatch(buildBatch([record], { baseOffset: writer.log.logEndOffset, partitionLeaderEpoch: 1 }));
   }
-  await settle();
+  await passTurns(500);
   const sizeBytes = (): number => writer.log.sizeBytes;
   const before = sizeBytes();
   clock.advance(1_000);
-  await settle();
+  await passTurns(500);
   assert.equal(sizeBytes(), before);
 
   settings.cleanerEnabled = true;
   settings.cleanerBackoffMs = 60_000;
   clock.advance(1_000);
-  await settle();
+  await passTurns(500);
   const compacted = sizeBytes();
   assert.ok(compacted < before / 2, `${before} bytes became ${compacted}`);
 
@@ -50,13 +46,13 @@ test('compaction can be switched off, and its settings changed, while the log is
     const record = { key: Buffer.from('one'), value: Buffer.alloc(400), timestamp: clock.nowMs };
     await writer.appendBatch(buildBatch([record], { baseOffset: writer.log.logEndOffset, partitionLeaderEpoch: 1 }));
   }
-  await settle();
+  await passTurns(500);
   const grown = sizeBytes();
   clock.advance(59_000);
-  await settle();
+  await passTurns(500);
   assert.equal(sizeBytes(), grown, 'the new interval is not over');
   clock.advance(1_000);
-  await settle();
+  await passTurns(500);
   assert.ok(sizeBytes() < grown / 2);
   await manager.close();
 });
@@ -99,13 +95,13 @@ test('many producers expire in steps', async () => {
     return dataEntry(at + 1, buildBatch([{ value: null, timestamp: 0 }], producer));
   });
   log.append(entries);
-  await settle();
+  await passTurns(500);
   assert.equal(log.producers.list().length, count);
   clock.advance(60_000);
   await new Promise((resolve) => setImmediate(resolve));
   const left = log.producers.list().length;
   assert.ok(left > 0 && left < count, `${left} are left after the first steps`);
-  await settle();
+  await passTurns(500);
   assert.equal(log.producers.list().length, 0);
   await manager.close();
 });
@@ -118,7 +114,7 @@ for (const hasPeers of [false, true])
     const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0, partitionLeaderEpoch: 1 };
     const { log } = await Writer.open(first);
     log.append([dataEntry(1, buildBatch([{ value: null, timestamp: options.clock.wallMs() }], producer))]);
-    await settle();
+    await passTurns(500);
     log.commitTo(1);
     await first.close();
     options.clock.advance(2_000);

@@ -17,13 +17,10 @@ import { batch, dataEntry, noOp } from './batches.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, logId, openOn, SMALL, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
+import { passTurns } from './snapshot-parts.ts';
 
 function tick(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
-}
-
-async function settle(): Promise<void> {
-  for (let hops = 0; hops < 300; hops++) await tick();
 }
 
 function data(index: number, baseOffset: number, term = 1, sizeBytes = 10): Entry {
@@ -48,14 +45,14 @@ async function ownedEntry() {
       await manager.waitForRoom();
       await writer.append({ values: ['y'.repeat(2000)] });
     }
-    await settle();
+    await passTurns(300);
   };
   return { manager, writer, released: () => released, fill, entry };
 }
 
 test('owned memory is not copied, and is released after its last use', async () => {
   const { manager, writer, released, fill, entry } = await ownedEntry();
-  await settle();
+  await passTurns(300);
   const read = await writer.log.read({ offset: 0, endOffset: 1, bytesMax: 1 << 20, atLeastOneBatch: true });
   assert.equal(read.buffers[0], entry.data);
   read.release();
@@ -92,7 +89,7 @@ test('entries from segments are read into reusable memory', async () => {
     await manager.waitForRoom();
     await writer.append({ values: [`${at}`.padEnd(2000)] });
   }
-  await settle();
+  await passTurns(300);
   const { log } = writer;
   assert.ok(log.memoryFrom > 20, 'most of it has left memory');
   for (let round = 0, before = 0; round < 20; round++) {
@@ -130,12 +127,12 @@ test('appends are numbered and become durable in order; an empty one returns the
   assert.equal(log.append([]), second);
   assert.ok(second > first);
   assert.equal(log.durableAppend, 0);
-  await settle();
+  await passTurns(300);
   assert.equal(log.durableAppend, second);
   // An append whose entry is truncated before it was written completes all the same.
   const third = log.append([data(2, 0, 2)]);
   const fourth = log.append([noOp(2, 3)]);
-  await settle();
+  await passTurns(300);
   assert.ok(log.durableAppend === fourth && fourth > third);
   assert.equal(log.durableIndex, 2);
   await manager.close();
@@ -152,7 +149,7 @@ test('entries of every kind are read from segments without gaps, and none below 
       writer.log.append([{ index, term: 1, kind: EntryKind.ConfChange, data: Buffer.from(`change ${index}`) }]);
     else await writer.append({ values: ['x'.repeat(900)] });
   }
-  await settle();
+  await passTurns(300);
   await manager.close();
   manager = await openOn(disk.mount(), SMALL);
   writer = await Writer.open(manager, ID, settings);
@@ -240,14 +237,14 @@ test('entries that others committed while the disk was full are written before t
     log.append([data(index, index - 1, 1, 2000)]);
     // As on a follower, whose leader commits an entry before the follower's own disk has it.
     log.commitTo(index);
-    await settle();
+    await passTurns(300);
   }
   assert.equal(failure.reason, 'disk-full');
   assert.ok(log.durableIndex < log.commitIndex);
   await assert.rejects(log.resume(), (error) => error instanceof LogError && error.reason === 'disk-full');
   disk.capacityBytes = Number.POSITIVE_INFINITY;
   clock.advance(1000);
-  await settle();
+  await passTurns(300);
   await log.resume();
   assert.equal(log.durableIndex, log.lastIndex);
   assert.equal(log.lastIndex, log.commitIndex);
@@ -260,7 +257,7 @@ test('after a restart, the high watermark is not below the log start', async () 
   let log = await openLog(manager);
   // The hard state is older than the commit.
   log.append([data(1, 0), data(2, 1), noOp(3, 1), data(4, 2), data(5, 3)], { term: 1, vote: 0, commit: 0 });
-  await settle();
+  await passTurns(300);
   log.commitTo(5);
   // Release 0.4 stores no commit index with the start.
   await (log as UnifiedLog).owner.raiseStart(3, true, 0);
@@ -284,7 +281,7 @@ test('a read below a log start that moved meanwhile is out of range', async () =
   await manager.close();
   manager = await openOn(disk.mount(), SMALL);
   const { log } = await Writer.open(manager, ID, settings);
-  await settle();
+  await passTurns(300);
   let openGate = (): void => undefined;
   gates.push(
     new Promise((resolve) => {

@@ -8,8 +8,9 @@ import { DEFAULT_LOG_SETTINGS, encodeRemoteHead, type LogManager, type Partition
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { type Entry, EntryKind } from '../../src/raft/index.ts';
 import { batch, dataEntry, marker, noOp } from './batches.ts';
-import { ID, logId, openOn, readAll, SMALL, Writer } from './opened.ts';
-import { allEntries, contentsOf, fillWithEverything, receive, send } from './snapshot-parts.ts';
+import { ManualClock } from './manual-clock.ts';
+import { firstValues, ID, logId, openOn, readAll, SMALL, Writer } from './opened.ts';
+import { allEntries, contentsOf, fillWithEverything, receive, send, settle } from './snapshot-parts.ts';
 
 function newDisk(): SimulatedDisk {
   return new SimulatedDisk({ random: new SeededRandom(1) });
@@ -200,4 +201,43 @@ test('a committed replacement that found no room is written before it is carried
   const again = await openOn(disk.mount(), SMALL);
   (await again.open(ID, DEFAULT_LOG_SETTINGS)).commitTo(2);
   assert.deepEqual(await allEntries(await restart(again, disk)), kept);
+});
+
+const WAL_FILE = 'wal/0001.wal';
+
+test('damage in the write-ahead log does no harm if the checkpoint has that entry in a segment', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const open = () => openOn(disk.mount(), { ...SMALL, clock: new ManualClock() });
+  const first = await open();
+  await (await Writer.open(first)).append({ values: ['needle'] });
+  await first.close();
+  await (await Writer.open(await open())).append({ values: ['later'] });
+  disk.kill();
+  disk.rot(WAL_FILE, disk.contents(WAL_FILE).indexOf('needle'));
+
+  const { log } = await Writer.open(await open());
+  assert.equal(log.failure?.message, undefined);
+  assert.deepEqual(firstValues(await readAll(log)), ['needle', 'later']);
+  disk.kill();
+});
+
+test('retention leaves an empty segment before a jump of the offsets, which a replay expects', async (t) => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  t.after(() => disk.kill());
+  const start = async () => {
+    const manager = await openOn(disk.mount(), { ...SMALL, clock: new ManualClock() });
+    return { manager, writer: await Writer.open(manager, ID, { retentionMs: -1 }) };
+  };
+  const first = await start();
+  first.writer.log.append([noOp(1)], { term: 1, vote: 1, commit: 0 });
+  await settle();
+  await first.manager.close();
+  const second = await start();
+  await second.writer.appendBatch(batch({ baseOffset: 3e9 }));
+  await second.writer.log.closeSegment();
+  await second.manager.runPeriodicTasks();
+  disk.kill();
+  const { log } = (await start()).writer;
+  await log.closeSegment();
+  assert.equal((await readAll(log)).length, 1);
 });

@@ -11,6 +11,7 @@ import {
 import { batchHeader } from '../../src/protocol/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { logId, openOn, readAll, Writer } from './opened.ts';
+import { passTurns } from './snapshot-parts.ts';
 
 const CHECK_MS = 1_000;
 const SEGMENTS = { segmentBytesMax: 10_000, fileDeleteDelayMs: 5_000 };
@@ -27,11 +28,6 @@ function open(disk: SimulatedDisk, clock: ManualClock, options: Partial<LogManag
     maintenance: () => ({ retentionCheckMs: CHECK_MS }),
   };
   return openOn(disk.mount(), { clock, ...limits, ...options });
-}
-
-/** Lets pending work end. */
-async function settle(): Promise<void> {
-  for (let hops = 0; hops < 300; hops++) await new Promise((resolve) => setImmediate(resolve));
 }
 
 async function fill(manager: LogManager, writer: Writer, count: number, timestamp: number): Promise<void> {
@@ -60,9 +56,9 @@ test('retention removes expired segments, their files after a delay, and the log
   clock.advance(50_000);
   await fill(manager, writer, 50, clock.nowMs);
   clock.advance(20_000);
-  await settle();
+  await passTurns(300);
   clock.advance(CHECK_MS);
-  await settle();
+  await passTurns(300);
   const start = writer.log.logStartOffset;
   assert.ok(start > 40 && start <= 50, `records 0 to ${start} are gone`);
   assert.throws(() => writer.log.read({ offset: start - 1, endOffset: 100, bytesMax: 1, atLeastOneBatch: true }), {
@@ -70,7 +66,7 @@ test('retention removes expired segments, their files after a delay, and the log
   });
   assert.ok(disk.paths().includes(`t-0/${'0'.repeat(20)}.log.deleted`));
   clock.advance(5_000);
-  await settle();
+  await passTurns(300);
   assert.deepEqual(
     disk.paths().filter((path) => path.endsWith('.deleted')),
     [],
@@ -101,7 +97,7 @@ test('a log whose records have all expired is empty, but keeps its end offset', 
   const { manager, writer } = await filled(newDisk(), clock, { retentionMs: 10_000 });
   await fill(manager, writer, 15, clock.nowMs);
   clock.advance(20_000);
-  await settle();
+  await passTurns(300);
   assert.equal(writer.log.logStartOffset, 15);
   assert.equal(writer.log.logEndOffset, 15);
   assert.equal(writer.log.sizeBytes, 0);
@@ -135,7 +131,7 @@ test('retention removes the oldest segments of a log above retention.bytes', asy
   const { manager, writer } = await filled(newDisk(), clock, { retentionBytes: 30_000, retentionMs: -1 });
   await fill(manager, writer, 100, clock.nowMs);
   clock.advance(CHECK_MS);
-  await settle();
+  await passTurns(300);
   assert.ok(writer.log.sizeBytes >= 30_000 && writer.log.sizeBytes < 45_000, `${writer.log.sizeBytes} bytes are left`);
   assert.equal((await readAll(writer.log)).length, 100 - writer.log.logStartOffset);
   await manager.close();
@@ -149,7 +145,7 @@ test('deleted records stay deleted after a crash, and segments without others ar
   await writer.log.deleteRecordsBefore(77);
   await assert.rejects(writer.log.deleteRecordsBefore(101), { reason: 'offset-out-of-range' });
   clock.advance(CHECK_MS);
-  await settle();
+  await passTurns(300);
   assert.equal(writer.log.logStartOffset, 77);
   assert.ok(writer.log.sizeBytes < 40_000);
   disk.crash();
@@ -176,14 +172,14 @@ test('retention removes files that belong to no segment after a crash', async ()
   const { manager, writer } = await filled(disk, clock, { retentionBytes: 30_000, retentionMs: -1 });
   await fill(manager, writer, 100, clock.nowMs);
   clock.advance(CHECK_MS);
-  await settle();
+  await passTurns(300);
   const strays = disk.paths().filter((path) => path.endsWith('.deleted'));
   assert.ok(strays.length > 0);
   disk.kill();
   const again = await open(disk, clock);
   await Writer.open(again, logId('t'), SEGMENTS);
   clock.advance(CHECK_MS);
-  await settle();
+  await passTurns(300);
   assert.deepEqual(
     strays.filter((path) => disk.paths().includes(path)),
     [],
@@ -196,15 +192,15 @@ test('on a full disk, retention runs immediately and frees space', async () => {
   const clock = new ManualClock();
   const { manager, writer } = await filled(disk, clock, { retentionBytes: 30_000, retentionMs: -1 });
   await fill(manager, writer, 100, clock.nowMs);
-  await settle();
+  await passTurns(300);
   disk.capacityBytes = disk.usedBytes;
   let refused = 0;
   for (let at = 0; at < 200; at++) {
     await manager.waitForRoom();
     await writer.append({ values: ['y'.repeat(900)], timestamps: [clock.nowMs] }).catch(() => refused++);
-    await settle();
+    await passTurns(300);
     clock.advance(1_000);
-    await settle();
+    await passTurns(300);
   }
   assert.ok(refused < 100, `${refused} of 200 were refused`);
   assert.equal(writer.log.logEndOffset, 300 - refused);
@@ -216,11 +212,11 @@ test('a deleted log stays deleted after a crash, and its name can be used immedi
   const clock = new ManualClock();
   const { manager, writer } = await filled(disk, clock, {});
   await fill(manager, writer, 60, clock.nowMs);
-  await settle();
+  await passTurns(300);
   await manager.delete(writer.log.id);
   const namesake = await Writer.open(manager, { ...logId('t'), topicId: 'BBBBBBBBBBBBBBBBBBBBBQ' }, SEGMENTS);
   await fill(manager, namesake, 60, clock.nowMs);
-  await settle();
+  await passTurns(300);
   disk.crash();
   const again = await open(disk, clock);
   assert.deepEqual(again.found, [namesake.log.id]);
@@ -250,7 +246,7 @@ test('a slow round removes only what had expired when it asked for the settings'
     return () => ({ ...DEFAULT_LOG_SETTINGS, ...SEGMENTS, ...settings });
   });
   const round = manager.runPeriodicTasks();
-  await settle();
+  await passTurns(300);
   // The retention may be raised meanwhile. No timer runs, so that no further round begins.
   clock.wallMs = (
     (nowMs) => () =>

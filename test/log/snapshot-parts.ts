@@ -22,8 +22,13 @@ export interface SentSnapshot {
   readonly segments: readonly Buffer[];
 }
 
-export async function settle(): Promise<void> {
-  for (let hops = 0; hops < 100; hops++) await new Promise((resolve) => setImmediate(resolve));
+/** Lets the event loop turn, so that work on a simulated disk goes on. */
+export async function passTurns(turns: number): Promise<void> {
+  for (let hops = 0; hops < turns; hops++) await new Promise((resolve) => setImmediate(resolve));
+}
+
+export function settle(): Promise<void> {
+  return passTurns(100);
 }
 
 /** Reads an export completely, in pieces of any size, and releases it. */

@@ -1,9 +1,19 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { memoryDisk } from '../../src/log/index.ts';
+import { type TestContext, test } from 'node:test';
+import { SimulatedDisk } from '../../sim/disk.ts';
+import { SeededRandom } from '../../sim/random.ts';
+import {
+  DamagedRecordsError,
+  encodeRemoteHead,
+  memoryDisk,
+  type PartitionLog,
+  type RemoteSegments,
+} from '../../src/log/index.ts';
+import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { buildBatch, Compression } from '../../src/protocol/index.ts';
-import { marker } from './batches.ts';
-import { ID, openOn, Writer } from './opened.ts';
+import { EntryKind } from '../../src/raft/index.ts';
+import { batch, marker, noOp } from './batches.ts';
+import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';
 
 /** A log of `batches`, each a list of timestamps, in small segments, with the last batches still in memory. */
@@ -114,4 +124,120 @@ test('a log without timestamps or without records has no largest timestamp', asy
   assert.equal(await (await logOf([], Compression.None)).log.maxTimestamp(0), undefined);
   const { log } = await logOf([[-1]], Compression.None);
   assert.equal(await log.maxTimestamp(1), undefined);
+});
+
+const TIERED = { retentionMs: -1, remoteEnabled: true, localRetentionMs: -1, localRetentionBytes: -1 };
+const TIMES = [1_000, 2_000, 3_000];
+
+test('a timestamp search finds a record that leaves the node while the object store is searched', async (t) => {
+  const store: RemoteSegments = {
+    prepare: () => undefined,
+    read: () => assert.fail('no records are read'),
+    maxTimestamp: async () => undefined,
+    abortedTransactions: async () => [],
+    async offsetForTimestamp(timestamp, from, to) {
+      await log.expireBefore(2);
+      const offset = TIMES.findIndex((time, at) => at >= from && at < to && time >= timestamp);
+      return offset === -1 ? undefined : { offset, timestamp: TIMES[offset]!, leaderEpoch: 1 };
+    },
+  };
+  const manager = await openOn(memoryDisk(), { ...SMALL, openRemote: () => store });
+  t.after(() => manager.close());
+  const writer = await Writer.open(manager, ID, TIERED);
+  const log = writer.log as UnifiedLog;
+  for (const time of TIMES) {
+    await writer.append({ timestamps: [time] });
+    await log.closeSegment();
+  }
+  const data = encodeRemoteHead({ startOffset: 0, endOffset: 2, sizeBytes: 1, manifest: 'm', epochs: [[1, 0]] });
+  log.append([{ index: log.lastIndex + 1, term: 1, kind: EntryKind.Remote, data }]);
+  await log.resume();
+  await log.expireBefore(1);
+  assert.equal(log.logStartOffset, 0);
+
+  assert.equal((await log.offsetForTimestamp(2_000, 3))?.offset, 1);
+});
+
+const KEPT = { retentionMs: -1 };
+const PATH = `orders-0/${'0'.repeat(20)}.log`;
+const BATCH_BYTES = batch({ baseOffset: 0 }).length;
+
+for (const [field, byte] of Object.entries({ 'largest timestamp': 41, 'base timestamp': 33, 'record length': 61 })) {
+  test(`a timestamp search reports a batch with a damaged ${field}`, async (t) => {
+    const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+    t.after(() => disk.kill());
+    const first = await openOn(disk.mount(), SMALL);
+    const writer = await Writer.open(first, ID, KEPT);
+    for (let at = 0; at < 10; at++) await writer.append({ timestamps: [at * 1_000] });
+    await writer.log.closeSegment();
+    await first.close();
+    disk.rot(PATH, 4 * BATCH_BYTES + byte, field === 'record length' ? 1 : 8);
+
+    const { log } = await Writer.open(await openOn(disk.mount(), SMALL), ID, KEPT);
+    await assert.rejects(log.offsetForTimestamp(4_000, 10), DamagedRecordsError);
+  });
+}
+
+test('the largest timestamp is found although a segment has a larger one behind the end', async () => {
+  const writer = await Writer.open(await openOn(memoryDisk()), ID, KEPT);
+  for (const timestamps of [[500], [100, 900]]) {
+    for (const timestamp of timestamps) await writer.append({ timestamps: [timestamp] });
+    await writer.log.closeSegment();
+  }
+  const found = { offset: 0, timestamp: 500, leaderEpoch: 1 };
+  assert.deepEqual(await writer.log.maxTimestamp(2), found, 'the end is within the segment');
+  assert.deepEqual(await writer.log.maxTimestamp(1), found, 'the end is before the segment');
+});
+
+test('a search for a time before 1970 passes Raft-only entries', async () => {
+  const writer = await Writer.open(await openOn(memoryDisk()), ID, KEPT);
+  writer.log.append([noOp(1)]);
+  await writer.append({ timestamps: [500] });
+  assert.deepEqual(await writer.log.offsetForTimestamp(-1_000, 1), { offset: 0, timestamp: 500, leaderEpoch: 1 });
+});
+
+const KEPT_AND_TIERED = { ...KEPT, remoteEnabled: true, localRetentionMs: -1, localRetentionBytes: -1 };
+const UNORDERED_TIMES = [9_000, 1_000, 2_000, 3_000];
+
+/** A log with one segment, whose first two records have expired in the object store. */
+async function expiredInStore(t: TestContext): Promise<PartitionLog> {
+  const manager = await openOn(memoryDisk(), SMALL);
+  t.after(() => manager.close());
+  const writer = await Writer.open(manager, ID, KEPT_AND_TIERED);
+  const { log } = writer;
+  for (const time of UNORDERED_TIMES) await writer.append({ timestamps: [time] });
+  await log.closeSegment();
+  const data = encodeRemoteHead({ startOffset: 2, endOffset: 4, sizeBytes: 1, manifest: 'm', epochs: [[1, 0]] });
+  log.append([{ index: log.lastIndex + 1, term: 1, kind: EntryKind.Remote, data }]);
+  await log.resume();
+  await manager.runPeriodicTasks();
+  assert.equal(log.logStartOffset, 2);
+  return log;
+}
+
+test('a timestamp search passes local records that have expired in the object store', async (t) => {
+  const log = await expiredInStore(t);
+  assert.equal((await log.offsetForTimestamp(0, 4))?.offset, 2);
+});
+
+test('the largest timestamp is not that of a record that has expired in the object store', async (t) => {
+  const log = await expiredInStore(t);
+  assert.equal((await log.maxTimestamp(4))?.offset, 3);
+});
+
+test('a timestamp search is not stopped by damage in deleted records', async (t) => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  t.after(() => disk.kill());
+  const first = await openOn(disk.mount(), SMALL);
+  const writer = await Writer.open(first, ID, KEPT);
+  for (let at = 0; at < 10; at++) await writer.append({ timestamps: [at * 1_000] });
+  await writer.log.closeSegment();
+  await first.close();
+  disk.rot(PATH, 5 * BATCH_BYTES - 2);
+
+  const { log } = await Writer.open(await openOn(disk.mount(), SMALL), ID, KEPT);
+  await log.deleteRecordsBefore(5);
+  assert.equal((await readAll(log)).length, 5);
+  assert.equal((await log.offsetForTimestamp(0, 10))?.offset, 5);
+  assert.equal((await log.maxTimestamp(10))?.offset, 9);
 });
