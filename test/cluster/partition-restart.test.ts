@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { afterEach, beforeEach, describe, it } from 'node:test';
-import { MetadataState, OPERATIONS_LEVEL } from '../../src/metadata/index.ts';
+import { afterEach, beforeEach, describe, it, type TestContext, test } from 'node:test';
+import { MetadataState, OPERATIONS_LEVEL, SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
-import { FORCED_TERM_STEP } from '../../src/raft/index.ts';
+import { FORCED_TERM_STEP, MessageType } from '../../src/raft/index.ts';
 import { type TestNode, TestNodes } from './nodes.ts';
 
 const THREE = [1, 2, 3];
@@ -124,4 +124,93 @@ describe('a restarted partition that had two replicas, without the balancer', ()
     await one.controller.reassign([{ ...T0, replicas: image().replicas }]);
     assert.equal(await underReplicated(), 0);
   });
+});
+
+const members = [1, 2, 3, 4, 5];
+
+for (const max of [OPERATIONS_LEVEL, SAFETY_LEVEL]) {
+  it(`a lost partition is restarted although an empty replica waits for its rebuild, at level ${max}`, async (t) => {
+    const nodes = new TestNodes();
+    t.after(() => nodes.close());
+    const options = { members, featureLevel: { min: 1, max }, settings: { 'balancer.enable': 'false' } };
+    await nodes.found(members, options);
+    const one = nodes.nodes.get(1)!;
+    await nodes.until(() => one.metadata.featureLevel === max, 'the level has risen');
+    const id = await nodes.createTopic('t', [4, 5, 3]);
+    await nodes.write('t', 5, 10);
+
+    await nodes.wipe(3);
+    for (const source of [4, 5]) {
+      const transport = nodes.nodes.get(source)!.transport!;
+      const send = transport.send.bind(transport);
+      transport.send = (group, message, done) => {
+        const isCopy = message.type === MessageType.Append || message.type === MessageType.Snapshot;
+        if (group.topicId !== id || message.to !== 3 || !isCopy) return send(group, message, done);
+        done?.();
+        return true;
+      };
+    }
+    const three = await nodes.restart(3, options);
+    await nodes.until(() => nodes.leader('t')!.status.membership.learners.includes(3), 'node 3 is a learner');
+    await nodes.until(() => nodes.leader('__meta')!.status.membership.voters.includes(3), 'node 3 votes again');
+    await nodes.sleep(1_000);
+    for (const source of [4, 5]) await nodes.nodes.get(source)!.kill();
+    await nodes.until(() => [4, 5].every((node) => one.metadata.fencedBrokers.has(node)), 'the nodes are fenced');
+    assert.equal(three.partition('t', 0)!.status.isEmpty, true);
+
+    await one.running.admin.restartPartition({ topic: 't', partition: 0 }, 50);
+    await nodes.write('t', 1, 10);
+    assert.equal(nodes.leader('t')!.status.highWatermark, 51);
+  });
+}
+
+async function damagedOn(t: TestContext, members: number[], replicas: number[], damaged = replicas, max = 8) {
+  const nodes = new TestNodes();
+  t.after(() => nodes.close());
+  const options = { members, settings: { 'balancer.enable': 'false' }, featureLevel: { min: 1, max } };
+  await nodes.found(members, options);
+  await nodes.createTopic('t', replicas);
+  await nodes.write('t', 5, 10);
+  for (const id of damaged) await nodes.nodes.get(id)!.kill();
+  for (const id of damaged) {
+    for (const file of ['checkpoint', 'checkpoint.copy']) nodes.rot(id, file, /^.*t [\w-]{22} 0.{5}/s);
+  }
+  await Promise.all(damaged.map((id) => nodes.restart(id, options)));
+  await nodes.until(() => damaged.every((id) => nodes.said(id, /t-0 stays offline/)), 'the replicas are offline');
+  return { nodes, options, admin: nodes.nodes.get(1)!.running.admin };
+}
+
+for (const [members, replicas, level] of [
+  [[1, 2], [2], 7],
+  [[1, 2], [2], 8],
+  [[1, 2], [1, 2], 8],
+  [[1, 2, 3], [2, 3], 8],
+] as [number[], number[], number][]) {
+  test(`damaged replicas on ${replicas} of the nodes ${members} are given up while all run, at level ${level}`, async (t) => {
+    const { nodes, options, admin } = await damagedOn(t, members, replicas, replicas, level);
+    await admin.restartPartition(T0, 100);
+    await nodes.write('t', 1, 10);
+    assert.equal(nodes.leader('t')!.status.highWatermark, 101);
+    await nodes.restart(1, options);
+    await nodes.controller().controller.reassign([{ ...T0, replicas: members }]);
+    await nodes.until(() => nodes.leader('t')?.status.isr.length === members.length, 'all nodes are in sync');
+    await nodes.write('t', 1, 10);
+    assert.equal(nodes.leader('t')!.status.highWatermark, 102);
+  });
+}
+
+test('the successor of a damaged replica is not reported as damaged', async (t) => {
+  const { nodes, admin } = await damagedOn(t, [1, 2, 3], [2]);
+  await admin.restartPartition(T0, 100);
+  await nodes.write('t', 1, 10);
+  await nodes.controller().controller.reassign([{ ...T0, replicas: [2, 1, 3] }]);
+  await nodes.sleep(5_000);
+  const { state } = nodes.controller().metadata;
+  assert.deepEqual(state.assignment(state.topic('t')!.id, 0)!.lost, []);
+  assert.equal(nodes.said(2, /is rebuilt from the others/), false);
+});
+
+test('a partition is not restarted while an intact replica runs beside a damaged one', async (t) => {
+  const { admin } = await damagedOn(t, [1, 2, 3], [2, 3], [2]);
+  await assert.rejects(admin.restartPartition(T0, 100), /Node 3 is running and has a replica/);
 });

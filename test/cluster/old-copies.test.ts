@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
-import { TestNodes } from './nodes.ts';
+import { UNKNOWN_OFFSETS } from '../../src/recovery-points/index.ts';
+import { type NodeOptions, TestNodes } from './nodes.ts';
 
 const THREE = { members: [1, 2, 3], settings: { 'balancer.enable': 'false' } };
 
@@ -71,3 +72,70 @@ it('a cluster whose folders were all restored, one after another, starts after a
   await nodes.until(() => started === 3, 'all have started');
   assert.ok([...nodes.nodes.values()].every(({ state }) => state.record.wasCalledOld !== true));
 });
+
+const settings = { 'balancer.enable': 'false' };
+
+/** Returns the offset of the record. */
+async function write(): Promise<number> {
+  await nodes.write('t', 1, 10);
+  return nodes.leader('t')!.status.highWatermark - 1;
+}
+
+/** Copies the folder of a node, writes a record to its sole replica, and starts the node from the copy. */
+async function assertNoOffsetTwice(nodeId: number, options: NodeOptions): Promise<void> {
+  await nodes.sleep(1_100);
+  const putBack = nodes.snapshot(nodeId);
+  const used = await write();
+  await nodes.sleep(1_100);
+  await nodes.nodes.get(nodeId)!.kill();
+  putBack();
+  nodes.network.heal();
+  await nodes.restart(nodeId, options);
+  const offset = await write();
+  assert.ok(offset > used, `offset ${offset} was used before`);
+}
+
+it('an old copy is recognized although one peer has missed its later writes', async () => {
+  const options = { members: [1, 2, 3], settings };
+  await nodes.found(options.members, options);
+  await nodes.until(() => nodes.controller().metadata.featureLevel > 1, 'the level has risen');
+  const [copied, unaware] = options.members.filter((id) => id !== nodes.controller().nodeId);
+  await nodes.createTopic('t', [copied!]);
+  await nodes.write('t', 5, 10);
+  await nodes.sleep(1_100);
+  nodes.network.cut(copied!, unaware!);
+  await assertNoOffsetTwice(copied!, options);
+});
+
+for (const [from, to] of [
+  [[3], [2]],
+  [
+    [1, 3],
+    [1, 2],
+  ],
+] as const)
+  it(`a move from ${from} to ${to} that waits for a dead node ends when that returns as an old copy`, async () => {
+    await nodes.found(THREE.members, THREE);
+    const { controller, metadata } = nodes.nodes.get(1)!;
+    await nodes.until(() => metadata.featureLevel > 1, 'the level has risen');
+    await nodes.createTopic('t', from);
+    await nodes.write('t', 5, 10);
+    await nodes.sleep(500);
+    await nodes.nodes.get(3)!.kill();
+    const putBack = nodes.snapshot(3);
+    await nodes.restart(3, THREE);
+    await nodes.sleep(3_000);
+
+    await nodes.nodes.get(3)!.kill();
+    await nodes.until(() => metadata.fencedBrokers.has(3), 'node 3 is fenced');
+    await controller.reassign([{ topic: 't', partition: 0, replicas: to }]);
+    await nodes.sleep(1_000);
+    putBack();
+    const returned = await nodes.restart(3, THREE);
+    assert.ok(nodes.said(3, /is an old copy/));
+    assert.equal(returned.partition('t', 0)?.status.failure, undefined);
+
+    await nodes.until(() => [...metadata.state.unsettled()].length === 0, 'the move is complete');
+    await nodes.write('t', 1, 10);
+    assert.equal(nodes.leader('t')!.status.highWatermark, from.length === 1 ? 6 + UNKNOWN_OFFSETS : 6);
+  });
