@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildBatch } from '../../src/protocol/index.ts';
-import { type ClusterOptions, NONE, ORDERS, SETTINGS, TestCluster } from './support/cluster.ts';
+import { type ClusterOptions, NONE, ORDERS, on, SETTINGS, TestCluster } from './support/cluster.ts';
 
 const NODES = [1, 2, 3];
 const KEPT = { retentionMs: -1, segmentBytesMax: 25_000, fileDeleteDelayMs: 0 };
@@ -15,19 +15,6 @@ async function filled(options: Partial<ClusterOptions> = {}): Promise<TestCluste
   for (let at = 0; at < 10; at++) assert.equal((await cluster.append([LARGE])).errorCode, NONE);
   await cluster.runFor(1_000);
   return cluster;
-}
-
-async function on<T>(cluster: TestCluster, node: number, action: () => Promise<T>): Promise<T> {
-  let result: Promise<T> | undefined;
-  cluster.world.machine(node).run(() => {
-    const running = action();
-    const end = (): void => {
-      result = running;
-    };
-    running.then(end, end);
-  });
-  await cluster.until(() => result !== undefined);
-  return await result!;
 }
 
 /** Runs retention on one node, with a limit that only this node knows. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { UnifiedLog } from '../../src/log/unified-log.ts';
 import { buildBatch } from '../../src/protocol/index.ts';
-import { NONE, ORDERS, SETTINGS, TestCluster } from './support/cluster.ts';
+import { NONE, ORDERS, on, SETTINGS, TestCluster } from './support/cluster.ts';
 
 const BOTH_POLICIES = {
   cleanupCompact: true,
@@ -12,19 +12,6 @@ const BOTH_POLICIES = {
   segmentBytesMax: 25_000,
   fileDeleteDelayMs: 0,
 };
-
-async function on<T>(cluster: TestCluster, node: number, action: () => Promise<T>): Promise<T> {
-  let result: Promise<T> | undefined;
-  cluster.world.machine(node).run(() => {
-    const running = action();
-    const end = (): void => {
-      result = running;
-    };
-    running.then(end, end);
-  });
-  await cluster.until(() => result !== undefined);
-  return await result!;
-}
 
 async function put(cluster: TestCluster, key: string): Promise<void> {
   const batch = buildBatch([{ key: Buffer.from(key), value: Buffer.alloc(20_000), timestamp: -1 }], {});

@@ -5,7 +5,7 @@ import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import type { RaftPartition } from '../../src/replication/raft-partition.ts';
 import { RecordDeletions } from '../../src/replication/record-deletions.ts';
 import type { Transport } from '../../src/transport/index.ts';
-import { NONE, TestCluster } from './support/cluster.ts';
+import { NONE, ORDERS, SETTINGS, TestCluster } from './support/cluster.ts';
 
 type Handler = (from: number, payload: Buffer) => Promise<Buffer>;
 
@@ -171,4 +171,96 @@ test('a deletion by calls fails if its leader is cut off and deposed', async () 
   });
   await cluster.until(() => outcome !== undefined);
   assert.match(`${outcome}`, /has not reached a majority/);
+});
+
+async function deleteBefore(cluster: TestCluster, offset: number): Promise<number | string> {
+  let outcome: number | string | undefined;
+  cluster.world.machine(1).run(async () => {
+    outcome = await cluster.partition(1)!.deleteRecordsBefore(offset).catch(String);
+  });
+  await cluster.until(() => outcome !== undefined);
+  return outcome!;
+}
+
+test('a deletion by calls can be repeated after an informed learner has become a voter', async () => {
+  const cluster = new TestCluster(6, { nodes: [1, 2], replicas: [1] });
+  await cluster.until(() => cluster.leader() === 1 && cluster.nodes.size === 2);
+  for (let at = 0; at < 10; at++) assert.equal((await cluster.append([`${at}`])).errorCode, NONE);
+  const learning = { voters: [1], learners: [2], replicationFactor: 1 };
+  cluster.nodes.get(1)!.replicas.setTarget(ORDERS.topic, ORDERS.partition, learning);
+  cluster.target = [1, 2];
+  cluster.join(2);
+  await cluster.until(() => cluster.partition(2)?.status.highWatermark === 10, 10_000, 'the learner to catch up');
+  await cluster.runFor(1_000);
+  assert.equal(await deleteBefore(cluster, 5), 5);
+  assert.equal(cluster.log(2).logStartOffset, 5);
+
+  cluster.setTarget([1, 2]);
+  await cluster.until(() => cluster.partition(1)!.status.isr.length === 2, 10_000, 'it to vote');
+  await cluster.runFor(5_000);
+  assert.equal(await deleteBefore(cluster, 5), 5);
+});
+
+test('a follower that reports an older deletion is still told the newer one', async (t) => {
+  const cluster = new TestCluster(7, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  for (let at = 0; at < 10; at++) assert.equal((await cluster.append([`${at}`])).errorCode, NONE);
+  await cluster.runFor(1_000);
+  const deleteBefore = async (offset: number): Promise<void> => {
+    cluster.world.machine(1).run(() => void cluster.partition(1)!.deleteRecordsBefore(offset));
+    await cluster.runFor(3_000);
+  };
+  await deleteBefore(3);
+  assert.equal(cluster.log(3).logStartOffset, 3);
+  cluster.kill(3);
+  await deleteBefore(7);
+
+  // The follower's call comes before the leader's.
+  const { transport } = cluster.nodes.get(1)!;
+  const call = transport.call.bind(transport);
+  const lossy = t.mock.method(transport, 'call', (...args: Parameters<typeof call>) =>
+    args[1] === 'replication.log-start' ? Promise.reject(new Error('lost')) : call(...args),
+  );
+  cluster.restart(3);
+  await cluster.until(() => cluster.partition(3)?.status.highWatermark === 10, 10_000, 'it to return');
+  await cluster.runFor(2_000);
+  lossy.mock.restore();
+
+  await cluster.runFor(10_000);
+  assert.equal(cluster.log(3).logStartOffset, 7);
+});
+
+test('deleted records do not return with a replica that is rebuilt under the same leader', async () => {
+  const cluster = new TestCluster(9, { nodes: [1, 2, 3] });
+  await cluster.until(() => cluster.leader() === 1);
+  for (let at = 0; at < 10; at++) assert.equal((await cluster.append([`${at}`])).errorCode, NONE);
+  await cluster.runFor(200);
+  cluster.world.machine(1).run(() => void cluster.partition(1)!.deleteRecordsBefore(5));
+  await cluster.until(() => cluster.partition(3)!.status.logStartOffset === 5, 1_000, 'the followers to know');
+  await cluster.runFor(1_000);
+  const { leaderEpoch } = cluster.partition(1)!.status;
+
+  cluster.setTarget([1, 2]);
+  await cluster.until(
+    () => cluster.partition(1)!.status.membership.voters.length === 2,
+    10_000,
+    'the group to remove it',
+  );
+  let isRebuilt = false;
+  cluster.world.machine(3).run(() => {
+    void cluster.nodes
+      .get(3)!
+      .replicas.rebuild(ORDERS, SETTINGS)
+      .then(() => {
+        isRebuilt = true;
+      });
+  });
+  await cluster.until(() => isRebuilt);
+  cluster.setTarget([1, 2, 3]);
+  cluster.join(3);
+  await cluster.until(() => cluster.partition(1)!.status.isr.length === 3, 10_000, 'it to vote again');
+  await cluster.until(() => cluster.partition(3)!.status.highWatermark === 10, 5_000);
+  assert.equal(cluster.partition(1)!.status.leaderEpoch, leaderEpoch);
+  await cluster.until(() => cluster.partition(3)!.status.logStartOffset === 5, 10_000, 'it to know');
+  assert.deepEqual(await cluster.values(3), ['5', '6', '7', '8', '9']);
 });

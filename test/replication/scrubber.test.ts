@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
 import { type Clock, silentLogger, systemClock } from '../../src/base/index.ts';
-import { DiskError, type PartitionLog } from '../../src/log/index.ts';
+import { DiskError, type LogManager, type PartitionLog } from '../../src/log/index.ts';
 import type { RaftPartition } from '../../src/replication/raft-partition.ts';
 import { Scrubber } from '../../src/replication/scrubber.ts';
-import { openOn, SMALL, Writer } from '../log/opened.ts';
+import { logId, openOn, SMALL, Writer } from '../log/opened.ts';
 import { overridden } from '../log/overridden.ts';
 import { WorkPerTurn } from '../support/work-per-turn.ts';
 
@@ -119,4 +119,52 @@ test('the scrubber reads little more than it checks', async () => {
   const ratio = readBytes / log.sizeBytes;
   await manager.close();
   assert.ok(ratio >= 1 && ratio < 1.2, `${ratio} bytes were read for each one`);
+});
+
+const SEGMENTS = 10;
+/** Between two rounds of compaction, the scrubber reads only a part of the log. */
+const PIECES_A_ROUND = 3;
+
+async function writersOf(manager: LogManager): Promise<readonly Writer[]> {
+  return [
+    await Writer.open(manager, logId('plain'), { retentionMs: -1 }),
+    await Writer.open(manager, logId('compacted'), { cleanupDelete: false, cleanupCompact: true }),
+  ];
+}
+
+test('damage that stops the compaction of a large log is found, and so is that of other logs', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  let manager = await openOn(disk.mount(), SMALL);
+  for (const writer of await writersOf(manager)) {
+    for (let at = 0; at < SEGMENTS; at++) {
+      await writer.append({ keys: [`key ${at}`], values: ['x'.repeat(1000)] });
+      await writer.log.closeSegment();
+    }
+  }
+  await manager.close();
+  for (const topic of ['plain', 'compacted']) disk.rot(`${topic}-0/${String(SEGMENTS - 1).padStart(20, '0')}.log`, 700);
+
+  manager = await openOn(disk.mount(), SMALL);
+  const logs = (await writersOf(manager)).map(({ log }) => log);
+  let paused = Promise.withResolvers<() => void>();
+  new Scrubber({
+    background: { lane: () => ({ take: () => undefined }) },
+    partitions: () => logs.map((log) => ({ log }) as RaftPartition),
+    intervalMs: () => 86_400_000,
+    clock: systemClock,
+    logger: silentLogger,
+    after: (_delayMs, callback) => paused.resolve(callback),
+  }).start('member');
+  for (let round = 0; round < 3 * SEGMENTS; round++) {
+    await manager.runPeriodicTasks();
+    for (let piece = 0; piece < PIECES_A_ROUND; piece++) {
+      const goOn = await paused.promise;
+      paused = Promise.withResolvers();
+      goOn();
+      await paused.promise;
+    }
+  }
+  const found = logs.map(({ damage }) => damage.ranges.length);
+  await manager.close();
+  assert.deepEqual(found, [1, 1]);
 });

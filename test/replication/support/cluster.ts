@@ -293,3 +293,17 @@ export function batchOf(values: readonly string[], producer: AppendChoice['produ
 }
 
 export const { NONE } = ErrorCode;
+
+/** Runs `action` on the machine of a node, and lets time pass until it has ended. */
+export async function on<T>(cluster: TestCluster, node: number, action: () => Promise<T>): Promise<T> {
+  let result: Promise<T> | undefined;
+  cluster.world.machine(node).run(() => {
+    const running = action();
+    const end = (): void => {
+      result = running;
+    };
+    running.then(end, end);
+  });
+  await cluster.until(() => result !== undefined);
+  return await result!;
+}
