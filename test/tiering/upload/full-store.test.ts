@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyHead } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { memoryStore, ObjectStoreError } from '../../../src/object-store/index.ts';
+import type { Replica } from '../../../src/replication/index.ts';
 import { partitionPrefix, segmentKey } from '../../../src/tiering/format/index.ts';
+import { UploadStates } from '../../../src/tiering/upload/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 import { FakePartition, keysOf, newCopier } from './support.ts';
 
@@ -119,4 +121,21 @@ test('a first upload that keeps failing commits no empty head', async (t) => {
     await copier.idle();
   }
   assert.equal(partition.remoteHead, undefined);
+});
+
+test('a failure of the store is not given to partitions that copy nothing', async () => {
+  const clock = new ManualClock();
+  const error = { message: 'The store is overloaded.', timeMs: 1, isCurrent: true };
+  const partitions = [{}, { remoteCopyDisabled: true }, { remoteSource: 'other' }].map(
+    (settings) => new FakePartition(clock, settings) as unknown as Replica,
+  );
+  const states = await new UploadStates({ lastErrorOf: () => error }, clock, () => true).of(partitions);
+  assert.deepEqual(
+    states.map((each) => [each.mode, each.error]),
+    [
+      ['copying', error],
+      ['stopped', null],
+      ['attached', null],
+    ],
+  );
 });

@@ -237,3 +237,76 @@ test('a quiet partition keeps a manifest in the store if another owner has repla
   await pass(copier, 30);
   assert.ok((await keysOf(store)).includes(partition.remoteHead!.manifest));
 });
+
+test('an uploader that waited while the leadership left and returned proposes no head', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const [busy, waiting] = ['busy', 'waiting'].map((topic) => new FakePartition(clock, SETTINGS, topic));
+  const settings = () => ({ intervalMs: 30_000, partitionsMax: 1, bytesPerSecondMax: 2 ** 63, orphanSearchMs: DAY_MS });
+  const { copier, run } = newCopier(clock, [busy!, waiting!], { settings });
+  waiting!.fill(1);
+  await run();
+
+  clock.advance(DAY_MS);
+  busy!.fill(1);
+  busy!.onCopy = () => waiting!.setLeader(true, 7);
+  let proposed = 0;
+  waiting!.onHead = () => ++proposed > 0;
+  await copier.look();
+  await copier.idle();
+  assert.equal(proposed, 0);
+});
+
+test('a head that the leader refuses is proposed again without new records', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const partition = new FakePartition(clock, SETTINGS);
+  const { run } = newCopier(clock, [partition]);
+  partition.fill(1);
+  partition.onHead = () => false;
+  await run();
+  partition.onHead = undefined;
+  await run();
+  assert.equal(partition.remoteHead?.endOffset, 10);
+});
+
+/** A partition that has left the store while its first manifest is being written. */
+async function leftDuringUpload() {
+  const clock = new ManualClock(1_750_000_000_000);
+  const partition = new FakePartition(clock, { segmentBytesMax: 1500, retentionMs: -1, remoteDeleteOnDisable: true });
+  const all = newCopier(clock, [partition]);
+  const [reached, gate] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const put = all.store.put.bind(all.store);
+  all.store.put = async (...given) => {
+    reached.resolve();
+    await gate.promise;
+    return put(...given);
+  };
+  partition.fill(2);
+  await all.copier.look();
+  await reached.promise;
+  partition.settings = { ...partition.settings, remoteEnabled: false };
+  await all.copier.look();
+  return { ...all, partition, resume: gate.resolve };
+}
+
+test('a partition that leaves the store and joins it again during a round has one round at a time', async () => {
+  const { clock, copier, run, partition, resume } = await leftDuringUpload();
+  partition.settings = { ...partition.settings, remoteEnabled: true };
+  partition.fill(2);
+  clock.advance(60_000);
+  let rounds = 0;
+  partition.onCopy = () => void rounds++;
+  await copier.look();
+  await new Promise(setImmediate);
+  assert.equal(rounds, 0);
+  resume();
+  await run();
+  assert.equal(partition.remoteHead?.endOffset, 41);
+});
+
+test('a partition that leaves the store during its first round leaves no objects', async () => {
+  const { store, run, resume } = await leftDuringUpload();
+  resume();
+  await run();
+  await run();
+  assert.deepEqual(await keysOf(store), []);
+});

@@ -3,11 +3,13 @@ import { test } from 'node:test';
 import type { TopicSettings } from '../../../src/config/index.ts';
 import { emptyHead, firstHead, keptManifest, type LogPlan } from '../../../src/disaster-recovery/restore/log-plan.ts';
 import { findStoredPartitions } from '../../../src/disaster-recovery/source/stored-partitions.ts';
+import { findCut } from '../../../src/disaster-recovery/topics/cut.ts';
 import { memoryStore, ObjectStoreError } from '../../../src/object-store/index.ts';
 import { EMPTY_LEDGER } from '../../../src/recovery-points/index.ts';
-import { encodeManifest, manifestKey } from '../../../src/tiering/index.ts';
+import { decodeManifest, encodeManifest, manifestKey } from '../../../src/tiering/index.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
-import { DAY_MS, FakePartition, manifestOf, newCopier } from './support.ts';
+import { Replicas } from './replicas.ts';
+import { checkCopies, DAY_MS, FakePartition, keysOf, manifestOf, newCopier } from './support.ts';
 
 const NOW_MS = 1_750_000_000_000;
 const AT_ONCE = { segmentBytesMax: 1500 };
@@ -124,5 +126,64 @@ test('a leader that has restored records in its open segment uploads them before
       await run();
       assert.equal(await storedEnd(), 40);
     }
+  }
+});
+
+const SEPARATE = { segmentBytesMax: 1500 };
+const COMPACTED = { ...SEPARATE, cleanupCompact: true, cleanupDelete: false };
+
+test('the objects from which a compacted log was restored stay until it is copied again', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const store = memoryStore(clock);
+  const [lost, restored] = [new FakePartition(clock, COMPACTED), new FakePartition(clock, COMPACTED)];
+  lost.fill(4);
+  await newCopier(clock, [lost], { store }).run();
+
+  restored.fill(4);
+  restored.remoteHead = emptyHead(0, lost.leaderEpoch);
+  restored.setLeader(true, lost.leaderEpoch + 2);
+  const { copier, run } = newCopier(clock, [restored], { store });
+  const restorableEnds: (number | undefined)[] = [];
+  const upload = store.upload.bind(store);
+  store.upload = async (...args) => {
+    await upload(...args);
+    clock.advance(10 * 60_000);
+    await copier.removals.run();
+    restorableEnds.push((await findStoredPartitions(store, () => true)).partitions[0]?.manifest.endOffset);
+  };
+  await run();
+  assert.deepEqual(restorableEnds, [40, 40, 40, 40, 40]);
+
+  clock.advance(2 * DAY_MS);
+  await run();
+  assert.deepEqual(await checkCopies(store, restored), ['0-9', '10-19', '20-29', '30-39', '40-40']);
+});
+
+test('a partition with an empty head is not copied to a store that lacks the older ones', async () => {
+  const clock = new ManualClock(NOW_MS);
+  const [older, restored] = [new FakePartition(clock, SEPARATE), new FakePartition(clock, SEPARATE, 'payments')];
+  older.fill(1);
+  await newCopier(clock, [older]).run();
+  restored.remoteHead = emptyHead(0, 3);
+  restored.fill(1);
+  const { store: wrong, run } = newCopier(clock, [older, restored]);
+  await run();
+  assert.deepEqual(await keysOf(wrong), []);
+});
+
+test('a transaction that was uploaded before the point stays committed, also if the store lacks its marker', async () => {
+  await using replicas = await Replicas.open({});
+  await replicas.write('key', 'value', { producerId: 7 });
+  await replicas.log.closeSegment();
+  await replicas.end(7, true);
+  await replicas.copy();
+  const key = replicas.remoteHead!.manifest;
+  const manifest = decodeManifest(await replicas.store.get(key), key);
+  assert.equal(manifest.endOffset, 1);
+
+  for (const point of ['end', { timestampMs: replicas.clock.wallMs() + DAY_MS }] as const) {
+    const { ledger } = await findCut(replicas.store, manifest, 0, point, new AbortController().signal);
+    const outcomes = ledger.open.map(({ outcome }) => outcome);
+    assert.deepEqual(outcomes, ['whole'], JSON.stringify(point));
   }
 });
