@@ -59,11 +59,11 @@ export function memberProblems(members: readonly MemberFacts[]): Problem[] {
       about.some(({ from, kind }) => from === nodeId && kind === 'unreachable-peer');
     // The network is not to blame for a node that nobody reaches or hears.
     const isGone = isAway(member) && witnesses.every(hasLostIt);
-    return [
-      ...stateProblems(member, about),
-      ...(isGone ? [] : networkProblems(member, about)),
-      ...ownProblems(member, members),
-    ];
+    const own = ownProblems(member, members);
+    // To its peers, a paused process is as silent as a broken network.
+    const isPaused = own.some(({ risk }) => risk?.kind === 'pauses');
+    const unexplained = about.filter(({ kind }) => !isPaused || kind !== 'unreachable-peer');
+    return [...stateProblems(member, about), ...(isGone ? [] : networkProblems(member, unexplained)), ...own];
   });
 }
 

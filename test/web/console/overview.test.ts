@@ -185,6 +185,16 @@ suite('the overview', () => {
     assert.equal(risks('one-way-peer', 'one-way-peer'), 'node 3 away,network to node 3 broken');
   });
 
+  test('blames the pauses of a node for its silence, and not the network', () => {
+    const risks = (kind: SymptomKind) => {
+      const others = [1, 2].map((id) => member(id, { symptoms: [{ kind, detail: '', peerId: 3 }] }));
+      const paused = member(3, { symptoms: [{ kind: 'pauses', detail: '', peerId: -1 }] });
+      return verdictOn({ cluster: { ...healthy, members: [...others, paused] } }).risks.join();
+    };
+    assert.equal(risks('unreachable-peer'), 'node 3 paused repeatedly');
+    assert.equal(risks('one-way-peer'), 'network to node 3 broken,node 3 paused repeatedly');
+  });
+
   test('lets no problem hold up a rolling restart that the restart may solve', () => {
     const verdict = (sick: number, ...kinds: SymptomKind[]) => {
       const symptoms = kinds.map((kind) => ({ kind, detail: '', peerId: -1 }));
