@@ -75,7 +75,7 @@ export async function chooseTopics(
       const notes = notesOf(saved, choice.withoutDeleted, isTable);
       if (choice.withoutDeleted === undefined && (await hasUncompacted(store, saved)))
         notes.push(
-          `the backup also has records of ${name} from before it was compacted. They are left out; --with-deleted restores them`,
+          `the backup also has records of ${name} from before it was compacted. They are left out; "--with-deleted --config cleanup.policy=delete" restores them`,
         );
       const { groups, damage } = choice.groups ? await survey.groups(saved.note) : { groups: [], damage: [] };
       const readAgain = async () =>

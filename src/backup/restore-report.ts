@@ -13,7 +13,7 @@ import type { RemoteManifest } from '../tiering/index.ts';
 import { type ChosenTopic, uncopiedOffsets } from './chosen-topics.ts';
 import type { TopicWithGroups } from './restore-groups.ts';
 import type { PartitionPlan, TopicPlan } from './restore-plan.ts';
-import { lackingIn } from './targets.ts';
+import { lackingIn, surplusIn } from './targets.ts';
 import type { PartitionProgress } from './topic-restore.ts';
 
 export interface TopicResult {
@@ -115,6 +115,8 @@ export function findingsOf(
     const isNeeded = options.withoutDeleted === false || given.some((setting) => setting.startsWith('retention.'));
     const [targets, manifests] = [plan.partitions.map(({ target }) => target), partitions.map(({ intact }) => intact)];
     for (const text of lackingIn(targets, manifests)) add(isNeeded ? 'damage' : 'note', text);
+    const surplus = surplusIn(targets, manifests);
+    if (surplus !== undefined) add('note', surplus);
   }
   const incomplete = partitions.filter(
     (each) => each.damage === undefined && uncopiedOffsets(saved.note, each.plan.manifest) > 0,

@@ -183,6 +183,7 @@ async function restoreTopic(
     replicationFactor: context.replicationFactor,
     ageMs: context.clock.wallMs() - oldestMs(manifests),
     partitionBytes: manifests.reduce((most, manifest) => Math.max(most, restoredBytes(manifest)), 0),
+    wantsDeleted: context.withoutDeleted === false,
     onNote: context.onNote,
   });
   const plan = planTopic(saved, prepared.topicId, await targetsOf(client, name, manifests.length), marks.gapsOf(name));
@@ -195,6 +196,9 @@ function groupFailures(groups: readonly RestoredGroup[]): Finding[] {
   return groups.flatMap(({ group, error }) =>
     error === null
       ? []
-      : finding('failure', `the offsets of group ${group} are not restored: ${error}; the same command tries again`),
+      : finding(
+          'failure',
+          `the offsets of group ${group} are not restored: ${error}; the same command tries again, and --no-groups leaves the groups as they are`,
+        ),
   );
 }

@@ -44,6 +44,8 @@ export interface TopicTarget {
   readonly ageMs: number;
   /** Size of the largest partition, roughly. */
   readonly partitionBytes: number;
+  /** The user has asked for the records that the saved topic had deleted or compacted. */
+  readonly wantsDeleted: boolean;
   readonly onNote: (text: string) => void;
 }
 
@@ -113,6 +115,10 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const begin = async (): Promise<void> => {
     refuseReadOnly();
     if (policy.includes('delete')) warnOfRetention(target, limit('retention.ms'), limit('retention.bytes'));
+    if (policy.includes('compact') && target.wantsDeleted && !('cleanup.policy' in given))
+      onNote(
+        `${name} is compacted (cleanup.policy), so the earlier values of each key are removed again after the restore. To keep them, add --config cleanup.policy=delete`,
+      );
     await change(early, []);
   };
   return { topicId, begin, complete: () => change(late, remove) };

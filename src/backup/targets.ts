@@ -57,6 +57,13 @@ export async function checkTransactionsEnded(
   }
 }
 
+/** Says so if a target goes on beyond the backup, as after the restore of a later point. A restore deletes no records. */
+export function surplusIn(targets: readonly RestoreTarget[], manifests: readonly RemoteManifest[]): string | undefined {
+  const longer = targets.filter(({ partition, endOffset }) => endOffset > restoredEnd(manifests[partition]!));
+  if (longer.length === 0) return undefined;
+  return `${longer[0]!.topic} has newer records than the backup in ${longer.length} partitions, and keeps them. For the saved records alone, restore the backup beside it with --as`;
+}
+
 /** Names the saved offsets that lie before the start of a target, as after an earlier restore and its retention. */
 export function lackingIn(targets: readonly RestoreTarget[], manifests: readonly RemoteManifest[]): string[] {
   return targets.flatMap(({ topic, partition, startOffset }) => {

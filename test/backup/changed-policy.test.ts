@@ -60,3 +60,36 @@ for (const when of ['at once', 'a run later'])
     assert.match(notes.join(), /from before it was compacted/);
     assert.equal(await contents('latest'), '3,5,');
   });
+
+test('a restore warns if compaction will remove the deleted records that it was asked for', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  await done(cluster, 'topic create events --partitions 1');
+  await done(cluster, 'produce events --key a', '1\n2\n');
+  await done(cluster, 'config set topic:events cleanup.policy=compact');
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
+  await save();
+  const warns = async (options: Parameters<typeof restore>[0]) => {
+    const notes: string[] = [];
+    await restore({ ...options, onNote: (text) => notes.push(text) });
+    return /removed again after the restore.*cleanup.policy=delete/.test(notes.join());
+  };
+  assert.equal(await warns({ as: 'all', withoutDeleted: false }), true);
+  assert.equal(await warns({ as: 'kept', withoutDeleted: false, settings: { 'cleanup.policy': 'delete' } }), false);
+  assert.equal(await warns({ as: 'table' }), false);
+});
+
+test('the restore of an earlier point says that the topic keeps its newer records', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  await done(cluster, 'topic create events --partitions 1');
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
+  await done(cluster, 'produce events', '1\n');
+  const { point } = await save();
+  await done(cluster, 'produce events', '2\n');
+  await save();
+  const notes: string[] = [];
+  await restore({ onNote: (text) => notes.push(text) });
+  assert.doesNotMatch(notes.join(), /newer records/);
+  await restore({ point, onNote: (text) => notes.push(text) });
+  assert.match(notes.join(), /copy has newer records than the backup in 1 partitions, and keeps them/);
+  assert.equal(await done(cluster, 'consume copy --format %v,'), '1,2,');
+});

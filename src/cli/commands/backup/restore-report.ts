@@ -85,7 +85,7 @@ export function printClusterReport(format: OutputFormat, report: RestoreReport):
     [[clusterId || null, copiedAt, users, acls, quotas, settings, point]],
   );
   note(
-    `LOST is a minimum: records that were written after ${knownUntil ?? 'the last snapshot'} may be lost without being counted.`,
+    `LOST is a minimum: records that were written after ${knownUntil ?? 'the last snapshot'} may be lost without being counted. To send lost records again, begin after the last restored record of each partition, which can be older.`,
   );
   for (const text of [...transactionNotes(transactions), ...notes]) note(text);
 }
