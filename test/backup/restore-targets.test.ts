@@ -43,3 +43,19 @@ test('a restore fails, and leaves the new topic alone, if its topic is deleted a
   assert.equal(await done(cluster, 'consume copy'), '');
   assert.equal(cluster.servers[0]!.parts.node.metadata.state.topic('copy')!.configs.get('retention.ms'), '-1');
 });
+
+test('the restore of an earlier point says that the topic keeps its newer records', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  await done(cluster, 'topic create events --partitions 1');
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
+  await done(cluster, 'produce events', '1\n');
+  const { point } = await save();
+  await done(cluster, 'produce events', '2\n');
+  await save();
+  const notes: string[] = [];
+  await restore({ onNote: (text) => notes.push(text) });
+  assert.doesNotMatch(notes.join(), /newer records/);
+  await restore({ point: point!, onNote: (text) => notes.push(text) });
+  assert.match(notes.join(), /copy has newer records than the backup in 1 partitions, and keeps them/);
+  assert.equal(await done(cluster, 'consume copy --format %v,'), '1,2,');
+});

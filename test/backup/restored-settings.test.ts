@@ -84,3 +84,20 @@ test('a batch that compaction has enlarged beyond the limit of producers is save
   assert.doesNotThrow(() => collector.take());
   assert.ok(Array.isArray(await prepareRestored({ clock: systemClock, codecs: new Codecs() }, batch, 0, 1 << 20)));
 });
+
+test('a restore warns if compaction will remove the deleted records that it was asked for', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  await done(cluster, 'topic create events --partitions 1');
+  await done(cluster, 'produce events --key a', '1\n2\n');
+  await done(cluster, 'config set topic:events cleanup.policy=compact');
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'events');
+  await save();
+  const warns = async (options: Parameters<typeof restore>[0]) => {
+    const notes: string[] = [];
+    await restore({ ...options, onNote: (text) => notes.push(text) });
+    return /removed again after the restore.*cleanup.policy=delete/.test(notes.join());
+  };
+  assert.equal(await warns({ as: 'all', withoutDeleted: false }), true);
+  assert.equal(await warns({ as: 'kept', withoutDeleted: false, settings: { 'cleanup.policy': 'delete' } }), false);
+  assert.equal(await warns({ as: 'table' }), false);
+});
