@@ -1,6 +1,6 @@
 import { basename } from 'node:path/posix';
+import { DEFAULT_LIMITS } from '../src/base/index.ts';
 import type { PartitionLog } from '../src/log/index.ts';
-import { LOG_DEFAULTS } from '../src/log/options.ts';
 import type { UnifiedLog } from '../src/log/unified-log.ts';
 import { EntryKind, type Index } from '../src/raft/index.ts';
 import type { SlowWork } from './faults.ts';
@@ -33,7 +33,7 @@ export class LogWatch {
     this.machine = machine;
     this.condition = condition;
     this.listener = listener;
-    this.raftOnlyEntriesMax = limits.raftOnlyEntriesMax ?? LOG_DEFAULTS.raftOnlyEntriesMax;
+    this.raftOnlyEntriesMax = limits.raftOnlyEntriesMax ?? DEFAULT_LIMITS.raftOnlyEntriesMax;
     this.followsUnsyncedCheckpoint = killed?.isCheckpointUnsynced === true;
   }
 

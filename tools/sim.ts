@@ -1,13 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
-import type { RareState } from '../sim/index.ts';
-import { exposeThresholds } from '../sim/thresholds.ts';
+import { describeFailure, describePlan, RARE_STATES, type RareState, Trace } from '../sim/index.ts';
 import { commitSeed } from './commit-seed.ts';
-import type { AnyPlan, LayerName, Outcome, SimLayer } from './sim-layers.ts';
-
-exposeThresholds();
-const { describeFailure, describePlan, RARE_STATES, Trace } = await import('../sim/index.ts');
-const { LAYER_NAMES, layerOf } = await import('./sim-layers.ts');
+import { type AnyPlan, LAYER_NAMES, type LayerName, layerOf, type Outcome, type SimLayer } from './sim-layers.ts';
 
 const PROGRESS_MS = 5_000;
 /** A search stops after this many failures, since they probably have the same cause. */

@@ -1,4 +1,4 @@
-import { AssertionError, BufferPool, type LogFields, type Logger } from '../../src/base/index.ts';
+import { AssertionError, BufferPool, DEFAULT_LIMITS, type LogFields, type Logger } from '../../src/base/index.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { ReplicaManager } from '../../src/replication/index.ts';
 import { type Server, StartError, type startServer } from '../../src/server/index.ts';
@@ -50,6 +50,8 @@ export class BrokerNode {
   /** What the operator does if the cluster refuses the data folder of the node. */
   onRefusedFolder: (() => void) | undefined;
   isBooted = false;
+  /** Set while its next start is to be that of an older release. */
+  featureLevelMax: number | undefined;
   /** The node whose further event loop this is. */
   owner: number | undefined;
   /** Further event loops of this node: a fault of its machine is theirs too. */
@@ -217,6 +219,8 @@ export class BrokerNode {
         logger: this.logger(),
         ...this.disk.mount(environment.disk, this.plan.movesWal === true),
         hooks: { onReplicas: (replicas) => this.adopt(replicas, environment) },
+        limits: { ...DEFAULT_LIMITS, ...this.plan.limits },
+        featureLevelMax: this.featureLevelMax,
         clock: environment.clock,
         random: environment.random,
         // Half of the nodes reuse buffers as usual; the others expose code that reads a released buffer.

@@ -1,3 +1,4 @@
+import type { Limits } from '../../src/base/index.ts';
 import type { LinkQuality } from '../network.ts';
 import type { StoreOutage, StoreQuality } from '../object-store/store-quality.ts';
 import type { RareState } from '../rare-states.ts';
@@ -279,8 +280,8 @@ export interface ClusterPlan {
   readonly retention?: RetentionPlan;
   /** Further settings of all nodes. */
   readonly settings?: Readonly<Record<string, number | boolean>>;
-  /** See THRESHOLDS. */
-  readonly thresholds?: Readonly<Record<string, number>>;
+  /** Those that differ from `DEFAULT_LIMITS`. */
+  readonly limits?: Partial<Limits>;
   /** After a restart, a replica waits up to this long to be opened, as if there were thousands. */
   readonly openingMs?: number;
   /** Whether each start draws `wal.dir` anew. */

@@ -12,7 +12,6 @@ import { type HostEnvironment, SimWorld } from '../host.ts';
 import type { Machine } from '../machine.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
 import { SeededRandom } from '../random.ts';
-import { FEATURE_LEVEL_MAX, setThresholds } from '../thresholds.ts';
 import { Trace, WORLD } from '../trace.ts';
 import { check, type Invariant, InvariantViolation } from '../violation.ts';
 import type { Actor, MakeActor } from './actor.ts';
@@ -90,7 +89,6 @@ export async function runCluster(
   for (let key = 0; key < API_KEYS_MAX; key++) await loadApi(key);
   // So are the modules that a server loads when it has an object store.
   if (plan.tiering !== undefined) await import('../../src/disaster-recovery/index.ts');
-  const restoreThresholds = await setThresholds(plan.thresholds ?? {});
   const run = new ClusterRun(plan, parts, trace, companion);
   const onLostError = (error: unknown): void => run.fail(error);
   process.on('unhandledRejection', onLostError);
@@ -99,7 +97,6 @@ export async function runCluster(
   } catch (error) {
     run.fail(error);
   } finally {
-    restoreThresholds();
     process.off('unhandledRejection', onLostError);
   }
   const { scheduler } = run.world;
@@ -279,16 +276,13 @@ class ClusterRun {
   private async boot(): Promise<void> {
     const { nodes, heldLevel } = this.plan;
     const first = this.nodes.slice(0, nodes.nodes);
-    const upgrade = await setThresholds(heldLevel === undefined ? {} : { [FEATURE_LEVEL_MAX]: heldLevel });
-    try {
-      for (const node of first) node.boot();
-      if ((nodes.loops ?? 1) === 1 && heldLevel === undefined) return;
-      await this.untilAllServe();
-      for (const loop of first.flatMap(({ further }) => further)) loop.boot();
-      await this.untilAllServe();
-    } finally {
-      upgrade();
-    }
+    for (const node of this.nodes) node.featureLevelMax = heldLevel;
+    for (const node of first) node.boot();
+    if ((nodes.loops ?? 1) === 1 && heldLevel === undefined) return;
+    await this.untilAllServe();
+    for (const loop of first.flatMap(({ further }) => further)) loop.boot();
+    await this.untilAllServe();
+    for (const node of this.nodes) node.featureLevelMax = undefined;
     for (const node of heldLevel === undefined ? [] : first) {
       node.kill('is upgraded');
       node.up();

@@ -1,5 +1,5 @@
 import { SeededRandom } from '../random.ts';
-import { MOVE_SHARE_MIN, THRESHOLDS } from '../thresholds.ts';
+import { THRESHOLDS } from '../thresholds.ts';
 import { withClusterCaching } from './caching-swarm.ts';
 import type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
 import { ClusterStream } from './cluster-swarm.ts';
@@ -40,9 +40,8 @@ export function combine(drawn: ClusterPlan): ClusterPlan {
  * replica gets no vote while its disk is behind.
  */
 function withRoomInCommits(plan: ClusterPlan): ClusterPlan {
-  const name = 'log/wal/wal.ts COMMIT_FRAMES_MAX';
-  if (plan.thresholds?.[name] === undefined) return plan;
-  return { ...plan, thresholds: { ...plan.thresholds, [name]: Math.max(...THRESHOLDS[name]!) } };
+  if (plan.limits?.walCommitFramesMax === undefined) return plan;
+  return { ...plan, limits: { ...plan.limits, walCommitFramesMax: Math.max(...THRESHOLDS.walCommitFramesMax) } };
 }
 
 /** These runs judge the balancer, count elections, or need witnesses, so their faults must stay as they are. */
@@ -89,7 +88,8 @@ function withSettings(random: SeededRandom, plan: ClusterPlan, isLight: boolean)
   return {
     ...plan,
     settings,
-    thresholds: { ...drawSome(random, THRESHOLDS, random.pick([0, 300, 700])), [MOVE_SHARE_MIN]: 1 },
+    // Logs have only kilobytes, so a rate limit for moves has an effect only without its lower bound.
+    limits: { ...drawSome(random, THRESHOLDS, random.pick([0, 300, 700])), moveShareBytesMin: 1 },
     load: {
       ...plan.load,
       ...(transactions && { transactions: { ...transactions, isCompacted: random.permille(500) } }),

@@ -1,7 +1,6 @@
 import { EVENTS, EXPIRING, LATEST } from '../client/topic-names.ts';
 import { SeededRandom } from '../random.ts';
 import type { RareState } from '../rare-states.ts';
-import { CALLS_MAX, MS_PER_GROUP } from '../thresholds.ts';
 import {
   type ClusterFault,
   type ClusterPlan,
@@ -83,7 +82,8 @@ export function withStories(drawn: ClusterPlan): ClusterPlan {
   if (drawn.nodes.replicationFactor >= 3 && random.permille(LARGE_PACKETS_PERMILLE))
     plan = withoutLargePackets(random, drawn);
   if (random.permille(PACED_PERMILLE))
-    plan = { ...plan, thresholds: { ...plan.thresholds, [MS_PER_GROUP]: random.pick([50, 500]) } };
+    // A few active groups then space their heartbeats as hundreds do.
+    plan = { ...plan, limits: { ...plan.limits, heartbeatMsPerGroup: random.pick([50, 500]) } };
   // With a raised retention, a busy partition grows beyond what the limit for moves can copy within a run.
   if (plan.retention?.isBusy === true && plan.faults.some(({ kind }) => kind === 'retention')) {
     plan = { ...plan, retention: { ...plan.retention, isBusy: false } };
@@ -146,7 +146,8 @@ function withReplacedNode(random: SeededRandom, plan: ClusterPlan): ClusterPlan 
     elect(atMs + 2_000),
   ];
   const settings = { ...plan.settings, 'balancer.enable': true, 'balancer.delay.ms': 500 };
-  return { ...plan, settings, thresholds: { ...plan.thresholds, [CALLS_MAX]: 3 }, faults };
+  // With so few calls at a time, those between nodes wait for their turn.
+  return { ...plan, settings, limits: { ...plan.limits, peerCallsMax: 3 }, faults };
 }
 
 /** Settings change while a node is away. It returns with outdated metadata, and perhaps finds nobody at first. */

@@ -36,6 +36,7 @@ export { withoutComments } from './json-comments.ts';
 export { checkJsonLimits } from './json-limits.ts';
 export { KeyedQueue } from './keyed-queue.ts';
 export { Limiter } from './limiter.ts';
+export { DEFAULT_LIMITS, type Limits } from './limits.ts';
 export { keptItems, NO_ITEMS, withItem } from './lists.ts';
 export { isLogLevel, type LogLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
 export { LogThrottle } from './log-throttle.ts';

@@ -78,6 +78,7 @@ export function createComponents(
     config,
     opener: replicas,
     nodeId,
+    limits: options.limits,
     clock,
     logger,
     ...(transport === undefined

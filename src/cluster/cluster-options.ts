@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '../base/index.ts';
+import type { Clock, Limits, Logger, Random } from '../base/index.ts';
 import type { ServerConfig } from '../config/index.ts';
 import type { LogManager } from '../log/index.ts';
 import type { Metadata } from '../metadata/index.ts';
@@ -32,4 +32,5 @@ export interface ClusterOptions {
   readonly onMetadata: (metadata: Metadata) => void;
   /** Called when the node cannot remain a member of the cluster and must stop. */
   readonly onFatal: (error: Error) => void;
+  readonly limits: Limits;
 }

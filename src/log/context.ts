@@ -1,4 +1,4 @@
-import type { Clock, Random } from '../base/index.ts';
+import type { Clock, Limits, Random } from '../base/index.ts';
 import type { Disk } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
 import type { ReadBuffers } from './disk/read-buffers.ts';
@@ -45,4 +45,5 @@ export interface LogContext extends EntryLogContext {
   onFatal(error: LogError): void;
   /** The log may have entries to flush. Called for every commit, so it must be cheap. */
   onFlushable(log: MaintainedLog): void;
+  readonly limits: Limits;
 }

@@ -1,4 +1,4 @@
-import { BackgroundScheduler, BufferPool } from '../base/index.ts';
+import { BackgroundScheduler, BufferPool, DEFAULT_LIMITS } from '../base/index.ts';
 import { CheckpointWriter } from './checkpoint/checkpoint-writer.ts';
 import type { FormatVersion } from './checkpoint/format-file.ts';
 import { Compactor } from './compaction/compactor.ts';
@@ -92,7 +92,7 @@ class NodeLogManager implements LogManager {
   constructor(options: LogManagerOptions) {
     this.#options = options;
     if (options.trustsOwnSettings) this.#currentSettings = this.#ownSettings;
-    const { disk, walDisk, clock, random, logger } = options;
+    const { disk, walDisk, clock, random, logger, limits = DEFAULT_LIMITS } = options;
     const { metrics } = this;
     const defer = options.defer ?? ((callback) => void setImmediate(callback));
     this.background = new BackgroundScheduler(clock, defer);
@@ -110,7 +110,7 @@ class NodeLogManager implements LogManager {
     });
     const tailBytesMax = options.tailBytesMax ?? LOG_DEFAULTS.tailBytesMax;
     this.#flushLogBytes = Math.min(FLUSH_LOG_BYTES_MAX, tailBytesMax / 16);
-    const files = new FileCache(disk, options.openFilesMax ?? LOG_DEFAULTS.openFilesMax);
+    const files = new FileCache(disk, options.openFilesMax ?? limits.openFilesMax);
     const writer = new SegmentWriter({
       disk,
       files,
@@ -122,7 +122,8 @@ class NodeLogManager implements LogManager {
       direct: options.bypassPageCache ?? true,
       wholeBlocksBytesMin: this.#flushLogBytes / 4,
       movesEntries: () => this.excludesRelease5,
-      raftOnlyEntriesMax: options.raftOnlyEntriesMax ?? LOG_DEFAULTS.raftOnlyEntriesMax,
+      raftOnlyEntriesMax: options.raftOnlyEntriesMax ?? limits.raftOnlyEntriesMax,
+      limits,
     });
     const buffers = options.buffers ?? new BufferPool();
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;
@@ -149,6 +150,7 @@ class NodeLogManager implements LogManager {
         () => clock.wallMs(),
       ),
       defer,
+      limits,
       maintain: (log, job) => this.#flusher.maintain(log, job),
       commitsLogStart: options.commitsLogStart ?? (() => false),
       space: this.space,
@@ -164,7 +166,7 @@ class NodeLogManager implements LogManager {
       }),
       onFlushable: (log: MaintainedLog) => this.#flusher.onFlushable(log),
     };
-    this.#checkpoints = new CheckpointWriter({ disk, defer: this.#context.defer });
+    this.#checkpoints = new CheckpointWriter({ disk, defer, limits });
     this.#slots = new WalSlots({
       disk: walDisk ?? disk,
       slotBytes: options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes,
@@ -421,6 +423,7 @@ class NodeLogManager implements LogManager {
       metrics: this.metrics,
       salt,
       ...end,
+      limits: this.#context.limits,
       defer: this.#context.defer,
       overdueCheckpoint: () => this.#flusher.overdueCheckpoint(),
       makeRoom: () => this.#flusher.makeRoom(),
@@ -476,6 +479,7 @@ class NodeLogManager implements LogManager {
     const walBytesMax = this.#options.walBytesMax ?? LOG_DEFAULTS.walBytesMax;
     const slotBytes = this.#options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes;
     return new Flusher({
+      limits: this.#context.limits,
       disk,
       clock,
       logger,
@@ -501,7 +505,7 @@ class NodeLogManager implements LogManager {
 
   #startPeriodicTasks(): PeriodicTasks {
     const { disk, clock, logger, random } = this.#options;
-    const { files, defer, writer } = this.#context;
+    const { files, defer, writer, limits } = this.#context;
     const flusher = this.#flusher;
     const removals = this.#removals;
     const { space } = this;
@@ -517,7 +521,7 @@ class NodeLogManager implements LogManager {
       kept: this.#kept,
       space,
       newCompactor: (guard) =>
-        new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard, codecs, lane }),
+        new Compactor({ files, writer, flusher, space, clock, random, settings, defer, guard, codecs, lane, limits }),
       logs: this.#logs.byNumber,
       isOpened: (log) => this.#opened.get(logKey(log.id)) === log,
       currentSettings: () => this.#currentSettings(),

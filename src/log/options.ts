@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Logger, Random } from '../base/index.ts';
+import type { BufferPool, Clock, Limits, Logger, Random } from '../base/index.ts';
 import type { Codecs } from '../codecs/index.ts';
 import type { Disk } from './disk/disk.ts';
 import type { RemoteHead } from './remote-head.ts';
@@ -90,6 +90,8 @@ export interface LogManagerOptions {
    * setImmediate; a simulator passes its own.
    */
   readonly defer?: (callback: () => void) => void;
+  /** Default: DEFAULT_LIMITS. */
+  readonly limits?: Limits | undefined;
 }
 
 /** Settings for all logs of a node; times in milliseconds. */
@@ -114,8 +116,6 @@ export const LOG_DEFAULTS = {
   tailBytesMax: 64 << 20,
   walBytesMax: 256 << 20,
   walSlotBytes: 16 << 20,
-  raftOnlyEntriesMax: 1_000,
-  openFilesMax: 512,
   readBuffersBytesMax: 32 << 20,
   producersPerLogMax: 10_000,
   producersMax: 1_000_000,

@@ -185,7 +185,7 @@ export class SegmentOwner {
       // A crash may have left files of this name.
       await removeFiles(disk, files, target);
       await write(target);
-      if (target.sizeBytes > 0) await writeIndexFiles(files, target);
+      if (target.sizeBytes > 0) await writeIndexFiles(files, target, this.#context.limits);
       await disk.syncFolder(segments.folder);
       await rewrite.whenReady?.();
       return await this.#inTurn(async () => {

@@ -60,8 +60,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   /** `folder`: name of its folder on the disk. */
   constructor(context: LogContext, image: LogImage, settings: LogSettings, folder: string) {
-    const tail = new MemoryTail(context.budget, flushedEnd(image));
-    const state = new DerivedState(image, context.producerLimit);
+    const tail = new MemoryTail(context.budget, flushedEnd(image), context.limits);
+    const state = new DerivedState(image, context.producerLimit, context.limits);
     this.segments = new SegmentSet(folder, image, settings, tail, state, context.disk.blockBytes, context.clock);
     this.#context = context;
     this.entryLog = new EntryLog(context, image, tail, state, this);
@@ -360,6 +360,7 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return new ProducerStateRebuild(
       { state, lastIndex, startOffset, sharedEnd, checkpoint },
       this.#context.producerLimit,
+      this.#context.limits,
     );
   }
 

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, Steps, sleep } from '../base/index.ts';
+import { type Clock, type Limits, type Logger, Steps, sleep } from '../base/index.ts';
 import { DamagedRecordsError, LogError, type LogRead, type Offset } from '../log/index.ts';
 import { batchHeader, ErrorCode, iterateBatches } from '../protocol/index.ts';
 import type { Partition } from '../replication/index.ts';
@@ -10,12 +10,8 @@ import { ApiError } from './types.ts';
 
 /** A read of damaged records waits until replication has repaired them, or has taken the log offline. */
 const REPAIR_WAIT = { attempts: 100, pauseMs: 100 };
-/** Bytes of `__meta` that one read asks for. */
-const READ_BYTES = 1_048_576;
 /** Maximum number of waiting proposals; further ones are rejected with REQUEST_TIMED_OUT, so that clients retry. */
 const PROPOSALS_MAX = 10_000;
-/** Events in one batch of a snapshot. */
-const SNAPSHOT_BATCH_EVENTS = 500;
 const NO_CHANGE: MetadataEvent = { kind: 'producer-ids-allocated', next: 0 };
 
 export interface MetadataLogOptions {
@@ -39,6 +35,7 @@ export interface MetadataLogOptions {
   readonly rebuilt: () => void;
   /** Called when this release cannot understand a committed event. */
   readonly onUnreadable: (error: ClusterError) => void;
+  readonly limits: Limits;
 }
 
 interface Waiter {
@@ -280,7 +277,7 @@ export class MetadataLog {
   async #read(attempt = 1): Promise<LogRead | undefined> {
     const { partition, clock } = this.#options;
     try {
-      return await partition.read(this.#applied, READ_BYTES, true, false);
+      return await partition.read(this.#applied, this.#options.limits.metadataReadBytes, true, false);
     } catch (error) {
       if (error instanceof LogError && this.#applied < partition.status.logStartOffset) return undefined;
       if (!(error instanceof DamagedRecordsError) || attempt === REPAIR_WAIT.attempts) throw error;
@@ -368,9 +365,9 @@ export class MetadataLog {
     const steps = new Steps(clock, defer);
     const events = [...this.#options.snapshot()];
     const batches: Buffer[] = [];
-    for (let from = 0; from < events.length; from += SNAPSHOT_BATCH_EVENTS) {
+    for (let from = 0; from < events.length; from += this.#options.limits.metadataSnapshotBatchEvents) {
       if (from > 0 && steps.isOver) await this.#rejectedByClose(steps.next());
-      batches.push(this.#encode(events.slice(from, from + SNAPSHOT_BATCH_EVENTS), true));
+      batches.push(this.#encode(events.slice(from, from + this.#options.limits.metadataSnapshotBatchEvents), true));
     }
     // Another controller may have changed the state between two steps.
     if (partition.status.leaderEpoch !== leaderEpoch || partition.status.logEndOffset !== logEndOffset) return;

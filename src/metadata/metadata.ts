@@ -1,4 +1,13 @@
-import { assert, type Clock, type Logger, newUuid, type Random, type Uuid } from '../base/index.ts';
+import {
+  assert,
+  type Clock,
+  DEFAULT_LIMITS,
+  type Limits,
+  type Logger,
+  newUuid,
+  type Random,
+  type Uuid,
+} from '../base/index.ts';
 import { type LiveConfig, ResourceType } from '../config/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
@@ -30,6 +39,8 @@ export interface MetadataOptions {
   readonly defer?: ((callback: () => void) => void) | undefined;
   readonly random: Random;
   readonly logger: Logger;
+  /** Default: DEFAULT_LIMITS. */
+  readonly limits?: Limits | undefined;
 }
 
 /** The metadata of this node: the state machine over the log of `__meta`, read locally. */
@@ -39,7 +50,7 @@ export class Metadata implements MetadataView {
   /** This node. */
   readonly nodeId: NodeId;
   readonly featureLevelsKnown: FeatureLevels;
-  #state = new MetadataState();
+  #state: MetadataState;
   #views: TopicViews;
   /** The new state during a rebuild; readers keep the old one until it is complete. */
   #rebuilt: MetadataState | undefined;
@@ -47,6 +58,8 @@ export class Metadata implements MetadataView {
   readonly #listeners = new Set<(change: MetadataChange) => void>();
 
   private constructor(options: MetadataOptions) {
+    const { limits = DEFAULT_LIMITS } = options;
+    this.#state = new MetadataState(limits);
     this.#partition = options.partition;
     this.nodeId = options.nodeId;
     this.featureLevelsKnown = options.featureLevels;
@@ -56,13 +69,14 @@ export class Metadata implements MetadataView {
       partition: options.partition,
       clock: options.clock,
       defer: options.defer ?? setImmediate,
+      limits,
       logger: options.logger,
       apply: (event) => this.#apply(event),
       snapshot: () => this.#state.snapshot(),
       snapshotSize: () => this.#state.entityCount,
       snapshotEventsMin: () => options.config.number('metadata.snapshot.min.events'),
       rebuild: () => {
-        this.#rebuilt = new MetadataState();
+        this.#rebuilt = new MetadataState(limits);
       },
       rebuilt: () => this.#replaceState(),
       onUnreadable: options.onUnreadable,

@@ -1,4 +1,4 @@
-import type { Uuid } from '../base/index.ts';
+import { DEFAULT_LIMITS, type Limits, type Uuid } from '../base/index.ts';
 import { ResourceType } from '../config/index.ts';
 import type { RemoteHead } from '../log/index.ts';
 import type { NodeId, ReplicaIds } from '../raft/index.ts';
@@ -40,7 +40,7 @@ export class MetadataState {
   #balancesByDefault = false;
   #nextProducerId = 1;
   readonly #members = new Members();
-  readonly #topics = new Topics();
+  readonly #topics: Topics;
   /** Dynamic settings of brokers and groups, by configKey. Those of topics are in their images. */
   readonly #configs = new Map<string, ReadonlyMap<string, string>>();
   readonly #topicsWithObjects = new Map<Uuid, string>();
@@ -50,6 +50,10 @@ export class MetadataState {
     const grows = this.#featureLevel >= SCALE_LEVEL && beginsGrowth(from, changed);
     return withNextEpoch(from, grows ? withGrowth(changed) : changed, emptied);
   };
+
+  constructor(limits: Limits = DEFAULT_LIMITS) {
+    this.#topics = new Topics(limits);
+  }
 
   get clusterId(): string {
     return this.#clusterId;

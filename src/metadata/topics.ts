@@ -1,4 +1,4 @@
-import { assert, type Uuid } from '../base/index.ts';
+import { assert, type Limits, type Uuid } from '../base/index.ts';
 import type { RemoteHead } from '../log/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import {
@@ -17,8 +17,6 @@ import type { MetadataChange, PartitionImage, TopicImage } from './types.ts';
 /** More topics than are deleted during the retries of one request. */
 const DELETED_IDS_MAX = 4_096;
 
-/** Partitions in one `leaders-changed` event of a snapshot. */
-const LEADERS_PER_EVENT = 500;
 /** The leaders of this many partitions take as much room in the log as an ordinary event. */
 export const LEADERS_PER_ENTITY = 10;
 
@@ -41,6 +39,11 @@ export class Topics {
   readonly #deleted = new Set<Uuid>();
   #partitionCount = 0;
   #sorted: readonly TopicImage[] | undefined;
+  readonly #limits: Limits;
+
+  constructor(limits: Limits) {
+    this.#limits = limits;
+  }
 
   get partitionCount(): number {
     return this.#partitionCount;
@@ -50,7 +53,7 @@ export class Topics {
   get entityCount(): number {
     let changedAssignments = 0;
     for (const partitions of this.#assignments.values()) changedAssignments += partitions.size;
-    const leaderEvents = Math.ceil(this.#partitionCount / LEADERS_PER_EVENT);
+    const leaderEvents = Math.ceil(this.#partitionCount / this.#limits.leadersPerEvent);
     const leaders = Math.floor(this.#partitionCount / LEADERS_PER_ENTITY);
     return this.#topics.size + changedAssignments + leaderEvents + leaders;
   }
@@ -244,8 +247,11 @@ export class Topics {
       const tuples = partitions
         .filter((image) => wasReported(image, this.assignment(id, image.partition)!))
         .map(({ partition, leaderId, leaderEpoch, isr }): LeaderTuple => [partition, leaderId, leaderEpoch, isr]);
-      for (let from = 0; from < tuples.length; from += LEADERS_PER_EVENT) {
-        yield { kind: 'leaders-changed', topics: [{ id, partitions: tuples.slice(from, from + LEADERS_PER_EVENT) }] };
+      for (let from = 0; from < tuples.length; from += this.#limits.leadersPerEvent) {
+        yield {
+          kind: 'leaders-changed',
+          topics: [{ id, partitions: tuples.slice(from, from + this.#limits.leadersPerEvent) }],
+        };
       }
     }
   }

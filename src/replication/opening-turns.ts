@@ -1,18 +1,21 @@
+import type { Limits } from '../base/index.ts';
+
 /** Replicas that are opened in one turn of the event loop. Each takes about 0.1 ms. */
 const OPENINGS_PER_TURN = 16;
 /** The first ones take ten times as long, because their code is not compiled yet. */
 const FIRST_OPENINGS = 256;
-const FIRST_OPENINGS_PER_TURN = 4;
 
 /** Spreads the opening of many replicas over turns of the event loop, in the order of the calls. */
 export class OpeningTurns {
   readonly #defer: (callback: () => void) => void;
+  readonly #limits: Limits;
   readonly #waiting: (() => void)[] = [];
   #inThisTurn = 0;
   #inEarlierTurns = 0;
 
   /** `defer`: runs a callback at the end of the current turn. */
-  constructor(defer: (callback: () => void) => void) {
+  constructor(defer: (callback: () => void) => void, limits: Limits) {
+    this.#limits = limits;
     this.#defer = defer;
   }
 
@@ -24,7 +27,7 @@ export class OpeningTurns {
   }
 
   get #perTurn(): number {
-    return this.#inEarlierTurns < FIRST_OPENINGS ? FIRST_OPENINGS_PER_TURN : OPENINGS_PER_TURN;
+    return this.#inEarlierTurns < FIRST_OPENINGS ? this.#limits.firstOpeningsPerTurn : OPENINGS_PER_TURN;
   }
 
   #beginTurn(): void {

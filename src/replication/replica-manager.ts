@@ -1,4 +1,13 @@
-import { BufferPool, type Clock, type Logger, NO_ITEMS, type Random, systemRandom } from '../base/index.ts';
+import {
+  BufferPool,
+  type Clock,
+  DEFAULT_LIMITS,
+  type Limits,
+  type Logger,
+  NO_ITEMS,
+  type Random,
+  systemRandom,
+} from '../base/index.ts';
 import type { LogId, LogManager } from '../log/index.ts';
 import type { Message, NodeId, ReplicaId } from '../raft/index.ts';
 import type { GroupId, PeerEvent, PeerState, Transport } from '../transport/index.ts';
@@ -48,6 +57,8 @@ export interface ReplicaManagerOptions {
    * own.
    */
   readonly defer?: (callback: () => void) => void;
+  /** Default: DEFAULT_LIMITS. */
+  readonly limits?: Limits | undefined;
 }
 
 const GONE: ReadonlySet<PeerState | undefined> = new Set(['dead', 'silent']);
@@ -79,14 +90,14 @@ export class ReplicaManager implements PartitionDirectory {
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
-    const { nodeId, logs, clock, logger, transport } = options;
+    const { nodeId, logs, clock, logger, transport, limits = DEFAULT_LIMITS } = options;
     const { metrics } = this;
     const random = options.random ?? systemRandom;
     const defer = options.defer ?? ((callback: () => void) => void setImmediate(callback));
     const settings = this.#replication();
     // Followers on a node that ticks at the usual rate must get two heartbeats within their election timeout.
     const tickMsMax = settings.electionTimeoutMs / 2;
-    const pace = new HeartbeatPace(nodeId, clock, transport);
+    const pace = new HeartbeatPace(nodeId, clock, transport, limits);
     const scheduler = new NodeScheduler({
       clock,
       random,
@@ -94,6 +105,7 @@ export class ReplicaManager implements PartitionDirectory {
       tickMsMax,
       pace,
       defer,
+      limits,
     });
     this.#scheduler = scheduler;
     const pool = options.buffers ?? new BufferPool();
@@ -143,9 +155,10 @@ export class ReplicaManager implements PartitionDirectory {
       flow: new NodeFlow({ budgets: transport?.budgets, logs, exemptTopic: options.metadataTopic, defer }),
       moves,
       pool,
+      limits,
       metrics,
     };
-    this.#held = new HeldMessages(clock);
+    this.#held = new HeldMessages(clock, limits);
     if (transport !== undefined) {
       const bytesPerSecondMax = (): number => this.#replication().snapshotBytesPerSecondMax;
       this.#deletions = new RecordDeletions({ transport, clock, directory: this.#directory, disks, isInternal });
@@ -160,6 +173,7 @@ export class ReplicaManager implements PartitionDirectory {
         background,
         moves,
         after,
+        limits,
       });
     }
     const intervalMs = (): number => this.#replication().scrubIntervalMs;

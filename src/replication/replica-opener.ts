@@ -73,7 +73,7 @@ export class ReplicaOpener {
 
   constructor(options: ReplicaOpenerOptions) {
     this.#options = options;
-    this.#turns = new OpeningTurns(options.defer);
+    this.#turns = new OpeningTurns(options.defer, options.context.limits);
   }
 
   /** See ReplicaManager.open. */

@@ -1,3 +1,5 @@
+import { DEFAULT_LIMITS } from '../base/index.ts';
+
 /** Limits and timeouts of a transport. Sizes in bytes are for one peer, queue sizes for one connection. */
 export interface TransportLimits {
   /**
@@ -37,7 +39,7 @@ export const defaultLimits: TransportLimits = {
   dataQueueBytesMax: 32 * MIB,
   callQueueBytesMax: 64 * MIB,
   writeBytesMax: MIB,
-  callsMax: 64,
+  callsMax: DEFAULT_LIMITS.peerCallsMax,
   waitingCallsMax: 10_000,
   waitingCallBytesMax: 64 * MIB,
   callBytesMax: 16 * MIB,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLogger } from '../../src/base/index.ts';
+import { DEFAULT_LIMITS, silentLogger } from '../../src/base/index.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 import { FakeOpener, TestCluster } from './support.ts';
@@ -18,6 +18,7 @@ test('a refused deletion of a topic is repeated while the node still catches up 
   const clock = new ManualClock();
   const confirm = (): Promise<void> => Promise.reject(new Error('the disk is full'));
   const reconciler = new ReplicaReconciler({
+    limits: DEFAULT_LIMITS,
     metadata,
     config,
     opener,

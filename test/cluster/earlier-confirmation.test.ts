@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLogger } from '../../src/base/index.ts';
+import { DEFAULT_LIMITS, silentLogger } from '../../src/base/index.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 import { FakeOpener, TestCluster } from './support.ts';
@@ -19,6 +19,7 @@ test('a log that was used again after a confirmation was asked for needs another
   const asked: (() => void)[] = [];
   const confirm = (): Promise<void> => new Promise((resolve) => asked.push(resolve));
   const reconciler = new ReplicaReconciler({
+    limits: DEFAULT_LIMITS,
     metadata,
     config,
     opener,

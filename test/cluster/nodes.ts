@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { SimulatedDisk } from '../../sim/disk.ts';
 import { SimWorld } from '../../sim/index.ts';
-import { BufferPool, type Clock, type Logger, silentLogger } from '../../src/base/index.ts';
+import { BufferPool, type Clock, DEFAULT_LIMITS, type Logger, silentLogger } from '../../src/base/index.ts';
 import { Cluster, type ClusterNode, diskNodeStateStore, MajorityClock, NodeState } from '../../src/cluster/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import { type LogManager, openLogManager } from '../../src/log/index.ts';
@@ -256,6 +256,7 @@ export class TestNodes {
     const portOf = (id: number): number => (id === nodeId ? raftPort : id);
     const peers = new Map(alone ? [] : members.map((id) => [id, { host: `raft${id}`, port: portOf(id) }] as const));
     const cluster = new Cluster({
+      limits: DEFAULT_LIMITS,
       time,
       node: state,
       transport,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { silentLogger, systemClock } from '../../src/base/index.ts';
+import { DEFAULT_LIMITS, silentLogger, systemClock } from '../../src/base/index.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { MetadataState } from '../../src/metadata/state.ts';
@@ -19,6 +19,7 @@ test('the log of a replica that moves away and back is not deleted', async () =>
   const confirmed = Promise.withResolvers<void>();
   const confirm = (): Promise<void> => confirmed.promise;
   const reconciler = new ReplicaReconciler({
+    limits: DEFAULT_LIMITS,
     metadata,
     config,
     opener,

@@ -1,4 +1,11 @@
-import { type Clock, KeyedQueue, type Random, silentLogger, systemClock } from '../../src/base/index.ts';
+import {
+  type Clock,
+  DEFAULT_LIMITS,
+  KeyedQueue,
+  type Random,
+  silentLogger,
+  systemClock,
+} from '../../src/base/index.ts';
 import type { ReplicaOpener } from '../../src/cluster/replicas/replica-opener.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ServerConfig, type TopicSettings } from '../../src/config/index.ts';
@@ -132,6 +139,7 @@ export class TestCluster {
     this.metadata = metadata;
     this.opener = new FakeOpener();
     this.reconciler = new ReplicaReconciler({
+      limits: DEFAULT_LIMITS,
       metadata,
       config,
       opener: this.opener,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { silentLogger } from '../../src/base/index.ts';
+import { DEFAULT_LIMITS, silentLogger } from '../../src/base/index.ts';
 import { PartitionLoader } from '../../src/coordinator/runtime/loader.ts';
 import type { CoordinatorDefinition } from '../../src/coordinator/runtime/types.ts';
 import { PIN_IDLE_MS_MAX } from '../../src/log/segment/pins.ts';
@@ -42,7 +42,12 @@ async function loadBesideCompaction(pauseMs: number) {
   } as unknown as CoordinatorDefinition<string[], string>;
   const values: string[] = [];
   const options = { definition, partition, clock, defer: setImmediate, logger: silentLogger, isCancelled: () => false };
-  return { manager, log, values, loaded: new PartitionLoader(options).replay(values, 3) };
+  return {
+    manager,
+    log,
+    values,
+    loaded: new PartitionLoader({ ...options, limits: DEFAULT_LIMITS }).replay(values, 3),
+  };
 }
 
 test('a load fails if it stalls until its hold on compaction has lapsed', async () => {

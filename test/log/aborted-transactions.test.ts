@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom } from '../../sim/random.ts';
+import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import { type AbortedRange, AbortedTransactions } from '../../src/log/state/aborted-transactions.ts';
 
 const COUNT = 2_000;
@@ -18,14 +19,14 @@ function ranges(random: SeededRandom): AbortedRange[] {
 test('thousands of aborted transactions are found by offset, also after a restart and after old ones were deleted', () => {
   const random = new SeededRandom(3);
   const all = ranges(random);
-  const packed = new AbortedTransactions();
+  const packed = new AbortedTransactions(DEFAULT_LIMITS);
   for (let at = 0; at < COUNT; ) {
     const some = all.slice(at, at + 1 + random.below(5));
     at += some.length;
     const oldestOpen = all.slice(at).reduce((least, { firstOffset }) => Math.min(least, firstOffset), Infinity);
     packed.push(some, oldestOpen);
   }
-  const restored = new AbortedTransactions();
+  const restored = new AbortedTransactions(DEFAULT_LIMITS);
   const image = packed.image();
   assert.equal(image.length, COUNT);
   restored.load(image, Number.POSITIVE_INFINITY);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
+import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import type { CheckpointHead } from '../../src/log/checkpoint/checkpoint-codec.ts';
 import { readCheckpoint } from '../../src/log/checkpoint/checkpoint-reader.ts';
 import { encodeLine, recordName } from '../../src/log/checkpoint/checkpoint-records.ts';
@@ -19,7 +20,7 @@ import { logId } from './opened.ts';
 /** A log with only the state that checkpoints need. */
 class FewFacts implements CheckpointedLog {
   readonly number: number;
-  readonly producers = new ProducerTable(new ProducerLimit());
+  readonly producers = new ProducerTable(new ProducerLimit(), DEFAULT_LIMITS);
   failure: string | null = null;
   #offset = 0;
   #isChanged = true;
@@ -86,7 +87,7 @@ class Node {
   #sequence = 0;
 
   constructor(disk: Disk, count = 0, fileNumber = 0) {
-    this.#writer = new CheckpointWriter({ disk, defer: setImmediate });
+    this.#writer = new CheckpointWriter({ limits: DEFAULT_LIMITS, disk, defer: setImmediate });
     this.#writer.fileNumber = fileNumber;
     this.#isOpen = this.#writer.checkFormat();
     this.logs = someLogs(count);

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import { ProducerLimit } from '../../src/log/state/producer-limit.ts';
-import { ProducerTable } from '../../src/log/state/producer-table.ts';
+import { ProducerTable, type TableLimit } from '../../src/log/state/producer-table.ts';
 import type { ProducerId } from '../../src/log/types.ts';
 import { batch, marker } from './batches.ts';
 import { ID, openIn, Writer, withFolder } from './opened.ts';
@@ -11,6 +12,10 @@ const TWINS: readonly ProducerId[] = [2n ** 53n, 2n ** 53n + 1n];
 const TRANSACTIONAL = 0x10;
 
 class Table extends ProducerTable {
+  constructor(limit: TableLimit) {
+    super(limit, DEFAULT_LIMITS);
+  }
+
   #index = 0;
   #offset = 0;
 

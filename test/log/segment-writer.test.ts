@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/disk.ts';
 import { SeededRandom } from '../../sim/random.ts';
-import { BackgroundScheduler, type Random, systemRandom } from '../../src/base/index.ts';
+import { BackgroundScheduler, DEFAULT_LIMITS, type Random, systemRandom } from '../../src/base/index.ts';
 import { FileCache } from '../../src/log/disk/file-cache.ts';
 import { DEFAULT_LOG_SETTINGS, type Disk, type DiskFile, type LogSettings } from '../../src/log/index.ts';
 import { newLogMetrics } from '../../src/log/metrics.ts';
@@ -58,8 +58,8 @@ class Source implements FlushableLog {
   constructor(settings: Partial<LogSettings> = {}) {
     const image = emptyLogImage(ID, 1);
     const budget = new TailBudget(1 << 20, newLogMetrics(), new ManualClock());
-    const tail = new MemoryTail(budget, { index: 0, term: 0, nextOffset: 0 });
-    const state = new DerivedState(image, new ProducerLimit());
+    const tail = new MemoryTail(budget, { index: 0, term: 0, nextOffset: 0 }, DEFAULT_LIMITS);
+    const state = new DerivedState(image, new ProducerLimit(), DEFAULT_LIMITS);
     this.segments = new SegmentSet(
       'orders-0',
       image,
@@ -97,7 +97,17 @@ function newWriter(disk: Disk, files: FileCache, random: Random): SegmentWriter 
   const clock = new ManualClock();
   const limits = { wholeBlocksBytesMin: 4 * BLOCK, raftOnlyEntriesMax: 1_000, movesEntries: () => true };
   const pacing = { background: new BackgroundScheduler(clock, setImmediate), isHurried: () => true };
-  return new SegmentWriter({ ...pacing, disk, files, clock, random, metrics, direct: true, ...limits });
+  return new SegmentWriter({
+    limits: DEFAULT_LIMITS,
+    ...pacing,
+    disk,
+    files,
+    clock,
+    random,
+    metrics,
+    direct: true,
+    ...limits,
+  });
 }
 
 test('segments of different logs roll up to segment.jitter.ms earlier than segment.ms, at different times', async () => {

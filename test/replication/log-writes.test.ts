@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BufferPool } from '../../src/base/index.ts';
+import { BufferPool, DEFAULT_LIMITS } from '../../src/base/index.ts';
 import type { PartitionLog } from '../../src/log/index.ts';
 import { type AppendWork, type Entry, EntryKind, type HardState } from '../../src/raft/index.ts';
 import { GroupMemory } from '../../src/replication/group/group-memory.ts';
@@ -41,7 +41,7 @@ function opened() {
   return {
     log,
     calls,
-    writes: new LogWrites(partitionLog, memory, new GroupMetrics(0), { onTruncating: onTruncated }),
+    writes: new LogWrites(partitionLog, memory, new GroupMetrics(0), { onTruncating: onTruncated }, DEFAULT_LIMITS),
   };
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import { NodeScheduler, type ScheduledGroup } from '../../src/replication/group/node-scheduler.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
@@ -21,7 +22,7 @@ const follower = {
 test('a due tick is not postponed because of rounding', () => {
   // 64.002 - 14.002 is less than 50, but 14.002 + 50 is 64.002.
   const clock = new ManualClock(14.002);
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 50, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 50, defer: queueMicrotask });
   let timers = 0;
   const setTimer = clock.setTimer.bind(clock);
   clock.setTimer = (delayMs, callback) => {
@@ -37,7 +38,7 @@ test('a due tick is not postponed because of rounding', () => {
 
 test('a node that lost the leader of many groups starts a limited number of campaigns at a time', () => {
   const clock = new ManualClock();
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   const started = new Map<number, number>();
   for (let id = 0; id < 220; id++) {
     const campaign = (): void => void started.set(id, (started.get(id) ?? 0) + 1);
@@ -57,7 +58,7 @@ test('a node that lost the leader of many groups starts a limited number of camp
 
 test('a node that has seen another candidate waits for it, and campaigns if there is no leader afterwards', () => {
   const clock = new ManualClock();
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   const startedMs: number[] = [];
   const group = { ...follower, term: 1, campaign: () => void startedMs.push(clock.monotonicMs()) };
   const startMs = clock.monotonicMs();
@@ -73,7 +74,7 @@ test('a node that has seen another candidate waits for it, and campaigns if ther
 test('a candidate campaigns again soon after a split vote, but not while votes are on their way', () => {
   const campaigns = (isRefusedCandidate: boolean): number => {
     const clock = new ManualClock();
-    const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+    const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
     let started = 0;
     const campaign = (): void => {
       started++;
@@ -91,7 +92,7 @@ test('a candidate campaigns again soon after a split vote, but not while votes a
 
 test('with hundreds of campaigns, the second replica waits while the first one wins, and campaigns when that ends', () => {
   const clock = new ManualClock();
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   const started = new Set<number>();
   let postponed = 0;
   const groups = Array.from({ length: 300 }, (_, id) => ({
@@ -115,7 +116,7 @@ test('with hundreds of campaigns, the second replica waits while the first one w
 
 test('campaigns that have no result yet hold back further ones', () => {
   const clock = new ManualClock();
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   const started = new Set<{ leaderId: number }>();
   for (let id = 0; id < 1_000; id++) {
     const group = { ...follower, leaderId: -1, term: 1, campaign: () => void started.add(group) };
@@ -133,7 +134,7 @@ test('a suspended process reads its sockets before the next tick, and the missed
   const clock = new ManualClock();
   const happened: string[] = [];
   const group: ScheduledGroup = { ...follower, term: 1, campaign: () => {}, tick: () => void happened.push('tick') };
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   scheduler.setQuiesced(group, false);
   clock.advance(300);
   assert.deepEqual(happened.splice(0), ['tick', 'tick', 'tick']);
@@ -152,7 +153,14 @@ test('a suspended process reads its sockets before the next tick, and the missed
 test('ticks are further apart while thousands of groups are active, up to a limit', () => {
   const ticksIn = (groups: number, ms: number): number => {
     const clock = new ManualClock();
-    const scheduler = new NodeScheduler({ clock, random, tickMs: 100, tickMsMax: 300, defer: queueMicrotask });
+    const scheduler = new NodeScheduler({
+      limits: DEFAULT_LIMITS,
+      clock,
+      random,
+      tickMs: 100,
+      tickMsMax: 300,
+      defer: queueMicrotask,
+    });
     let ticks = 0;
     const tick = (): void => void ticks++;
     for (let id = 0; id < groups; id++)
@@ -170,7 +178,13 @@ test('ticks are further apart while thousands of groups are active, up to a limi
 test('groups that are pumped for too long continue in the next turn, in order', () => {
   const clock = new ManualClock();
   const turns: (() => void)[] = [];
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: (turn) => void turns.push(turn) });
+  const scheduler = new NodeScheduler({
+    limits: DEFAULT_LIMITS,
+    clock,
+    random,
+    tickMs: 100,
+    defer: (turn) => void turns.push(turn),
+  });
   const pumped: number[] = [];
   for (let id = 0; id < 100; id++) {
     const pump = (): void => {
@@ -190,7 +204,7 @@ test('groups that are pumped for too long continue in the next turn, in order', 
 
 test('while hundreds of groups wait for their campaigns, each is looked at a few times a second', () => {
   const clock = new ManualClock();
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   let looks = 0;
   let led = 0;
   for (let id = 0; id < 1_000; id++) {
@@ -214,7 +228,7 @@ test('while hundreds of groups wait for their campaigns, each is looked at a few
 
 test('a failover is over when no group gets a leader any more', () => {
   const clock = new ManualClock();
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, defer: queueMicrotask });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer: queueMicrotask });
   for (let id = 0; id < 1_000; id++) scheduler.scheduleCampaign({ ...follower, term: 1, campaign: () => {} }, 0);
   assert.equal(scheduler.isFailingOver, true);
   for (let moment = 0; moment < 25; moment++) clock.advance(10);
@@ -231,7 +245,7 @@ function overloaded(count: number) {
   };
   const clock = { wallMs: () => node.nowMs, monotonicMs: () => node.nowMs, setTimer };
   const defer = (callback: () => void): void => void node.deferred.push(callback);
-  const scheduler = new NodeScheduler({ clock, random, tickMs: 100, tickMsMax: 300, defer });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, tickMsMax: 300, defer });
   const newGroup = (): ScheduledGroup => ({
     ...follower,
     term: 1,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLogger } from '../../src/base/index.ts';
+import { DEFAULT_LIMITS, silentLogger } from '../../src/base/index.ts';
 import { GroupMetrics, ReplicationMetrics } from '../../src/replication/metrics.ts';
 import { CatchUps } from '../../src/replication/snapshots/catch-ups.ts';
 import { SnapshotOffers } from '../../src/replication/snapshots/snapshot-offers.ts';
@@ -38,6 +38,7 @@ test('a snapshot that expires before its message leaves is reported as failed', 
   const metrics = new ReplicationMetrics();
   const moves = { appliesTo: () => true };
   const offers = new SnapshotOffers({
+    limits: DEFAULT_LIMITS,
     transport,
     clock,
     logger: silentLogger,

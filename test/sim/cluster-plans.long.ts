@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import type { ClusterPlan } from '../../sim/cluster/index.ts';
-import { exposeThresholds } from '../../sim/thresholds.ts';
-
-exposeThresholds();
-const { runCluster } = await import('../../sim/cluster/index.ts');
+import { type ClusterPlan, runCluster } from '../../sim/cluster/index.ts';
 
 const PLANS = new URL('cluster-plans/', import.meta.url);
 

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '../../base/index.ts';
+import type { Clock, Limits, Logger, Random } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import { LogError, type LogId } from '../../log/index.ts';
 import {
@@ -35,6 +35,7 @@ export interface MetadataOpenerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly limits: Limits;
 }
 
 export interface OpenMetadata {
@@ -116,6 +117,7 @@ async function readMetadata(partition: Partition, options: MetadataOpenerOptions
     config,
     clock,
     defer: options.defer,
+    limits: options.limits,
     random,
     logger,
     onUnreadable,

@@ -1,4 +1,4 @@
-import { type Clock, KeyedQueue, type Logger, type Uuid } from '../../base/index.ts';
+import { type Clock, KeyedQueue, type Limits, type Logger, type Uuid } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
 import { epochBefore, type LogId, logKey } from '../../log/index.ts';
 import {
@@ -18,10 +18,6 @@ import type { ReplicaOpener } from './replica-opener.ts';
 import { ReplicaOpenings, type ReplicaToOpen } from './replica-openings.ts';
 import { StrayLogs } from './stray-logs.ts';
 
-/** Topics whose replicas are opened at the same time at startup. */
-const TOPICS_AT_ONCE = 64;
-/** Number of a topic's replicas that are opened together. A batch of 1,000 would block the event loop for 30 ms. */
-const REPLICAS_AT_ONCE = 128;
 /** Delay before a damaged log is replaced again after a disk error. */
 const REBUILD_AGAIN_MS = 1_000;
 
@@ -39,6 +35,7 @@ export interface ReplicaReconcilerOptions {
   readonly confirm?: () => Promise<void>;
   readonly onLed?: NonNullable<LocalReplicaEvents['onLed']>;
   readonly onDamaged?: NonNullable<LocalReplicaEvents['onDamaged']>;
+  readonly limits: Limits;
 }
 
 /**
@@ -155,9 +152,12 @@ export class ReplicaReconciler {
 
   async #reconcileAll(): Promise<void> {
     const topics = [...this.#options.metadata.topics()];
-    const workers = Array.from({ length: Math.min(TOPICS_AT_ONCE, topics.length) }, async () => {
-      for (let topic = topics.pop(); topic !== undefined; topic = topics.pop()) await this.#schedule(topic);
-    });
+    const workers = Array.from(
+      { length: Math.min(this.#options.limits.openedTopicsAtOnce, topics.length) },
+      async () => {
+        for (let topic = topics.pop(); topic !== undefined; topic = topics.pop()) await this.#schedule(topic);
+      },
+    );
     await Promise.all(workers);
   }
 
@@ -268,8 +268,8 @@ export class ReplicaReconciler {
         toOpen.push(this.#toOpen(topic.id, partition, assignment));
       }
     }
-    for (let from = 0; from < toOpen.length && !this.#closed; from += REPLICAS_AT_ONCE) {
-      await this.#open(topic, toOpen.slice(from, from + REPLICAS_AT_ONCE), replicas);
+    for (let from = 0; from < toOpen.length && !this.#closed; from += this.#options.limits.openedReplicasAtOnce) {
+      await this.#open(topic, toOpen.slice(from, from + this.#options.limits.openedReplicasAtOnce), replicas);
     }
   }
 

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, Steps } from '../../base/index.ts';
+import { type Clock, type Limits, type Logger, Steps } from '../../base/index.ts';
 import type { Offset, Pin } from '../../log/index.ts';
 import {
   batchHeader,
@@ -13,7 +13,6 @@ import type { CoordinatorDefinition } from './types.ts';
 
 /** Partitions that are loaded at the same time. Each read takes up to 1 MiB. */
 export const LOADS_AT_ONCE = 4;
-const READ_BYTES_MAX = 1 << 20;
 const UNCOMPRESSED_BYTES_MAX = 64 << 20;
 
 interface LoadOptions<Core, Rec> {
@@ -24,6 +23,7 @@ interface LoadOptions<Core, Rec> {
   readonly logger: Logger;
   /** True when the result of the load is no longer needed. */
   readonly isCancelled: () => boolean;
+  readonly limits: Limits;
 }
 
 /** Totals of one load of a partition. */
@@ -76,7 +76,7 @@ export class PartitionLoader<Core, Rec> {
     let sizeBytes = 0;
     this.#steps.begin();
     while (offset < endOffset && !this.#options.isCancelled()) {
-      const pending = partition.read(offset, READ_BYTES_MAX, true, false);
+      const pending = partition.read(offset, this.#options.limits.coordinatorReadBytes, true, false);
       const read = pending instanceof Promise ? await pending : pending;
       if (pending instanceof Promise) this.#steps.begin();
       try {

@@ -1,4 +1,4 @@
-import { type Clock, type Limiter, type Logger, LogThrottle, runInSteps } from '../../base/index.ts';
+import { type Clock, type Limiter, type Limits, type Logger, LogThrottle, runInSteps } from '../../base/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { PartitionLoader } from './loader.ts';
@@ -21,6 +21,7 @@ interface PartitionCoordinatorOptions<Core, Rec> {
   readonly onReady: () => void;
   /** Called when the leadership has ended or an append has failed. Another coordinator may replace this one. */
   readonly onClosed: (coordinator: PartitionCoordinator<Core, Rec>) => void;
+  readonly limits: Limits;
 }
 
 /**
@@ -42,7 +43,7 @@ export class PartitionCoordinator<Core, Rec> {
   #closedWith: number | undefined;
 
   constructor(options: PartitionCoordinatorOptions<Core, Rec>) {
-    const { definition, partition, clock, defer, metrics } = options;
+    const { definition, partition, clock, defer, metrics, limits } = options;
     this.#options = options;
     this.partition = partition;
     this.#term = partition.status.leaderEpoch;
@@ -54,6 +55,7 @@ export class PartitionCoordinator<Core, Rec> {
       warnings: new LogThrottle(options.logger, clock),
       clock,
       defer,
+      limits,
       timeoutMs: () => definition.appendTimeoutMs(),
       isCurrent: () => this.#leads,
       onFailed: (errorCode) => this.close(errorCode),
@@ -114,13 +116,21 @@ export class PartitionCoordinator<Core, Rec> {
   }
 
   async #load(): Promise<void> {
-    const { definition, clock, defer, logger, metrics, loads } = this.#options;
+    const { definition, clock, defer, logger, metrics, loads, limits } = this.#options;
     const { topic, partition, status } = this.partition;
     const fields = { topic, partition, term: this.#term };
     const startMs = clock.monotonicMs();
     const isCancelled = () => this.#closedWith !== undefined;
     try {
-      const loader = new PartitionLoader({ definition, partition: this.partition, clock, defer, logger, isCancelled });
+      const loader = new PartitionLoader({
+        definition,
+        partition: this.partition,
+        clock,
+        defer,
+        logger,
+        isCancelled,
+        limits,
+      });
       const endOffset = status.logEndOffset;
       await loader.waitForCommit(endOffset);
       const { records, sizeBytes } = await loads.run(() => loader.replay(this.core, endOffset));

@@ -1,4 +1,4 @@
-import { assert, type Clock, type LogThrottle } from '../../base/index.ts';
+import { assert, type Clock, type Limits, type LogThrottle } from '../../base/index.ts';
 import { buildBatch, buildTransactionMarker, ErrorCode, type RecordInput, Writer } from '../../protocol/index.ts';
 import type { Partition, TransactionGuard, TransactionVersion } from '../../replication/index.ts';
 import { clientErrorOf, isProducerError } from './append-errors.ts';
@@ -9,11 +9,6 @@ import type { RecordCodec, TransactionalProducer, TransactionEnd } from './types
 const BATCH_OVERHEAD_BYTES = 61;
 const RECORD_OVERHEAD_BYTES = 32;
 const ENCODER_SLAB_BYTES = 8192;
-/**
- * Limit for the records of several writes in one batch: building a larger batch would block the event loop for too
- * long.
- */
-const BATCH_RECORDS_MAX = 1_000;
 /**
  * A request with this many records has taken its share of this turn of the event loop, so their batch is built in the
  * next.
@@ -54,6 +49,7 @@ interface RecordWriterOptions<Rec> {
    */
   readonly onFailed: (errorCode: number) => void;
   readonly metrics: CoordinatorMetrics;
+  readonly limits: Limits;
 }
 
 /**
@@ -216,7 +212,9 @@ export class RecordWriter<Rec> {
     let records = 0;
     let count = 0;
     for (const write of this.#queue) {
-      const isFull = sizeBytes + write.sizeBytes > this.#bytesMax || records + write.records.length > BATCH_RECORDS_MAX;
+      const isFull =
+        sizeBytes + write.sizeBytes > this.#bytesMax ||
+        records + write.records.length > this.#options.limits.coordinatorBatchRecordsMax;
       if (count > 0 && (isFull || write.transactional !== undefined)) break;
       sizeBytes += write.sizeBytes;
       records += write.records.length;

@@ -1,4 +1,4 @@
-import { type Clock, Limiter, type Logger, runInSteps, sleep, withTimeout } from '../../base/index.ts';
+import { type Clock, Limiter, type Limits, type Logger, runInSteps, sleep, withTimeout } from '../../base/index.ts';
 import type { BrokerImage, Controller, MetadataChange, MetadataView } from '../../metadata/index.ts';
 import { coordinatorPartition, ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
@@ -34,6 +34,7 @@ export interface RuntimeOptions {
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
+  readonly limits: Limits;
 }
 
 /** The coordinator of a partition, or the error code for clients if it serves no requests on this node. */
@@ -186,7 +187,7 @@ export class CoordinatorRuntime<Core, Rec> {
     const present = this.#coordinators.get(partitionId);
     if (present !== undefined) return present;
     if (partition?.status.isLeader !== true) return undefined;
-    const { clock, skippedMs, defer, logger } = this.#options;
+    const { clock, skippedMs, defer, logger, limits } = this.#options;
     const coordinator = new PartitionCoordinator({
       definition: this.#definition,
       partition,
@@ -194,6 +195,7 @@ export class CoordinatorRuntime<Core, Rec> {
       skippedMs,
       defer,
       logger,
+      limits,
       metrics: this.metrics,
       loads: this.#loads,
       onReady: () => this.#deletions.repeat(),

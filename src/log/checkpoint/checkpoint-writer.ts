@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
 import type { ProducerChanges } from '../state/producer-table.ts';
 import { type CheckpointHead, writeHead, writeLogFacts, writeProducer } from './checkpoint-codec.ts';
@@ -11,10 +12,6 @@ import { NumberWriter } from './packed-numbers.ts';
 export const CHECKPOINT_VERSION = 2;
 /** Records are encoded and written in pieces of this size, each in one turn of the event loop. */
 const PIECE_BYTES = 64 << 10;
-const PRODUCERS_A_RECORD = 512;
-const LOGS_A_TURN = 256;
-/** Checkpoints are appended to the file until they outgrow both the first one in it and this size. */
-const APPENDED_BYTES_MIN = 1 << 20;
 
 /** The logs in a file by number, with their lists if later records are to continue these. */
 type PresentLogs = Map<number, LogLists | undefined>;
@@ -31,6 +28,7 @@ export interface CheckpointWriterOptions {
   readonly disk: Disk;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
+  readonly limits: Limits;
 }
 
 /**
@@ -103,7 +101,8 @@ export class CheckpointWriter {
     // Unset until the write has succeeded: after any failure, the next checkpoint contains everything.
     this.#written = undefined;
     const isNew =
-      before === undefined || before.sizeBytes - before.fullBytes > Math.max(before.fullBytes, APPENDED_BYTES_MIN);
+      before === undefined ||
+      before.sizeBytes - before.fullBytes > Math.max(before.fullBytes, this.#options.limits.checkpointAppendedBytesMin);
     const path = isNew ? nextOf(CHECKPOINT_FILE) : CHECKPOINT_FILE;
     const present: PresentLogs = isNew ? new Map() : before.logs;
     const { lastPosition, sizeBytes } = await writeFile(disk, path, isNew, async (file) => {
@@ -146,12 +145,12 @@ export class CheckpointWriter {
         if (before === undefined)
           records.add(RecordType.Log, log.number, recordName(facts), (writer) => writeLogFacts(writer, facts));
         else records.add(RecordType.LogChanges, log.number, '', (writer) => writeLogChanges(writer, before, facts));
-        present.set(log.number, this.formatVersion >= 4 ? longLists(facts) : undefined);
+        present.set(log.number, this.formatVersion >= 4 ? longLists(facts, this.#options.limits) : undefined);
       }
       const hasProducers = producers.producers.length > 0 || (producers.isAll && !isNew);
       if (hasProducers) await this.#writeProducers(records, log.number, producers);
       if (records.pendingBytes >= PIECE_BYTES) await records.flush();
-      else if (++visited % LOGS_A_TURN === 0) await this.#turn();
+      else if (++visited % this.#options.limits.checkpointLogsPerTurn === 0) await this.#turn();
     }
     for (const number of present.keys()) {
       if (logs.has(number)) continue;
@@ -168,8 +167,9 @@ export class CheckpointWriter {
     logNumber: number,
     { isAll, producers }: ProducerChanges,
   ): Promise<void> {
-    for (let from = 0; from === 0 || from < producers.length; from += PRODUCERS_A_RECORD) {
-      const some = producers.slice(from, from + PRODUCERS_A_RECORD);
+    const count = this.#options.limits.checkpointProducersPerRecord;
+    for (let from = 0; from === 0 || from < producers.length; from += count) {
+      const some = producers.slice(from, from + count);
       const type = isAll && from === 0 ? RecordType.FirstProducers : RecordType.Producers;
       records.add(type, logNumber, '', (writer) => {
         writer.uint(some.length);

@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import { type AbortedRanges, type CheckpointedRanges, PackedRanges } from '../state/aborted-transactions.ts';
 import type { LogFacts } from '../state/log-image.ts';
 import { readLogFacts, writeLogFacts } from './checkpoint-codec.ts';
@@ -9,16 +10,16 @@ import type { NumberReader, NumberWriter } from './packed-numbers.ts';
 //
 // Example: the segments were A B C. Retention removes A, C grows, and D begins. The record says [1, 2), and lists C and D.
 
-/** Shorter lists are cheaper to repeat than to remember, for each of thousands of quiet logs. */
-const LONG_ITEMS_MIN = 6;
-
 export interface LogLists extends Pick<LogFacts, 'terms' | 'segments'> {
   readonly aborted: AbortedRanges;
 }
 
 /** The lists of `facts`, if the next record should continue them. */
-export function longLists({ terms, segments, transactions: { aborted } }: LogFacts): LogLists | undefined {
-  const isLong = segments.length > 1 || terms.length + aborted.length >= LONG_ITEMS_MIN;
+export function longLists(
+  { terms, segments, transactions: { aborted } }: LogFacts,
+  limits: Limits,
+): LogLists | undefined {
+  const isLong = segments.length > 1 || terms.length + aborted.length >= limits.checkpointLongItemsMin;
   return isLong ? { terms, segments, aborted } : undefined;
 }
 

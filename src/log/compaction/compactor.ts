@@ -1,4 +1,4 @@
-import { type Clock, type Lane, type Random, Steps, withTimeout } from '../../base/index.ts';
+import { type Clock, type Lane, type Limits, type Random, Steps, withTimeout } from '../../base/index.ts';
 import { Codecs } from '../../codecs/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import { DiskError } from '../disk/disk.ts';
@@ -23,8 +23,6 @@ const READERS_WAIT_MS = 30_000;
 const STOP_CHECK_MS = 100;
 const WHAT = 'compaction';
 const NO_ROOM = 'the disk has no room for the compacted copy of a segment; add space, or move partitions away';
-/** Logs prepared together, because a checkpoint must follow before any of them is compacted. */
-const LOGS_A_CHECKPOINT = 16;
 
 /** A compacted segment before its first batch. */
 const EMPTY = {
@@ -49,6 +47,7 @@ export interface CompactorOptions {
   readonly defer: (callback: () => void) => void;
   /** Runs an action for a log unless it is deleted, and reports an error instead of rejecting. */
   readonly guard: (log: UnifiedLog, what: string, action: () => Promise<void>) => Promise<void>;
+  readonly limits: Limits;
 }
 
 /**
@@ -68,7 +67,7 @@ export class Compactor {
   constructor(options: CompactorOptions) {
     this.#options = options;
     this.#codecs = options.codecs ?? new Codecs();
-    this.#pace = new StepPace(options.clock, options.defer, options.lane, () => this.#throwIfStopped());
+    this.#pace = new StepPace(options.clock, options.defer, options.lane, () => this.#throwIfStopped(), options.limits);
   }
 
   stop(): void {
@@ -80,8 +79,9 @@ export class Compactor {
     for (let due = await this.#dueOf(baselines.keys(), ignoresRatio); due.length > 0; ) {
       // A pass can end before the end of a log.
       const again: UnifiedLog[] = [];
-      for (let from = 0; from < due.length && !this.#isStopped; from += LOGS_A_CHECKPOINT) {
-        again.push(...(await this.#compactSome(due.slice(from, from + LOGS_A_CHECKPOINT), baselines)));
+      const count = this.#options.limits.compactionLogsPerCheckpoint;
+      for (let from = 0; from < due.length && !this.#isStopped; from += count) {
+        again.push(...(await this.#compactSome(due.slice(from, from + count), baselines)));
       }
       due = this.#isStopped ? [] : await this.#dueOf(again, ignoresRatio);
     }
@@ -243,7 +243,7 @@ export class Compactor {
   /** Writes what is kept of `group` to `target`. */
   async #write(log: UnifiedLog, group: readonly Segment[], compactor: BatchCompactor, target: Segment): Promise<void> {
     const { files, space } = this.#options;
-    const output = new SegmentOutput(target, log.segments.settings.indexIntervalBytes);
+    const output = new SegmentOutput(target, log.segments.settings.indexIntervalBytes, this.#options.limits);
     await files.use(target.path, { create: true }, async (file) => {
       for (const segment of group) {
         await passThrough(files, segment, this.#pace, async (batch) => {

@@ -1,8 +1,8 @@
+import type { Limits } from '../../base/index.ts';
 import type { DiskFile } from '../disk/disk.ts';
 import type { Segment } from '../segment/segment.ts';
 import type { CompactedBatch } from './batch-compactor.ts';
 
-const WRITE_BYTES = 1 << 20;
 /** One sync for a whole segment would keep the disk from commits for seconds. */
 const SYNC_BYTES = 4 << 20;
 
@@ -10,11 +10,12 @@ const SYNC_BYTES = 4 << 20;
 export class SegmentOutput {
   readonly #target: Segment;
   readonly #indexIntervalBytes: number;
-  readonly #pending = Buffer.allocUnsafeSlow(WRITE_BYTES);
+  readonly #pending: Buffer;
   #pendingBytes = 0;
   #syncedBytes = 0;
 
-  constructor(target: Segment, indexIntervalBytes: number) {
+  constructor(target: Segment, indexIntervalBytes: number, limits: Limits) {
+    this.#pending = Buffer.allocUnsafeSlow(limits.compactionWriteBytes);
     this.#target = target;
     this.#indexIntervalBytes = indexIntervalBytes;
   }
@@ -31,8 +32,8 @@ export class SegmentOutput {
       target.maxTimestampOffset = lastOffset;
     }
     target.nextOffset = lastOffset + 1;
-    if (this.#pendingBytes + bytes.length > WRITE_BYTES) await this.#write(file);
-    if (bytes.length > WRITE_BYTES) await file.write(bytes, 0, bytes.length, position);
+    if (this.#pendingBytes + bytes.length > this.#pending.length) await this.#write(file);
+    if (bytes.length > this.#pending.length) await file.write(bytes, 0, bytes.length, position);
     else this.#pendingBytes += bytes.copy(this.#pending, this.#pendingBytes);
     target.sizeBytes += bytes.length;
     if (position - this.#syncedBytes < SYNC_BYTES) return;

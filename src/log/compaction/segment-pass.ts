@@ -1,15 +1,11 @@
-import type { Clock, Lane } from '../../base/index.ts';
+import type { Clock, Lane, Limits } from '../../base/index.ts';
 import { batchHeader, type ScanPace } from '../../protocol/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import type { Segment } from '../segment/segment.ts';
 import { checkBatch, checkedBatchBytes, damaged, expectedAt, readSegment } from '../segment/segment-walk.ts';
 
-/**
- * A step ends after this many units, one for each record and one for each 256 bytes, or after `STEP_MS`: the first
- * steps run in code that is not compiled yet.
- */
-const STEP_UNITS = 1_000;
+/** A step also ends after this time, since the first steps run in code that is not compiled yet. */
 const STEP_MS = 2;
 const UNIT_SHIFT = 8;
 const UNITS_PER_LOOK = 50;
@@ -19,6 +15,7 @@ export class StepPace implements ScanPace {
   /** Bytes of the batches that this step has finished. */
   readBytes = 0;
   readonly #clock: Clock;
+  readonly #limits: Limits;
   readonly #defer: (callback: () => void) => void;
   readonly #throwIfStopped: () => void;
   readonly #lane: Lane;
@@ -26,7 +23,14 @@ export class StepPace implements ScanPace {
   #nextLook = 0;
   #startedMs = 0;
 
-  constructor(clock: Clock, defer: (callback: () => void) => void, lane: Lane, throwIfStopped: () => void) {
+  constructor(
+    clock: Clock,
+    defer: (callback: () => void) => void,
+    lane: Lane,
+    throwIfStopped: () => void,
+    limits: Limits,
+  ) {
+    this.#limits = limits;
     this.#clock = clock;
     this.#defer = defer;
     this.#lane = lane;
@@ -37,7 +41,7 @@ export class StepPace implements ScanPace {
     this.#units += 1 + (bytes >> UNIT_SHIFT);
     if (this.#units < this.#nextLook) return false;
     this.#nextLook = this.#units + UNITS_PER_LOOK;
-    return this.#units >= STEP_UNITS || this.#clock.monotonicMs() - this.#startedMs >= STEP_MS;
+    return this.#units >= this.#limits.compactionStepUnits || this.#clock.monotonicMs() - this.#startedMs >= STEP_MS;
   }
 
   async turn(): Promise<void> {

@@ -1,9 +1,8 @@
+import type { Limits } from '../../base/index.ts';
 import type { MaintainedLog } from './maintained-log.ts';
 
 // Which logs are flushed next.
 
-/** Minimum number of logs flushed per WAL file; keeps carried entries from accumulating. */
-const FLUSHED_LOGS_MIN = 32;
 /** Carried entries take at most this share of a WAL file. */
 const CARRIED_SHARE = 1 / 4;
 /** What an entry costs beside its data, in the WAL and in memory. */
@@ -54,10 +53,11 @@ export function largestLogs(
 export function divideAged(
   logs: readonly MaintainedLog[],
   slotBytes: number,
+  limits: Limits,
 ): Record<'carried' | 'flushed', readonly MaintainedLog[]> {
   const sorted = logs.toSorted((left, right) => heldBytes(left) - heldBytes(right));
   let count = 0;
-  for (let bytes = 0; count < sorted.length - FLUSHED_LOGS_MIN; count++) {
+  for (let bytes = 0; count < sorted.length - limits.flushedLogsMin; count++) {
     bytes += heldBytes(sorted[count]!);
     if (bytes > slotBytes * CARRIED_SHARE) break;
   }

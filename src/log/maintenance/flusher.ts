@@ -1,4 +1,4 @@
-import type { Logger, Timer } from '../../base/index.ts';
+import type { Limits, Logger, Timer } from '../../base/index.ts';
 import { allEnded } from '../disk/all-ended.ts';
 import { type DiskError, isNoRoom } from '../disk/disk.ts';
 import type { DiskSpace } from '../disk-space.ts';
@@ -57,6 +57,7 @@ export interface FlusherOptions extends CheckpointerOptions {
   readonly onFatal: (error: LogError) => void;
   /** Called when a segment or checkpoint found no room: remove whatever can be removed. */
   readonly onDiskFull: () => void;
+  readonly limits: Limits;
 }
 
 /**
@@ -190,7 +191,11 @@ export class Flusher {
     const { slotsPerCheckpoint, slotBytes, walGeneration } = this.#options;
     const generation = walGeneration() - Math.ceil(AGED_CHECKPOINTS * slotsPerCheckpoint);
     const aged = this.#flushableLogs().filter(({ entryLog }) => entryLog.oldestGeneration() === generation);
-    const { carried, flushed } = divideAged(this.#space.flushError === undefined ? aged : [], slotBytes);
+    const { carried, flushed } = divideAged(
+      this.#space.flushError === undefined ? aged : [],
+      slotBytes,
+      this.#options.limits,
+    );
     for (const { entryLog } of carried) entryLog.carryForward();
     for (const log of flushed) this.#aged.add(log);
     this.#flushes.wake();

@@ -1,4 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
+import type { Limits } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { RaftOnlyEntry, StoredEntries } from '../state/segment-image.ts';
@@ -10,8 +11,6 @@ import { ENTRIES_SUFFIXES, type Segment } from './segment.ts';
 // repairs need them. The checkpoint says which bytes count, and has their CRC.
 
 const NONE: StoredEntries = { count: 0, from: 0, to: 0, crc: 0 };
-/** A file is not worth its syncs for less. That is one upload, or a dozen elections. */
-const MOVED_BYTES_MIN = 192;
 /** Size of an entry in a checkpoint, without its data. */
 const ENTRY_BYTES = 16;
 /** Heap for the decoded entries, per byte of the file. */
@@ -22,10 +21,14 @@ const DECODED_FACTOR = 2;
  * waiting, and so does the newest entry, for `SegmentSet.forgetEntriesIfEmpty`. None move while the segment has a
  * temporary name: unlike an index, this file could not be built again after a failed rename.
  */
-export function entriesToMove({ ownEntries, swapNumber }: Segment): readonly RaftOnlyEntry[] | undefined {
+export function entriesToMove(
+  { ownEntries, swapNumber }: Segment,
+  limits: Limits,
+): readonly RaftOnlyEntry[] | undefined {
   if (ownEntries.length < 2 || swapNumber !== 0) return undefined;
   const movable = ownEntries.slice(0, -1).filter(({ kind }) => kind !== EntryKind.ConfChange);
-  return movable.reduce((sum, { data }) => sum + ENTRY_BYTES + data.length, 0) < MOVED_BYTES_MIN ? undefined : movable;
+  const bytes = movable.reduce((sum, { data }) => sum + ENTRY_BYTES + data.length, 0);
+  return bytes < limits.entriesFileBytesMin ? undefined : movable;
 }
 
 /** Appends entries to the file, without sync, and returns what it has then. Errors: DiskError. */

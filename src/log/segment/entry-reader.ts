@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import { type Entry, EntryKind, type Index, type Term } from '../../raft/index.ts';
 import type { Disk } from '../disk/disk.ts';
@@ -14,14 +15,12 @@ import type { Segment } from './segment.ts';
 import { type Chunk, readChunk, useChunk } from './segment-chunk.ts';
 import { checkBatch, checkedBatchBytes, expectedAt } from './segment-walk.ts';
 
-/** Positions remembered for each log, so that as many peers can continue reading without an index lookup. */
-const PLACES_MAX = 8;
-
 export interface EntryReaderOptions {
   readonly disk: Disk;
   readonly files: FileCache;
   readonly readBuffers: ReadBuffers;
   readonly indexCache: IndexCache;
+  readonly limits: Limits;
 }
 
 /** A read from one segment, which contains `from`: entries in [from, to), up to `bytesMax` but at least one. */
@@ -83,7 +82,7 @@ export class EntryReader {
   #remember(segment: Segment, { position, index }: IndexedPlace): void {
     this.#places.delete(index);
     this.#places.set(index, { segment, position });
-    if (this.#places.size > PLACES_MAX) this.#places.delete(this.#places.keys().next().value!);
+    if (this.#places.size > this.#options.limits.entryPlacesMax) this.#places.delete(this.#places.keys().next().value!);
   }
 }
 

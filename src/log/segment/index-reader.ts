@@ -1,6 +1,6 @@
+import type { Limits } from '../../base/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
-import { READ_BYTES_MAX } from '../disk/read-buffers.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
 import { readRaftOnlyEntries } from './entries-file.ts';
 import type { IndexCache } from './index-cache.ts';
@@ -11,16 +11,13 @@ import { type EarlierBatches, SegmentIndex } from './segment-index.ts';
 import type { SegmentSet } from './segment-set.ts';
 import { type WalkedBatch, walkBatches } from './segment-walk.ts';
 
-/** Rows that are read and cached together. A search in a full segment reads at most a dozen such pages. */
-const PAGE_ROWS = 128;
-/** A longer start of a segment without rows is indexed, instead of being walked by each reader. */
-const UNINDEXED_BYTES_MAX = READ_BYTES_MAX;
 const CONVERTED_ROWS_A_TURN = 4096;
 
 export interface IndexReaderOptions {
   readonly files: FileCache;
   readonly indexCache: IndexCache;
   readonly defer: (callback: () => void) => void;
+  readonly limits: Limits;
 }
 
 /**
@@ -78,14 +75,14 @@ export class IndexReader {
       if (isBefore(row)) [found, low] = [row, middle + 1];
       else [nextPosition, high] = [row.position, middle];
     }
-    return found ?? (nextPosition <= UNINDEXED_BYTES_MAX ? startOf(segment) : undefined);
+    return found ?? (nextPosition <= this.#options.limits.unindexedBytesMax ? startOf(segment) : undefined);
   }
 
   /** Undefined if it is damaged. */
   async #storedRow(segment: Segment, index: SegmentIndex, number: number): Promise<IndexRow | undefined> {
     const { files, indexCache } = this.#options;
-    const from = number - (number % PAGE_ROWS);
-    const to = Math.min(from + PAGE_ROWS, index.storedRows);
+    const from = number - (number % this.#options.limits.indexPageRows);
+    const to = Math.min(from + this.#options.limits.indexPageRows, index.storedRows);
     const sizeBytes = (to - from) * ROW_BYTES;
     const page = await indexCache.get(`rows ${index.id} ${segment.swapNumber} ${to}`, sizeBytes, () =>
       files.read(segment.filePath('.raft'), from * ROW_BYTES, sizeBytes),
@@ -133,7 +130,7 @@ export class IndexReader {
         return true;
       };
       await walkBatches(this.#options.files, segment, start, sizeBytes, visit, { ownEntries });
-    } while (segment.sizeBytes - earlier.sizeBytes > UNINDEXED_BYTES_MAX);
+    } while (segment.sizeBytes - earlier.sizeBytes > this.#options.limits.unindexedBytesMax);
   }
 }
 

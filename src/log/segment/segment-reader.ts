@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import type { Disk } from '../disk/disk.ts';
 import type { FileCache } from '../disk/file-cache.ts';
@@ -19,8 +20,6 @@ import {
   walkBatches,
 } from './segment-walk.ts';
 
-/** Positions remembered for each log, so that as many sequential readers can continue without an index lookup. */
-const CURSORS_MAX = 16;
 /**
  * Chunks that are read ahead for a sequential reader. With only one, the disk would be idle while the reader uses it.
  */
@@ -62,11 +61,13 @@ export interface SegmentReaderOptions {
   readonly readBuffers: ReadBuffers;
   readonly readAhead: ReadAhead;
   readonly metrics: LogMetrics;
+  readonly limits: Limits;
 }
 
 /** Reads the segments of one log by offset. */
 export class SegmentReader {
   readonly #files: FileCache;
+  readonly #limits: Limits;
   readonly #buffers: ReadBuffers;
   readonly #metrics: LogMetrics;
   readonly #readAhead: ReadAhead;
@@ -75,7 +76,8 @@ export class SegmentReader {
   /** Position of the batch that follows the last one returned to a reader, by that batch's offset; oldest first. */
   readonly #cursors = new Map<Offset, { readonly segment: Segment; readonly position: number }>();
 
-  constructor({ disk, files, readBuffers, readAhead, metrics }: SegmentReaderOptions, indexes: IndexReader) {
+  constructor({ disk, files, readBuffers, readAhead, metrics, limits }: SegmentReaderOptions, indexes: IndexReader) {
+    this.#limits = limits;
     this.#indexes = indexes;
     this.#blockBytes = disk.blockBytes;
     this.#files = files;
@@ -196,7 +198,7 @@ export class SegmentReader {
   #remember(segment: Segment, nextOffset: Offset, position: number): void {
     this.#cursors.delete(nextOffset);
     this.#cursors.set(nextOffset, { segment, position });
-    if (this.#cursors.size > CURSORS_MAX) {
+    if (this.#cursors.size > this.#limits.readCursorsMax) {
       for (const oldest of this.#cursors.keys()) {
         this.#cursors.delete(oldest);
         break;

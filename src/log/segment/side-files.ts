@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import { appendEntries, entriesToMove } from './entries-file.ts';
 import { ROW_BYTES } from './index-rows.ts';
@@ -6,12 +7,7 @@ import { ENTRIES_SUFFIXES, type Segment, type SegmentSuffix } from './segment.ts
 import type { SegmentSet } from './segment-set.ts';
 import type { UnsyncedFiles } from './unsynced-files.ts';
 
-/**
- * An open segment stores its new index rows whenever its size passes a multiple of this. So a crash leaves at most this
- * much without rows, and quiet partitions have no second file to sync.
- */
-const STORE_STEP_BYTES = 1 << 20;
-/** Replaces `STORE_STEP_BYTES` at shutdown, so that little of a segment is unindexed after the restart. */
+/** Replaces `Limits.indexStoreStepBytes` at shutdown, so that little of a segment is unindexed after the restart. */
 const CLOSING_STEP_BYTES = 16 << 10;
 /** Limits the memory of an open segment with a dense index. */
 const PENDING_ROWS_MAX = 128;
@@ -23,6 +19,7 @@ export interface SideFilesOptions {
   readonly files: FileCache;
   /** Whether the format of the data folder permits `.entries` files. */
   readonly movesEntries: () => boolean;
+  readonly limits: Limits;
 }
 
 /**
@@ -39,13 +36,14 @@ export class SideFiles {
   }
 
   isDue(segment: Segment): boolean {
-    if (hasRowsToStore(segment)) return true;
-    return this.#options.movesEntries() && entriesToMove(segment) !== undefined;
+    const { movesEntries, limits } = this.#options;
+    if (hasRowsToStore(segment, limits)) return true;
+    return movesEntries() && entriesToMove(segment, limits) !== undefined;
   }
 
   /** Stores what is due. Errors: DiskError. */
   async store(segments: SegmentSet, segment: Segment, occasion?: Occasion): Promise<void> {
-    const { files, movesEntries } = this.#options;
+    const { files, movesEntries, limits } = this.#options;
     // Must run in the same step that changes the segment's image, since a checkpoint can take the image at any time.
     const noteWritten = (suffix: SegmentSuffix, isNew: boolean): void => {
       this.#unsynced.add(segment.filePath(suffix));
@@ -53,14 +51,14 @@ export class SideFiles {
       segments.sideFileWrites++;
     };
     const { index } = segment;
-    const hasRows = hasRowsToStore(segment, occasion);
+    const hasRows = hasRowsToStore(segment, limits, occasion);
     if (hasRows) {
       await writePendingRows(files, segment);
       noteWritten('.raft', index.storedRows === 0);
       index.noteStored();
     }
     if (occasion === 'sealing' || (hasRows && segment.sealed)) await writeKafkaIndexes(files, segment);
-    const moved = new Set(movesEntries() ? entriesToMove(segment) : undefined);
+    const moved = new Set(movesEntries() ? entriesToMove(segment, limits) : undefined);
     if (moved.size === 0) return;
     const stored = await appendEntries(files, segment, [...moved]);
     for (const suffix of ENTRIES_SUFFIXES) noteWritten(suffix, segment.storedEntries === undefined);
@@ -70,8 +68,8 @@ export class SideFiles {
 }
 
 /** Writes and syncs the index of a compacted, repaired or received segment that is not in a log yet. Errors: DiskError. */
-export async function writeIndexFiles(files: FileCache, segment: Segment): Promise<void> {
-  if (hasRowsToStore(segment)) {
+export async function writeIndexFiles(files: FileCache, segment: Segment, limits: Limits): Promise<void> {
+  if (hasRowsToStore(segment, limits)) {
     await writePendingRows(files, segment);
     await files.use(segment.filePath('.raft'), {}, (file) => file.sync());
     segment.index.noteStored();
@@ -80,11 +78,11 @@ export async function writeIndexFiles(files: FileCache, segment: Segment): Promi
   await files.forget(segment.filePath('.raft'));
 }
 
-function hasRowsToStore({ index, sealed, sizeBytes }: Segment, occasion?: Occasion): boolean {
+function hasRowsToStore({ index, sealed, sizeBytes }: Segment, limits: Limits, occasion?: Occasion): boolean {
   const count = index.rowCount - index.storedRows;
   if (count === 0) return false;
   if (sealed || occasion === 'sealing' || count >= PENDING_ROWS_MAX) return true;
-  const stepBytes = occasion === 'closing' ? CLOSING_STEP_BYTES : STORE_STEP_BYTES;
+  const stepBytes = occasion === 'closing' ? CLOSING_STEP_BYTES : limits.indexStoreStepBytes;
   return Math.floor(index.pendingRow(index.storedRows).position / stepBytes) < Math.floor(sizeBytes / stepBytes);
 }
 

@@ -209,7 +209,7 @@ export class LogImport implements SnapshotInstall {
       await file.close();
     }
     await checkReceivedSegment(files, segment, this.#terms, this.#log.segments.settings.indexIntervalBytes);
-    await writeIndexFiles(files, segment);
+    await writeIndexFiles(files, segment, this.#context.limits);
     incoming.isComplete = true;
   }
 

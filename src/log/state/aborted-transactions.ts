@@ -1,9 +1,6 @@
-import { NO_ITEMS } from '../../base/index.ts';
+import { type Limits, NO_ITEMS } from '../../base/index.ts';
 import { NumberReader, NumberWriter } from '../checkpoint/packed-numbers.ts';
 import type { Offset, ProducerId } from '../types.ts';
-
-/** Ranges that are packed together. Looking one up unpacks this many, which takes some microseconds. */
-const BLOCK_RANGES = 256;
 
 /** An aborted transaction whose marker is committed. `lastOffset` is the marker's. */
 export interface AbortedRange<Id = ProducerId> {
@@ -45,6 +42,11 @@ export class AbortedTransactions {
   #newest: BoundedRange[] = [];
   /** The block that was unpacked last: compaction and readers go through the log in order. */
   #unpacked: { readonly block: Block; readonly ranges: readonly AbortedRange[] } | undefined;
+  readonly #limits: Limits;
+
+  constructor(limits: Limits) {
+    this.#limits = limits;
+  }
 
   /**
    * Adds transactions in the order of their markers. `oldestOpen`: the first offset of the oldest transaction that is
@@ -61,7 +63,7 @@ export class AbortedTransactions {
     this.pushedCount += ranges.length;
     for (const range of bounded) {
       this.#newest.push(range);
-      if (this.#newest.length === BLOCK_RANGES) this.#pack();
+      if (this.#newest.length === this.#limits.abortedRangesPerBlock) this.#pack();
     }
   }
 
@@ -71,7 +73,7 @@ export class AbortedTransactions {
     const firstOf = (some: readonly AbortedRange[]): Offset => Math.min(...some.map(({ firstOffset }) => firstOffset));
     let rest: AbortedRange[] = [];
     for (const range of ranges) {
-      if (rest.push(range) < BLOCK_RANGES) continue;
+      if (rest.push(range) < this.#limits.abortedRangesPerBlock) continue;
       blocks.push({ block: packed(rest, range.lastOffset), from: firstOf(rest) });
       rest = [];
     }

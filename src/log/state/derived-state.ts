@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import { type Entry, EntryKind, type Index } from '../../raft/index.ts';
 import type { Offset, TrackedEnd } from '../types.ts';
@@ -26,16 +27,18 @@ export class DerivedState {
   onBegin: ((offset: Offset) => void) | undefined;
   /** Producers and transactions already include the entries up to this index; only replay appends older ones. */
   #trackedIndex!: Index;
+  readonly #limits: Limits;
 
-  constructor(image: DerivedImage, limit: TableLimit) {
-    this.producers = new ProducerTable(limit);
+  constructor(image: DerivedImage, limit: TableLimit, limits: Limits) {
+    this.#limits = limits;
+    this.producers = new ProducerTable(limit, limits);
     this.load(image);
   }
 
   /** Replaces the whole state by `image`. */
   load({ terms, committedIndex, producers, transactions, membership, remote }: DerivedImage): void {
     this.terms = new TermHistory(terms);
-    this.transactions = new TransactionTable();
+    this.transactions = new TransactionTable(this.#limits);
     this.transactions.load(transactions);
     this.producers.load(producers);
     this.members = new MembershipRecord(membership ?? NO_MEMBERSHIP);
@@ -49,7 +52,7 @@ export class DerivedState {
 
   /** Takes the producers and transactions of `other`, which include the entries up to `index`. */
   adopt(other: DerivedState, index: Index): void {
-    this.transactions = new TransactionTable();
+    this.transactions = new TransactionTable(this.#limits);
     this.transactions.load(other.transactions.image(index));
     this.producers.load(other.producers.committed());
     this.#trackedIndex = Math.max(this.#trackedIndex, index);

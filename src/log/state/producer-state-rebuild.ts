@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { ActiveProducer } from '../record-log.ts';
 import type { Offset } from '../types.ts';
@@ -24,10 +25,11 @@ export class ProducerStateRebuild {
   readonly #log: RebuiltLog;
   readonly #found: DerivedState;
 
-  constructor(log: RebuiltLog, limit: ProducerLimit) {
+  constructor(log: RebuiltLog, limit: ProducerLimit, limits: Limits) {
     this.#log = log;
     // Not counted, so that no log forgets a producer because of this copy.
-    this.#found = new DerivedState(NOTHING, { perLogMax: limit.perLogMax, nowMs: () => limit.nowMs(), changed() {} });
+    const uncounted = { perLogMax: limit.perLogMax, nowMs: () => limit.nowMs(), changed() {} };
+    this.#found = new DerivedState(NOTHING, uncounted, limits);
   }
 
   get startOffset(): Offset {

@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import { batchHeader, ControlType, readControlRecord } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { ActiveProducer, ProducerStates, SequenceCheck } from '../record-log.ts';
@@ -18,8 +19,6 @@ import {
 } from './producer-state.ts';
 
 const NO_PRODUCER = -1;
-/** At least this many changes are tracked one by one. */
-const CHANGES_MIN = 16;
 
 export type TableLimit = Pick<ProducerLimit, 'perLogMax' | 'nowMs' | 'changed'>;
 
@@ -65,6 +64,7 @@ const SEQUENCE_OK_IN_TRANSACTION: SequenceCheck = { kind: 'ok', inTransaction: t
  */
 export class ProducerTable implements ProducerStates, LimitedProducers {
   readonly #limit: TableLimit;
+  readonly #limits: Limits;
   /** Producers in the order of their last append. */
   #producers = NO_PRODUCERS;
   /** Undoes appends above the commit index; oldest first. */
@@ -72,7 +72,8 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   /** Producers whose committed state differs from the last checkpoint; undefined: the next one takes all. */
   #changed: Set<ProducerId> | undefined;
 
-  constructor(limit: TableLimit) {
+  constructor(limit: TableLimit, limits: Limits) {
+    this.#limits = limits;
     this.#limit = limit;
   }
 
@@ -270,7 +271,7 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
     if (this.#changed === undefined) return;
     if (this.#changed === NO_CHANGES) this.#changed = new Set();
     this.#changed.add(producerId);
-    if (this.#changed.size > this.#producers.size + CHANGES_MIN) this.#changed = undefined;
+    if (this.#changed.size > this.#producers.size + this.#limits.producerChangesMin) this.#changed = undefined;
   }
 
   #forget(producerId: ProducerId): void {

@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert, type Limits } from '../../base/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { AbortedTransaction } from '../record-log.ts';
 import type { Offset, ProducerId } from '../types.ts';
@@ -45,9 +45,6 @@ export function fromStoredTransactions({ open, aborted }: StoredTransactions): T
   };
 }
 
-/** Stable transactions behind an open one that are kept before the list is tidied. */
-const STABLE_MAX = 64;
-
 /**
  * The transactions of one log, derived from its batches and markers. They determine the last stable offset, and what
  * readers must skip.
@@ -58,7 +55,13 @@ export class TransactionTable {
   #stableCount = 0;
   /** Transactions whose end is not committed, in the order of their markers. */
   readonly #ending: UnstableTransaction[] = [];
-  readonly #aborted = new AbortedTransactions();
+  readonly #aborted: AbortedTransactions;
+  readonly #limits: Limits;
+
+  constructor(limits: Limits) {
+    this.#limits = limits;
+    this.#aborted = new AbortedTransactions(limits);
+  }
 
   /** The oldest transaction that is open, or whose end is not committed; undefined if there is none. */
   get oldest(): { readonly producerId: ProducerId; readonly firstOffset: Offset } | undefined {
@@ -146,7 +149,7 @@ export class TransactionTable {
     while (leading < all.length && all[leading]!.isStable) leading++;
     if (leading > 0) all.splice(0, leading);
     this.#stableCount -= leading;
-    if (this.#stableCount <= Math.max(STABLE_MAX, all.length / 2)) return;
+    if (this.#stableCount <= Math.max(this.#limits.stableTransactionsMax, all.length / 2)) return;
     this.#unstable = all.filter((each) => !each.isStable);
     this.#stableCount = 0;
   }

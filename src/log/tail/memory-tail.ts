@@ -1,11 +1,9 @@
-import { assert } from '../../base/index.ts';
+import { assert, type Limits } from '../../base/index.ts';
 import { EntryKind, type Index, type Term } from '../../raft/index.ts';
 import type { LogRead, LogReadRequest } from '../record-log.ts';
 import type { Offset } from '../types.ts';
 import type { TailBudget, TailHolder } from './tail-budget.ts';
 import type { TailEntry } from './tail-entry.ts';
-
-const COMPACT_AFTER = 1024;
 
 /** The last flushed entry. */
 export interface FlushedEnd {
@@ -25,6 +23,7 @@ export class MemoryTail implements TailHolder {
   lastTerm: Term = 0;
   endOffset: Offset = 0;
   readonly #budget: TailBudget;
+  readonly #limits: Limits;
   #entries: (TailEntry | undefined)[] = [];
   #head = 0;
   #flushed: FlushedEnd;
@@ -41,7 +40,8 @@ export class MemoryTail implements TailHolder {
   #committedBytes = 0;
   #committedIndex: Index = 0;
 
-  constructor(budget: TailBudget, flushed: FlushedEnd) {
+  constructor(budget: TailBudget, flushed: FlushedEnd, limits: Limits) {
+    this.#limits = limits;
     this.#budget = budget;
     this.#flushed = flushed;
     this.#noteEnd(flushed);
@@ -230,7 +230,7 @@ export class MemoryTail implements TailHolder {
     if (this.#head === this.#entries.length) {
       this.#entries = [];
       this.#head = 0;
-    } else if (this.#head > COMPACT_AFTER && this.#head * 2 > this.#entries.length) {
+    } else if (this.#head > this.#limits.tailFreePlacesMax && this.#head * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#head);
       this.#head = 0;
     }

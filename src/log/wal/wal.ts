@@ -1,4 +1,4 @@
-import { type Clock, fairStepMs, type Timer } from '../../base/index.ts';
+import { type Clock, fairStepMs, type Limits, type Timer } from '../../base/index.ts';
 import { BlockWriter } from '../disk/block-writer.ts';
 import { type Disk, isNoRoom } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -17,15 +17,12 @@ import type { WalSlot, WalSlots } from './wal-slots.ts';
 
 /** Limits the size of a write, so that an acknowledgement waits no more than a few milliseconds for it. */
 const COMMIT_BYTES_MAX = 4 << 20;
-const COMMIT_FRAMES_MAX = 16_384;
 /**
  * Longest wait for the next requests of producers that just got a response, and the share of their bytes to wait for.
  */
 const GATHER_MS_MAX = 3;
 const GATHER_SHARE = 0.9;
 
-/** Owners notified in a short turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
-const OWNERS_PER_TURN = 32;
 /** Reserved at the end of each WAL file, at most, for frames that free space: a full disk may have no next file. */
 const RESERVED_BYTES_MAX = 64 << 10;
 const RESERVED_SHARE = 1 / 16;
@@ -90,6 +87,7 @@ export interface WalOptions {
   readonly onRotated: () => void;
   /** Called after a failed write or sync that must stop the node. */
   readonly onFatal: (error: LogError) => void;
+  readonly limits: Limits;
 }
 
 /** The part of the write-ahead log that logs use. */
@@ -116,10 +114,10 @@ function freesSpace({ type }: WalItem): boolean {
   return type === FrameType.LogStart || type === FrameType.Delete;
 }
 
-function hasFewOwners(items: readonly WalItem[]): boolean {
-  if (items.length <= OWNERS_PER_TURN) return true;
+function hasFewOwners(items: readonly WalItem[], ownersMax: number): boolean {
+  if (items.length <= ownersMax) return true;
   const owners = new Set<WalOwner>();
-  return items.every(({ owner }) => owners.add(owner).size <= OWNERS_PER_TURN);
+  return items.every(({ owner }) => owners.add(owner).size <= ownersMax);
 }
 
 /** Notifies the owners of `items` that these are durable. */
@@ -137,7 +135,7 @@ export class WriteAheadLog implements FrameQueue {
   readonly #options: WalOptions;
   readonly #writer: BlockWriter;
   readonly #pace: CommitPace;
-  readonly #head = Buffer.alloc(COMMIT_HEADER_BYTES + COMMIT_FRAMES_MAX * FRAME_BYTES);
+  readonly #head: Buffer;
   #pending: WalItem[] = [];
   #pendingBytes = 0;
   #writingBytes = 0;
@@ -158,6 +156,7 @@ export class WriteAheadLog implements FrameQueue {
   constructor(options: WalOptions) {
     this.#options = options;
     this.#writer = new BlockWriter(options.disk, COMMIT_BYTES_MAX + (1 << 20));
+    this.#head = Buffer.alloc(COMMIT_HEADER_BYTES + options.limits.walCommitFramesMax * FRAME_BYTES);
     this.#generation = options.nextGeneration - 1;
     this.#sequence = options.nextSequence;
     this.#pace = new CommitPace(options.clock);
@@ -213,7 +212,7 @@ export class WriteAheadLog implements FrameQueue {
       // Start the next write before notifying the owners, so that the disk is never idle while there is work.
       next = error === undefined && awaitedBytes === 0 ? this.#beginCommit() : undefined;
       if (error !== undefined) this.#notifyFailed(items, error);
-      else if (hasFewOwners(items)) notifyDurable(items);
+      else if (hasFewOwners(items, this.#options.limits.walOwnersPerTurn)) notifyDurable(items);
       else {
         this.#notifying = this.#notifyInTurns(items);
         await this.#notifying;
@@ -253,27 +252,28 @@ export class WriteAheadLog implements FrameQueue {
    */
   async #notifyInTurns(items: readonly WalItem[]): Promise<void> {
     const owned = [...Map.groupBy(items, (item) => item.owner).values()];
-    const { clock, defer } = this.#options;
-    for (let at = 0, endMs = 0; at < owned.length; at += OWNERS_PER_TURN) {
+    const { clock, defer, limits } = this.#options;
+    for (let at = 0, endMs = 0; at < owned.length; at += limits.walOwnersPerTurn) {
       const pausedMs = clock.monotonicMs();
       if (at > 0 && pausedMs >= endMs) {
         await new Promise<void>((resolve) => defer(resolve));
         endMs = clock.monotonicMs() + fairStepMs(clock.monotonicMs() - pausedMs);
       }
-      notifyDurable(owned.slice(at, at + OWNERS_PER_TURN).flat());
+      notifyDurable(owned.slice(at, at + limits.walOwnersPerTurn).flat());
     }
   }
 
   #take(): WalItem[] {
     const pending = this.#pending;
-    if (this.#pendingBytes <= COMMIT_BYTES_MAX && pending.length <= COMMIT_FRAMES_MAX) {
+    const { walCommitFramesMax } = this.#options.limits;
+    if (this.#pendingBytes <= COMMIT_BYTES_MAX && pending.length <= walCommitFramesMax) {
       this.#pending = [];
       this.#pendingBytes = 0;
       return pending;
     }
     let bytes = 0;
     let count = 0;
-    while (count < pending.length && count < COMMIT_FRAMES_MAX) {
+    while (count < pending.length && count < walCommitFramesMax) {
       const next = frameBytes(pending[count]!);
       if (count > 0 && bytes + next > COMMIT_BYTES_MAX) break;
       bytes += next;

@@ -86,7 +86,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#times = new GroupTimes(metrics, context.clock);
     this.followerChecks = new FollowerChecks(log, context);
     this.memory = new GroupMemory(context.pool, log);
-    this.writes = new LogWrites(log, this.memory, metrics, this);
+    this.writes = new LogWrites(log, this.memory, metrics, this, context.limits);
     const { followerChecks, memory } = this;
     this.#sender = new GroupSender(options, { group, followerChecks, memory, commitInterest: group.commitInterest });
     this.#gate = new GroupGate(context.flow, log, this);

@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
+import type { BufferPool, Clock, Limits, Logger, Random } from '../../base/index.ts';
 import type { LogError, PartitionLog } from '../../log/index.ts';
 import type { Index, NodeId, RaftNodeFactory } from '../../raft/index.ts';
 import type { GroupId, Transport } from '../../transport/index.ts';
@@ -39,6 +39,7 @@ export interface GroupContext {
   readonly moves: MoveThrottle;
   readonly pool: BufferPool;
   readonly metrics: ReplicationMetrics;
+  readonly limits: Limits;
 }
 
 /**

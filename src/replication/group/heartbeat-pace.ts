@@ -1,9 +1,7 @@
-import type { Clock } from '../../base/index.ts';
+import type { Clock, Limits } from '../../base/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
 
-/** Time between two heartbeats for each active group that the node leads. Keeps them at about 3 % of a core. */
-const MS_PER_GROUP = 4;
 const INTERVAL_MS_MAX = 1_000;
 /** The interval shrinks by this part of the time that passes, so that it still covers the ticks that were put off. */
 const DECAY = 0.25;
@@ -17,12 +15,14 @@ const DECAY = 0.25;
  */
 export class HeartbeatPace {
   readonly #nodeId: NodeId;
+  readonly #limits: Limits;
   readonly #clock: Clock;
   readonly #transport: Pick<Transport, 'peer'> | undefined;
   #peakMs = 0;
   #peakedMs = 0;
 
-  constructor(nodeId: NodeId, clock: Clock, transport: Pick<Transport, 'peer'> | undefined) {
+  constructor(nodeId: NodeId, clock: Clock, transport: Pick<Transport, 'peer'> | undefined, limits: Limits) {
+    this.#limits = limits;
     this.#nodeId = nodeId;
     this.#clock = clock;
     this.#transport = transport;
@@ -34,7 +34,7 @@ export class HeartbeatPace {
   }
 
   noteActiveLeaders(count: number): void {
-    this.#peakMs = Math.max(this.intervalMs, Math.min(INTERVAL_MS_MAX, count * MS_PER_GROUP));
+    this.#peakMs = Math.max(this.intervalMs, Math.min(INTERVAL_MS_MAX, count * this.#limits.heartbeatMsPerGroup));
     this.#peakedMs = this.#clock.monotonicMs();
   }
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import type { Clock, Limits } from '../../base/index.ts';
 import { type Message, MessageType } from '../../raft/index.ts';
 import type { GroupId } from '../../transport/index.ts';
 
@@ -14,7 +14,6 @@ interface HeldGroup {
 }
 
 const GROUPS_MAX = 4_096;
-const MESSAGES_MAX = 64;
 const GROUP_BYTES_MAX = 1 << 20;
 const BYTES_MAX = 16 << 20;
 const HOLD_MS = 2_000;
@@ -26,10 +25,12 @@ const HOLD_MS = 2_000;
  */
 export class HeldMessages {
   readonly #clock: Clock;
+  readonly #limits: Limits;
   readonly #groups = new Map<string, HeldGroup>();
   #sizeBytes = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limits: Limits) {
+    this.#limits = limits;
     this.#clock = clock;
   }
 
@@ -44,7 +45,8 @@ export class HeldMessages {
       this.#groups.set(key, group);
     }
     const sizeBytes = payloadBytes(message);
-    if (group.messages.length >= MESSAGES_MAX || group.sizeBytes + sizeBytes > GROUP_BYTES_MAX) return false;
+    if (group.messages.length >= this.#limits.heldMessagesMax || group.sizeBytes + sizeBytes > GROUP_BYTES_MAX)
+      return false;
     if (this.#sizeBytes + sizeBytes > BYTES_MAX) return false;
     this.#sizeBytes += sizeBytes;
     group.messages.push({ message, release });

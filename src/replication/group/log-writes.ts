@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import type { PartitionLog } from '../../log/index.ts';
 import type { AppendWork, Entry, HardState, Index } from '../../raft/index.ts';
 import type { GroupMetrics } from '../metrics.ts';
@@ -16,8 +17,6 @@ export interface WritesOwner {
   onTruncating(from: Index): void;
 }
 
-/** The stored commit index of a leader is at most about this many entries behind. */
-const COMMIT_HINT_ENTRIES = 100;
 /** Never written to. */
 const NO_WORKS: PendingWork[] = [];
 
@@ -27,6 +26,7 @@ const NO_WORKS: PendingWork[] = [];
  */
 export class LogWrites {
   readonly #log: PartitionLog;
+  readonly #limits: Limits;
   readonly #memory: GroupMemory;
   readonly #metrics: GroupMetrics;
   readonly #owner: WritesOwner;
@@ -35,7 +35,8 @@ export class LogWrites {
   /** The number of the newest append to the log. */
   #lastAppend: number;
 
-  constructor(log: PartitionLog, memory: GroupMemory, metrics: GroupMetrics, owner: WritesOwner) {
+  constructor(log: PartitionLog, memory: GroupMemory, metrics: GroupMetrics, owner: WritesOwner, limits: Limits) {
+    this.#limits = limits;
     this.#log = log;
     this.#memory = memory;
     this.#metrics = metrics;
@@ -144,6 +145,8 @@ export class LogWrites {
    */
   #commitHint(): HardState | undefined {
     const { hardState, commitIndex } = this.#log;
-    return commitIndex - hardState.commit < COMMIT_HINT_ENTRIES ? undefined : { ...hardState, commit: commitIndex };
+    return commitIndex - hardState.commit < this.#limits.commitHintEntries
+      ? undefined
+      : { ...hardState, commit: commitIndex };
   }
 }

@@ -1,4 +1,4 @@
-import { assert, type Clock, fairStepMs, Limiter, type Random, type Timer } from '../../base/index.ts';
+import { assert, type Clock, fairStepMs, Limiter, type Limits, type Random, type Timer } from '../../base/index.ts';
 import { type CampaigningGroup, CampaignQueue } from './campaign-queue.ts';
 import type { HeartbeatPace } from './heartbeat-pace.ts';
 
@@ -25,6 +25,7 @@ export interface SchedulerOptions {
   readonly pace?: Pick<HeartbeatPace, 'noteActiveLeaders'>;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
+  readonly limits: Limits;
 }
 
 /**
@@ -35,15 +36,13 @@ const TICK_MS_PER_GROUP = 0.1;
 /** Time for pumping in one turn of the event loop, and the groups that are pumped between two looks at the clock. */
 const PUMP_MS_MAX = 3;
 const PUMPS_PER_LOOK = 16;
-/** Concurrent reads of old entries from disk, of up to 1 MiB each. */
-const LOADS_AT_ONCE = 16;
 
 /**
  * Schedules the work of a node's groups. One timer ticks all groups that are not quiesced, and all work that becomes
  * ready in a turn of the event loop is done once at its end. Quiesced groups cost nothing.
  */
 export class NodeScheduler {
-  readonly loads = new Limiter(LOADS_AT_ONCE);
+  readonly loads: Limiter;
   readonly #options: SchedulerOptions;
   readonly #active = new Set<ScheduledGroup>();
   #scheduled: ScheduledGroup[] = [];
@@ -61,6 +60,7 @@ export class NodeScheduler {
 
   constructor(options: SchedulerOptions) {
     this.#options = options;
+    this.loads = new Limiter(options.limits.entryLoadsAtOnce);
     this.#campaigns = new CampaignQueue(options.clock, options.random);
   }
 

@@ -1,4 +1,11 @@
-import { type BackgroundScheduler, type Clock, type Lane, Limiter, type Logger } from '../../base/index.ts';
+import {
+  type BackgroundScheduler,
+  type Clock,
+  type Lane,
+  Limiter,
+  type Limits,
+  type Logger,
+} from '../../base/index.ts';
 import { LogError, type SnapshotInstall } from '../../log/index.ts';
 import type { Index, NodeId, SnapshotMessage } from '../../raft/index.ts';
 import { RpcError, type Transport } from '../../transport/index.ts';
@@ -17,13 +24,11 @@ import {
 } from './snapshot-offers.ts';
 import type { SnapshotGroup } from './snapshot-types.ts';
 
-const FETCHES_AT_ONCE = 4;
 /** For this long, a snapshot that did not fit is not fetched again. */
 const NO_ROOM_PAUSE_MS = 3_000;
 const GROWTH_ASKED_EVERY_MS = 250;
 /** The leader gives up on a silent follower, and the sync of one large segment can take longer than it waits. */
 const KEEP_ALIVE_MS = 3_000;
-const PIECE_BYTES = 1 << 20;
 const PIECE_TIMEOUT_MS = 5_000;
 const PIECE_ATTEMPTS = 3;
 
@@ -55,6 +60,7 @@ export interface SnapshotFetchesOptions {
   readonly background: BackgroundScheduler;
   readonly moves: MoveThrottle;
   readonly after: (delayMs: number, callback: () => void) => void;
+  readonly limits: Limits;
 }
 
 /**
@@ -66,17 +72,15 @@ export class SnapshotFetches {
   readonly #options: SnapshotFetchesOptions;
   readonly #fetches = new Map<SnapshotGroup, Fetch>();
   /** Apart, since moves hold their places for long, and acknowledgements may wait for a voter. */
-  readonly #running = {
-    throttled: new Limiter(FETCHES_AT_ONCE),
-    moves: new Limiter(FETCHES_AT_ONCE),
-    others: new Limiter(FETCHES_AT_ONCE),
-  };
+  readonly #running: Readonly<Record<'throttled' | 'moves' | 'others', Limiter>>;
   readonly #lane: Lane;
   /** The index of the snapshot for which a group had no room. It may get that far by entries instead. */
   readonly #refused = new WeakMap<SnapshotGroup, Index>();
 
   constructor(options: SnapshotFetchesOptions) {
     this.#options = options;
+    const places = (): Limiter => new Limiter(options.limits.snapshotFetchesAtOnce);
+    this.#running = { throttled: places(), moves: places(), others: places() };
     this.#lane = options.background.lane('catch-up', options);
   }
 
@@ -205,8 +209,8 @@ export class SnapshotFetches {
   ): Promise<number> {
     let position = 0;
     for await (const batches of kept) {
-      for (let at = 0; at < batches.length; at += PIECE_BYTES) {
-        const own = batches.subarray(at, at + Math.min(PIECE_BYTES, sizeBytes - position));
+      for (let at = 0; at < batches.length; at += this.#options.limits.snapshotPieceBytes) {
+        const own = batches.subarray(at, at + Math.min(this.#options.limits.snapshotPieceBytes, sizeBytes - position));
         const { length } = own;
         if (length === 0) return position;
         const request = { id: fetch.id, segment, position, length, digest: digestOf(own) };
@@ -227,8 +231,11 @@ export class SnapshotFetches {
   /** Fetches [from, sizeBytes) of a segment or manifest. The next piece is requested while the last one is written. */
   async #pieces(fetch: Fetch, segment: number, from: number, sizeBytes: number, take: TakePiece): Promise<void> {
     const ask = (position: number): Promise<Buffer> => {
-      const throttled = fetch.move === undefined ? PIECE_BYTES : this.#options.moves.pieceBytesMax(fetch.move);
-      const length = Math.min(PIECE_BYTES, throttled, sizeBytes - position);
+      const throttled =
+        fetch.move === undefined
+          ? this.#options.limits.snapshotPieceBytes
+          : this.#options.moves.pieceBytesMax(fetch.move);
+      const length = Math.min(this.#options.limits.snapshotPieceBytes, throttled, sizeBytes - position);
       const asked = this.#read(fetch, { id: fetch.id, segment, position, length });
       // The error is handled when the piece is awaited.
       asked.catch(() => {});

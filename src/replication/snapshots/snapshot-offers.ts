@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { Clock, Logger } from '../../base/index.ts';
+import type { Clock, Limits, Logger } from '../../base/index.ts';
 import type { LogSnapshot } from '../../log/index.ts';
 import type { NodeId, Snapshot } from '../../raft/index.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -8,11 +8,7 @@ import type { MoveThrottle } from '../move-throttle.ts';
 import type { CatchUps } from './catch-ups.ts';
 import type { SnapshotGroup } from './snapshot-types.ts';
 
-/**
- * Snapshots that are kept for followers at a time, for all groups together. Each prevents the deletion of its files.
- */
-const OFFERS_MAX = 32;
-/** Further places for voters only: moves can hold the others for hours, and acknowledgements may wait for a voter. */
+/** Further places for voters only: moves can hold the `snapshotOffersMax` others for hours, and acknowledgements may wait for a voter. */
 const VOTER_OFFERS_MAX = 32;
 /**
  * A follower that requests nothing for this long has given up, and a snapshot from which nothing is read is released.
@@ -72,6 +68,7 @@ export interface SnapshotOffersOptions {
   readonly metrics: ReplicationMetrics;
   readonly moves: Pick<MoveThrottle, 'appliesTo'>;
   readonly catchUps: CatchUps;
+  readonly limits: Limits;
 }
 
 /** Provides snapshots on leaders: one for each group that needs it, kept while followers fetch it in pieces. */
@@ -111,7 +108,7 @@ export class SnapshotOffers {
       this.forget(group);
     }
     const isPaused = this.#options.clock.monotonicMs() < (this.#pauses.get(group)?.untilMs ?? Number.NEGATIVE_INFINITY);
-    const places = OFFERS_MAX + (isNeededByVoter(group) ? VOTER_OFFERS_MAX : 0);
+    const places = this.#options.limits.snapshotOffersMax + (isNeededByVoter(group) ? VOTER_OFFERS_MAX : 0);
     // A node that joins waits for the metadata, which must not wait for moves.
     const hasPlace = this.#offers.size + this.#making.size < places || this.#isMetadata(group);
     if (hasPlace && !isPaused && !this.#making.has(group)) void this.#make(group);

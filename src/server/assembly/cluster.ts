@@ -27,11 +27,10 @@ export async function joinCluster(
   context: NodeContext,
   { disk, logs, useFeaturesOf }: StoragePart,
 ): Promise<ClusterPart> {
-  const { options, dependencies, nodeId, config, clock, random, buffers, loggerOf, disposers } = context;
+  const { options, dependencies, nodeId, config, clock, random, buffers, loggerOf, disposers, limits } = context;
   const { onFatal, defer } = dependencies;
-  const link = await orStartError(
-    NodeLink.open(options, disk, { ...dependencies, logger: loggerOf('transport'), config, random, clock, buffers }),
-  );
+  const effects = { ...dependencies, logger: loggerOf('transport'), config, random, clock, buffers, limits };
+  const link = await orStartError(NodeLink.open(options, disk, effects));
   // The data folder must not be unlocked while `node.json` is being replaced.
   disposers.defer(() => link.node.settled());
   const { transport } = link;
@@ -44,7 +43,8 @@ export async function joinCluster(
     buffers,
     isInternal: (topic) => topic === METADATA_TOPIC || coordinatorTopics.has(topic),
     metadataTopic: METADATA_TOPIC,
-    settings: () => replicationSettings(config),
+    settings: () => replicationSettings(config, limits),
+    limits,
     ...(transport === undefined ? {} : { transport }),
     ...(defer === undefined ? {} : { defer }),
   });
@@ -67,6 +67,7 @@ export async function joinCluster(
     clock,
     time: context.time,
     defer,
+    limits,
     random,
     logger: loggerOf('cluster'),
     onMetadata: useFeaturesOf,

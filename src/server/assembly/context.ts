@@ -3,6 +3,8 @@ import type { AnyApiHandler } from '../../api/index.ts';
 import {
   BufferPool,
   type Clock,
+  DEFAULT_LIMITS,
+  type Limits,
   type Logger,
   LogLevels,
   type MetricFamily,
@@ -49,6 +51,10 @@ export interface ServerDependencies {
   readonly disk?: Disk;
   /** @internal Replaces `wal.dir`, and the search for the folder that it named before. */
   readonly walFolders?: Required<Pick<LogManagerOptions, 'walDisk' | 'findFolder'>>;
+  /** @internal Replaces DEFAULT_LIMITS. */
+  readonly limits?: Limits;
+  /** @internal The node acts as one of an older release, which knows no higher feature level. */
+  readonly featureLevelMax?: number | undefined;
   /** See LogManagerOptions. */
   readonly defer?: (callback: () => void) => void;
   /** Accepts connections of Kafka clients instead of the TCP listener. */
@@ -105,6 +111,7 @@ export interface NodeContext {
   readonly loggerOf: (module: string) => Logger;
   /** Stops the components in the reverse order of their start. */
   readonly disposers: AsyncDisposableStack;
+  readonly limits: Limits;
 }
 
 export function nodeContext(options: ServerOptions, dependencies: ServerDependencies): NodeContext {
@@ -135,5 +142,6 @@ export function nodeContext(options: ServerOptions, dependencies: ServerDependen
     logLevels,
     loggerOf,
     disposers,
+    limits: dependencies.limits ?? DEFAULT_LIMITS,
   };
 }

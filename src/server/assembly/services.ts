@@ -23,7 +23,7 @@ export async function startServices(
   storage: StoragePart,
   clusterPart: ClusterPart,
 ): Promise<ServicesPart> {
-  const { dependencies, nodeId, config, clock, random, loggerOf, disposers } = context;
+  const { dependencies, nodeId, config, clock, random, loggerOf, disposers, limits } = context;
   const { defer } = dependencies;
   const { link, replicas, node, controller } = clusterPart;
   const { metadata } = node;
@@ -41,6 +41,7 @@ export async function startServices(
     random,
     logger: loggerOf('coordinator'),
     nodeRequests,
+    limits,
   });
   coordinators.start();
   disposers.defer(() => coordinators.stop());

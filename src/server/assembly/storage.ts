@@ -20,7 +20,7 @@ export interface StoragePart {
 
 /** Opens the data folder and the object store, and recovers the logs. */
 export async function openStorage(context: NodeContext): Promise<StoragePart> {
-  const { options, dependencies, config, clock, random, buffers, codecs, loggerOf, disposers } = context;
+  const { options, dependencies, config, clock, random, buffers, codecs, loggerOf, disposers, limits } = context;
   const { onFatal, defer } = dependencies;
   const disk =
     dependencies.disk ?? (await openDisk(options.dataDir, dependencies.inMemory === true, dependencies.logger));
@@ -33,6 +33,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     random,
     logger: loggerOf('tiering'),
     dataDir,
+    limits,
   });
   if (tiering !== undefined) disposers.defer(() => tiering.close());
   let features = { featureLevel: 0 };
@@ -43,6 +44,7 @@ export async function openStorage(context: NodeContext): Promise<StoragePart> {
     random,
     buffers,
     codecs,
+    limits,
     onFatal,
     walDisk: walDisk ?? disk,
     ...dependencies.walFolders,

@@ -1,6 +1,14 @@
 import { type AdminServer, type ClusterOperations, createAdminServer } from '../../admin/index.ts';
 import type { CommandAudit } from '../../audit/index.ts';
-import { type BufferPool, type Clock, type Logger, type Network, type Random, version } from '../../base/index.ts';
+import {
+  type BufferPool,
+  type Clock,
+  type Limits,
+  type Logger,
+  type Network,
+  type Random,
+  version,
+} from '../../base/index.ts';
 import { diskNodeStateStore, NodeState } from '../../cluster/index.ts';
 import type { ServerConfig, ServerOptions } from '../../config/index.ts';
 import type { Disk } from '../../log/index.ts';
@@ -22,8 +30,6 @@ import { addressError } from '../start-error.ts';
  * in the data folder changes so that an older release would fail.
  */
 const FEATURE_LEVEL = { min: 1, max: SCALE_LEVEL } as const;
-/** Bytes per second that each event loop may copy for moves, however many share the limit. */
-const MOVE_SHARE_MIN = 1 << 20;
 
 interface NodeLinkEffects {
   readonly config: ServerConfig;
@@ -33,6 +39,9 @@ interface NodeLinkEffects {
   readonly network?: Network;
   readonly hooks?: { readonly wrapNetwork?: (network: Network) => Network };
   readonly buffers: BufferPool;
+  readonly limits: Limits;
+  /** See ServerDependencies. */
+  readonly featureLevelMax?: number | undefined;
 }
 
 /**
@@ -60,6 +69,8 @@ export class NodeLink {
     if (options.raft === null) return;
     const { host, port } = options.raft;
     const network = effects.network ?? nodeNetwork(config, logger);
+    // Followers of a silent leader hold elections at once.
+    const silentAfterMs = Math.max(defaultLimits.silentAfterMs, config.number('raft.election.timeout.ms'));
     const transport: Transport = createTransport({
       nodeId: options.nodeId,
       network: effects.hooks?.wrapNetwork?.(network) ?? network,
@@ -68,8 +79,7 @@ export class NodeLink {
       logger,
       buffers,
       requestBytesMax: config.number('socket.request.max.bytes'),
-      // Followers of a silent leader hold elections at once.
-      limits: { silentAfterMs: Math.max(defaultLimits.silentAfterMs, config.number('raft.election.timeout.ms')) },
+      limits: { silentAfterMs, callsMax: effects.limits.peerCallsMax },
       listen: { host, port },
       address: this.peers.get(options.nodeId),
       identity: () => node.identity,
@@ -93,7 +103,7 @@ export class NodeLink {
       nodeId,
       members: peers.length === 0 ? [nodeId] : peers.map((peer) => peer.nodeId),
       release: version(),
-      featureLevel: FEATURE_LEVEL,
+      featureLevel: { ...FEATURE_LEVEL, max: effects.featureLevelMax ?? FEATURE_LEVEL.max },
       random: effects.random,
     });
     return new NodeLink(options, node, effects);
@@ -144,7 +154,7 @@ function nodeNetwork(config: ServerConfig, logger: Logger): Network {
 }
 
 /** The current settings for Raft groups. */
-export function replicationSettings(config: ServerConfig): ReplicationSettings {
+export function replicationSettings(config: ServerConfig, limits: Limits): ReplicationSettings {
   const moveShare = config.number('replica.move.max.bytes.per.second') / config.number('cores');
   return {
     ...DEFAULT_REPLICATION_SETTINGS,
@@ -154,7 +164,7 @@ export function replicationSettings(config: ServerConfig): ReplicationSettings {
     autoLeaderRebalance: config.boolean('auto.leader.rebalance.enable'),
     scrubIntervalMs: config.number('log.scrub.interval.ms'),
     // At a lower rate, leaders would give up on followers that wait between the pieces of a snapshot.
-    moveBytesPerSecondMax: Math.max(MOVE_SHARE_MIN, moveShare),
+    moveBytesPerSecondMax: Math.max(limits.moveShareBytesMin, moveShare),
     syncsLog: config.boolean('wal.sync.enable'),
   };
 }

@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Logger, Random } from '../../base/index.ts';
+import type { BufferPool, Clock, Limits, Logger, Random } from '../../base/index.ts';
 import type { Codecs } from '../../codecs/index.ts';
 import { memoryPlan, type ServerConfig } from '../../config/index.ts';
 import {
@@ -37,6 +37,7 @@ export interface LogDependencies {
   readonly openRemote: LogManagerOptions['openRemote'];
   readonly commitsLogStart?: () => boolean;
   readonly openFilesMax?: number;
+  readonly limits?: Limits;
 }
 
 /** Opens the logs with the settings of the server. Throws StartError. */

@@ -1,5 +1,5 @@
 import type { UploadState } from '../../api/index.ts';
-import type { BackgroundScheduler, Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
+import type { BackgroundScheduler, Clock, Limits, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
@@ -29,6 +29,7 @@ export interface TieringDependencies {
   readonly dataDir: string | undefined;
   /** See LogManagerOptions. */
   readonly defer?: ((callback: () => void) => void) | undefined;
+  readonly limits: Limits;
 }
 
 /** The parts of a node that segment uploads need. */
@@ -121,6 +122,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
           forget: (id) => metadata.propose([{ kind: 'topic-objects-deleted', id }]),
         },
         defer: (callback) => void defer(callback),
+        limits: dependencies.limits,
       });
       health = copier.health;
       families.push(...uploadFamilies(copier));

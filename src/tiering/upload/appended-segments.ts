@@ -67,7 +67,7 @@ async function copyNext(
   const sizeBytes = next.reduce((sum, copy) => sum + copy.sizeBytes, 0);
   // Compacted segments may lack the tombstone for a value in an older object.
   const earliest = Math.max(log.localStartOffset, log.compactedTo);
-  const mergedFrom = mergeStart(contents.segments, sizeBytes, earliest, settings);
+  const mergedFrom = mergeStart(contents.segments, sizeBytes, earliest, settings, uploads.limits);
   if (mergedFrom === undefined) return withSegment(contents, await uploads.add(next));
   const copies = await log.copySegments(mergedFrom, true);
   try {

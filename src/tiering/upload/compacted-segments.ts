@@ -178,7 +178,7 @@ export class CompactedSegments {
   /** Uploads the rest of a segment, together with small objects before it. */
   async #upload({ copy, stored }: Missing, uploads: Uploads): Promise<RemoteSegment> {
     const rest = stored.length === 0 ? copy : await copy.from(stored.at(-1)!.nextOffset);
-    const mergedFrom = mergeStart(stored, rest.sizeBytes, copy.baseOffset, this.#partition.settings);
+    const mergedFrom = mergeStart(stored, rest.sizeBytes, copy.baseOffset, this.#partition.settings, uploads.limits);
     const added = await uploads.add([mergedFrom === undefined ? rest : await copy.from(mergedFrom)]);
     this.#stored.set(added.baseOffset, added);
     return added;

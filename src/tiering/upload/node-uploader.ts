@@ -30,6 +30,7 @@ export interface NodeUploaderOptions
     | 'detectsCopies'
     | 'hasTakenOver'
     | 'points'
+    | 'limits'
   > {
   /** All partitions of this node. */
   readonly partitions: () => Iterable<UploadedPartition>;
@@ -81,7 +82,7 @@ export class NodeUploader {
       // The credit makes up for the time in which a part is sent, and nothing is read.
       lane: background.lane('upload', { bytesPerSecondMax: () => settings().bytesPerSecondMax, creditMs: 1_000 }),
       manifests: new ManifestCache(),
-      removals: new ObjectRemovals(store, clock, health, metrics, options.points),
+      removals: new ObjectRemovals(store, clock, health, metrics, options.points, options.limits),
     };
     this.#deletedTopics = new DeletedTopics(options.deletedTopics, this.#services);
   }

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import type { Clock, Limits } from '../../base/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import type { PointServices, Unneeded } from './point-services.ts';
 import type { StoreHealth } from './store-health.ts';
@@ -6,7 +6,6 @@ import type { UploadMetrics } from './upload-metrics.ts';
 
 /** More than that are left to the search for orphans. */
 const WAITING_MAX = 100_000;
-const BATCH_MAX = 1_000;
 
 export interface UnneededObject {
   readonly key: string;
@@ -21,6 +20,7 @@ interface Waiting extends UnneededObject, Unneeded {
 /** Deletes objects that no manifest will name again, and no recovery point needs. After a restart, the search for orphans finds the rest. */
 export class ObjectRemovals {
   readonly #store: ObjectStore;
+  readonly #limits: Limits;
   readonly #clock: Clock;
   readonly #health: StoreHealth;
   readonly #metrics: UploadMetrics;
@@ -28,7 +28,15 @@ export class ObjectRemovals {
   readonly #points: PointServices;
   #isRunning = false;
 
-  constructor(store: ObjectStore, clock: Clock, health: StoreHealth, metrics: UploadMetrics, points: PointServices) {
+  constructor(
+    store: ObjectStore,
+    clock: Clock,
+    health: StoreHealth,
+    metrics: UploadMetrics,
+    points: PointServices,
+    limits: Limits,
+  ) {
+    this.#limits = limits;
     this.#points = points;
     this.#store = store;
     this.#clock = clock;
@@ -70,8 +78,8 @@ export class ObjectRemovals {
     try {
       const nowMs = this.#clock.monotonicMs();
       const due = [...this.#waiting.values()].filter(({ dueMs }) => dueMs <= nowMs);
-      for (let at = 0; at < due.length; at += BATCH_MAX) {
-        const batch = due.slice(at, at + BATCH_MAX);
+      for (let at = 0; at < due.length; at += this.#limits.objectRemovalBatchMax) {
+        const batch = due.slice(at, at + this.#limits.objectRemovalBatchMax);
         const released = new Set(await this.#points.release(batch.map(({ key, since }) => ({ key, since }))));
         // Points can be kept for days, so the questions about an object get rarer.
         for (const each of batch) if (!released.has(each.key)) each.dueMs = nowMs + (nowMs - each.firstDueMs) / 10;

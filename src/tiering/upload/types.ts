@@ -1,4 +1,4 @@
-import type { Clock, Lane, Logger, Random } from '../../base/index.ts';
+import type { Clock, Lane, Limits, Logger, Random } from '../../base/index.ts';
 import type { TopicSettings } from '../../config/index.ts';
 import type { LeaderEpoch, LogId, Offset, PartitionLog, RemoteHead, SegmentToUpload } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
@@ -124,4 +124,5 @@ export interface UploadServices {
   readonly manifests: ManifestCache;
   readonly removals: ObjectRemovals;
   readonly metrics: UploadMetrics;
+  readonly limits: Limits;
 }

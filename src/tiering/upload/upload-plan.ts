@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import type { TopicSettings } from '../../config/index.ts';
 import type { ClosedSegment, LogExtent, Offset, TimestampMs } from '../../log/index.ts';
 import type { RemoteSegment } from '../format/index.ts';
@@ -75,8 +76,6 @@ export function objectLength(segments: readonly ClosedSegment[], limits: ObjectL
   return count;
 }
 
-/** This many objects of a size are merged into one. */
-const MERGED_MIN = 8;
 /** Smaller objects count as having this size. */
 const SMALL_BYTES = 16 << 10;
 
@@ -90,12 +89,13 @@ export function mergeStart(
   addedBytes: number,
   localStartOffset: Offset,
   { segmentBytesMax, segmentMsMax }: ObjectLimits,
+  limits: Limits,
 ): Offset | undefined {
   let first = copied.length;
   let mergedBytes = addedBytes;
   const newestMs = copied.at(-1)?.maxTimestamp ?? 0;
   for (;;) {
-    const likeBytes = MERGED_MIN * Math.max(SMALL_BYTES, mergedBytes);
+    const likeBytes = limits.mergedObjectsMin * Math.max(SMALL_BYTES, mergedBytes);
     let at = first;
     let sizeBytes = mergedBytes;
     for (; at > 0; at--) {
@@ -104,7 +104,7 @@ export function mergeStart(
       if (baseOffset < localStartOffset || Math.abs(newestMs - maxTimestamp) > segmentMsMax) break;
       sizeBytes += recordsBytes;
     }
-    if (first - at < MERGED_MIN - 1) return copied[first]?.baseOffset;
+    if (first - at < limits.mergedObjectsMin - 1) return copied[first]?.baseOffset;
     first = at;
     mergedBytes = sizeBytes;
   }

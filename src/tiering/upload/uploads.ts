@@ -1,3 +1,4 @@
+import type { Limits } from '../../base/index.ts';
 import { type ObjectWriter, type RemoteSegment, SegmentIndexBuilder } from '../format/index.ts';
 import { BatchWalk } from './batch-walk.ts';
 import type { UnneededObject } from './object-removals.ts';
@@ -6,7 +7,6 @@ import type { UploadedPartition, UploadedRecords, UploadServices } from './types
 
 /** Limits of one round. Its uploads are committed before more begin, so that they need not be repeated. */
 const BYTES_MAX = 1 << 30;
-const OBJECTS_MAX = 64;
 const DURATION_MS_MAX = 60_000;
 
 /** The uploads of one partition between two entries in its log. */
@@ -37,6 +37,10 @@ export class Uploads {
   }
 
   /** Everything that was stored, whether it is still wanted or not. */
+  get limits(): Limits {
+    return this.#services.limits;
+  }
+
   get objects(): UnneededObject[] {
     return this.#done.map(({ key, recordsBytes }) => ({ key, sizeBytes: recordsBytes }));
   }
@@ -49,7 +53,11 @@ export class Uploads {
   get isEnough(): boolean {
     if (this.areSkipped) return true;
     const durationMs = this.#services.clock.monotonicMs() - this.#beganMs;
-    return this.#sizeBytes >= BYTES_MAX || this.#done.length >= OBJECTS_MAX || durationMs >= DURATION_MS_MAX;
+    return (
+      this.#sizeBytes >= BYTES_MAX ||
+      this.#done.length >= this.#services.limits.uploadRoundObjectsMax ||
+      durationMs >= DURATION_MS_MAX
+    );
   }
 
   /** Reads a segment, and returns the `recordsCount` of an upload. Rejects with LogError or the signal's reason. */

@@ -1,4 +1,4 @@
-import { silentLogger } from '../../../src/base/index.ts';
+import { DEFAULT_LIMITS, silentLogger } from '../../../src/base/index.ts';
 import type { RuntimeOptions } from '../../../src/coordinator/runtime/index.ts';
 import {
   type Controller,
@@ -86,6 +86,7 @@ export class FakeNode {
 
   runtimeOptions(): RuntimeOptions {
     return {
+      limits: DEFAULT_LIMITS,
       nodeId: 1,
       metadata: this.#metadata(),
       controller: this.#controller(),

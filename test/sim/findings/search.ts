@@ -1,6 +1,5 @@
 // Runs seeds on edited sources, and prints the first that fails as JSON. Started by `finding.ts`.
 import { registerHooks } from 'node:module';
-import { exposeThresholds } from '../../../sim/thresholds.ts';
 import { applyEdits } from './finding.ts';
 
 const ROOT = new URL('../../../', import.meta.url).href;
@@ -15,7 +14,6 @@ registerHooks({
   },
 });
 
-exposeThresholds();
 const { layerOf } = await import('../../../tools/sim-layers.ts');
 const layer = await layerOf(name);
 for (let seed = first; seed <= last; seed++) {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { BackgroundScheduler } from '../../../src/base/index.ts';
+import { BackgroundScheduler, DEFAULT_LIMITS } from '../../../src/base/index.ts';
 import type { TopicSettings } from '../../../src/config/index.ts';
 import { ServerConfig } from '../../../src/config/index.ts';
 import type { RemoteHead, SegmentsToUpload, SegmentToUpload } from '../../../src/log/index.ts';
@@ -210,6 +210,7 @@ export function newCopier(
   const warnings: string[] = [];
   const note = (_fields: unknown, message: string): void => void warnings.push(message);
   const copier = new NodeUploader({
+    limits: DEFAULT_LIMITS,
     partitions: () => partitions,
     store,
     clock,

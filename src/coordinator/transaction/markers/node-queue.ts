@@ -1,4 +1,5 @@
 import { NodeRequestError, type NodeRequests } from '../../../api/index.ts';
+import type { Limits } from '../../../base/index.ts';
 import { writeTxnMarkersApi } from '../../../protocol/generated/write-txn-markers.ts';
 import {
   ErrorCode,
@@ -14,7 +15,6 @@ const VERSION = 2;
  * replicas are slow does not delay the others. When they are all in use, the markers wait and share the next one.
  */
 const REQUESTS_IN_FLIGHT_MAX = 16;
-const MARKERS_PER_REQUEST_MAX = 1_000;
 /** Applies only to a node that is alive but does not respond; a broken connection is detected sooner. */
 const TIMEOUT_MS = 10_000;
 
@@ -22,11 +22,13 @@ export interface QueueServices {
   readonly nodeRequests: NodeRequests;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
+  readonly limits: Limits;
 }
 
 /** The WriteTxnMarkers requests to one node. */
 export class NodeQueue {
   readonly #nodeId: number;
+  readonly #limits: Limits;
   readonly #nodeRequests: NodeRequests;
   readonly #defer: (callback: () => void) => void;
   readonly #onAnswer: (marker: Marker, errorCode: number) => void;
@@ -36,9 +38,10 @@ export class NodeQueue {
 
   constructor(
     nodeId: number,
-    { nodeRequests, defer }: QueueServices,
+    { nodeRequests, defer, limits }: QueueServices,
     onAnswer: (marker: Marker, errorCode: number) => void,
   ) {
+    this.#limits = limits;
     this.#nodeId = nodeId;
     this.#nodeRequests = nodeRequests;
     this.#defer = defer;
@@ -64,8 +67,8 @@ export class NodeQueue {
 
   #flush(): void {
     while (this.#waiting.length > 0 && this.#inFlight < REQUESTS_IN_FLIGHT_MAX) {
-      const markers = this.#waiting.slice(0, MARKERS_PER_REQUEST_MAX);
-      this.#waiting = this.#waiting.slice(MARKERS_PER_REQUEST_MAX);
+      const markers = this.#waiting.slice(0, this.#limits.markersPerRequestMax);
+      this.#waiting = this.#waiting.slice(this.#limits.markersPerRequestMax);
       this.#inFlight += 1;
       void this.#send(markers).then(() => {
         this.#inFlight -= 1;
