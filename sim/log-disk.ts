@@ -233,8 +233,8 @@ export class LogDisk implements ReplicaDisk {
   private logger(): Logger {
     return {
       ...silentLogger,
-      error: (_fields, message) => {
-        this.lacksLastCheckpoint ||= message.startsWith('the log was not closed cleanly');
+      error: ({ event }) => {
+        this.lacksLastCheckpoint ||= event === 'unclean close';
       },
       fatal: () => {
         this.lacksLastCheckpoint = true;

@@ -1,9 +1,12 @@
 import { AssertionError, BufferPool, DEFAULT_LIMITS, type LogFields, type Logger } from '../../src/base/index.ts';
+import { otherFolderText } from '../../src/cluster/data-folder/folder-check.ts';
+import { WAS_REMOVED } from '../../src/cluster/members/membership-watch.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { ReplicaManager } from '../../src/replication/index.ts';
 import { type Server, StartError, type startServer } from '../../src/server/index.ts';
 import { simulatedBrokers } from '../client/simulated-brokers.ts';
 import type { HostEnvironment, SimWorld } from '../host.ts';
+import { reportsDefect } from '../log-errors.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
 import type { RareState } from '../rare-states.ts';
 import type { TimeUs } from '../scheduler.ts';
@@ -266,7 +269,7 @@ export class BrokerNode {
     world.scheduler.after(0, () => {
       if (this.life !== life || !this.isUp) return;
       this.kill(why);
-      if (why.includes('has another data folder than the member')) this.onRefusedFolder?.();
+      if (why.includes(otherFolderText(this.id))) this.onRefusedFolder?.();
       if (isRemoved) {
         this.leave();
         return;
@@ -295,18 +298,17 @@ export class BrokerNode {
   private logger(): Logger {
     const log = (level: (typeof LEVELS)[number]) => (fields: LogFields, message: string) => {
       this.note(`log-${level}`, message, fields);
-      const { err, term } = fields;
-      const state = stateOfLogLine(message, fields);
+      const { event, err, term } = fields;
+      const state = stateOfLogLine(fields);
       if (state !== undefined) this.onState(state);
-      if (message === 'became leader of a partition') this.termMax = Math.max(this.termMax, Number(term));
-      if (message.startsWith('cannot write to')) this.lostMemoryUs = this.world.scheduler.nowUs;
-      const isOldCopy = message.includes('old copy');
+      if (event === 'became leader') this.termMax = Math.max(this.termMax, Number(term));
+      if (event === 'write failed') this.lostMemoryUs = this.world.scheduler.nowUs;
+      const isOldCopy = event === 'old folder found' || event === 'acknowledged entries missing';
       if (isOldCopy && !this.plan.faults.some(({ kind }) => kind === 'old-copy' || kind === 'absent-disk')) {
         this.onFailure(new InvariantViolation('no assertion fails', `n${this.id} has lost writes: ${message}`));
       }
-      if (message === 'the balancer moves a partition') this.onMove?.(fields);
-      // A broken invariant or an unexpected error, even if the server caught it.
-      if (err instanceof AssertionError || message.includes('failed inside the broker')) {
+      if (event === 'balancer move') this.onMove?.(fields);
+      if (reportsDefect(fields)) {
         const details = err instanceof Error ? err.stack : String(err);
         this.onFailure(new InvariantViolation('no assertion fails', `n${this.id}: ${message}: ${details}`));
       }
@@ -325,5 +327,5 @@ export class BrokerNode {
 
 /** Whether the node ended because the cluster removed it. */
 function isRemoval({ message }: Error): boolean {
-  return message.includes('it was removed');
+  return message.includes(WAS_REMOVED);
 }

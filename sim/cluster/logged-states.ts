@@ -1,22 +1,22 @@
-import type { LogFields } from '../../src/base/index.ts';
+import type { LogEvent, LogFields } from '../../src/base/index.ts';
 import type { RareState } from '../rare-states.ts';
 
-const STATES: readonly (readonly [text: string, RareState])[] = [
-  ['a snapshot replaced the log', 'a snapshot replaces a log'],
-  ['a snapshot could not be fetched', 'a snapshot could not be fetched'],
-  ['an interrupted snapshot was continued', 'an interrupted snapshot is continued'],
-  ['deleting the log of', 'a moved replica is deleted'],
-  [' from a copy', 'damaged records are repaired'],
-  ['is rebuilt from the others', 'a damaged replica is rebuilt'],
-  ['continues from its only copy', 'one of two voters continues alone'],
-  ['came back with its former data folder', 'a node returns with its former data folder'],
-  ['the write-ahead log was moved', 'the write-ahead log is moved'],
-  ['the upgrade is finalized', 'an upgrade is finalized'],
-];
+const STATES: Partial<Record<LogEvent, RareState>> = {
+  'snapshot installed': 'a snapshot replaces a log',
+  'snapshot fetch failed': 'a snapshot could not be fetched',
+  'snapshot continued': 'an interrupted snapshot is continued',
+  'stray log deleted': 'a moved replica is deleted',
+  'damage repaired': 'damaged records are repaired',
+  'replica rebuild': 'a damaged replica is rebuilt',
+  'only replica continues': 'one of two voters continues alone',
+  'former folder returned': 'a node returns with its former data folder',
+  'wal moved': 'the write-ahead log is moved',
+  'upgrade finalized': 'an upgrade is finalized',
+};
 
 /** The rare state that a server's log line reports, if any. Many last too briefly to be seen otherwise. */
-export function stateOfLogLine(message: string, fields: LogFields): RareState | undefined {
-  if (message !== 'the members of a partition changed') return STATES.find(([text]) => message.includes(text))?.[1];
+export function stateOfLogLine(fields: LogFields): RareState | undefined {
+  if (fields.event !== 'members changed') return fields.event && STATES[fields.event];
   const { votersOutgoing, learners } = fields as Record<string, readonly number[]>;
   if (votersOutgoing!.length > 0) return 'a joint configuration is in force';
   return learners!.length > 0 ? 'a learner is added' : undefined;

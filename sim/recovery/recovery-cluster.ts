@@ -1,4 +1,4 @@
-import { AssertionError, BufferPool, type LogFields, type Logger } from '../../src/base/index.ts';
+import { BufferPool, type LogFields, type Logger } from '../../src/base/index.ts';
 import type { RecoveryPlan } from '../../src/cluster/index.ts';
 import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
 import { EntryKind, MessageType } from '../../src/raft/index.ts';
@@ -10,6 +10,7 @@ import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { simulatedListener } from '../cluster/client-listener.ts';
 import { hostOf, simulatedNetwork } from '../cluster/sim-network.ts';
 import type { HostEnvironment, SimWorld } from '../host.ts';
+import { reportsDefect } from '../log-errors.ts';
 import type { Trace } from '../trace.ts';
 
 export const NODES: readonly number[] = [1, 2, 3];
@@ -143,7 +144,7 @@ export class RecoveryCluster {
         0,
         () => `${message} ${err ?? ''} ${JSON.stringify(fields)}`,
       );
-      if (err instanceof AssertionError) this.onFailure(err);
+      if (reportsDefect({ err, ...fields })) this.onFailure(err);
     };
     const logger: Logger = { debug: () => {}, info: log, warn: log, error: log, fatal: log };
     const defer = (callback: () => void): void => void clock.setTimer(0, callback);

@@ -1,4 +1,4 @@
-import { AssertionError, type LogFields, type Logger } from '../../src/base/index.ts';
+import type { LogFields, Logger } from '../../src/base/index.ts';
 import type { ClusterRecovery } from '../../src/cluster/index.ts';
 import { parseServerOptions } from '../../src/config/index.ts';
 import { loopId } from '../../src/metadata/index.ts';
@@ -9,6 +9,7 @@ import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { simulatedListener } from '../cluster/client-listener.ts';
 import { hostOf, simulatedNetwork } from '../cluster/sim-network.ts';
 import type { HostEnvironment, SimWorld } from '../host.ts';
+import { reportsDefect } from '../log-errors.ts';
 import type { Machine } from '../machine.ts';
 import type { Trace } from '../trace.ts';
 import type { Defaults, Shape } from './restore-plan.ts';
@@ -172,7 +173,7 @@ export class SimCluster {
     const { world, trace, onFailure } = this.surroundings;
     const log = ({ err, ...fields }: LogFields, message: string): void => {
       trace.event(world.scheduler.nowUs, 'log', id, 0, 0, 0, () => `${message} ${err ?? ''} ${JSON.stringify(fields)}`);
-      if (err instanceof AssertionError || message.includes('failed inside the broker')) onFailure(err);
+      if (reportsDefect({ err, ...fields })) onFailure(err);
     };
     return { debug: () => {}, info: () => {}, warn: log, error: log, fatal: log };
   }

@@ -40,7 +40,7 @@ export { DEFAULT_LIMITS, type Limits } from './limits.ts';
 export { keptItems, NO_ITEMS, withItem } from './lists.ts';
 export { isLogLevel, type LogLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
 export { LogThrottle } from './log-throttle.ts';
-export { type LogFields, type Logger, silentLogger } from './logger.ts';
+export { type LogEvent, type LogFields, type Logger, silentLogger } from './logger.ts';
 export {
   HistogramCounts,
   LATENCY_BOUNDS_SECONDS,

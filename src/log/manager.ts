@@ -379,7 +379,7 @@ class NodeLogManager implements LogManager {
       } catch (error) {
         const message = error instanceof Error ? error.message : String(error);
         this.#options.logger.error(
-          {},
+          { event: 'unclean close' },
           `the log was not closed cleanly, so the next start has to recover it: ${message}`,
         );
       }

@@ -1,4 +1,4 @@
-import type { BackgroundScheduler } from '../base/index.ts';
+import type { BackgroundScheduler, LogEvent } from '../base/index.ts';
 import type { LogDamage } from './damage/types.ts';
 import type { DamageReports } from './damage-reports.ts';
 import type { DiskSize } from './disk/disk.ts';
@@ -78,8 +78,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   readonly trackedEnd: TrackedEnd;
   /** Undefined unless the state may include entries that the log lacks. Only for a log that no Raft node uses. */
   beginProducerRebuild(): ProducerStateRebuild | undefined;
-  /** Takes the log offline as damaged, from the next checkpoint on also after restarts. */
-  markDamaged(message: string): void;
+  /** Takes the log offline as damaged, from the next checkpoint on also after restarts. `event`: for its log line. */
+  markDamaged(message: string, event?: LogEvent): void;
   /** Takes the log offline as diverged, until the next start. Nothing rebuilds or cleans it. */
   halt(message: string): void;
   /** Sets the function that is called when retention or a deletion of records has raised the log start. */

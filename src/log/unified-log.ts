@@ -1,4 +1,4 @@
-import { NO_ITEMS } from '../base/index.ts';
+import { type LogEvent, NO_ITEMS } from '../base/index.ts';
 import { type Entry, EntryKind, type HardState, type Index, type MembershipConfig, type Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
@@ -368,8 +368,8 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return new SegmentRepairs(this.#context, this);
   }
 
-  markDamaged(message: string): void {
-    this.entryLog.failForGood(message);
+  markDamaged(message: string, event?: LogEvent): void {
+    this.entryLog.failForGood(message, event);
   }
 
   halt(message: string): void {

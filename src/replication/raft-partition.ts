@@ -474,7 +474,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     if (!this.#isFailing && error.reason !== 'damaged' && error.reason !== 'diverged') {
       const { topic, partition } = this;
       this.#context.logger.error(
-        { topic, partition, term: this.leaderEpoch, offset: this.log.logEndOffset, err: error },
+        { event: 'write failed', topic, partition, term: this.leaderEpoch, offset: this.log.logEndOffset, err: error },
         `cannot write to ${topic}-${partition}: ${error.message}`,
       );
     }

@@ -144,7 +144,7 @@ export class ReplicaOpener {
     log.commitTo(index);
     const { topic, partition } = log.id;
     logger.warn(
-      { topic, partition, term, index },
+      { event: 'only replica continues', topic, partition, term, index },
       `${topic}-${partition} continues from its only copy, since node ${voter} has lost its replica. Writes with acks=all resume when there is a second one`,
     );
   }

@@ -84,5 +84,5 @@ test('a node finds its damaged segments, and repairs them from the other replica
     new Trace(true),
   );
   assert.equal(failure, undefined, failure?.message);
-  assert.ok(lines.some((line) => line.includes(' from a copy')));
+  assert.ok(lines.some((line) => line.includes('"event":"damage repaired"')));
 });

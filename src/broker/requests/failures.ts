@@ -54,7 +54,7 @@ export class RequestFailures {
     }
     const what = request === undefined ? 'a request' : `${request.route.api.name} version ${request.apiVersion}`;
     this.#logger.error(
-      { ...fields, err: error },
+      { event: 'internal error', ...fields, err: error },
       `${what} from ${client.host} failed inside the broker; closing the connection`,
     );
   }

@@ -353,7 +353,10 @@ export class Balancer implements ControllerTask {
     if (outcome?.errorCode !== ErrorCode.NONE) return;
     this.#movesStarted++;
     if (this.#stopListening !== undefined) this.#running.push(move);
-    logger.info({ topic, topicId, partition, from, to, replaced }, 'the balancer moves a partition');
+    logger.info(
+      { event: 'balancer move', topic, topicId, partition, from, to, replaced },
+      'the balancer moves a partition',
+    );
     this.#onMove?.({ topic, partition, from, to, isRepair: isRepair(move) });
     if (isRepair(move)) return;
     const key = keyOf(source);

@@ -15,6 +15,7 @@ import type { Partition } from '../../replication/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import { otherFolderText } from '../data-folder/folder-check.ts';
 import type { JoinRequest, JoinResponse, Registration, RegistrationRequest } from '../members/member-requests.ts';
+import { WAS_REMOVED } from '../members/membership-watch.ts';
 import { isIn, METADATA_VOTERS_MAX, mayVote } from './metadata-voters.ts';
 import { lostPartitions } from './partition-restart.ts';
 
@@ -93,7 +94,10 @@ export class MemberController {
       const { metadata, logger } = this.#options;
       const { members, metadataMembers } = metadata.state;
       if (members.get(nodeId)?.directoryId !== directoryId || metadataMembers.lost.includes(nodeId)) return;
-      logger.warn({ nodeId }, `the metadata log of node ${nodeId} is damaged: it is rebuilt from the others`);
+      logger.warn(
+        { event: 'replica rebuild', nodeId },
+        `the metadata log of node ${nodeId} is damaged: it is rebuilt from the others`,
+      );
       await metadata.propose([
         { kind: 'replica-damaged', id: METADATA_TOPIC_ID, partition: 0, nodeId },
         ...this.#nextReplica(nodeId),
@@ -139,7 +143,10 @@ export class MemberController {
         throw new ApiError(ErrorCode.INVALID_UPDATE_VERSION, `Nothing was changed. Node ${nodeId} ${problem}.`);
       }
       if (validateOnly) return;
-      logger.info({ featureLevel: level }, `the upgrade is finalized: feature level ${level} is used from now on`);
+      logger.info(
+        { event: 'upgrade finalized', featureLevel: level },
+        `the upgrade is finalized: feature level ${level} is used from now on`,
+      );
       await metadata.propose([{ kind: 'feature-level', level }]);
     });
   }
@@ -269,10 +276,12 @@ export class MemberController {
         `Two nodes have the id ${nodeId}: another one, with a different data folder, serves clients already.`,
       );
     }
-    const outcome = isFolderAwaited(metadata.state, nodeId, directoryId)
+    const isFormer = isFolderAwaited(metadata.state, nodeId, directoryId);
+    const event = isFormer ? 'former folder returned' : 'node returned empty';
+    const outcome = isFormer
       ? 'with its former data folder: the partitions that waited for it continue'
       : 'without its data: its replicas are rebuilt from the others';
-    logger.warn({ nodeId, directoryId }, `node ${nodeId} came back ${outcome}`);
+    logger.warn({ event, nodeId, directoryId }, `node ${nodeId} came back ${outcome}`);
     const { host, port, rack } = member;
     await metadata.propose([
       { kind: 'broker-registered', nodeId, host, port, rack, raftHost, raftPort, fenced: true },
@@ -357,9 +366,7 @@ export class MemberController {
     const { nodeId, directoryId } = request;
     const refuse = (message: string): ApiError => new ApiError(ErrorCode.INVALID_REGISTRATION, message);
     if (member === undefined && nodeId !== this.#options.nodeId) {
-      throw refuse(
-        `Node ${nodeId} is no longer a member of this cluster: it was removed. Start it with an empty data folder to let it join again.`,
-      );
+      throw refuse(`Node ${nodeId} is no longer a member of this cluster: ${WAS_REMOVED}`);
     }
     if (member !== undefined && member.directoryId !== '' && member.directoryId !== directoryId) {
       throw refuse(otherFolderText(nodeId));

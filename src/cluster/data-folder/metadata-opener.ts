@@ -62,7 +62,8 @@ export async function openMetadata(options: MetadataOpenerOptions): Promise<Open
     const { topic, partition } = METADATA_ID;
     const advice =
       'If they run but elect no controller, restart this node, so that it can fetch damaged records from them.';
-    logger.error({ topic, partition }, `${error.message}. It is rebuilt from the other nodes. ${advice}`);
+    const event = options.onOldCopyAccepted === undefined ? undefined : 'old folder found';
+    logger.error({ event, topic, partition }, `${error.message}. It is rebuilt from the other nodes. ${advice}`);
   }
   const replicaId = await bootstrap.rejoin();
   await options.onOldCopyAccepted?.();

@@ -9,6 +9,9 @@ import type { ControllerElection } from '../controller/controller-election.ts';
 import { isIn } from '../controller/metadata-voters.ts';
 import type { NodeCalls } from '../node-calls.ts';
 
+/** Part of each error with which a removed node ends. */
+export const WAS_REMOVED = 'it was removed. Start it with an empty data folder to let it join again.';
+
 const ASK_TIMEOUT_MS = 2_000;
 /** Nodes of release 0.4 answer for a former folder as they do for a removed node. */
 export const KEEP_FOLDER = 'If nobody removed it, keep this folder: it may have the only replica of a partition.';
@@ -106,11 +109,7 @@ export class MembershipWatch {
     if (exclusion !== undefined && this.#isCutOff()) {
       // If the other folder has not finished joining, this node is not in the group, and gets no metadata that says so.
       if (exclusion.hasOtherFolder === true) return refuseFolder(exclusion.isAwaited === true);
-      onFatal(
-        new ClusterError(
-          `Node ${nodeId} is no longer a member of its cluster: it was removed. Start it with an empty data folder to let it join again. ${KEEP_FOLDER}`,
-        ),
-      );
+      onFatal(new ClusterError(`Node ${nodeId} is no longer a member of its cluster: ${WAS_REMOVED} ${KEEP_FOLDER}`));
       return;
     }
     this.start();

@@ -79,7 +79,10 @@ export class DamageReporter {
       await this.#pause();
     }
     if (this.#closed || assignment()?.holders.includes(nodeId) !== true) return;
-    logger.warn({ topic, partition }, `the replica of ${topic}-${partition} is rebuilt from the others`);
+    logger.warn(
+      { event: 'replica rebuild', topic, partition },
+      `the replica of ${topic}-${partition} is rebuilt from the others`,
+    );
   }
 
   #logOffline(replica: Partition, reason: string): void {

@@ -133,7 +133,10 @@ export class StrayLogs {
     if (isAssigned(id)) return;
     const { topic, topicId, partition } = id;
     const reason = metadata.state.topicById(topicId) === undefined ? 'its topic was deleted' : 'the replica moved away';
-    logger.info({ topic, topicId, partition }, `deleting the log of ${topic}-${partition}: ${reason}`);
+    logger.info(
+      { event: 'stray log deleted', topic, topicId, partition },
+      `deleting the log of ${topic}-${partition}: ${reason}`,
+    );
     await this.#deleteOrRetry(id);
   }
 }

@@ -1,4 +1,4 @@
-import type { Logger } from '../../base/index.ts';
+import type { LogEvent, Logger } from '../../base/index.ts';
 import type { DamageReports } from '../damage-reports.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
@@ -58,9 +58,9 @@ export class KnownDamage {
   }
 
   /** Reports that damage is over. `message` says what was done. */
-  noteEnded(message: string): void {
+  noteEnded(message: string, event?: LogEvent): void {
     const { id } = this.#entryLog;
-    this.#options.logger.warn({ topic: id.topic, partition: id.partition }, message);
+    this.#options.logger.warn({ event, topic: id.topic, partition: id.partition }, message);
     const [left] = this.list();
     if (left === undefined) this.#options.damage.repaired(id, message);
     else this.#report(left);

@@ -126,7 +126,10 @@ export class SegmentRepairs implements LogDamage {
       const current = await this.#close(damaged);
       if (current === undefined) return true;
       await this.#replace(current, patch);
-      this.#log.access.damage.noteEnded(`${current.cause}. Restored ${describeOffsets(current.ranges)} from a copy`);
+      this.#log.access.damage.noteEnded(
+        `${current.cause}. Restored ${describeOffsets(current.ranges)} from a copy`,
+        'damage repaired',
+      );
       return true;
     } catch (error) {
       if (error instanceof NoSourceError) return false;

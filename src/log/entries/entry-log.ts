@@ -1,4 +1,4 @@
-import { assert, type Clock, type Logger, SmallCopies } from '../../base/index.ts';
+import { assert, type Clock, type LogEvent, type Logger, SmallCopies } from '../../base/index.ts';
 import type { WriteCaching } from '../../config/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
@@ -429,11 +429,11 @@ export class EntryLog implements WalOwner {
   // --- failure, deletion, replacement ---
 
   /** Takes the log offline: all later calls fail with `error`. */
-  fail(error: LogError): void {
+  fail(error: LogError, event?: LogEvent): void {
     if (this.failure !== undefined) return;
     this.failure = error;
     const { topic, partition } = this.id;
-    this.#context.logger.error({ topic, partition, reason: error.reason }, error.message);
+    this.#context.logger.error({ event, topic, partition, reason: error.reason }, error.message);
     if (error.reason === 'damaged' || error.reason === 'diverged')
       this.#context.damage.found(this.id, 'offline', error.message, () => this.removed);
     // Synchronously, so that the owner assigns no offset to another entry that this log will not store.
@@ -444,9 +444,9 @@ export class EntryLog implements WalOwner {
    * As `fail`, but the log stays offline after restarts too. For damage that a restart would not find, because the
    * damaged bytes will be gone.
    */
-  failForGood(message: string): void {
+  failForGood(message: string, event?: LogEvent): void {
     this.#lastingFailure = message;
-    this.fail(new LogError('damaged', message));
+    this.fail(new LogError('damaged', message), event);
   }
 
   throwIfFailed(): void {

@@ -87,7 +87,8 @@ async function moveOut({ data, note, find, random, logger }: Placement, wal: Dis
   await writePair(data, IN_DATA_FOLDER, own);
   await fill(wal, data, { ...own, other: data.description });
   await note.noteWalOutside(true);
-  if (hasFiles) logger.info({}, `the write-ahead log was moved from ${data.description} to ${wal.description}`);
+  if (hasFiles)
+    logger.info({ event: 'wal moved' }, `the write-ahead log was moved from ${data.description} to ${wal.description}`);
   return own.count;
 }
 
@@ -104,7 +105,10 @@ async function moveFrom(source: Disk, { data, wal, note, logger }: Placement, ow
     await writeCount(source, IN_WAL_FOLDER, INCOMPLETE);
     await removeWalFiles(source);
     await source.remove(IN_WAL_FOLDER);
-    logger.info({}, `the write-ahead log was moved from ${source.description} to ${(wal ?? data).description}`);
+    logger.info(
+      { event: 'wal moved' },
+      `the write-ahead log was moved from ${source.description} to ${(wal ?? data).description}`,
+    );
   } finally {
     await lock.release();
   }

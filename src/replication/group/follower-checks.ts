@@ -95,7 +95,10 @@ export class FollowerChecks {
     if (voters.length <= 2 && voters.includes(this.#context.nodeId)) this.#ignoredTerm = term;
     else {
       const { topic, partition } = this.#log.id;
-      this.#log.markDamaged(`${topic}-${partition} lacks entries that this node has acknowledged, as in an old copy`);
+      this.#log.markDamaged(
+        `${topic}-${partition} lacks entries that this node has acknowledged, as in an old copy`,
+        'acknowledged entries missing',
+      );
     }
   }
 }

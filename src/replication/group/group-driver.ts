@@ -237,7 +237,15 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     const { voters, votersOutgoing, learners } = membership;
     if (before.voters.length > 0) {
       this.#context.logger.info(
-        { ...this.#subject(), term: this.#node.term, index: entry.index, voters, votersOutgoing, learners },
+        {
+          event: 'members changed',
+          ...this.#subject(),
+          term: this.#node.term,
+          index: entry.index,
+          voters,
+          votersOutgoing,
+          learners,
+        },
         'the members of a partition changed',
       );
     }
@@ -251,7 +259,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#times.roleChanged(ready, term, this.#node.isSoleVoter);
     this.memory.detach();
     if (ready.role === 'leader' && !this.#node.isSoleVoter)
-      this.#context.logger.info({ ...this.#subject(), term }, 'became leader of a partition');
+      this.#context.logger.info({ event: 'became leader', ...this.#subject(), term }, 'became leader of a partition');
     this.#group.events.role(this.isLeader);
   }
 

@@ -157,7 +157,10 @@ export class SnapshotFetches {
       if (fetch.isCancelled) return;
       const { reusedBytes } = fetch;
       if (reusedBytes > 0)
-        logger.info({ topic, partition, index, reusedBytes }, 'an interrupted snapshot was continued');
+        logger.info(
+          { event: 'snapshot continued', topic, partition, index, reusedBytes },
+          'an interrupted snapshot was continued',
+        );
       group.metrics.noteSnapshot(received.index, totalBytes(received));
       group.install(message, {
         index: received.index,
@@ -172,7 +175,10 @@ export class SnapshotFetches {
       lacksRoom ||= error instanceof LogError && error.reason === 'disk-full';
       if (!fetch.isCancelled) {
         const reason = error instanceof Error ? error.message : String(error);
-        logger.warn({ topic, partition, index, leader: fetch.leader }, `a snapshot could not be fetched: ${reason}`);
+        logger.warn(
+          { event: 'snapshot fetch failed', topic, partition, index, leader: fetch.leader },
+          `a snapshot could not be fetched: ${reason}`,
+        );
       }
     } finally {
       fetch.neededBytes = 0;

@@ -97,7 +97,7 @@ export class SnapshotInstaller {
     metrics.observe('snapshotApply', context.clock.monotonicMs() - startedMs);
     metrics.snapshotsInstalled++;
     context.logger.info(
-      { topic, partition, index: work.snapshot!.index },
+      { event: 'snapshot installed', topic, partition, index: work.snapshot!.index },
       'a snapshot replaced the log of a partition',
     );
     // The work may contain entries as well. Its hard state was written with the snapshot.

@@ -51,7 +51,15 @@ export class Audit {
       // Anyone can cause these without end.
       const isRefusal = status !== null && status >= 400 && status < 500;
       const summary = request.changeSummary === undefined ? {} : { summary: oneLine(request.changeSummary) };
-      const fields = { ...origin, event: 'change', method, path, status, ...detailsOf(request, isRefusal), ...summary };
+      const fields: LogFields = {
+        ...origin,
+        event: 'change',
+        method,
+        path,
+        status,
+        ...detailsOf(request, isRefusal),
+        ...summary,
+      };
       const result = status ?? 'disconnected before the result was known';
       this.#write(request, user, fields, `${method} ${path}: ${result}`, isRefusal);
     });
