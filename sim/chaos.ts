@@ -1,7 +1,7 @@
 import type { NodeId } from '../src/raft/index.ts';
 import type { Administrator } from './administrator.ts';
 import type { Delivery } from './delivery.ts';
-import { describeFault, type Fault, LEADER, SUBJECT, type Target } from './faults.ts';
+import { describeFault, type Fault, LEADER, type RotPlace, SUBJECT, type Target } from './faults.ts';
 import type { Load } from './load.ts';
 import type { Release, SimNetwork } from './network.ts';
 import type { Placement } from './placement.ts';
@@ -62,6 +62,8 @@ export class Chaos {
 
   /** Starts the faults that wait for `state`, after the step in which `replica` has reached it. */
   trigger(state: RareState, replica: Replica): void {
+    // The replica must then catch up and serve its records like any other.
+    if (state === 'a log is recovered in spite of a flipped bit') this.rotten.delete(replica);
     for (const fault of this.waiting.get(state) ?? []) {
       this.scheduler.after((fault.afterMs ?? 0) * 1000, () => this.inject(fault, replica));
     }
@@ -304,15 +306,14 @@ export class Chaos {
     if (isDamaged) this.rotten.add(replica);
     replica.stop(downMs, () => {
       if (!isDamaged) return;
-      replica.disk.rot('last-write');
-      this.trace.reach('the last write before an orderly stop is damaged');
+      if (replica.disk.rot('last-write')) this.trace.reach('the last write before an orderly stop is damaged');
+      else this.rotten.delete(replica);
     });
   }
 
-  private rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'], replica: Replica): void {
-    if (!this.mayLoseDisk(replica)) return;
+  private rot(place: RotPlace, replica: Replica): void {
+    if (!this.mayLoseDisk(replica) || !replica.disk.rot(place)) return;
     this.rotten.add(replica);
-    replica.disk.rot(place);
     replica.crash('prefix-kept', 10);
   }
 

@@ -59,7 +59,10 @@ export class Delivery {
       return;
     }
     if (erasures < replica.erasures) {
-      if (fillsSuccessor(message, replica)) return;
+      if (fillsSuccessor(message, replica)) {
+        this.world.trace.excuse('first entries for an erased replica are dropped below feature level 8');
+        return;
+      }
       this.world.reach('a message for an erased replica reaches its successor', replica);
     }
     const { term, commitIndex } = replica.node;

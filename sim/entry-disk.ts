@@ -55,8 +55,9 @@ export class EntryDisk implements ReplicaDisk {
     this.durable.hardState = { term, vote: 0, commit: 0 };
   }
 
-  rot(): void {
+  rot(): boolean {
     this.isDamaged = true;
+    return true;
   }
 
   /** Stores the first `count` works after a successful sync. */

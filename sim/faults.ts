@@ -23,6 +23,12 @@ export type UnsyncedFate = 'all-lost' | 'prefix-kept' | 'all-kept' | 'torn';
 /** The step of its work at which a node crashes. It continues to run until then. */
 export type CrashPoint = 'at-once' | 'before-write' | 'before-sync' | 'after-sync' | 'after-apply' | 'in-recovery';
 
+/**
+ * Where a bit flips on a disk with real logs: `hard-state` is the write-ahead log, `log` a segment or any file beside it,
+ * and `snapshot` the checkpoints and all other files.
+ */
+export type RotPlace = 'log' | 'segment' | 'index' | 'snapshot' | 'hard-state';
+
 /** Work of the real log that a fault can stall. */
 export type SlowWork = 'compaction' | 'snapshot' | 'read' | 'commit' | 'checkpoint';
 
@@ -87,7 +93,7 @@ export type Fault = FaultTime &
     | { readonly kind: 'new-log'; readonly node: Target }
     /** The leader appends the entry that follows an upload to an object store. */
     | { readonly kind: 'upload' }
-    | { readonly kind: 'bit-rot'; readonly node: Target; readonly place: 'log' | 'snapshot' | 'hard-state' }
+    | { readonly kind: 'bit-rot'; readonly node: Target; readonly place: RotPlace }
     | { readonly kind: 'clock-rate'; readonly node: Target; readonly partsPerMillion: number; readonly forMs: number }
     | { readonly kind: 'wall-jump'; readonly node: Target; readonly byMs: number }
     /**

@@ -1,4 +1,5 @@
 export { withCaching } from './caching-swarm.ts';
+export { EXCUSES, type Excuse } from './excuses.ts';
 export type { Fault, FaultKind } from './faults.ts';
 export { coreParts, type Failure, logParts, type Parts, type RunResult, runGroup } from './group-run.ts';
 export { type HostEnvironment, type Program, SimWorld } from './host.ts';

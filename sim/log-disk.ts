@@ -14,9 +14,10 @@ import type { AppendWork, Index, Term } from '../src/raft/index.ts';
 import { copiedEntries } from './copied-entries.ts';
 import { SimulatedDisk } from './disk.ts';
 import { EntryLog } from './entry-log.ts';
-import type { Fault, UnsyncedFate } from './faults.ts';
+import type { RotPlace, UnsyncedFate } from './faults.ts';
 import type { GroupStart } from './group-start.ts';
 import { checkCause } from './log-errors.ts';
+import { LogRot } from './log-rot.ts';
 import { LogStorage } from './log-storage.ts';
 import { LogWatch } from './log-watch.ts';
 import type { Machine } from './machine.ts';
@@ -60,7 +61,9 @@ export class LogDisk implements ReplicaDisk {
   private watch: LogWatch | undefined;
   /** How the last process has ended. */
   private lastEnd: 'power' | 'kill' | 'orderly' = 'power';
-  private isRotten = false;
+  private readonly flips: LogRot;
+  /** That of the last start. */
+  private listener: AppendListener | undefined;
   /** The next start deletes the log. */
   private isErased = false;
   /** Whether a write failed since the last start. */
@@ -74,6 +77,7 @@ export class LogDisk implements ReplicaDisk {
     this.random = random;
     this.start = start;
     this.simulated = new SimulatedDisk({ random, delay: () => this.delay() });
+    this.flips = new LogRot(this.simulated, random);
     this.condition = conditionOf(this.simulated);
   }
 
@@ -83,6 +87,7 @@ export class LogDisk implements ReplicaDisk {
 
   open(machine: Machine, listener: AppendListener, done: (storage: ReplicaStorage | undefined) => void): void {
     this.machine = machine;
+    this.listener = listener;
     this.lacksLastCheckpoint = false;
     machine.settleSoon();
     // Leaves the promise chain, so that errors thrown by `done` reach the run and not the log.
@@ -135,26 +140,12 @@ export class LogDisk implements ReplicaDisk {
     this.unsynced = [];
   }
 
-  rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'] | 'last-write'): void {
-    if (place === 'last-write') {
-      this.rotLastCommit();
-      return;
-    }
-    const paths = this.simulated.paths().filter((path) => isFileFor(place, path));
-    if (paths.length === 0) return;
-    const path = this.random.pick(paths);
-    const contents = this.simulated.contents(path);
-    const used = contents.length - trailingZeros(contents);
-    if (used === 0) return;
-    this.isRotten = true;
-    this.simulated.rot(path, this.random.below(used), 1 << this.random.below(8));
-  }
-
-  private rotLastCommit(): void {
-    const { path = '', lastPosition = 0 } = this.watch?.lastCommit ?? {};
-    if (!this.simulated.paths().includes(path) || lastPosition >= this.simulated.contents(path).length) return;
-    this.isRotten = true;
-    this.simulated.rot(path, lastPosition, 1);
+  rot(place: RotPlace | 'last-write'): boolean {
+    if (place === 'last-write') return this.flips.flipLastWrite();
+    const hit = this.flips.flip(place);
+    if (hit === 'segment') this.listener?.reach('a bit flips in a segment');
+    if (hit === 'index') this.listener?.reach('a bit flips in an index');
+    return hit !== undefined;
   }
 
   private async recover(machine: Machine, listener: AppendListener): Promise<ReplicaStorage | undefined> {
@@ -165,6 +156,7 @@ export class LogDisk implements ReplicaDisk {
       this.condition,
       listener,
       limits,
+      this.flips,
       this.lastEnd === 'kill' ? this.watch : undefined,
     );
     this.watch = watch;
@@ -179,6 +171,8 @@ export class LogDisk implements ReplicaDisk {
       minCleanableDirtyRatio: 0.1,
       writeCaching: group.caching && { flushMs: group.caching.flushMs, flushBytes: 20_000, flushRecords: 1_000 },
     };
+    // Damage of the last write looks like a torn one, unless an orderly stop has followed it.
+    const looksTorn = this.lastEnd !== 'orderly' && this.flips.isInLastWrite();
     let fatal: LogError | undefined;
     const manager = await openLogManager({
       disk: this.bugs.disk?.(disk) ?? disk,
@@ -188,7 +182,7 @@ export class LogDisk implements ReplicaDisk {
       onFatal: (error) => {
         fatal = error;
         machine.after(0, () => {
-          if (!this.isRotten) checkCause(machine.id, error);
+          checkCause(machine.id, error);
           listener.failed();
         });
       },
@@ -216,9 +210,14 @@ export class LogDisk implements ReplicaDisk {
     const difference =
       explainRecovery(this.durable, this.unsynced, recovered, this.hasFailed) ??
       (await this.neighbours.explainLoss(manager));
-    // Damage of the last write looks like a torn one, unless an orderly stop has followed it.
-    if (this.isRotten && difference !== undefined && this.lastEnd !== 'orderly') return undefined;
+    if (difference !== undefined && looksTorn && this.flips.explains(recovered, this.unsynced, this.hasFailed)) {
+      listener.excuse('damage of the last write counts as a torn write');
+      return undefined;
+    }
     check(difference === undefined, 'recovery keeps what was synced', () => `node ${machine.id}: ${difference}`);
+    const { isPending } = this.flips;
+    this.flips.recovered(recovered);
+    if (isPending && !this.flips.isPending) listener.reach('a log is recovered in spite of a flipped bit');
     this.durable = recovered;
     this.unsynced = [];
     this.hasFailed = false;
@@ -261,8 +260,13 @@ export class LogDisk implements ReplicaDisk {
       });
       log.append(entries, hardState);
     });
-    this.durable.store(work);
+    this.noteDurable(work);
     this.unsynced = [];
+  }
+
+  private noteDurable(work: AppendWork): void {
+    this.durable.store(work);
+    this.flips.noteDurable(work);
   }
 
   private storage(
@@ -273,7 +277,7 @@ export class LogDisk implements ReplicaDisk {
     listener: AppendListener,
   ): LogStorage {
     const onDurable = (work: AppendWork): void => {
-      this.durable.store(work);
+      this.noteDurable(work);
       this.unsynced.shift();
     };
     const onHandedOut = (work: AppendWork): void => {
@@ -282,7 +286,7 @@ export class LogDisk implements ReplicaDisk {
     const onFailed = (): void => {
       this.hasFailed = true;
     };
-    const witness = { onHandedOut, onDurable, onFailed, isRotten: () => this.isRotten };
+    const witness = { onHandedOut, onDurable, onFailed, hasFlippedSegment: () => this.flips.isInSegment() };
     return new LogStorage(log, manager, settings, this.durable.copy(), machine, listener, witness);
   }
 
@@ -293,12 +297,13 @@ export class LogDisk implements ReplicaDisk {
     done: (storage: ReplicaStorage | undefined) => void,
   ): void {
     if (!(error instanceof LogError || error instanceof DiskError)) throw error;
-    if (this.isRotten) {
+    checkCause(machine.id, error);
+    const isDamaged = error instanceof LogError && error.reason === 'damaged';
+    if (isDamaged && this.flips.isPending) {
+      listener.excuse('a log with a flipped bit refuses to start');
       done(undefined);
       return;
     }
-    checkCause(machine.id, error);
-    const isDamaged = error instanceof LogError && error.reason === 'damaged';
     check(!isDamaged, 'recovery keeps what was synced', () => {
       return `node ${machine.id} finds damage where nothing was damaged: ${error.message}`;
     });
@@ -352,19 +357,6 @@ function conditionOf(disk: SimulatedDisk): DiskCondition {
       disk.capacityBytes = isFull ? disk.usedBytes : Number.POSITIVE_INFINITY;
     },
   };
-}
-
-function isFileFor(place: Extract<Fault, { kind: 'bit-rot' }>['place'], path: string): boolean {
-  const isWal = path.endsWith('.wal');
-  if (place === 'hard-state') return isWal;
-  const isSegment = path.endsWith('.log') || path.endsWith('index');
-  return place === 'log' ? isSegment : !isWal && !isSegment;
-}
-
-function trailingZeros(bytes: Buffer): number {
-  let count = 0;
-  while (count < bytes.length && bytes[bytes.length - 1 - count] === 0) count++;
-  return count;
 }
 
 /** Reads everything in a log. */

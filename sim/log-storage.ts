@@ -1,4 +1,5 @@
 import {
+  DamagedRecordsError,
   DiskError,
   LogError,
   type LogId,
@@ -42,8 +43,7 @@ export interface WorkWitness {
   onHandedOut(work: AppendWork): void;
   onDurable(work: AppendWork): void;
   onFailed(): void;
-  /** Whether a fault has damaged the disk. */
-  isRotten(): boolean;
+  hasFlippedSegment(): boolean;
 }
 
 /** An append work that is not durable yet, and the number of its append once the log has it. */
@@ -228,10 +228,9 @@ export class LogStorage implements ReplicaStorage {
       });
     };
     const request = { offset, endOffset: highWatermark, bytesMax, atLeastOneBatch: true };
-    // A read may fail with the disk, or because retention has removed the records. Other checks cover that the log
-    // fails with its disk.
+    // Retention may have removed the records.
     const refused = (error: unknown): void => {
-      const isExcused = offset < this.log.logStartOffset || this.hasFailed || this.isClosed || this.witness.isRotten();
+      const isExcused = offset < this.log.logStartOffset || this.excusesRead(error);
       this.machine.after(0, () => {
         check(isExcused, 'follower reads up to the commit', () => `${explain()}, but cannot read ${offset}: ${error}`);
       });
@@ -240,6 +239,13 @@ export class LogStorage implements ReplicaStorage {
     Promise.resolve()
       .then(() => this.log.read(request))
       .then(verify, refused);
+  }
+
+  /** Other checks cover that the log fails only with its disk. */
+  private excusesRead(error: unknown): boolean {
+    if (this.hasFailed || this.isClosed) return this.listener.excuse('a read fails with its log');
+    const isFlip = error instanceof DamagedRecordsError && this.witness.hasFlippedSegment();
+    return isFlip && this.listener.excuse('a read meets a flipped bit in a segment');
   }
 
   /** Called before an orderly stop. Returns false if a snapshot is being installed, which the stop would await. */
@@ -315,7 +321,7 @@ export class LogStorage implements ReplicaStorage {
     this.hasFailed = true;
     this.witness.onFailed();
     this.machine.after(0, () => {
-      if (!this.witness.isRotten()) checkCause(this.machine.id, error);
+      checkCause(this.machine.id, error);
       this.listener.failed();
     });
   }

@@ -4,6 +4,7 @@ import type { SeededRandom } from './random.ts';
 
 // Plans that drive the real log into its rare states. Each adds sequences of faults to the single ones.
 
+const FLIPS = 16;
 const KILL = { kind: 'crash', node: SUBJECT, point: 'at-once', unsynced: 'all-kept', downMs: 0 } as const;
 
 /** A compacted log, whose followers stall in a pass and fall behind, so that they get a snapshot meanwhile. */
@@ -69,6 +70,24 @@ export function withBadStops(plan: Plan, random: SeededRandom): Plan {
       }
     }
   });
+}
+
+/**
+ * Further flips for a plan that has `bit-rot`. The drawn ones mostly come before any segment exists, or hit other files.
+ * A damaged segment ends its replica, and Raft tolerates only one such loss, so indexes come first.
+ */
+export function withFlipsInSegments(plan: Plan, random: SeededRandom): Plan {
+  if (!plan.faults.some(({ kind }) => kind === 'bit-rot')) return plan;
+  const flips = Array.from({ length: FLIPS }, (_, at): Fault => {
+    const atMs = Math.floor((plan.chaosMs * (at + 1)) / (FLIPS + 1));
+    return {
+      atMs,
+      kind: 'bit-rot',
+      node: random.between(LEADER, plan.group.voters),
+      place: at < FLIPS / 2 ? 'index' : 'segment',
+    };
+  });
+  return { ...plan, faults: [...plan.faults, ...flips] };
 }
 
 function compacted(plan: Plan, segmentBytesMax: number): Plan {

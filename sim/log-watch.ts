@@ -4,6 +4,7 @@ import type { PartitionLog } from '../src/log/index.ts';
 import type { UnifiedLog } from '../src/log/unified-log.ts';
 import { EntryKind, type Index } from '../src/raft/index.ts';
 import type { SlowWork } from './faults.ts';
+import type { LogRot } from './log-rot.ts';
 import type { Machine } from './machine.ts';
 import type { LogLimits } from './plan.ts';
 import type { AppendListener, DiskCondition } from './replica-disk.ts';
@@ -11,14 +12,13 @@ import type { DiskWatcher, FileOperation } from './watched-disk.ts';
 
 /** Follows the disk operations of one process: reports rare states, and stalls the operation that a fault waits for. */
 export class LogWatch {
-  /** The last write to the write-ahead log that was not only zeros. */
-  lastCommit: { readonly path: string; readonly lastPosition: number } | undefined;
   /** The end of a checkpoint was appended, and its file was not left yet. */
   isCheckpointUnsynced = false;
   private readonly machine: Machine;
   private readonly condition: DiskCondition;
   private readonly listener: AppendListener;
   private readonly raftOnlyEntriesMax: number;
+  private readonly rot: LogRot;
   private log: UnifiedLog | undefined;
   private checkpointSyncs = 0;
   private followsUnsyncedCheckpoint: boolean;
@@ -28,11 +28,13 @@ export class LogWatch {
     condition: DiskCondition,
     listener: AppendListener,
     limits: LogLimits,
+    rot: LogRot,
     killed?: LogWatch,
   ) {
     this.machine = machine;
     this.condition = condition;
     this.listener = listener;
+    this.rot = rot;
     this.raftOnlyEntriesMax = limits.raftOnlyEntriesMax ?? DEFAULT_LIMITS.raftOnlyEntriesMax;
     this.followsUnsyncedCheckpoint = killed?.isCheckpointUnsynced === true;
   }
@@ -51,10 +53,10 @@ export class LogWatch {
 
   readonly before: DiskWatcher = (operation, path, written) => {
     const work = workOf(operation, path);
-    const used = work === 'commit' ? written!.bytes.findLastIndex((byte) => byte !== 0) : -1;
-    if (used !== -1) this.lastCommit = { path, lastPosition: written!.position + used };
+    const isCommit = work === 'commit' && written!.bytes.some((byte) => byte !== 0);
+    if (isCommit) this.rot.noteWrite(path, written!.position, written!.bytes);
     if (this.log !== undefined) {
-      if (used !== -1) this.beforeCommit(this.log);
+      if (isCommit) this.beforeCommit(this.log);
       if (work === 'compaction') this.beforeCompacting(this.log, path);
       if (work === 'checkpoint') this.beforeCheckpoint(operation, path);
     }

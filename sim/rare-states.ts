@@ -27,6 +27,9 @@ const LOG = [
   'a node writes after a kill that left its checkpoint unsynced',
   'a refused log is created after a newer one',
   'the last write before an orderly stop is damaged',
+  'a bit flips in a segment',
+  'a bit flips in an index',
+  'a log is recovered in spite of a flipped bit',
 ] as const;
 
 const CLUSTER = [

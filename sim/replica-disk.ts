@@ -9,7 +9,8 @@ import type {
   Term,
 } from '../src/raft/index.ts';
 import type { EntryLog } from './entry-log.ts';
-import type { Fault, SlowWork, UnsyncedFate } from './faults.ts';
+import type { Excuse } from './excuses.ts';
+import type { RotPlace, SlowWork, UnsyncedFate } from './faults.ts';
 import type { Machine } from './machine.ts';
 import type { RareState } from './rare-states.ts';
 
@@ -46,6 +47,8 @@ export interface AppendListener {
   readonly applied: Index;
   readonly isLeader: boolean;
   reach(state: RareState): void;
+  /** See Trace.excuse. */
+  excuse(excuse: Excuse): true;
   /** The state after applying everything up to `index`, for storage whose log is the state itself. */
   stateAt(index: Index): Buffer;
 }
@@ -118,6 +121,6 @@ export interface ReplicaDisk {
   addNeighbour?(): void;
   /** Replaces the log of a stopped replica by an empty one, which begins in `term`. */
   erase(term: Term): void;
-  /** Flips stored bits, which the next recovery finds. */
-  rot(place: Extract<Fault, { kind: 'bit-rot' }>['place'] | 'last-write'): void;
+  /** Flips stored bits, which the next recovery finds. Returns false if the place has no data. */
+  rot(place: RotPlace | 'last-write'): boolean;
 }

@@ -346,6 +346,7 @@ export class Replica implements Witness {
     const isLeader = (): boolean => this.isLeader;
     return {
       reach: (rare) => this.world.reach(rare, this),
+      excuse: (excuse) => this.world.trace.excuse(excuse),
       reached: (stage) => this.reached(stage),
       durable: (work) => this.durable(work),
       failed: () => this.storageFailed(),

@@ -9,7 +9,7 @@ import {
   type Target,
   type UnsyncedFate,
 } from './faults.ts';
-import { withBadStops, withCompaction, withRetainedCompaction, withUploads } from './log-swarm.ts';
+import { withBadStops, withCompaction, withFlipsInSegments, withRetainedCompaction, withUploads } from './log-swarm.ts';
 import { withMoves } from './move-swarm.ts';
 import type { LinkQuality } from './network.ts';
 import type { GroupPlan, Layer, LoadPlan, LogLimits, Plan, StoragePlan } from './plan.ts';
@@ -31,6 +31,7 @@ export const Stream = {
   sequences: 11,
   placement: 12,
   copies: 13,
+  flips: 14,
   machine: 100,
 } as const;
 
@@ -84,7 +85,8 @@ const SEQUENCES: Readonly<Record<Layer, readonly (((plan: Plan, random: SeededRa
 export function makePlan(seed: number, layer: Layer): Plan {
   const drawn = singleFaultsPlan(seed, layer);
   const sequences = SEQUENCES[layer];
-  const plan = sequences[seed % sequences.length]?.(drawn, new SeededRandom(seed, Stream.sequences)) ?? drawn;
+  let plan = sequences[seed % sequences.length]?.(drawn, new SeededRandom(seed, Stream.sequences)) ?? drawn;
+  if (layer === 'log') plan = withFlipsInSegments(plan, new SeededRandom(seed, Stream.flips));
   return { ...plan, faults: plan.faults.toSorted((left, right) => left.atMs - right.atMs) };
 }
 

@@ -1,3 +1,4 @@
+import type { Excuse } from './excuses.ts';
 import type { RareState } from './rare-states.ts';
 import type { TimeUs } from './scheduler.ts';
 
@@ -15,6 +16,8 @@ export class Trace {
   readonly keepsLines: boolean;
   /** How often the run has reached each rare state. */
   readonly reached = new Map<RareState, number>();
+  /** How often a check has used each excuse. */
+  readonly excused = new Map<Excuse, number>();
   private readonly lines: string[] = [];
   private readonly kindHashes = new Map<string, number>();
   private low = 0x243f6a88;
@@ -44,6 +47,12 @@ export class Trace {
 
   reach(state: RareState): void {
     this.reached.set(state, (this.reached.get(state) ?? 0) + 1);
+  }
+
+  /** Counts an excuse. Returns true, so that it can end the condition of a check. */
+  excuse(excuse: Excuse): true {
+    this.excused.set(excuse, (this.excused.get(excuse) ?? 0) + 1);
+    return true;
   }
 
   /** Returns 16 hexadecimal digits that cover all events so far. */

@@ -1,6 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
-import { describeFailure, describePlan, RARE_STATES, type RareState, Trace } from '../sim/index.ts';
+import {
+  describeFailure,
+  describePlan,
+  EXCUSES,
+  type Excuse,
+  RARE_STATES,
+  type RareState,
+  Trace,
+} from '../sim/index.ts';
 import { commitSeed } from './commit-seed.ts';
 import { type AnyPlan, LAYER_NAMES, type LayerName, layerOf, type Outcome, type SimLayer } from './sim-layers.ts';
 
@@ -90,10 +98,12 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   let passed = 0;
   const failedSeeds: number[] = [];
   const runsOfState = new Map<RareState, number>(RARE_STATES[options.layer].map((state) => [state, 0]));
+  const runsOfExcuse = new Map<Excuse, number>(EXCUSES[options.layer].map((excuse) => [excuse, 0]));
   for (let seed = first; seed <= last; seed++) {
     const trace = new Trace();
     const result = await layer.run(layer.makePlan(seed), trace);
     for (const state of trace.reached.keys()) runsOfState.set(state, (runsOfState.get(state) ?? 0) + 1);
+    for (const excuse of trace.excused.keys()) runsOfExcuse.set(excuse, (runsOfExcuse.get(excuse) ?? 0) + 1);
     virtualMs += result.virtualMs;
     if (result.failure === undefined) {
       passed++;
@@ -117,6 +127,8 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   );
   for (const seed of failedSeeds) console.log(`repeat with: npm run sim -- --layer ${options.layer} --seed ${seed}`);
   for (const [state, runs] of runsOfState) console.log(`${String(runs).padStart(7)} runs in which ${state}`);
+  for (const [excuse, runs] of runsOfExcuse)
+    console.log(`${String(runs).padStart(7)} runs with the excuse that ${excuse}`);
   const unreached = options.requireStates ? [...runsOfState].filter(([, runs]) => runs === 0) : [];
   for (const [state] of unreached) console.log(`FAILED: there was no run in which ${state}`);
   console.log(`${passed} passed, ${failedSeeds.length} failed`);

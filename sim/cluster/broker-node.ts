@@ -65,6 +65,8 @@ export class BrokerNode {
   onMove: ((fields: LogFields) => void) | undefined;
   /** When it last dropped what it had cached: its process ended, or a log could not be written. */
   lostMemoryUs = -1;
+  /** How many of its starts have recognized the data folder as outdated. */
+  oldFoldersFound = 0;
   private downSinceUs = 0;
   private readonly world: SimWorld;
   private readonly plan: ClusterPlan;
@@ -303,6 +305,7 @@ export class BrokerNode {
       if (state !== undefined) this.onState(state);
       if (event === 'became leader') this.termMax = Math.max(this.termMax, Number(term));
       if (event === 'write failed') this.lostMemoryUs = this.world.scheduler.nowUs;
+      if (event === 'old folder found') this.oldFoldersFound++;
       const isOldCopy = event === 'old folder found' || event === 'acknowledged entries missing';
       if (isOldCopy && !this.plan.faults.some(({ kind }) => kind === 'old-copy' || kind === 'absent-disk')) {
         this.onFailure(new InvariantViolation('no assertion fails', `n${this.id} has lost writes: ${message}`));

@@ -48,12 +48,13 @@ export class DataFaults {
     const disk = world.disk(loop.id);
     const paths = segmentsOf(disk);
     const path = paths[segment % paths.length];
-    if (path !== undefined && !admits(tolerance.admitsDamage(loop, path.split('/')[0]))) return;
+    let isGone = (): boolean => false;
+    if (path !== undefined && !admits(tolerance.admitsRot(loop, path.split('/')[0]!, () => isGone()))) return;
     if (isLive !== true) down(loop, downMs, () => loop.kill('is killed, and a segment rots'));
     if (path === undefined) return;
     const at = position % disk.contents(path).length;
     if (position % 4 !== 0) this.rotElsewhere(loop, path.split('/')[0]!, offsetAt(disk.contents(path), at));
-    disk.rot(path, at, 1);
+    isGone = this.flip(loop, path, at);
   }
 
   /** Damages another batch in a second replica. Unless they are compacted, the two can repair each other. */
@@ -71,9 +72,16 @@ export class DataFaults {
         .flatMap((each) => [[each, 0] as const, [each, disk.contents(each).length - 1] as const])
         .find(([each, at]) => (offsetAt(disk.contents(each), at) ?? offset) !== offset) ?? [];
     if (path === undefined || position === undefined) return;
-    disk.rot(path, position, 1);
-    tolerance.noteRepairableDamage(node, folder);
+    tolerance.noteRepairableDamage(node, folder, this.flip(node, path, position));
     node.onState('two replicas are damaged in different places');
+  }
+
+  /** Flips a bit. Returns a function that tells whether a repair or a deletion has taken it off the disk. */
+  private flip({ id }: BrokerNode, path: string, position: number): () => boolean {
+    const { world } = this.options;
+    world.disk(id).rot(path, position, 1);
+    const flipped = world.disk(id).contents(path)[position];
+    return () => !world.disk(id).paths().includes(path) || world.disk(id).contents(path)[position] !== flipped;
   }
 
   private wipe(node: BrokerNode, { downMs }: FaultOf<'wipe'>): void {
@@ -88,7 +96,7 @@ export class DataFaults {
 
   private oldCopy(node: BrokerNode, { ageMs, downMs }: FaultOf<'old-copy'>): void {
     const { world, tolerance, admits, down } = this.options;
-    if (!admits(tolerance.admitsDamage(node))) return;
+    if (!admits(tolerance.admitsOldCopy(node))) return;
     const restores = [node, ...node.further].map(({ id }) => world.disk(id).snapshot());
     world.scheduler.after(ageMs * 1000, () => {
       down(node, downMs, () => {

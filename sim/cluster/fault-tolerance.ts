@@ -1,7 +1,9 @@
 import { METADATA_TOPIC, SCALE_LEVEL } from '../../src/metadata/index.ts';
 import type { MembershipConfig } from '../../src/raft/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
+import type { Excuse } from '../excuses.ts';
 import type { SimWorld } from '../host.ts';
+import type { Trace } from '../trace.ts';
 import { check } from '../violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
@@ -21,6 +23,18 @@ interface Loss {
   readonly isOverFor?: (group: GroupFacts) => boolean;
 }
 
+/** Damage for which a group may drop a voter without a replacement, until that voter is whole again. */
+interface Damage {
+  readonly node: BrokerNode;
+  /** Undefined: of all its partitions. */
+  readonly folder?: string | undefined;
+  readonly excuse: Excuse;
+  /** Whether the damage has left the disk, or the node has dealt with it. */
+  readonly isGone: () => boolean;
+  /** The groups in which the node has been whole since then. */
+  readonly expired: Set<GroupFacts>;
+}
+
 /**
  * Decides at the moment of a fault whether Raft tolerates it: each set of nodes that votes on a partition, or may come to,
  * must keep a majority that has its data.
@@ -30,17 +44,19 @@ export class FaultTolerance {
   private readonly world: SimWorld;
   private readonly nodes: readonly BrokerNode[];
   private readonly watch: ReplicaWatch;
+  private readonly trace: Trace;
   private losses: Loss[] = [];
-  /** Nodes that have ever lost data on their disks. */
-  private readonly damaged = new Set<BrokerNode>();
-  /** Replicas with damage that is no loss for Raft, but may have them rebuilt. */
-  private readonly repairable: Loss[] = [];
+  /** All that disks have suffered in this run. */
+  private readonly damages: Damage[] = [];
+  /** The fewest nodes that a removal was to leave. */
+  private fewestStaying = Number.POSITIVE_INFINITY;
   /** Targets of reassignments by partition. A request may take effect long after it was sent. */
   private readonly requested = new Map<string, NodeIds[]>();
   /** Whether replicas may be created or moved at any time from now on. */
   private isPlacing: boolean;
 
-  constructor(plan: ClusterPlan, world: SimWorld, nodes: readonly BrokerNode[], watch: ReplicaWatch) {
+  constructor(plan: ClusterPlan, world: SimWorld, nodes: readonly BrokerNode[], watch: ReplicaWatch, trace: Trace) {
+    this.trace = trace;
     this.plan = plan;
     this.world = world;
     this.nodes = nodes;
@@ -48,36 +64,51 @@ export class FaultTolerance {
     this.isPlacing = plan.settings?.['balancer.enable'] === true;
   }
 
-  /** Forgets the losses that are restored. */
+  /** Forgets the losses that are restored, and lets the excuses for damage expire. */
   look(): void {
     this.losses = this.losses.filter(({ isOver }) => isOver?.() !== true);
+    for (const damage of this.damages) {
+      const open = [...this.watch.groups.values()].filter((group) => covers(damage, group));
+      if (open.length === 0 || !damage.isGone()) continue;
+      for (const group of open) if (this.isWholeVoter(damage.node, group)) damage.expired.add(group);
+    }
   }
 
   /** Each of these methods returns whether the fault is tolerable, and if so expects it to happen. */
   admitsWipe(node: BrokerNode): boolean {
     const loss = { node, isOver: () => this.isRebuilt(node) };
-    return this.admitsDiskLoss(loss) || this.admitsLossOfOneOfTwo(loss);
+    if (!this.admitsDiskLoss(loss) && !this.admitsLossOfOneOfTwo(loss)) return false;
+    this.noteLoss(node, loss.isOver);
+    return true;
   }
 
   /** The other of two replicas continues alone, unless the voters are just changing. */
   private admitsLossOfOneOfTwo(loss: Loss): boolean {
-    const isFirst = this.losses.length === 0 && this.damaged.size === 0 && !this.isPlacing;
+    const isFirst = this.losses.length === 0 && this.damages.length === 0 && !this.isPlacing;
     if (!isFirst || this.plan.nodes.nodes < 3 || this.leastFactor !== 2) return false;
     if (this.watch.metadata!.state.featureLevel < SCALE_LEVEL) return false;
     this.losses.push(loss);
-    this.damaged.add(loss.node);
     return true;
   }
 
-  /** `folder`: that of one partition. Nobody knows when the damage is found. */
-  admitsDamage({ id }: BrokerNode, folder?: string): boolean {
+  /** `isGone`: whether the flipped bit has left the disk. Nobody knows when it is found, so the loss does not end. */
+  admitsRot({ id }: BrokerNode, folder: string, isGone: () => boolean): boolean {
     const node = this.nodeOf(id);
-    return this.admitsDiskLoss(folder === undefined ? { node } : { node, folder });
+    if (!this.admitsDiskLoss({ node, folder })) return false;
+    this.noteLoss(node, isGone, folder);
+    return true;
+  }
+
+  admitsOldCopy(node: BrokerNode): boolean {
+    if (!this.admitsDiskLoss({ node })) return false;
+    this.noteOldFolder(node);
+    return true;
   }
 
   /** For a damaged batch that all other replicas have. If they delete it before the repair, the replica is rebuilt. */
-  noteRepairableDamage({ id }: BrokerNode, folder: string): void {
-    this.repairable.push({ node: this.nodeOf(id), folder });
+  noteRepairableDamage({ id }: BrokerNode, folder: string, isGone: () => boolean): void {
+    const excuse = 'a voter with repairable damage is dropped without a replacement';
+    this.damages.push({ node: this.nodeOf(id), folder, excuse, isGone, expired: new Set() });
   }
 
   /** Partitions with fewer than three replicas survive this too, unless they are placed on the empty folder. */
@@ -85,7 +116,7 @@ export class FaultTolerance {
     const isAlone = this.losses.length === 0 && !this.nodes.some(({ isLeaving }) => isLeaving);
     if (!isAlone || this.plan.nodes.nodes < 3 || (this.isPlacing && this.leastFactor < 3)) return false;
     this.losses.push({ node });
-    this.damaged.add(node);
+    this.noteOldFolder(node);
     return true;
   }
 
@@ -133,7 +164,10 @@ export class FaultTolerance {
 
   admitsRemoval({ id }: BrokerNode): boolean {
     const node = this.nodeOf(id);
-    return this.losses.every((loss) => loss.node !== node && this.stayingNodes(node) >= 3) && this.admitsPlacement();
+    const staying = this.stayingNodes(node);
+    if (!this.losses.every((loss) => loss.node !== node && staying >= 3) || !this.admitsPlacement()) return false;
+    this.fewestStaying = Math.min(this.fewestStaying, staying);
+    return true;
   }
 
   /** Whether the group has a majority without `absent`, and `needed` replicas if it has that many. */
@@ -148,18 +182,47 @@ export class FaultTolerance {
   /** Checks that a group has given up an intact voter only together with the promotion of another one. */
   checkVoters(group: GroupFacts, before: MembershipConfig): void {
     const { voters } = group.membership;
-    // A removal may lower the replication factor.
-    if (group.topic === METADATA_TOPIC || this.plan.faults.some(({ kind }) => kind === 'remove')) return;
+    if (group.topic === METADATA_TOPIC) return;
     const factor = group.topic.startsWith('__')
       ? Math.min(3, this.plan.nodes.nodes)
       : this.plan.nodes.replicationFactor;
     const least = Math.min(factor, ...[...this.requested.values()].flat().map(({ length }) => length));
+    if (voters.length >= Math.min(least, before.voters.length) || before.voters.length > factor) return;
     const nodes = voters.map((id) => this.nodeOf(id));
-    const intact = this.intact(nameOf(group), before.voters, this.repairable);
-    const dropped = intact.find((id) => !nodes.includes(this.nodeOf(id)) && !this.damaged.has(this.nodeOf(id)));
-    const isShort = voters.length < Math.min(least, before.voters.length);
-    check(dropped === undefined || !isShort || before.voters.length > factor, 'a move keeps enough voters', () => {
+    const dropped = before.voters.find(
+      (id) => !nodes.includes(this.nodeOf(id)) && !this.excusesDrop(group, this.nodeOf(id)),
+    );
+    check(dropped === undefined, 'a move keeps enough voters', () => {
       return `${nameOf(group)} has dropped n${dropped}, which is intact, and is left with the voters ${voters}`;
+    });
+  }
+
+  /** Whether the group was right to drop this voter without a replacement. */
+  private excusesDrop(group: GroupFacts, node: BrokerNode): boolean {
+    const damage = this.damages.find((each) => each.node === node && covers(each, group));
+    if (damage !== undefined) return this.trace.excuse(damage.excuse);
+    const isRemoval = node.isLeaving || group.membership.voters.length >= this.fewestStaying;
+    return isRemoval && this.trace.excuse('the removal of a node lowers the number of voters');
+  }
+
+  private noteLoss(node: BrokerNode, isGone: () => boolean, folder?: string): void {
+    const excuse = 'a voter that has lost data is dropped without a replacement';
+    this.damages.push({ node, folder, excuse, isGone, expired: new Set() });
+  }
+
+  /** The node serves from an outdated folder until the others notice that. */
+  private noteOldFolder(node: BrokerNode): void {
+    const found = node.oldFoldersFound;
+    this.noteLoss(node, () => node.oldFoldersFound > found && this.isRebuilt(node));
+  }
+
+  /** Whether the node has a working replica with all records, which the group counts as a voter. */
+  private isWholeVoter(node: BrokerNode, group: GroupFacts): boolean {
+    const { lost = [] } = this.watch.metadata!.state.assignment(group.topicId, group.partition) ?? {};
+    return [node, ...node.further].some(({ id, server, replicas }) => {
+      const replica = server && replicas?.get(group.topic, group.partition);
+      if (replica?.topicId !== group.topicId || replica.log.failure !== undefined) return false;
+      return replica.hasCaughtUp && group.membership.voters.includes(id) && !lost.includes(id);
     });
   }
 
@@ -177,9 +240,7 @@ export class FaultTolerance {
     const isLeaving = this.nodes.some((node) => node.isLeaving);
     // Topics that are created from now on need a majority too.
     if (this.plan.nodes.replicationFactor < 3 || (isLeaving && this.stayingNodes() < 3)) return false;
-    if (loss.node.isLeaving || !this.admits(loss)) return false;
-    this.damaged.add(loss.node);
-    return true;
+    return !loss.node.isLeaving && this.admits(loss);
   }
 
   private admits(loss: Loss): boolean {
@@ -255,4 +316,8 @@ export class FaultTolerance {
     const loop = this.nodes.find((node) => node.id === id)!;
     return loop.owner === undefined ? loop : this.nodeOf(loop.owner);
   }
+}
+
+function covers({ folder, expired }: Damage, group: GroupFacts): boolean {
+  return (folder === undefined || folder === nameOf(group)) && !expired.has(group);
 }

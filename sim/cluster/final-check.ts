@@ -76,7 +76,10 @@ async function verifyPartition(
           continue;
         }
         // Retention may have overtaken some of the cursors.
-        check(digest === leader.digest || records.deletedTo > start, 'equal replicas after healing', () => {
+        const isExcused = (): boolean =>
+          records.deletedTo > start &&
+          history.trace.excuse('replicas are not compared because retention overtook the comparison');
+        check(digest === leader.digest || isExcused(), 'equal replicas after healing', () => {
           return `${records.name}: the bytes of n${nodeId} up to ${leader.position} are not those of its leader n${leaderId}`;
         });
       }

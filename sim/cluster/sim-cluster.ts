@@ -68,7 +68,7 @@ export class SimCluster {
       },
       onMembership: (group, before) => this.tolerance.checkVoters(group, before),
     });
-    this.tolerance = new FaultTolerance(plan, world, nodes, this.watch);
+    this.tolerance = new FaultTolerance(plan, world, nodes, this.watch, history.trace);
     const { tolerance, watch } = this;
     const administrator = new Administrator(history, plan, world, nodes);
     this.administrator = administrator;

@@ -68,7 +68,7 @@ class LinkRun implements Companion {
       this.ofSource = new Witness(this.connector(plan.nodes));
       this.ofCopies = new Witness(this.connector(plan.target.nodes));
       const connect = { source: this.connector(plan.nodes), target: this.connector(plan.target.nodes) };
-      this.group = new MovingGroup(plan, environment.clock, this.operator, connect);
+      this.group = new MovingGroup(plan, environment.clock, this.operator, connect, stage.trace);
       await this.group.prepare();
       await this.operator.create();
       isCreated = true;

@@ -11,6 +11,7 @@ import {
   partitionKey,
   sendRecords,
 } from '../../src/client/index.ts';
+import type { Trace } from '../trace.ts';
 import { check, InvariantViolation } from '../violation.ts';
 import type { GroupStep, LinkPlan } from './link-plan.ts';
 import { endOf, GROUP, LEDGERS, Member } from './member.ts';
@@ -32,6 +33,7 @@ export class MovingGroup {
   isResting = false;
   isDone = false;
   private readonly plan: LinkPlan;
+  private readonly trace: Trace;
   private readonly clock: Clock;
   private readonly operator: Operator;
   private readonly connect: Readonly<Record<Side, () => KafkaClient>>;
@@ -47,7 +49,8 @@ export class MovingGroup {
   /** A promotion has overtaken a trial, so it could not know of it. */
   private isExcused = false;
 
-  constructor(plan: LinkPlan, clock: Clock, operator: Operator, connect: MovingGroup['connect']) {
+  constructor(plan: LinkPlan, clock: Clock, operator: Operator, connect: MovingGroup['connect'], trace: Trace) {
+    this.trace = trace;
     this.plan = plan;
     this.clock = clock;
     this.operator = operator;
@@ -77,7 +80,9 @@ export class MovingGroup {
     while (this.phase === 'rest') await this.idle();
     await this.moveTo('target');
     const hasFailover = this.ledgers().some(({ isFailover }) => isFailover);
-    if (!hasFailover && !this.isExcused) {
+    if (!hasFailover && this.isExcused) {
+      this.trace.excuse('a group is not checked because a promotion overtook its trial');
+    } else if (!hasFailover) {
       await this.insist('target', (client) => this.read(client, Number.POSITIVE_INFINITY, true));
       this.checkProcessed();
     }

@@ -34,7 +34,7 @@ export class History {
   readonly running = new Set<SimProducer>();
   private readonly client: SimClient;
   private readonly plan: RestorePlan;
-  private readonly stalls: Stalls;
+  readonly stalls: Stalls;
   private readonly open = new Map<SimProducer, ModelTransaction>();
   private written = 0;
 

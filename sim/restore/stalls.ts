@@ -21,7 +21,7 @@ export class Stalls {
   /** The number of reads of the store that have stalled. */
   storeReads = 0;
   private readonly scheduler: Scheduler;
-  private readonly trace: Trace;
+  readonly trace: Trace;
   private readonly expected = new Map<Stall['of'], { skips: number; readonly forMs: number }>();
   private untilUs = 0;
 

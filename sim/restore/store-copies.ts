@@ -58,9 +58,13 @@ export async function checkTopicRestore(
     report = await reportOf(cluster.recoveries[0]!.restoreTopic({ topic: step.topic, as: topic, to }, signal));
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    if (error.message.includes('has nothing of the topic')) return;
+    if (error.message.includes('has nothing of the topic')) {
+      stalls.trace.excuse('a topic is not compared because the store has nothing of it');
+      return;
+    }
     // A replaced object is kept only for `file.delete.delay.ms`, which a stall outlasts. The same command must then work.
     if (stalls.storeReads === storeReads || !error.message.includes('there is no object')) throw error;
+    stalls.trace.excuse('a restore is repeated because a stall outlasted a replaced object');
     await client.sleep(300);
     return checkTopicRestore(plan, { cluster, client }, history, stalls, step);
   }
@@ -105,7 +109,10 @@ export class Attached {
     if (!this.topics.has(source)) {
       const settings = [['remote.source', `${SOURCE_ADDRESS}#${source.name}/${source.id}`] as const];
       const [result] = await createTopics(client, [{ name: topic, partitions: 1, replicationFactor: -1, settings }]);
-      if (/has no (topic|records)/.test(result!.errorMessage ?? '')) return;
+      if (/has no (topic|records)/.test(result!.errorMessage ?? '')) {
+        history.stalls.trace.excuse('a topic is not compared because the store has nothing of it');
+        return;
+      }
       if (result!.errorCode !== ErrorCode.NONE) throw topicRefusal(result!);
       this.topics.add(source);
       await client.sleep(300);

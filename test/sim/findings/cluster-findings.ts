@@ -24,7 +24,11 @@ export const clusterFindings: readonly Finding[] = [
     layer: 'cluster',
     firstSeed: 10,
     edits: [
-      edit('cluster/replicas/replica-reconciler.ts', 'opened.\n    this.#updateSettings(topic.name);'),
+      edit(
+        'cluster/replicas/replica-reconciler.ts',
+        'this.#updateSettings(topic.name);\n    for (const [partition,',
+        'for (const [partition,',
+      ),
       edit('log/periodic-tasks.ts', 'if (settings !== undefined) log.updateSettings(settings);'),
     ],
   },

@@ -129,7 +129,7 @@ export const restoreFindings: readonly Finding[] = [
     ],
   },
   {
-    name: 'a restart of __transaction_state leaves transactions open without a word (coordinators 4)',
+    name: 'a restart of __transaction_state leaves transactions open without a word',
     bug: 'Consumers of committed records and groups are blocked, and the operator is not told what to do.',
     layer: 'recovery',
     firstSeed: 1,
