@@ -8,19 +8,19 @@ export const DEFAULT_LIMITS = {
   raftOnlyEntriesMax: 1_000,
   /** Default of `LogManagerOptions.openFilesMax`. */
   openFilesMax: 512,
-  /** Limits the size of a write, so that an acknowledgement waits no more than a few milliseconds for it. */
+  /** Limits the size of a write to the WAL, so that an acknowledgement waits no more than a few milliseconds for it. */
   walCommitFramesMax: 16_384,
-  /** Owners notified in a short turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
+  /** Owners of WAL frames that are notified in a short turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
   walOwnersPerTurn: 32,
   /** Places of evicted entries at the front of a memory tail. With more, its array is copied once half of it is free. */
   tailFreePlacesMax: 1024,
-  /** Logs prepared together, because a checkpoint must follow before any of them is compacted. */
+  /** Logs that compaction prepares together, because a checkpoint must follow before any of them is compacted. */
   compactionLogsPerCheckpoint: 16,
   /** Compacted batches are collected into writes of this size. */
   compactionWriteBytes: 1 << 20,
   /** A step of compaction ends after this many units, one for each record and one for each 256 bytes. */
   compactionStepUnits: 1_000,
-  /** Ranges that are packed together. Looking one up unpacks this many, which takes some microseconds. */
+  /** Aborted transactions that are packed together. Looking one up unpacks this many, which takes some microseconds. */
   abortedRangesPerBlock: 256,
   /** Stable transactions behind an open one that are kept before the list is tidied. */
   stableTransactionsMax: 64,
@@ -40,7 +40,7 @@ export const DEFAULT_LIMITS = {
   entriesFileBytesMin: 192,
   /** Index rows that are read and cached together. A search in a full segment reads at most a dozen such pages. */
   indexPageRows: 128,
-  /** A start of a segment without index rows that is longer than one read is indexed, instead of being walked by each reader. */
+  /** A longer start of a segment without index rows is indexed, instead of being walked by each reader. It is one read. */
   unindexedBytesMax: 1 << 20,
   /**
    * An open segment stores its new index rows whenever its size passes a multiple of this. So a crash leaves at most this
@@ -83,7 +83,7 @@ export const DEFAULT_LIMITS = {
   openedReplicasAtOnce: 128,
   /** Partitions in one `leaders-changed` event of a snapshot. */
   leadersPerEvent: 500,
-  /** Events in one batch of a snapshot. */
+  /** Events in one batch of a snapshot of the metadata. */
   metadataSnapshotBatchEvents: 500,
   /** Bytes of `__meta` that one read asks for. */
   metadataReadBytes: 1_048_576,
