@@ -15,3 +15,11 @@ test('the edits of each former defect fit the sources', () => {
     }
   }
 });
+
+test('no edit of a former defect depends on the words of a comment', () => {
+  for (const { file, from } of findings.flatMap(({ edits }) => edits)) {
+    const source = readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+    const code = source.replace(/^\s*(\/\/|\/?\*).*$/gm, '');
+    assert.ok(code.includes(from), `"${from}" matches a comment of ${file}`);
+  }
+});
