@@ -67,6 +67,8 @@ export class FaultTolerance {
   /** Forgets the losses that are restored, and lets the excuses for damage expire. */
   look(): void {
     this.losses = this.losses.filter(({ isOver }) => isOver?.() !== true);
+    // After the loss of the whole cluster, there is no metadata until a node serves again.
+    if (this.watch.metadata === undefined) return;
     for (const damage of this.damages) {
       const open = [...this.watch.groups.values()].filter((group) => covers(damage, group));
       if (open.length === 0 || !damage.isGone()) continue;
