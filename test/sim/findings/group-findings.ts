@@ -149,7 +149,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'damage before an orderly stop counts as a torn write',
     bug: 'a partition is in service without its last records',
     layer: 'log',
-    firstSeed: 10,
+    firstSeed: 3,
     edits: [
       {
         file: 'src/log/start-recovery.ts',
