@@ -173,7 +173,7 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
 export function missingNote(topic: string, partition: number, missing: readonly (readonly [number, number])[]): string {
   const [from, to] = missing[0]!;
   const more = missing.length > 1 ? `, nor in ${missing.length - 1} other ranges` : '';
-  return `${topic}-${partition}: there are no records with offsets ${from} to ${to}${more}: retention or compaction had removed them when the partition was saved`;
+  return `${topic}-${partition}: there are no records with offsets ${from} to ${to}${more}: they were deleted or compacted before the partition was saved`;
 }
 
 function printBackup({ topics, groups, point }: Backup): void {
