@@ -157,7 +157,7 @@ async function surveyFor(store: ObjectStore, marks: RestoreMarks, options: Resto
   if (asked !== undefined || begun.size === 0) return surveyed;
   const point = (await new BackupPoints(store).ids()).findLast((id) => begun.has(id));
   // A cluster deletes its points by itself, so the user must know which one is needed.
-  if (point === undefined && surveyed.tiered.length > 0)
+  if (point === undefined && surveyed.isOfCluster)
     throw new BackupError(
       `an unfinished restore has begun with a recovery point: add --point ${[...begun][0]} to continue it, or delete its topics`,
     );

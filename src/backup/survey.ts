@@ -36,6 +36,8 @@ export interface Survey {
   /** The topics by name, oldest first. */
   readonly generations: ReadonlyMap<string, readonly SavedGeneration[]>;
   readonly findings: readonly Finding[];
+  /** The store is read as that of a cluster, whose recovery points are not those of a backup. */
+  readonly isOfCluster: boolean;
   /** The topics that the clusters in the store know. */
   readonly tiered: readonly TieredTopic[];
   /** Why `tiered` could not be read. The topics of a cluster then lack their settings, and maybe partitions. */
@@ -83,6 +85,7 @@ export async function survey(store: ObjectStore, options: SurveyOptions): Promis
     point: unrecorded === undefined ? (point?.id ?? asked ?? null) : null,
     generations,
     findings,
+    isOfCluster,
     tiered,
     tieredError,
     topic(generation) {

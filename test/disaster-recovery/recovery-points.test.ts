@@ -214,6 +214,10 @@ test('one deleted topic comes back from a kept point of its running cluster', (t
     await done(cluster, 'topic delete orders');
     await nextPoint(store);
     await done(cluster, `backup verify --from ${folder} --point ${point}`);
+    // At this moment, the newest point has no tiered topic.
+    await done(cluster, `topic create begun --partitions 1 --config restore.point=${point}`);
+    const resumed = await run(cluster, `restore orders --from ${folder} --as begun`);
+    assert.match(resumed.stderr, new RegExp(`add --point ${point}`));
     await done(cluster, `restore orders --from ${folder} --tiered --point ${point}`);
     assert.equal(await done(cluster, 'consume orders'), 'one\ntwo\n');
     assert.match((await run(cluster, `restore --from ${folder} --point 7`)).stderr, /no usable recovery point 7/);
