@@ -25,7 +25,7 @@ export class EncodedItems<Item> extends Array<Item> {
   readonly #errorCodes: readonly number[];
 
   /** `chunks`: the encodings of `length` items, one after the other. `errorCodes`: the errors in them. */
-  constructor(length: number, chunks: readonly Buffer[], errorCodes: readonly number[]) {
+  constructor(length: number, chunks: readonly Buffer[], errorCodes: readonly number[] = []) {
     super(length);
     this.#chunks = chunks;
     this.#errorCodes = errorCodes;
