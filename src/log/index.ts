@@ -30,6 +30,7 @@ export type * from './raft-log-storage.ts';
 export type * from './record-log.ts';
 export { encodeRemoteHead, epochBefore, type RemoteHead } from './remote-head.ts';
 export type { RemoteSegments } from './remote-segments.ts';
+export { BatchTimes, type TimeRange } from './segment/batch-times.ts';
 export type { Pin } from './segment/pins.ts';
 export type * from './segments-to-upload.ts';
 export type { AbortedRange } from './state/aborted-transactions.ts';

@@ -7,6 +7,7 @@ import type { EntryLog } from './entries/entry-log.ts';
 import type { EntriesRead } from './raft-log-storage.ts';
 import type { AbortedTransaction, EpochEnd, LogRead, LogReadRequest, TimestampOffset } from './record-log.ts';
 import type { RemoteHead } from './remote-head.ts';
+import { BatchTimes } from './segment/batch-times.ts';
 import { EntryReader, type EntryReaderOptions } from './segment/entry-reader.ts';
 import type { SegmentReaderOptions } from './segment/segment-reader.ts';
 import type { SegmentSet } from './segment/segment-set.ts';
@@ -264,6 +265,7 @@ export class LogReader {
       unflushed: () => this.#entryLog.unflushed(),
       logStartOffset: Math.max(from, this.#segments.startOffset),
       indexes: this.#access.indexes,
+      times: new BatchTimes(this.#options.clock),
     };
   }
 

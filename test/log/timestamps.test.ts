@@ -58,6 +58,26 @@ for (const [name, compression] of Object.entries(Compression)) {
   });
 }
 
+for (const place of ['memory', 'a segment']) {
+  test(`a search in a batch that expands to megabytes lets the event loop run, in ${place}`, async (t) => {
+    let turns = 0;
+    const ticking = setInterval(() => turns++, 0);
+    t.after(() => clearInterval(ticking));
+    const manager = await openOn(memoryDisk(), { tailBytesMax: place === 'memory' ? 8 << 20 : 8_000 });
+    const writer = await Writer.open(manager, ID);
+    const timestamps = Array.from({ length: 50_000 }, (_, at) => (at === 49_000 ? 9 : 5));
+    await append(writer, timestamps, Compression.Zstd);
+    await manager.waitForRoom();
+    const { log } = writer;
+    assert.equal((log as UnifiedLog).entryLog.flushedOffset > 0, place === 'a segment');
+    for (const search of [() => log.offsetForTimestamp(6, 50_000), () => log.maxTimestamp(50_000)]) {
+      turns = 0;
+      assert.deepEqual(await search(), { offset: 49_000, timestamp: 9, leaderEpoch: 1 });
+      assert.ok(turns >= 5, `${turns} turns`);
+    }
+  });
+}
+
 test('a timestamp search works with unordered timestamps, and does not find deleted records', async () => {
   const batches = Array.from({ length: 100 }, (_, at) => [at === 10 ? 50_000 : at * 10]);
   const { log } = await logOf(batches, Compression.None);

@@ -140,7 +140,7 @@ export async function walkBatches(
   segment: Segment,
   start: IndexedPlace,
   endPosition: number,
-  visit: (batch: WalkedBatch) => boolean,
+  visit: (batch: WalkedBatch) => boolean | Promise<boolean>,
   options: WalkOptions = {},
 ): Promise<void> {
   let buffer = Buffer.allocUnsafeSlow(Math.max(1, Math.min(READ_BYTES_MAX, endPosition - start.position)));
@@ -183,7 +183,7 @@ export async function walkBatches(
           index,
           bytes: buffer.subarray(at, Math.min(end, count)),
         });
-        if (!more) {
+        if (!(typeof more === 'boolean' ? more : await more)) {
           const isFollowed = mayHaveGaps(segment) && position + end < endPosition;
           return isFollowed ? await checkNextHeader(file, segment, position + end, expected) : undefined;
         }

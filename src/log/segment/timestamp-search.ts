@@ -1,9 +1,9 @@
-import { batchHeader, type KafkaRecord, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import type { FileCache } from '../disk/file-cache.ts';
 import type { TimestampOffset } from '../record-log.ts';
-import type { TailEntry } from '../tail/tail-entry.ts';
+import { holdEntries, type TailEntry } from '../tail/tail-entry.ts';
 import type { Offset, TimestampMs } from '../types.ts';
+import type { BatchTimes, TimeRange } from './batch-times.ts';
 import type { IndexReader } from './index-reader.ts';
 import type { IndexedPlace } from './index-rows.ts';
 import type { Segment } from './segment.ts';
@@ -15,6 +15,7 @@ export interface SearchedLog {
   readonly unflushed: () => Iterable<TailEntry>;
   readonly logStartOffset: Offset;
   readonly indexes: IndexReader;
+  readonly times: BatchTimes;
 }
 
 /**
@@ -27,25 +28,30 @@ export async function findTimestamp(
   timestamp: TimestampMs,
   endOffset: Offset,
 ): Promise<TimestampOffset | undefined> {
-  const accept = (time: TimestampMs, offset: Offset): boolean =>
-    time >= timestamp && offset >= log.logStartOffset && offset < endOffset;
-  // Search memory first: by the time the older segments have been searched, its entries may be flushed and evicted.
-  let inMemory: TimestampOffset | undefined;
-  for (const entry of log.unflushed()) {
-    if (entry.baseOffset >= endOffset || inMemory !== undefined) break;
-    if (entry.kind === EntryKind.Data && entry.maxTimestamp >= timestamp) inMemory = firstRecord(entry.data, accept);
-  }
-  for (const segment of [...log.segments]) {
+  const range = { least: timestamp, from: log.logStartOffset, to: endOffset };
+  const entries = [...log.unflushed()].filter(
+    ({ kind, baseOffset, maxTimestamp }) =>
+      kind === EntryKind.Data && baseOffset < endOffset && maxTimestamp >= timestamp,
+  );
+  const segments = [...log.segments];
+  // Memory first, so that its entries need not be held while the disk is read.
+  const inMemory = await holding(entries, async () => {
+    for (const { data } of entries) {
+      const found = await log.times.first(data, range);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  });
+  for (const segment of segments) {
     if (segment.maxTimestamp < timestamp || segment.nextOffset <= log.logStartOffset) continue;
     if (segment.baseOffset >= endOffset) return undefined;
     const start = await log.indexes.placeForTime(segment, timestamp, log.logStartOffset);
     let found: TimestampOffset | undefined;
-    const visit = (batch: WalkedBatch): boolean => {
+    await walkReadable(files, log, segment, start, async (batch) => {
       if (batch.baseOffset >= endOffset) return false;
-      if (batch.maxTimestamp >= timestamp) found = firstRecord(batch.bytes, accept);
+      if (batch.maxTimestamp >= timestamp) found = await log.times.first(batch.bytes, range);
       return found === undefined;
-    };
-    await walkReadable(files, log, segment, start, visit);
+    });
     if (found !== undefined) return found;
   }
   return inMemory;
@@ -57,7 +63,7 @@ export async function findMaxTimestamp(
   log: SearchedLog,
   endOffset: Offset,
 ): Promise<TimestampOffset | undefined> {
-  const inRange = (offset: Offset): boolean => offset >= log.logStartOffset && offset < endOffset;
+  const range = { least: 0, from: log.logStartOffset, to: endOffset };
   const entries = [...log.unflushed()].filter(({ nextOffset }) => nextOffset <= endOffset);
   const parts = [...log.segments, ...entries].filter(
     ({ baseOffset, nextOffset }) => nextOffset > log.logStartOffset && baseOffset < endOffset,
@@ -70,9 +76,8 @@ export async function findMaxTimestamp(
   const searched = parts.filter(
     (part) => part === whole || (isCut(part) && part.maxTimestamp >= (whole?.maxTimestamp ?? 0)),
   );
-  // Entries in memory are read before the first `await`, because their buffer may be reused after it.
-  const search = async (part: Segment | TailEntry): Promise<TimestampOffset | undefined> =>
-    'data' in part ? latestRecord(part.data, inRange) : maxOfSegment(files, log, part, inRange);
+  const search = (part: Segment | TailEntry): Promise<TimestampOffset | undefined> =>
+    'data' in part ? holding([part], () => log.times.latest(part.data, range)) : maxOfSegment(files, log, part, range);
   const found = await Promise.all(searched.map(search));
   return found.reduce(
     (latest, each) => ((each?.timestamp ?? -1) > (latest?.timestamp ?? -1) ? each : latest),
@@ -80,26 +85,36 @@ export async function findMaxTimestamp(
   );
 }
 
+/** Keeps the bytes of entries during a search; they could otherwise be flushed and reused. */
+async function holding<Found>(entries: readonly TailEntry[], search: () => Promise<Found>): Promise<Found> {
+  const release = holdEntries(entries);
+  try {
+    return await search();
+  } finally {
+    release?.();
+  }
+}
+
 async function maxOfSegment(
   files: FileCache,
   log: SearchedLog,
   segment: Segment,
-  inRange: (offset: Offset) => boolean,
+  range: TimeRange,
 ): Promise<TimestampOffset | undefined> {
   let found: TimestampOffset | undefined;
-  const known = await log.indexes.placeForOffset(segment, segment.maxTimestampOffset);
-  const visitKnown = (batch: WalkedBatch): boolean => {
-    if (batch.lastOffset < segment.maxTimestampOffset) return true;
-    found = firstRecord(batch.bytes, (time, offset) => time === segment.maxTimestamp && inRange(offset));
+  const { maxTimestamp, maxTimestampOffset } = segment;
+  const known = await log.indexes.placeForOffset(segment, maxTimestampOffset);
+  const visitKnown = async (batch: WalkedBatch): Promise<boolean> => {
+    if (batch.lastOffset < maxTimestampOffset) return true;
+    found = await log.times.first(batch.bytes, { ...range, least: maxTimestamp });
     return false;
   };
   await walkReadable(files, log, segment, known, visitKnown);
   if (found !== undefined) return found;
   // The record with the segment's largest timestamp is outside the range: check all records inside it.
-  const visitAll = (batch: WalkedBatch): boolean => {
-    if (batch.maxTimestamp <= (found?.timestamp ?? -1)) return true;
-    const latest = latestRecord(batch.bytes, inRange);
-    if (latest !== undefined && latest.timestamp > (found?.timestamp ?? -1)) found = latest;
+  const visitAll = async (batch: WalkedBatch): Promise<boolean> => {
+    const least = (found?.timestamp ?? -1) + 1;
+    if (batch.maxTimestamp >= least) found = (await log.times.latest(batch.bytes, { ...range, least })) ?? found;
     return true;
   };
   const start = await log.indexes.placeForOffset(segment, log.logStartOffset);
@@ -113,37 +128,12 @@ function walkReadable(
   { logStartOffset }: SearchedLog,
   segment: Segment,
   start: IndexedPlace,
-  visit: (batch: WalkedBatch) => boolean,
+  visit: (batch: WalkedBatch) => Promise<boolean>,
 ): Promise<void> {
-  const checked = (batch: WalkedBatch): boolean => {
+  const checked = (batch: WalkedBatch): boolean | Promise<boolean> => {
     if (batch.lastOffset < logStartOffset) return true;
     checkBatch(segment, batch.bytes, 0, batch.position);
     return visit(batch);
   };
   return walkBatches(files, segment, start, segment.sizeBytes, checked, { whole: true });
-}
-
-function firstRecord(
-  batch: Buffer,
-  accept: (timestamp: TimestampMs, offset: Offset) => boolean,
-): TimestampOffset | undefined {
-  const record = recordsOf(batch).find(({ timestamp, offset }) => accept(timestamp, offset));
-  return record && placeOf(batch, record);
-}
-
-/** The first record with the largest timestamp among those in range; undefined if none of them has one. */
-function latestRecord(batch: Buffer, inRange: (offset: Offset) => boolean): TimestampOffset | undefined {
-  let latest: KafkaRecord | undefined;
-  for (const record of recordsOf(batch)) {
-    if (record.timestamp > (latest?.timestamp ?? -1) && inRange(record.offset)) latest = record;
-  }
-  return latest && placeOf(batch, latest);
-}
-
-function recordsOf(batch: Buffer): readonly KafkaRecord[] {
-  return readRecords(batch, 0, { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX });
-}
-
-function placeOf(batch: Buffer, { timestamp, offset }: KafkaRecord): TimestampOffset {
-  return { timestamp, offset, leaderEpoch: batchHeader.partitionLeaderEpoch(batch, 0) };
 }

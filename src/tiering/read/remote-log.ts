@@ -1,15 +1,16 @@
 import { type Clock, sleep } from '../../base/index.ts';
-import type {
-  AbortedTransaction,
-  LogError,
-  LogId,
-  LogRead,
-  LogReadRequest,
-  Offset,
-  RemoteHead,
-  RemoteSegments,
-  TimestampMs,
-  TimestampOffset,
+import {
+  type AbortedTransaction,
+  BatchTimes,
+  type LogError,
+  type LogId,
+  type LogRead,
+  type LogReadRequest,
+  type Offset,
+  type RemoteHead,
+  type RemoteSegments,
+  type TimestampMs,
+  type TimestampOffset,
 } from '../../log/index.ts';
 import type { SegmentIndex } from '../format/index.ts';
 import { cutBatches } from './batch-cut.ts';
@@ -217,19 +218,20 @@ export class RemoteLog implements RemoteSegments {
 
   /** Runs a look-up in the records before `to`. */
   async #ask<Result>(to: Offset, lookUp: (objects: SearchedObjects) => Promise<Result>): Promise<Result> {
-    const { indexes, failed } = this.#shared;
+    const { indexes, failed, clock } = this.#shared;
     try {
       return await this.#catalog.run(async () => {
         const manifest = await this.#catalog.manifest(Math.min(to, this.#catalog.endOffset) - 1);
         const loadIndex: SearchedObjects['loadIndex'] = (segment) => indexes.loadIndex(segment, manifest.epochs);
-        return lookUp({ manifest, loadIndex, use: (chunk, visit) => this.#use(chunk, visit) });
+        const times = new BatchTimes(clock);
+        return lookUp({ manifest, times, loadIndex, use: (chunk, visit) => this.#use(chunk, visit) });
       });
     } catch (error) {
       throw failed(this.#id, error);
     }
   }
 
-  async #use<Result>(chunk: Chunk, visit: (batches: Buffer) => Result): Promise<Result> {
+  async #use<Result>(chunk: Chunk, visit: (batches: Buffer) => Promise<Result>): Promise<Result> {
     const { chunks, clock } = this.#shared;
     for (;;) {
       await chunks.load(chunk);
@@ -237,7 +239,7 @@ export class RemoteLog implements RemoteSegments {
       if (loaded === undefined) continue;
       const release = chunks.pin(loaded, chunk.firstOffset, chunk.firstOffset);
       try {
-        return visit(loaded.batches);
+        return await visit(loaded.batches);
       } finally {
         // The release can evict the chunk, so others that have waited for it go first.
         clock.setTimer(0, release);

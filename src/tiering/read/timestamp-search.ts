@@ -1,5 +1,5 @@
-import type { Offset, TimestampMs, TimestampOffset } from '../../log/index.ts';
-import { batchHeader, type KafkaRecord, readRecords, STORED_UNCOMPRESSED_BYTES_MAX } from '../../protocol/index.ts';
+import type { BatchTimes, Offset, TimeRange, TimestampMs, TimestampOffset } from '../../log/index.ts';
+import { batchHeader } from '../../protocol/index.ts';
 import { placeOfTimestamp, type RemoteManifest, type RemoteSegment } from '../format/index.ts';
 import type { Chunk, SegmentChunks } from './segment-chunks.ts';
 import { segmentsIn } from './segment-search.ts';
@@ -7,12 +7,11 @@ import { segmentsIn } from './segment-search.ts';
 /** Access to the objects that a manifest names. */
 export interface SearchedObjects {
   readonly manifest: RemoteManifest;
+  readonly times: BatchTimes;
   loadIndex(segment: RemoteSegment): Promise<SegmentChunks>;
-  /** Returns the result of `visit`, which gets the batches of a chunk. They are valid until it returns. */
-  use<Result>(chunk: Chunk, visit: (batches: Buffer) => Result): Promise<Result>;
+  /** Returns the result of `visit`, which gets the batches of a chunk. They are valid until it resolves. */
+  use<Result>(chunk: Chunk, visit: (batches: Buffer) => Promise<Result>): Promise<Result>;
 }
-
-type Accept = (record: KafkaRecord) => boolean;
 
 /** The first record in [from, to) with a timestamp at or after `timestamp`. At most two requests, as a rule. */
 export async function findTimestamp(
@@ -25,8 +24,7 @@ export async function findTimestamp(
     if (segment.maxTimestamp < timestamp) continue;
     const chunks = await objects.loadIndex(segment);
     const start = chunks.index.offsets[placeOfTimestamp(chunks.index, timestamp)] ?? segment.baseOffset;
-    const accept: Accept = (record) => record.timestamp >= timestamp && record.offset >= from && record.offset < to;
-    const found = await firstIn(objects, chunks, { from: Math.max(from, start), to }, timestamp, accept);
+    const found = await firstIn(objects, chunks, { from: Math.max(from, start), to }, { least: timestamp, from, to });
     if (found !== undefined) return found;
   }
   return undefined;
@@ -52,8 +50,8 @@ export async function findMaxTimestamp(
     if (maxTimestamp < Math.max(least, 0, best?.timestamp ?? 0)) break;
     if (maxTimestamp === best?.timestamp && baseOffset > best.offset) continue;
     const chunks = await objects.loadIndex(segment);
-    const range = { from: maxTimestampOffset, to: maxTimestampOffset + 1 };
-    let found = await firstIn(objects, chunks, range, maxTimestamp, (record) => record.timestamp === maxTimestamp);
+    const batch = { from: maxTimestampOffset, to: maxTimestampOffset + 1 };
+    let found = await firstIn(objects, chunks, batch, { least: maxTimestamp, from: baseOffset, to: nextOffset });
     // The segment's latest record can be outside the range if the partition begins or ends within the segment.
     if (found === undefined || !isInside(found)) {
       found = await latestIn(objects, chunks, { from: Math.max(from, baseOffset), to: Math.min(to, nextOffset) });
@@ -70,19 +68,16 @@ interface OffsetRange {
   readonly to: Offset;
 }
 
-/** The first record of the range that is accepted. Looks only into batches with a timestamp from `timestamp` on. */
-async function firstIn(
+/** The first record of `range` in the batches that reach into `batches`. */
+function firstIn(
   objects: SearchedObjects,
   chunks: SegmentChunks,
-  range: OffsetRange,
-  timestamp: TimestampMs,
-  accept: Accept,
+  batches: OffsetRange,
+  range: TimeRange,
 ): Promise<TimestampOffset | undefined> {
-  return searchChunks(objects, chunks, range, (batches, at) => {
-    if (batchHeader.maxTimestamp(batches, at) < timestamp) return undefined;
-    const record = recordsOf(batches, at).find(accept);
-    return record && placeOf(batches, at, record);
-  });
+  return searchChunks(objects, chunks, batches, async (batch) =>
+    batchHeader.maxTimestamp(batch, 0) < range.least ? undefined : await objects.times.first(batch, range),
+  );
 }
 
 /** The first record with the largest timestamp of the range: has to look at all its batches. */
@@ -92,12 +87,10 @@ async function latestIn(
   range: OffsetRange,
 ): Promise<TimestampOffset | undefined> {
   let latest: TimestampOffset | undefined;
-  await searchChunks(objects, chunks, range, (batches, at) => {
-    if (batchHeader.maxTimestamp(batches, at) <= (latest?.timestamp ?? -1)) return undefined;
-    for (const record of recordsOf(batches, at)) {
-      const isInside = record.offset >= range.from && record.offset < range.to;
-      if (isInside && record.timestamp > (latest?.timestamp ?? -1)) latest = placeOf(batches, at, record);
-    }
+  await searchChunks(objects, chunks, range, async (batch) => {
+    const least = (latest?.timestamp ?? -1) + 1;
+    if (batchHeader.maxTimestamp(batch, 0) < least) return undefined;
+    latest = (await objects.times.latest(batch, { ...range, least })) ?? latest;
     return undefined;
   });
   return latest;
@@ -108,15 +101,15 @@ async function searchChunks(
   objects: SearchedObjects,
   chunks: SegmentChunks,
   { from, to }: OffsetRange,
-  visit: (batches: Buffer, at: number) => TimestampOffset | undefined,
+  visit: (batch: Buffer) => Promise<TimestampOffset | undefined>,
 ): Promise<TimestampOffset | undefined> {
   const end = Math.min(to, chunks.segment.nextOffset);
   for (let offset = from; offset < end; ) {
     const { chunk } = chunks.at(offset, objects.manifest.epochs);
-    const found = await objects.use(chunk, (batches) => {
+    const found = await objects.use(chunk, async (batches) => {
       for (let at = 0; at < batches.length; at += batchHeader.sizeBytes(batches, at)) {
         if (batchHeader.baseOffset(batches, at) >= end) return undefined;
-        const place = batchHeader.lastOffset(batches, at) < from ? undefined : visit(batches, at);
+        const place = batchHeader.lastOffset(batches, at) < from ? undefined : await visit(batches.subarray(at));
         if (place !== undefined) return place;
       }
       return undefined;
@@ -125,12 +118,4 @@ async function searchChunks(
     offset = chunk.nextOffset;
   }
   return undefined;
-}
-
-function recordsOf(batches: Buffer, at: number): readonly KafkaRecord[] {
-  return readRecords(batches, at, { uncompressedBytesMax: STORED_UNCOMPRESSED_BYTES_MAX });
-}
-
-function placeOf(batches: Buffer, at: number, { timestamp, offset }: KafkaRecord): TimestampOffset {
-  return { timestamp, offset, leaderEpoch: batchHeader.partitionLeaderEpoch(batches, at) };
 }
