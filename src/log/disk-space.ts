@@ -9,7 +9,7 @@ import {
   otherFilesHint,
   type Timer,
 } from '../base/index.ts';
-import type { Disk, DiskSize } from './disk/disk.ts';
+import { type Disk, type DiskSize, lacksHandles } from './disk/disk.ts';
 import type { LogMetrics } from './metrics.ts';
 import type { LogError } from './types.ts';
 
@@ -69,6 +69,7 @@ export class DiskSpace {
   #fullUntilMs = Number.NEGATIVE_INFINITY;
   /** The folder of the write-ahead log, if the last write that found no room was on a disk of its own. */
   #fullWalFolder: string | undefined;
+  #lacksHandles = false;
   #flushError: LogError | undefined;
   #samples: readonly Sample[] = [];
   #logged: { readonly state: DiskState; readonly atMs: number } = { state: 'ok', atMs: 0 };
@@ -116,7 +117,8 @@ export class DiskSpace {
 
   /** Whether removing files would help: the disk is short of space or full, or this much does not fit. */
   lacksRoomFor(bytes: number): boolean {
-    return this.isShort || (this.isFull && this.#fullWalFolder === undefined) || !this.#fits(bytes);
+    const isFullOfFiles = this.isFull && this.#fullWalFolder === undefined && !this.#lacksHandles;
+    return this.isShort || isFullOfFiles || !this.#fits(bytes);
   }
 
   /** Whether a quarter of the reserve is left after this much. That is for metadata, offsets and checkpoints only. */
@@ -132,15 +134,16 @@ export class DiskSpace {
   }
 
   /** Called when a write has found no room. */
-  noteFull(walFolder?: string): void {
+  noteFull(error: LogError, walFolder?: string): void {
     // A write-ahead log also fills up when it cannot be flushed. Then the disk of the segments is the cause.
     this.#fullWalFolder = this.#flushError === undefined ? walFolder : undefined;
+    this.#lacksHandles = lacksHandles(this.#flushError ?? error);
     this.#fullUntilMs = this.#options.clock.monotonicMs() + FULL_MS;
   }
 
   noteFailedFlush(error: LogError): void {
     this.#flushError = error;
-    this.noteFull();
+    this.noteFull(error);
   }
 
   noteResumedFlushes(): void {

@@ -431,7 +431,7 @@ class NodeLogManager implements LogManager {
       fillCommit: () => this.#context.writeCache.fillCommit(),
       beforeCommit: directWriter && ((items, scratch) => directWriter.write(items, scratch)),
       shouldGather: () => smallBatches.isDirect,
-      onDiskFull: () => this.space.noteFull(this.#options.walDisk?.description),
+      onDiskFull: (error) => this.space.noteFull(error, this.#options.walDisk?.description),
       onCommitted: this.#options.yieldsToCommits ? (...commit) => this.background.noteCommit(...commit) : undefined,
       onRotated: () => this.#flusher.onWalRotated(),
       onFatal: (error) => this.#onFatal(error),

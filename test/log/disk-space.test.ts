@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
+import { toDiskError } from '../../src/log/disk/node-file.ts';
 import { DiskSpace } from '../../src/log/disk-space.ts';
+import { toLogError } from '../../src/log/errors.ts';
 import { LogError } from '../../src/log/types.ts';
 
 const MB = 1 << 20;
@@ -88,10 +90,20 @@ test('a burst right after the start causes no warning', async () => {
 test('the disk is full until flushes resume, and is blamed for a write-ahead log that fills up meanwhile', async () => {
   const { space, lines, measureAfter } = await watched(1_000 * MB, 900 * MB);
   space.noteFailedFlush(new LogError('disk-full', 'over quota'));
-  space.noteFull('/wal');
+  space.noteFull(new LogError('disk-full', 'no free file'), '/wal');
   await measureAfter(60_000);
   assert.deepEqual([space.isFull, space.status()!.state, space.lacksRoomFor(0)], [true, 'full', true]);
   assert.match(lines.at(-1)!, /^the disk of \/data /);
   space.noteResumedFlushes();
   assert.deepEqual([space.isFull, space.status()!.state, space.lacksRoomFor(0)], [false, 'ok', false]);
+});
+
+test('a lack of file handles stops writes, but is no reason to remove files', async () => {
+  for (const code of ['EMFILE', 'ENFILE', 'ENOSPC']) {
+    const { space } = await watched(1_000 * MB, 900 * MB);
+    const refusal = toDiskError(Object.assign(new Error(code), { code }), 'open', 'a segment');
+    space.noteFailedFlush(toLogError(refusal, 'a flush'));
+    space.noteFull(new LogError('disk-full', 'no free file'));
+    assert.deepEqual([space.isFull, space.lacksRoomFor(0)], [true, code === 'ENOSPC'], code);
+  }
 });

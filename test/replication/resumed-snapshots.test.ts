@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { LogError } from '../../src/log/index.ts';
 import { NONE, ORDERS, SETTINGS, TestCluster } from './support/cluster.ts';
 
 const SEGMENTS = { segmentBytesMax: 20_000, indexIntervalBytes: 512, fileDeleteDelayMs: 0 };
@@ -126,7 +127,7 @@ test('the files of an interrupted snapshot go when another write finds no room',
   for (const node of [1, 2, 3]) cluster.kill(node);
   await cluster.runFor(30_000);
   const { logs } = cluster.nodes.get(4)!;
-  logs.space.noteFull();
+  logs.space.noteFull(new LogError('disk-full', 'over quota'));
   void logs.runPeriodicTasks();
   await cluster.until(() => keptFiles(cluster).length === 0, 1_000, 'the files to go');
 });

@@ -20,6 +20,13 @@ export function isNoRoom(error: unknown): error is DiskError & { readonly code: 
   return error instanceof DiskError && error.code === 'ENOSPC';
 }
 
+/** Whether this error, or one that caused it, is a lack of file handles. Removing files does not help then. */
+export function lacksHandles(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const { code } = error as NodeJS.ErrnoException;
+  return code === 'EMFILE' || code === 'ENFILE' || lacksHandles(error.cause);
+}
+
 /** The path no longer leads to this disk: a restart would find another one, or an empty one, and continue with that. */
 export class LostDiskError extends DiskError {
   /** Supervisors must not restart the server before an operator has looked. */

@@ -27,6 +27,7 @@ export interface RetentionFacts {
   readonly commitsStart: boolean;
   /** The caller cannot wait for that entry. */
   readonly isAlone: boolean;
+  /** `isShort`: removing files would help, also under a quota. `isFull`: writes fail, for whatever reason. */
   readonly disk: { readonly isShort: boolean; readonly isFull: boolean };
 }
 

@@ -132,7 +132,7 @@ function factsOf(log: UnifiedLog, space: DiskSpace, isAlone: boolean): Retention
     beginsInStore,
     commitsStart,
     isAlone,
-    disk: { isShort: space.isShort, isFull: space.isFull },
+    disk: { isShort: space.lacksRoomFor(0), isFull: space.isFull },
   };
 }
 

@@ -225,7 +225,7 @@ export class LogImport implements SnapshotInstall {
     } catch (error) {
       const failure = toLogError(error, `${this.#log.entryLog.name}: a snapshot could not be installed`);
       // A quota does not show in the free space, and a kept folder may be using it up.
-      if (failure.reason === 'disk-full') this.#context.space.noteFull();
+      if (failure.reason === 'disk-full') this.#context.space.noteFull(failure);
       if (isFatal(error)) this.#context.onFatal(failure);
       throw failure;
     }

@@ -80,7 +80,7 @@ export interface WalOptions {
   /** Whether commits are so expensive that each one waits for the producers that the last one has acknowledged. */
   readonly shouldGather: () => boolean;
   /** Called when a commit has failed for lack of space. */
-  readonly onDiskFull: () => void;
+  readonly onDiskFull: (error: LogError) => void;
   /** Called after each commit, with its bytes and time, both including direct writes. */
   readonly onCommitted?: ((bytes: number, tookMs: number) => void) | undefined;
   /** Called after each switch to another WAL file. */
@@ -387,7 +387,7 @@ export class WriteAheadLog implements FrameQueue {
 
   /** Fails the queued frames too: without the failed ones, they would leave a gap. */
   #notifyFailed(items: readonly WalItem[], error: LogError): void {
-    if (error.reason === 'disk-full') this.#options.onDiskFull();
+    if (error.reason === 'disk-full') this.#options.onDiskFull(error);
     const failed = [...items, ...this.#pending];
     this.#pending = [];
     this.#pendingBytes = 0;

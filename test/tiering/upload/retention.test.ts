@@ -174,6 +174,19 @@ test('a node that is short of space removes expired records that its last head d
   assert.equal(await startAfter(t, { configs: { 'retention.ms': -1, 'retention.bytes': 1_500 } }), 8);
 });
 
+test('over a quota, which the free space does not show, a node drops the segments that the store has', async (t) => {
+  await using replicas = await Replicas.open({}, 2);
+  for (let at = 0; at < 4; at++) await replicas.write('key', 'value');
+  for (const node of [0, 1]) await replicas.logOf(node).closeSegment();
+  await replicas.copy();
+  await replicas.maintain(1);
+  const log = replicas.logOf(1);
+  assert.equal(log.localStartOffset, 0);
+  t.mock.getter(DiskSpace.prototype, 'isFull', () => true);
+  await replicas.maintain(1);
+  assert.deepEqual([log.logStartOffset, log.localStartOffset], [0, 4]);
+});
+
 const KEPT: Record<string, Case> = {
   'it has room': { isShort: false },
   'only the local retention is over': { configs: { 'local.retention.ms': 1 }, waitMs: 1_000 },
