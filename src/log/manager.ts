@@ -127,7 +127,7 @@ class NodeLogManager implements LogManager {
     });
     const buffers = options.buffers ?? new BufferPool();
     const readBuffersBytes = options.readBuffersBytesMax ?? LOG_DEFAULTS.readBuffersBytesMax;
-    this.#removals = new DelayedRemovals(clock, logger);
+    this.#removals = new DelayedRemovals({ disk, files, clock, logger, background: this.background });
     this.#context = {
       disk,
       clock,

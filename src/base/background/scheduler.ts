@@ -18,6 +18,7 @@ const YIELDING_RATES = {
   compaction: (committed) => 8 * MIB + 3 * committed,
   upload: (committed) => 16 * MIB + 2 * committed,
   move: (committed, limit) => Math.max(12 * MIB, limit / 4) + 2 * committed,
+  removal: (committed) => 64 * MIB + 4 * committed,
   scrub: (committed) => 4 * MIB + committed / 4,
 } satisfies Record<string, (committed: number, limit: number) => number>;
 

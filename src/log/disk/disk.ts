@@ -91,6 +91,11 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>;
   /** No error if it is missing. */
   remove(path: string): Promise<void>;
+  /**
+   * Removes a file, and returns it open, so that the caller can free its space in pieces. Undefined if it has another
+   * name, as a hard link in a backup. Missing where that does not help.
+   */
+  readonly detach?: ((path: string) => Promise<DiskFile | undefined>) | undefined;
   /** Removes the folder and its contents; no error if it is missing. */
   removeFolder(path: string): Promise<void>;
   /** Errors: DiskError('ESYNC') as for a file. */

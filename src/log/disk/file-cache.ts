@@ -11,8 +11,6 @@ interface CachedFile {
   readonly opening: Promise<DiskFile>;
   isOpen: boolean;
   users: number;
-  /** Close it as soon as the last user is done. */
-  isForgotten: boolean;
 }
 
 /** Key suffixes, since a file can be open several times: also past the page cache, and with synced writes. */
@@ -27,6 +25,8 @@ export class FileCache {
   readonly #filesMax: number;
   /** Cached files in order of use, oldest first. */
   readonly #files = new Map<string, CachedFile>();
+  /** These are closed as soon as their last user is done. */
+  readonly #forgottenInUse = new Set<CachedFile>();
   readonly #closing = new Set<Promise<unknown>>();
 
   constructor(disk: Disk, filesMax: number) {
@@ -36,6 +36,11 @@ export class FileCache {
 
   get openCount(): number {
     return this.#files.size;
+  }
+
+  /** Whether somebody still uses a file that has been renamed or removed. */
+  get usesForgottenFile(): boolean {
+    return this.#forgottenInUse.size > 0;
   }
 
   /** Runs `action` with the file open for reading and writing; creates it if `create`. Errors: DiskError. */
@@ -48,7 +53,7 @@ export class FileCache {
       cached = this.#files.get(key);
     }
     if (cached === undefined) {
-      cached = { opening: this.#disk.open(path, { write: true, ...use }), isOpen: false, users: 0, isForgotten: false };
+      cached = { opening: this.#disk.open(path, { write: true, ...use }), isOpen: false, users: 0 };
     } else {
       this.#files.delete(key);
     }
@@ -64,7 +69,7 @@ export class FileCache {
       throw error;
     } finally {
       cached.users--;
-      if (cached.isForgotten && cached.users === 0) await closeQuietly(cached);
+      if (cached.users === 0 && this.#forgottenInUse.delete(cached)) await closeQuietly(cached);
       if (this.#files.size > this.#filesMax) this.#closeOldest();
     }
   }
@@ -105,8 +110,8 @@ export class FileCache {
     const cached = this.#files.get(key);
     if (cached === undefined) return;
     this.#files.delete(key);
-    cached.isForgotten = true;
-    if (cached.users === 0) await closeQuietly(cached);
+    if (cached.users > 0) this.#forgottenInUse.add(cached);
+    else await closeQuietly(cached);
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,7 @@
 import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { cannotSyncFolders, syncHandle, volumeSize } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import {
@@ -27,6 +28,8 @@ class NodeDisk implements Disk {
   readonly description: string;
   readonly blockBytes = 4096;
   readonly persistent = true;
+  readonly detach: Disk['detach'] =
+    process.platform === 'linux' ? (path) => this.#try('remove', path, (full) => this.#detach(path, full)) : undefined;
   readonly #root: string;
   readonly #warn: (message: string) => void;
   #locked: LockedFolder | undefined;
@@ -107,6 +110,19 @@ class NodeDisk implements Disk {
 
   async remove(path: string): Promise<void> {
     await this.#try('remove', path, (full) => fs.promises.rm(full, { force: true }));
+  }
+
+  async #detach(path: string, full: string): Promise<DiskFile | undefined> {
+    const descriptor = await openDescriptor(full, fs.constants.O_RDWR);
+    const file = new NodeFile(descriptor, join(this.#root, path), { isDirect: false, syncsWrites: false });
+    let hasName = true;
+    try {
+      await fs.promises.unlink(full);
+      hasName = (await promisify(fs.fstat)(descriptor)).nlink > 0;
+    } finally {
+      if (hasName) await file.close();
+    }
+    return hasName ? undefined : file;
   }
 
   async removeFolder(path: string): Promise<void> {
