@@ -75,16 +75,27 @@ export function viewOf(bytes: Buffer): DataView {
 /** Copies bytes of the input, which may be read up to `end`, to reserved space. */
 export function copyLiterals(input: DataView, from: number, end: number, out: DataView, to: number, length: number) {
   if (length > SHORT_COPY_BYTES || from + length + STRIDE_BYTES > end) copyExactly(input, from, out, to, length);
-  else copyStrides(input, from, out, to, length);
+  else copyWide(input, from, out, to, length);
 }
 
 /** Repeats the output from `distance` bytes back in reserved space. A match may be longer than its distance. */
 export function copyMatch(out: DataView, to: number, distance: number, length: number): void {
   if (length > SHORT_COPY_BYTES || distance < 4) repeat(out, to, distance, length);
-  else copyStrides(out, to - distance, out, to, length);
+  else if (distance >= 8) copyWide(out, to - distance, out, to, length);
+  else copyNarrow(out, to - distance, out, to, length);
 }
 
-function copyStrides(source: DataView, from: number, target: DataView, to: number, length: number): void {
+/** Optimized code allocates no BigInt for this, and checks half as many bounds as with 32 bits. */
+function copyWide(source: DataView, from: number, target: DataView, to: number, length: number): void {
+  let at = 0;
+  do {
+    target.setBigInt64(to + at, source.getBigInt64(from + at, true), true);
+    target.setBigInt64(to + at + 8, source.getBigInt64(from + at + 8, true), true);
+    at += STRIDE_BYTES;
+  } while (at < length);
+}
+
+function copyNarrow(source: DataView, from: number, target: DataView, to: number, length: number): void {
   for (let at = 0; at < length; at += STRIDE_BYTES) {
     target.setInt32(to + at, source.getInt32(from + at, true), true);
     target.setInt32(to + at + 4, source.getInt32(from + at + 4, true), true);
