@@ -53,6 +53,8 @@ test('what a stand-in cannot do is refused by name, and changes nothing', async 
     ['nc -zu 127.0.0.1 PORT', 1, /-u is not supported/],
     ['nc 127.0.0.1 PORT', 1, /only checks one port/],
     ['rpk topic create a --brokers 127.0.0.1:PORT -X user=ann', 1, /-X user is not supported/],
+    ['rpk topic create a --brokers 127.0.0.1:PORT --config .', 1, /--config \. is not read/],
+    ['rpk topic describe a -p --brokers 127.0.0.1:PORT', 1, /-p is not supported/],
     ['rpk acl list --brokers 127.0.0.1:PORT', 1, /"acl list" is not supported/],
   ] as const) {
     const outcome = await run(call);
@@ -105,7 +107,11 @@ test('rpk reports health, and creates and shows topics', async (t) => {
     ['topic create a --if-not-exists', 0, /^a +OK \(topic already exists\)/m],
     ['topic list', 0, /^NAME +PARTITIONS +REPLICAS\na +3 +1\nb +3 +1\n$/],
     ['topic describe a', 0, /^cleanup\.policy +compact +DYNAMIC_TOPIC_CONFIG$/m],
+    ['topic describe -c a', 0, /^KEY +VALUE +SOURCE\ncleanup\.policy +compact /],
+    ['topic describe a -s', 0, /^NAME +a\nPARTITIONS +3\nREPLICAS +1\n$/],
     ['topic describe c', 1, /^$/],
+    ['topic create c --config retention.ms=5', 0, /^c +OK$/m],
+    ['topic describe c', 0, /^retention\.ms +604800000 +DEFAULT_CONFIG$/m],
   ] as const) {
     const outcome = await run(`rpk ${call} -X brokers=127.0.0.1:PORT`);
     assert.equal(outcome.code, code, call);

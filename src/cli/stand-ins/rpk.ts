@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import { sleep } from '../../base/index.ts';
 import {
   createTopics,
@@ -10,6 +12,7 @@ import {
 } from '../../client/index.ts';
 import { ErrorCode, errorInfo, type MetadataResponse } from '../../protocol/index.ts';
 import { UsageError } from '../failure.ts';
+import { note } from '../output/output.ts';
 import { terminal } from '../output/terminal.ts';
 import { Flags, numberOf } from './flags.ts';
 import { withBrokers } from './with-brokers.ts';
@@ -17,21 +20,35 @@ import { withBrokers } from './with-brokers.ts';
 const OPTIONS = {
   brokers: { type: 'string' },
   'api-urls': { type: 'string' },
+  config: { type: 'string' },
   'config-opt': { type: 'string', short: 'X' },
-  watch: { type: 'boolean', short: 'w' },
-  'exit-when-healthy': { type: 'boolean', short: 'e' },
-  partitions: { type: 'string', short: 'p' },
-  replicas: { type: 'string', short: 'r' },
-  'topic-config': { type: 'string', short: 'c' },
-  'if-not-exists': { type: 'boolean' },
 } as const;
+/** The further flags of each command. A letter can have another meaning in each. */
+const COMMAND_OPTIONS: Readonly<Record<string, ParseArgsOptionsConfig>> = {
+  'cluster health': {
+    watch: { type: 'boolean', short: 'w' },
+    'exit-when-healthy': { type: 'boolean', short: 'e' },
+  },
+  'topic create': {
+    partitions: { type: 'string', short: 'p' },
+    replicas: { type: 'string', short: 'r' },
+    'topic-config': { type: 'string', short: 'c' },
+    'if-not-exists': { type: 'boolean' },
+  },
+  'topic describe': {
+    'print-summary': { type: 'boolean', short: 's' },
+    'print-configs': { type: 'boolean', short: 'c' },
+  },
+};
 const ADVICE =
   'The commands are cluster health, cluster info, and topic list, create and describe. For more, see chronik --help.';
 const HEALTH_POLL_MS = 2_000;
 
 /** Stands in for the commands of Redpanda's rpk that compose files use. */
 export async function rpk(args: readonly string[]): Promise<number> {
-  const flags = new Flags(args, OPTIONS, ADVICE);
+  const { positionals } = parseArgs({ args: [...args], options: OPTIONS, strict: false });
+  const flags = new Flags(args, { ...OPTIONS, ...COMMAND_OPTIONS[positionals.slice(0, 2).join(' ')] }, ADVICE);
+  for (const path of flags.all('config')) passOverFile(path);
   const command = flags.words.join(' ');
   const target = { bootstrap: await bootstrapOf(flags), waitMs: 0 };
   if (flags.has('watch') && !flags.has('exit-when-healthy')) throw new UsageError('--watch needs --exit-when-healthy');
@@ -44,8 +61,7 @@ export async function rpk(args: readonly string[]): Promise<number> {
     await withBrokers(target, async (client) =>
       topicTable((await client.metadata(null)).topics.filter(({ isInternal }) => !isInternal)),
     );
-  else if (/^topic describe \S+$/.test(command))
-    await withBrokers(target, (client) => describe(client, flags.words[2]!));
+  else if (/^topic describe \S+$/.test(command)) await withBrokers(target, (client) => describe(client, flags));
   else if (command.startsWith('topic create '))
     await withBrokers(target, async (client) => {
       const rows = await create(client, flags);
@@ -54,6 +70,12 @@ export async function rpk(args: readonly string[]): Promise<number> {
     });
   else throw new UsageError(`"${command}" is not supported. ${ADVICE}`);
   return exitCode;
+}
+
+/** --config names a file of rpk itself. Scripts mistake it for --topic-config, and work because rpk ignores a missing file. */
+function passOverFile(path: string): void {
+  if (existsSync(path)) throw new UsageError(`--config ${path} is not read. Name the broker with --brokers instead.`);
+  note(`--config ${path} names no file and has no effect, as with rpk. Settings of a topic need --topic-config.`);
 }
 
 /** Without flags, rpk finds the broker of its container. Here the container's command has that address. */
@@ -115,7 +137,8 @@ async function create(client: KafkaClient, flags: Flags): Promise<[name: string,
   });
 }
 
-async function describe(client: KafkaClient, name: string): Promise<string[]> {
+async function describe(client: KafkaClient, flags: Flags): Promise<string[]> {
+  const name = flags.words[2]!;
   const { partitions } = (await existingTopics(client, [name]))[0]!;
   const [settings] = await describeSettings(client, [{ resourceType: ResourceType.Topic, resourceName: name }]);
   const summary = { NAME: name, PARTITIONS: partitions.length, REPLICAS: partitions[0]?.replicaNodes.length };
@@ -124,10 +147,12 @@ async function describe(client: KafkaClient, name: string): Promise<string[]> {
     each.value ?? '',
     each.configSource === SOURCE_TOPIC ? 'DYNAMIC_TOPIC_CONFIG' : 'DEFAULT_CONFIG',
   ]);
-  return [
-    ...section('SUMMARY', table(Object.entries(summary))),
-    ...section('CONFIGS', table([['KEY', 'VALUE', 'SOURCE'], ...rows.sort()])),
-  ];
+  const summaryLines = table(Object.entries(summary));
+  const configLines = table([['KEY', 'VALUE', 'SOURCE'], ...rows.sort()]);
+  // A single section has no title.
+  if (flags.has('print-summary') !== flags.has('print-configs'))
+    return flags.has('print-summary') ? summaryLines : configLines;
+  return [...section('SUMMARY', summaryLines), ...section('CONFIGS', configLines)];
 }
 
 function topicTable(topics: MetadataResponse['topics']): string[] {
