@@ -82,9 +82,12 @@ function withoutOldNames(names: ReadonlyMap<Assignment, string>, warnings: strin
   });
 }
 
+/** Kafka's configurations have settings of vendors and plugins, whose long names resemble ours without being mistyped. */
+const TYPO_EDITS_MAX = 3;
+
 function similar(name: string): string {
   if (name.startsWith('zookeeper.')) return '';
-  const hint = hintFor(name, (spelled) => spelled);
+  const hint = hintFor(name, (spelled) => spelled, TYPO_EDITS_MAX);
   return hint.startsWith('docs/') ? '' : ` ${hint}`;
 }
 

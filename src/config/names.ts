@@ -86,16 +86,16 @@ function aliases(): ReadonlyMap<string, Setting> {
 
 /**
  * The hint after "Unknown setting …": the most similar name, formatted by `spell`, or the resource that has the
- * setting.
+ * setting. For `editsMax`, see {@link nearestName}.
  */
-export function hintFor(name: string, spell: (name: string) => string): string {
+export function hintFor(name: string, spell: (name: string) => string, editsMax?: number): string {
   const canonical = canonicalName(name);
   const synonym = topicSynonyms.get(canonical);
   if (synonym !== undefined) return `It is a setting of topics; the server's default for it is ${spell(synonym)}.`;
   if (topicSchema.has(canonical)) return 'It is a setting of topics; set it there.';
   if (groupSchema.has(canonical))
     return `It is a setting of groups; the server's default is ${spell(`group.${canonical}`)}.`;
-  const nearest = nearestName(canonical, [...brokerSchema.keys(), ...aliases().keys()]);
+  const nearest = nearestName(canonical, [...brokerSchema.keys(), ...aliases().keys()], editsMax);
   return nearest === undefined
     ? 'docs/configuration.md lists all settings, as does: chronik-server help settings'
     : `Did you mean ${spell(nearest)}?`;
@@ -103,11 +103,15 @@ export function hintFor(name: string, spell: (name: string) => string): string {
 
 /**
  * The candidate with the smallest edit distance from `name`. The limit is a third of its length and at least 2, or 1
- * for names of fewer than 5 letters.
+ * for names of fewer than 5 letters, and never above `editsMax`.
  */
-export function nearestName(name: string, candidates: readonly string[]): string | undefined {
+export function nearestName(
+  name: string,
+  candidates: readonly string[],
+  editsMax = Number.POSITIVE_INFINITY,
+): string | undefined {
   let nearest: string | undefined;
-  let fewest = name.length < 5 ? 1 : Math.max(2, Math.floor(name.length / 3));
+  let fewest = Math.min(editsMax, name.length < 5 ? 1 : Math.max(2, Math.floor(name.length / 3)));
   for (const candidate of candidates) {
     if (Math.abs(candidate.length - name.length) > fewest) continue;
     const edits = editDistance(name, candidate);

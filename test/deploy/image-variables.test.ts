@@ -62,6 +62,12 @@ test('each variable without an effect is named', () => {
     assert.match(text, new RegExp(`KAFKA_${name}`));
 });
 
+test("a vendor's setting is not taken for a mistyped one", () => {
+  for (const name of ['LICENSE_TOPIC_REPLICATION_FACTOR', 'BALANCER_TOPIC_REPLICATION_FACTOR'])
+    assert.match(optionsOf({ [`KAFKA_CONFLUENT_${name}`]: 1 }).warnings.join(), /has no effect\.$/);
+  assert.match(optionsOf({ KAFKA_OFFSET_TOPIC_REPLICATON_FACTOR: 1 }).warnings.join(), /Did you mean offsets\.topic/);
+});
+
 test('CHRONIK_ wins over KAFKA_CFG_, and that over KAFKA_; outside the image both have no effect', () => {
   const partitions = (environment: Record<string, unknown>) => optionsOf(environment).settings.get('num.partitions');
   assert.equal(partitions({ KAFKA_CFG_NUM_PARTITIONS: 2, KAFKA_NUM_PARTITIONS: 3 }), '2');
