@@ -1,3 +1,6 @@
+import { isWildcard } from './addresses.ts';
+import { textOf } from './image-defaults.ts';
+import type { ReadFile } from './image-files.ts';
 import type { KafkaProperty } from './kafka-properties.ts';
 import { variableName } from './names.ts';
 import { unquoted } from './values.ts';
@@ -28,4 +31,16 @@ export function debeziumVariables(environment: Environment, given: readonly Kafk
     const value = label === 'NODE_ROLE' && text === 'combined' ? 'broker,controller' : text;
     return value === '' || names.some(isSet) ? [] : [{ name: names[0]!, value, label }];
   });
+}
+
+/**
+ * The host that Debezium's image advertises by default: HOST_NAME, or else the container's IP address, which clients on a
+ * Linux host can reach too. Container engines write that address to /etc/hosts.
+ */
+export function debeziumHost(environment: Environment, readFile: ReadFile, hostName: string): string {
+  const named = unquoted(environment['HOST_NAME'] ?? '');
+  if (named !== '' && !isWildcard(named)) return named;
+  const entries = (textOf('/etc/hosts', readFile) ?? '').split('\n').map((line) => line.trim().split(/\s+/));
+  const own = entries.find(([address, ...names]) => names.includes(hostName) && /^(?!127\.)[\d.]+$/.test(address!));
+  return own?.[0] ?? hostName;
 }

@@ -48,15 +48,15 @@ export function withImageDefaults(image: KafkaSettings, above: Given, readFile: 
   return [...variables, ...ports, choose('data.dir', folder)];
 }
 
-/** Adds the container's name as the advertised host, which other containers can reach, if nothing else names one. */
-export function advertisedContainer(given: Given, hostName: string): Assignment[] {
+/** Adds the container's address as the advertised host, which other containers can reach, if nothing else names one. */
+export function advertisedContainer(given: Given, host: string): Assignment[] {
   const isNamed = ['advertised.addr', 'advertised.listeners', 'cluster.peers', 'raft.peers'].some((name) =>
     given.has(name),
   );
   const bound = given.text('bind.addr') ?? clientListener(given)?.host ?? '*';
   // Our own variable maps a port of localhost.
   if (isNamed || !isWildcard(bound) || given.label('advertised.port').startsWith('CHRONIK_')) return [];
-  return [choose('advertised.addr', hostName)];
+  return [choose('advertised.addr', host)];
 }
 
 function choose(name: string, value: string): Assignment {
@@ -122,11 +122,11 @@ export function textOf(path: string, readFile: ReadFile): string | undefined {
 }
 
 /** Warns of an advertised address that clients on the container's host may not reach. */
-export function addressWarnings(given: Given, hostName: string, readFile: ReadFile): string[] {
+export function addressWarnings(given: Given, host: string, readFile: ReadFile): string[] {
   const warnings: string[] = [];
-  if (given.label('advertised.addr') === choose('advertised.addr', hostName).label)
+  if (given.label('advertised.addr') === choose('advertised.addr', host).label)
     warnings.push(
-      `Clients are told the container's name, ${hostName}. For clients on its host, set CHRONIK_ADVERTISED_ADDR=localhost.`,
+      `Clients are told the container's address, ${host}. For clients on its host, set CHRONIK_ADVERTISED_ADDR=localhost.`,
     );
   const asksDocker = [...mountsOf(readFile).keys()].some((path) => path.endsWith('/docker.sock'));
   if (asksDocker && !given.has('advertised.port') && !given.has('advertised.listeners'))

@@ -1,7 +1,7 @@
 import { isWildcard } from './addresses.ts';
 import { isForeignVariable } from './environment.ts';
 import { BITNAMI_PROPERTIES, BITNAMI_SECURITY, bitnamiSecurity } from './image-bitnami.ts';
-import { debeziumVariables } from './image-debezium.ts';
+import { debeziumHost, debeziumVariables } from './image-debezium.ts';
 import { APACHE_PROPERTIES, mountedProperties, type ReadFile } from './image-files.ts';
 import { readRedpanda } from './image-redpanda.ts';
 import { type KafkaProperty, type KafkaSettings, readKafkaSettings } from './kafka-properties.ts';
@@ -36,8 +36,8 @@ const EMPTY_IS_OFF = /SSL_ENDPOINT_IDENTIFICATION_ALGORITHM$/;
 const FOR_JAVA = /^(VERSION|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+)$/;
 
 export interface ImageSettings extends KafkaSettings {
-  /** Whether the settings are for an image that advertises its container by default. Apache's advertises localhost. */
-  readonly advertisesHost: boolean;
+  /** The container's address, if the settings are for an image that advertises it by default. Apache's advertises localhost. */
+  readonly defaultHost: string | undefined;
 }
 
 /**
@@ -56,12 +56,13 @@ export function readImageVariables(
   const debezium = debeziumVariables(environment, properties);
   const redpanda = readRedpanda(redpandaWords, environment);
   const all = overridden([...debezium, ...properties], redpanda.properties);
-  const read = readKafkaSettings(withBothListeners(all, hostName));
+  const host = debezium.length > 0 ? debeziumHost(environment, readFile, hostName) : hostName;
+  const read = readKafkaSettings(withBothListeners(all, host));
   const isForBitnami = Object.keys(environment).some((name) => isBitnami(name) || name === 'ALLOW_PLAINTEXT_LISTENER');
   return {
     ...read,
     warnings: [...read.warnings, ...warnings, ...redpanda.warnings],
-    advertisesHost: isForBitnami || read.zooKeeper !== undefined || debezium.length > 0,
+    defaultHost: isForBitnami || read.zooKeeper !== undefined || debezium.length > 0 ? host : undefined,
   };
 }
 

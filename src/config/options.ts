@@ -107,7 +107,7 @@ export function parseServerOptions(
     file?.isKafka === true || (image?.assignments.length ?? 0) > 0 || controllerListener(given) !== undefined;
   if (isKafka) given.addBelow('file', quorumMembers(given));
   const doubts = image === undefined ? [] : imageDoubts(given, environment, readFile, hostName);
-  if (image?.advertisesHost) given.addBelow('defaults', advertisedContainer(given, hostName));
+  if (image?.defaultHost) given.addBelow('defaults', advertisedContainer(given, image.defaultHost));
   const labels = new Map(
     [...given.all()].flatMap(({ setting, value, label }) => (value === '' ? [] : [[setting.name, label] as const])),
   );
@@ -122,7 +122,7 @@ export function parseServerOptions(
     ...variables.warnings,
     ...(image?.warnings ?? variablesOfKafka(environment)),
     ...volumes,
-    ...(image?.advertisesHost ? addressWarnings(given, hostName, readFile) : []),
+    ...(image?.defaultHost ? addressWarnings(given, image.defaultHost, readFile) : []),
     ...(file?.warnings ?? []),
     ...given.unused,
   ];

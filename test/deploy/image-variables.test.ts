@@ -292,6 +292,15 @@ test('without listeners, the container is advertised where the other image does 
   assert.equal(host({ KAFKA_CREATE_TOPICS: 'a:1:1' }), 'localhost');
 });
 
+test("a file for Debezium advertises HOST_NAME, or else the container's IP address", () => {
+  const files = { '/etc/hosts': '127.0.0.1\tlocalhost box\nfd00::5\tbox\n172.18.0.4\tkeeper\n172.18.0.5\tbox\n' };
+  const host = (more: object) => optionsOf({ ZOOKEEPER_CONNECT: 'keeper', ...more }, files).advertised.host;
+  assert.equal(host({}), '172.18.0.5');
+  assert.equal(host({ HOST_NAME: 'kafka' }), 'kafka');
+  assert.equal(host({ HOST_NAME: '0.0.0.0', ADVERTISED_HOST_NAME: 'far' }), 'far');
+  assert.equal(optionsOf({ KAFKA_CFG_NODE_ID: 0 }, files).advertised.host, 'box');
+});
+
 test('commands and files that another image would use are refused', () => {
   assert.throws(() => optionsOf({ HOSTNAME_COMMAND: 'hostname' }), /HOSTNAME_COMMAND.*KAFKA_ADVERTISED_HOST_NAME/);
   assert.equal(optionsOf({ HOSTNAME_COMMAND: 'hostname', KAFKA_ADVERTISED_HOST_NAME: 'a' }).advertised.host, 'a');
