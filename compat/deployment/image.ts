@@ -37,6 +37,7 @@ function useImage(work: string): void {
     Container.run(work, ['chronik', ...words.split(' ')], input);
   const timeout = 120_000;
   useTools(work, timeout);
+  useSeeds(work, timeout);
 
   test('the image serves records, console, SQL and registry, stops by a signal and keeps its data', {
     timeout,
@@ -188,5 +189,28 @@ function useTools(work: string, timeout: number): void {
     );
     assert.equal((await ask(`http://${OUTSIDE}:8081/subjects/s/versions`, { schema: '"string"' })).status, 200);
     assert.equal(await server.stop(), 0);
+  });
+}
+
+function useSeeds(work: string, timeout: number): void {
+  test("Redpanda's brokers join their seed, which may start last", { timeout }, async () => {
+    await using nodes = new AsyncDisposableStack();
+    const start = (id: number): Container => {
+      const name = `node${id}`;
+      const options = { name, user: USER, volumes: { '/var/lib/redpanda/data': `seeded-${id}` } };
+      const environment = { CHRONIK_METRICS_PORT: '-1', CHRONIK_SEARCH_PORT: `${11_091 + id}` };
+      const addresses = `--kafka-addr ${name}:${id}9092 --rpc-addr ${name}:3314${id} --schema-registry-addr ${name}:808${id}`;
+      const command = ['redpanda', 'start', addresses, id === 1 ? '' : '--seeds node1:33141'];
+      return nodes.use(new Container(work, { ...options, environment }, command));
+    };
+    const all = [3, 2, 1].map(start);
+    await Promise.all(all.map(({ started }) => started));
+    const run = (words: string, input?: string): string => Container.run(work, words.split(' '), input);
+    run('rpk topic create replicated -r 3 --brokers node1:19092');
+    run('chronik -b node1:19092 produce replicated', 'kept\n');
+    assert.equal(await all[2]!.stop(), 0);
+    assert.equal(run('chronik -b node3:39092 consume replicated'), 'kept\n');
+    await start(1).started;
+    assert.equal(run('chronik -b node1:19092 consume replicated'), 'kept\n');
   });
 }

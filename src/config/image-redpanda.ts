@@ -1,11 +1,17 @@
 import { formatAddress } from '../base/index.ts';
 import { type Address, isWildcard, parseHost } from './addresses.ts';
+import type { Seeds } from './image-seeds.ts';
 import type { KafkaProperty } from './kafka-properties.ts';
 import { ConfigError } from './names.ts';
 import { splitList, unquoted } from './values.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Flag = readonly [name: string, value: string];
+interface Read {
+  readonly properties: KafkaProperty[];
+  readonly warnings: string[];
+  readonly seeds?: Seeds | undefined;
+}
 
 /** The flags with addresses, each with the variable that it overrides and its default port. */
 const ADDRESSES = {
@@ -48,14 +54,11 @@ export function redpandaArguments(args: readonly string[]): readonly string[] | 
 }
 
 /** Translates the flags of `redpanda start` and their variables to Kafka's settings. Throws ConfigError. */
-export function readRedpanda(
-  words: readonly string[] | undefined,
-  environment: Environment,
-): { readonly properties: readonly KafkaProperty[]; readonly warnings: readonly string[] } {
+export function readRedpanda(words: readonly string[] | undefined, environment: Environment): Read {
   const known: string[] = Object.values(ADDRESSES).map(([variable]) => variable);
   if (words === undefined && !known.some((variable) => environment[variable])) return { properties: [], warnings: [] };
   const flags = flagsOf(words ?? []);
-  const { properties, warnings } = readAddresses(flags, environment);
+  const { properties, warnings, seeds } = readAddresses(flags, environment);
   const unused = Object.keys(environment).filter((name) => /^(REDPANDA|RP)_/.test(name) && !known.includes(name));
   for (const [label, value] of flags) {
     const name = SETTINGS.get(label);
@@ -65,7 +68,7 @@ export function readRedpanda(
   }
   if (unused.length > 0) warnings.push(`These options for Redpanda have no effect: ${unused.join(', ')}.`);
   warnings.push("Redpanda's admin API and Pandaproxy are not served. Check health with rpk cluster health.");
-  return { properties, warnings };
+  return { properties, warnings, seeds };
 }
 
 /** A property counts as a flag of its own: `--set redpanda.a=1` is named `--set a`. */
@@ -86,10 +89,7 @@ interface Listener extends Address {
   readonly name: string;
 }
 
-function readAddresses(
-  flags: readonly Flag[],
-  environment: Environment,
-): { readonly properties: KafkaProperty[]; readonly warnings: string[] } {
+function readAddresses(flags: readonly Flag[], environment: Environment): Read {
   const read = (flag: keyof typeof ADDRESSES, fallback = ''): Listener[] => {
     const [variable, port] = ADDRESSES[flag];
     const values = flags.filter(([name]) => name === flag).map(([, value]) => value);
@@ -104,6 +104,7 @@ function readAddresses(
   const advertised = [...(named.length > 0 ? named : kafka), ...read('--advertise-rpc-addr').map(forRaft)].map(
     (each) => (isWildcard(each.host) ? { ...each, host: '127.0.0.1' } : each),
   );
+  const [own] = [...read('--advertise-rpc-addr'), ...read('--rpc-addr')];
   const [registry, ...others] = read('--schema-registry-addr', '0.0.0.0').map(({ port }) => port);
   const properties = [
     { name: 'listeners', value: listeners.map(url).join(), label: '--kafka-addr' },
@@ -118,6 +119,7 @@ function readAddresses(
   ];
   return {
     properties: properties.filter(({ value }) => value !== ''),
+    seeds: own && { own, seeds: read('--seeds') },
     warnings: others.map(
       (port) => `Port ${port} of --schema-registry-addr is not served. Publish the first instead: ${port}:${registry}.`,
     ),

@@ -4,6 +4,7 @@ import { BITNAMI_PROPERTIES, BITNAMI_SECURITY, bitnamiSecurity } from './image-b
 import { debeziumHost, debeziumVariables } from './image-debezium.ts';
 import { APACHE_PROPERTIES, mountedProperties, type ReadFile } from './image-files.ts';
 import { readRedpanda } from './image-redpanda.ts';
+import type { Seeds } from './image-seeds.ts';
 import { type KafkaProperty, type KafkaSettings, readKafkaSettings } from './kafka-properties.ts';
 import { canonicalName } from './names.ts';
 import { readSecret } from './secret-file.ts';
@@ -38,6 +39,7 @@ const FOR_JAVA = /^(VERSION|\w+_OPTS|JMX_\w+|(TOOLS_)?LOG4J_\w+)$/;
 export interface ImageSettings extends KafkaSettings {
   /** The container's address, if the settings are for an image that advertises it by default. Apache's advertises localhost. */
   readonly defaultHost: string | undefined;
+  readonly seeds: Seeds | undefined;
 }
 
 /**
@@ -63,6 +65,7 @@ export function readImageVariables(
     ...read,
     warnings: [...read.warnings, ...warnings, ...redpanda.warnings],
     defaultHost: isForBitnami || read.zooKeeper !== undefined || debezium.length > 0 ? host : undefined,
+    seeds: redpanda.seeds,
   };
 }
 

@@ -9,6 +9,7 @@ import { helpText, settingsHelpText } from './help.ts';
 import { addressWarnings, advertisedContainer, hasData, volumeWarnings, withImageDefaults } from './image-defaults.ts';
 import { imageDoubts } from './image-doubts.ts';
 import { redpandaArguments } from './image-redpanda.ts';
+import { seededMembers } from './image-seeds.ts';
 import { readImageVariables } from './image-variables.ts';
 import { quorumMembers, USED_FROM_KAFKA } from './kafka-properties.ts';
 import {
@@ -105,7 +106,8 @@ export function parseServerOptions(
   // source they come from.
   const isKafka =
     file?.isKafka === true || (image?.assignments.length ?? 0) > 0 || controllerListener(given) !== undefined;
-  if (isKafka) given.addBelow('file', quorumMembers(given));
+  const seeded = image?.seeds && seededMembers(image.seeds, given);
+  if (isKafka) given.addBelow('file', seeded?.assignments ?? quorumMembers(given));
   const doubts = image === undefined ? [] : imageDoubts(given, environment, readFile, hostName);
   if (image?.defaultHost) given.addBelow('defaults', advertisedContainer(given, image.defaultHost));
   const labels = new Map(
@@ -122,6 +124,7 @@ export function parseServerOptions(
     ...variables.warnings,
     ...(image?.warnings ?? variablesOfKafka(environment)),
     ...volumes,
+    ...(seeded === undefined ? [] : [seeded.warning]),
     ...(image?.defaultHost ? addressWarnings(given, image.defaultHost, readFile) : []),
     ...(file?.warnings ?? []),
     ...given.unused,

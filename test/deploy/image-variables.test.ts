@@ -323,7 +323,7 @@ test('the flags of redpanda start are applied, named as without effect, or refus
     '--advertise-kafka-addr=in://panda,out://localhost:19092',
     '--overprovisioned --node-id',
     '0',
-    '--set redpanda.auto_create_topics_enabled=false --smp 1 --advertise-rpc-addr panda:33145 --seeds panda',
+    '--set redpanda.auto_create_topics_enabled=false --smp 1',
   );
   assert.deepEqual(listenersOf(options), ['IN 0.0.0.0:9092 panda:9092', 'OUT 0.0.0.0:19092 localhost:19092']);
   assert.deepEqual(
@@ -336,4 +336,34 @@ test('the flags of redpanda start are applied, named as without effect, or refus
   assert.throws(() => start('--advertise-rpc-addr b:33145 --seeds a:33145'), /--seeds names a:33145.*:9092:33145/);
   assert.throws(() => start('--set redpanda.enable_sasl=true'), /Cannot use --set enable_sasl/);
   assert.throws(() => start('--kafka-addr 0.0.0.0:9092|sasl'), /Cannot use \|sasl/);
+});
+
+test("Redpanda's brokers create a cluster, or join that of their seeds", () => {
+  const start = (flags: string, environment = {}) => optionsOf(environment, {}, ['redpanda', 'start', flags]);
+  for (const [own, flags, expected] of [
+    ['panda-0', '', '0 creates 0@panda-0'],
+    ['panda', '--seeds panda:33145', '0 creates 0@panda'],
+    ['panda-2', '--seeds panda-0', '2 with 0@panda-0,2@panda-2'],
+    ['panda2', '--seeds panda', '2 with 0@panda,2@panda2'],
+    ['panda3', '--seeds panda1 --node-id 2', '2 with 0@panda1,2@panda3'],
+    ['second', '--seeds first --node-id 1', '1 with 0@first,1@second'],
+    ['p2.net', '--seeds p1.net,p2.net,p3.net', '2 with 1@p1.net,2@p2.net,3@p3.net'],
+  ]) {
+    const { mode, nodeId, bootstrap, peers, raft } = start(`--advertise-rpc-addr ${own} ${flags}`);
+    const members = peers.map((peer) => `${peer.nodeId}@${peer.host}`).join();
+    assert.deepEqual(
+      [mode, raft?.port, `${nodeId} ${bootstrap ? 'creates' : 'with'} ${members}`],
+      ['cluster', 33_145, expected],
+    );
+  }
+  assert.match(start('--rpc-addr panda-0').warnings.join(), /can join this one with --seeds panda-0:33145/);
+  assert.throws(() => start('--rpc-addr c --seeds a,b --node-id 2'), /CHRONIK_CLUSTER_PEERS/);
+  for (const alone of [
+    start(''),
+    start('--rpc-addr 0.0.0.0 --advertise-rpc-addr localhost'),
+    start('--rpc-addr panda-1 --seeds panda-0', { CHRONIK_CLUSTER_ENABLED: false }),
+  ])
+    assert.equal(alone.mode, 'standalone');
+  const own = { CHRONIK_CLUSTER_ENABLED: true, CHRONIK_RAFT_PEERS: '5@a:33145,6@b:33145' };
+  assert.equal(start('--rpc-addr a --node-id 5', own).bootstrap, false);
 });
