@@ -1,7 +1,8 @@
 import type { Given } from './given.ts';
 import { mountsOf, textOf } from './image-defaults.ts';
 import { APACHE_PROPERTIES, type ReadFile } from './image-files.ts';
-import { ownId } from './members.ts';
+import { controllerListener } from './listeners.ts';
+import { namedPeers, ownId } from './members.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -51,5 +52,21 @@ export function imageDoubts(given: Given, environment: Environment, readFile: Re
   ];
   for (const path of found(foreign))
     doubts.push(`${path} belongs to the data of another broker, which this server cannot read. Use a new volume.`);
-  return doubts;
+  return [...doubts, ...unreachableVoter(given)];
+}
+
+/**
+ * Kafka's voters fetch from their leader, so its cluster runs although one of them listens on a wrong port. Ours would wait
+ * for that one. A port may be mapped, unless the voters name the very host on which this node listens.
+ */
+function unreachableVoter(given: Given): string[] {
+  const listener = controllerListener(given);
+  if (listener === undefined || !given.flag('cluster.enabled') || given.has('raft.addr') || given.has('raft.port'))
+    return [];
+  const own = namedPeers(given).find(({ nodeId }) => nodeId === ownId(given));
+  if (own?.host !== listener.host || own.raftPort === listener.port) return [];
+  const peers = given.label(given.has('raft.peers') ? 'raft.peers' : 'cluster.peers');
+  return [
+    `The other nodes cannot reach this one: ${peers} names ${own.host}:${own.raftPort}. In ${given.label('listeners')}, change port ${listener.port} to ${own.raftPort}.`,
+  ];
 }

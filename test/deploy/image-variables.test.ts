@@ -265,6 +265,16 @@ test('a member of a cluster runs alone only if it is told to, or has done so bef
   );
 });
 
+test('a voter that listens on another port than the others expect is refused', () => {
+  const voter = (controller: string) =>
+    optionsOf({
+      ...quorum(1, 'a', '1@a:9093,2@b:9093'),
+      KAFKA_LISTENERS: `PLAINTEXT://:9092,CONTROLLER://${controller}`,
+    });
+  assert.throws(() => voter('a:19093'), /VOTERS names a:9093. In KAFKA_LISTENERS, change port 19093 to 9093/);
+  for (const controller of ['a:9093', ':19093']) assert.equal(voter(controller).mode, 'cluster');
+});
+
 test('a single server starts, whatever its id and however it names itself', () => {
   for (const single of [
     ...[-1, 0, 1, 101, 1001].map((id) => zooKeeper(id)),
