@@ -2,7 +2,7 @@
 // network namespace of their own. `node compat/run.ts deployment/image [FOLDER]` keeps the build in FOLDER, and uses it again.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
@@ -38,6 +38,7 @@ function useImage(work: string): void {
   const timeout = 120_000;
   useTools(work, timeout);
   useSeeds(work, timeout);
+  useForeignFolder(work, timeout);
 
   test('the image serves records, console, SQL and registry, stops by a signal and keeps its data', {
     timeout,
@@ -212,5 +213,18 @@ function useSeeds(work: string, timeout: number): void {
     assert.equal(run('chronik -b node3:39092 consume replicated'), 'kept\n');
     await start(1).started;
     assert.equal(run('chronik -b node1:19092 consume replicated'), 'kept\n');
+  });
+}
+
+function useForeignFolder(work: string, timeout: number): void {
+  test('a bind mount of another user is refused with a line that works', { timeout }, async () => {
+    const folder = join(work, 'volumes/foreign');
+    mkdirSync(folder, { recursive: true, mode: 0o755 });
+    chownSync(folder, 1001, 0);
+    const options = { name: 'kafka', volumes: { '/bitnami/kafka': 'foreign' } };
+    await using refused = new Container(work, { ...options, user: '1000:1000' });
+    await assert.rejects(refused.started, /bitnami.kafka belongs to user 1001 .* as user 1000. Add user: "1001:0"/);
+    await using server = new Container(work, { ...options, user: '1001:0' });
+    await server.started;
   });
 }

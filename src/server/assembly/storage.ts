@@ -1,5 +1,6 @@
 import type { Disk, LogManager } from '../../log/index.ts';
 import { type Metadata, SAFETY_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
+import { withOwnerAdvice } from '../node/folder-owner.ts';
 import { openFilesMax } from '../node/open-files.ts';
 import { openDisk, openLogs } from '../node/storage.ts';
 import type { Tiering } from '../node/tiering.ts';
@@ -19,7 +20,15 @@ export interface StoragePart {
 }
 
 /** Opens the data folder and the object store, and recovers the logs. */
-export async function openStorage(context: NodeContext): Promise<StoragePart> {
+export function openStorage(context: NodeContext): Promise<StoragePart> {
+  const { options, config } = context;
+  return openFolders(context).catch((error: unknown) => {
+    const folders = [options.dataDir, config.string('wal.dir')].filter((folder) => folder !== '');
+    throw withOwnerAdvice(error, folders, config.boolean('container'));
+  });
+}
+
+async function openFolders(context: NodeContext): Promise<StoragePart> {
   const { options, dependencies, config, clock, random, buffers, codecs, loggerOf, disposers, limits } = context;
   const { onFatal, defer } = dependencies;
   const disk =
