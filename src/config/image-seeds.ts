@@ -42,7 +42,7 @@ export function seededMembers(
     assignments: Object.entries(settings).map(([name, value]) => assign(name, value, LABEL, String)),
     warning:
       others.length === 0
-        ? `Other brokers can join this one with --seeds ${formatAddress(own.host, own.port)}. Topics that are created before that keep one replica.`
+        ? `Other brokers can join this one with --seeds ${formatAddress(own.host, own.port)}. Topics that are created before that keep one replica. With an empty folder it creates a new cluster, unless --seeds names all brokers.`
         : `The ids of the seeds are taken from their host names: CHRONIK_RAFT_PEERS=${peers}. If they have others, set that variable, CHRONIK_NODE_ID and CHRONIK_CLUSTER_ENABLED=true.`,
   };
 }
