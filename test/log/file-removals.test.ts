@@ -42,7 +42,17 @@ async function deleted(folder: string) {
     return before;
   };
   const close = (): void => fs.closeSync(watched);
-  return { path, clock, files, removals, removed: removed.promise, sizeBytes, step, [Symbol.dispose]: close };
+  return {
+    path,
+    clock,
+    files,
+    removals,
+    removed: removed.promise,
+    sizeBytes,
+    step,
+    waiting: () => asked.promise,
+    [Symbol.dispose]: close,
+  };
 }
 
 describe('the segments of a deleted partition', { skip: process.platform !== 'linux' && 'only on Linux' }, () => {
@@ -61,7 +71,8 @@ describe('the segments of a deleted partition', { skip: process.platform !== 'li
     withFolder(async (folder) => {
       using it = await deleted(folder);
       it.clock.advance(1_000);
-      await it.step();
+      // A closed scheduler never starts this piece, and a stop waits for the retention that hurries it.
+      await it.waiting();
       await it.removals.hurry();
       assert.deepEqual(fs.readdirSync(folder), []);
     }));

@@ -21,14 +21,16 @@ export class DelayedRemovals {
   readonly #options: RemovalOptions;
   readonly #lane: Lane;
   readonly #waiting = new Map<() => Promise<void>, Timer>();
-  readonly #stopping = new AbortController();
+  /** Aborted during a hurry, and after the stop. */
+  #pacing = new AbortController();
   /** Resolves when all removals that are due have ended. */
   #due: Promise<void> = Promise.resolve();
   #hurries = 0;
+  #isStopped = false;
 
   constructor(options: RemovalOptions) {
     this.#options = options;
-    this.#lane = options.background.lane('removal', { isHurried: () => this.#hurries > 0 });
+    this.#lane = options.background.lane('removal');
   }
 
   /** `remove` removes the file or folder at `path`, or what is left of it. */
@@ -51,14 +53,17 @@ export class DelayedRemovals {
   /** Removes everything now. Never rejects. */
   async hurry(): Promise<void> {
     this.#hurries++;
+    this.#pacing.abort();
     for (const run of this.#waiting.keys()) await run();
     await this.#due;
     this.#hurries--;
+    if (this.#hurries === 0 && !this.#isStopped) this.#pacing = new AbortController();
   }
 
   /** Cancels what has not begun; it is removed after the next start. */
   stop(): void {
-    this.#stopping.abort();
+    this.#isStopped = true;
+    this.#pacing.abort();
     for (const timer of this.#waiting.values()) timer.cancel();
     this.#waiting.clear();
   }
@@ -66,7 +71,7 @@ export class DelayedRemovals {
   async #removeInPieces(path: string, remove: () => Promise<void>): Promise<void> {
     // After an error, such as a lack of file handles, `remove` frees the rest at once.
     if (this.#isPaced) await this.#freeSegments(path).catch(() => undefined);
-    if (!this.#stopping.signal.aborted) await remove();
+    if (!this.#isStopped) await remove();
   }
 
   async #freeSegments(path: string): Promise<void> {
@@ -83,7 +88,7 @@ export class DelayedRemovals {
       // A reader that began before the deletion would take a shorter file for damage.
       if (files.usesForgottenFile) return;
       for (let leftBytes = await file.sizeBytes(); leftBytes > 0 && this.#isPaced; leftBytes -= PIECE_BYTES) {
-        await this.#lane.take(Math.min(leftBytes, PIECE_BYTES), this.#stopping.signal);
+        await this.#lane.take(Math.min(leftBytes, PIECE_BYTES), this.#pacing.signal);
         await file.truncate(Math.max(0, leftBytes - PIECE_BYTES));
       }
     } finally {
@@ -92,6 +97,6 @@ export class DelayedRemovals {
   }
 
   get #isPaced(): boolean {
-    return this.#hurries === 0 && !this.#stopping.signal.aborted;
+    return !this.#pacing.signal.aborted;
   }
 }

@@ -68,7 +68,7 @@ export class Retention {
     const isCheckpointDue = segments.dead().some((segment) => writer.isReferenced(segment));
     if (isCheckpointDue && space.flushError === undefined) await unlessFull(flusher.checkpoint());
     await log.owner.dropDead();
-    if (!space.isShort) return;
+    if (!space.lacksRoomFor(0)) return;
     // If this has freed enough, the next logs keep their local copies.
     await removals.hurry();
     await space.measure();
