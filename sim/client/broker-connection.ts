@@ -1,7 +1,7 @@
 import type { Timer } from '../../src/base/index.ts';
 import { type Api, Reader, Writer } from '../../src/protocol/index.ts';
-import type { HostEnvironment } from '../host.ts';
-import type { SimStream } from '../streams.ts';
+import type { HostEnvironment } from '../world/host.ts';
+import type { SimStream } from '../world/streams.ts';
 
 /** The client port of every simulated broker. */
 export const KAFKA_PORT = 9092;

@@ -1,6 +1,6 @@
 import { fetchApi } from '../../src/protocol/generated/fetch.ts';
 import { batchHeader, ErrorCode, iterateBatches, readRecords } from '../../src/protocol/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import { ignoreNoAnswer } from './broker-connection.ts';
 import type { KafkaClient } from './kafka-client.ts';
 import { identityOf } from './record-identity.ts';

@@ -1,7 +1,7 @@
 import { produceApi } from '../../src/protocol/generated/produce.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
-import type { TimeUs } from '../scheduler.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { TimeUs } from '../world/scheduler.ts';
 import { ignoreNoAnswer } from './broker-connection.ts';
 import { CachedRecords } from './cached-records.ts';
 import type { ClusterHistory } from './history.ts';

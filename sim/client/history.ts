@@ -1,5 +1,5 @@
-import type { TimeUs } from '../scheduler.ts';
-import { type Trace, WORLD } from '../trace.ts';
+import { type Trace, WORLD } from '../run/trace.ts';
+import type { TimeUs } from '../world/scheduler.ts';
 import { OffsetHistory } from './offset-history.ts';
 import { PartitionHistory, type ReplicaWitness } from './record-history.ts';
 import type { RetentionHistory } from './retention-history.ts';

@@ -1,7 +1,7 @@
 import { findCoordinatorApi } from '../../src/protocol/generated/find-coordinator.ts';
 import { metadataApi } from '../../src/protocol/generated/metadata.ts';
 import { type Api, ErrorCode } from '../../src/protocol/index.ts';
-import type { HostEnvironment } from '../host.ts';
+import type { HostEnvironment } from '../world/host.ts';
 import { BrokerConnection, NoAnswer } from './broker-connection.ts';
 
 /** A client's view of a partition. */

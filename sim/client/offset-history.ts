@@ -1,5 +1,5 @@
-import type { TimeUs } from '../scheduler.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { TimeUs } from '../world/scheduler.ts';
 
 /** One attempt to commit an offset. */
 export interface CommitAttempt {

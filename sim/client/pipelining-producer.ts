@@ -1,8 +1,8 @@
 import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id.ts';
 import { produceApi } from '../../src/protocol/generated/produce.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
-import type { SeededRandom } from '../random.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { SeededRandom } from '../world/random.ts';
 import { NoAnswer } from './broker-connection.ts';
 import { errorName } from './error-name.ts';
 import type { ClusterHistory } from './history.ts';

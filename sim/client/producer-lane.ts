@@ -1,6 +1,6 @@
 import { buildBatch, Compression, ErrorCode } from '../../src/protocol/index.ts';
-import type { SeededRandom } from '../random.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { SeededRandom } from '../world/random.ts';
 import { errorName } from './error-name.ts';
 import type { ClusterHistory } from './history.ts';
 import type { KafkaClient, TopicView } from './kafka-client.ts';

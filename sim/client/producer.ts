@@ -1,8 +1,8 @@
 import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id.ts';
 import { type ProduceResponse, produceApi } from '../../src/protocol/generated/produce.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import type { SeededRandom } from '../random.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { SeededRandom } from '../world/random.ts';
 import { NoAnswer } from './broker-connection.ts';
 import type { ClusterHistory } from './history.ts';
 import type { KafkaClient } from './kafka-client.ts';

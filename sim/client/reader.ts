@@ -1,6 +1,6 @@
 import { type FetchResponsePartitionData, fetchApi } from '../../src/protocol/generated/fetch.ts';
 import { batchHeader, ErrorCode, iterateBatches, readRecords, validateBatch } from '../../src/protocol/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import { type BrokerConnection, NoAnswer } from './broker-connection.ts';
 import { errorName } from './error-name.ts';
 import type { ClusterHistory } from './history.ts';

@@ -1,5 +1,5 @@
-import type { TimeUs } from '../scheduler.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { TimeUs } from '../world/scheduler.ts';
 import { isTombstone, KEYS, keyOf, type RecordIdentity } from './record-identity.ts';
 import { withoutSkipped } from './restored-end.ts';
 import type { RetentionHistory } from './retention-history.ts';

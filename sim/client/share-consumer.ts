@@ -3,8 +3,8 @@ import { shareAcknowledgeApi } from '../../src/protocol/generated/share-acknowle
 import { shareFetchApi } from '../../src/protocol/generated/share-fetch.ts';
 import { shareGroupHeartbeatApi } from '../../src/protocol/generated/share-group-heartbeat.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import type { SeededRandom } from '../random.ts';
-import type { TimeUs } from '../scheduler.ts';
+import type { SeededRandom } from '../world/random.ts';
+import type { TimeUs } from '../world/scheduler.ts';
 import { type BrokerConnection, NoAnswer } from './broker-connection.ts';
 import { errorName } from './error-name.ts';
 import type { ClusterHistory } from './history.ts';

@@ -1,4 +1,4 @@
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 
 type Offset = number;
 

@@ -1,7 +1,7 @@
 import { BrokerUnavailableError, type KafkaConnection } from '../../src/client/index.ts';
 import { apiVersionsApi } from '../../src/protocol/generated/api-versions.ts';
 import type { Api } from '../../src/protocol/index.ts';
-import type { HostEnvironment } from '../host.ts';
+import type { HostEnvironment } from '../world/host.ts';
 import { NoAnswer, BrokerConnection as SimConnection } from './broker-connection.ts';
 
 /** Connects the client of `src/client/` to simulated brokers. `timeoutMs`: for each request. */

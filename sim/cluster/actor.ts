@@ -1,5 +1,5 @@
 import type { KafkaClient } from '../client/kafka-client.ts';
-import type { SeededRandom } from '../random.ts';
+import type { SeededRandom } from '../world/random.ts';
 
 /** A client of a run. It ends by itself once it should start no new work. */
 export interface Actor {

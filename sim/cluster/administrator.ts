@@ -13,7 +13,7 @@ import { ignoreNoAnswer, NoAnswer } from '../client/broker-connection.ts';
 import type { ClusterHistory } from '../client/history.ts';
 import type { KafkaClient } from '../client/kafka-client.ts';
 import { EVENTS, EXPIRING } from '../client/topic-names.ts';
-import type { SimWorld } from '../host.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { BrokerNode } from './broker-node.ts';
 import { type ClusterFault, type ClusterPlan, idOfNode } from './cluster-plan.ts';
 import { TopicKeeper } from './topic-keeper.ts';

@@ -1,7 +1,7 @@
 import type { LogFields } from '../../src/base/index.ts';
 import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { Partition } from '../../src/replication/index.ts';
-import { InvariantViolation } from '../violation.ts';
+import { InvariantViolation } from '../run/violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 
 /** The fields of the log line with which the balancer reports a move. */

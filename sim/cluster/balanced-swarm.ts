@@ -1,4 +1,4 @@
-import { SeededRandom } from '../random.ts';
+import { SeededRandom } from '../world/random.ts';
 import { type ClusterFault, type ClusterPlan, CONTROLLER, FOR_GOOD_MS } from './cluster-plan.ts';
 import { ClusterStream, makeClusterPlan } from './cluster-swarm.ts';
 import { makeTieredPlan } from './tiered-swarm.ts';

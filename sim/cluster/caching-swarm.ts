@@ -1,4 +1,4 @@
-import { SeededRandom } from '../random.ts';
+import { SeededRandom } from '../world/random.ts';
 import { type ClusterPlan, PARTITION_LEADER } from './cluster-plan.ts';
 import { ClusterStream } from './cluster-swarm.ts';
 

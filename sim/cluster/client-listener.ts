@@ -1,8 +1,8 @@
 import { Duplex } from 'node:stream';
 import type { MakeClientListener } from '../../src/broker/index.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
-import type { HostEnvironment } from '../host.ts';
-import type { SimStream, StreamEvents } from '../streams.ts';
+import type { HostEnvironment } from '../world/host.ts';
+import type { SimStream, StreamEvents } from '../world/streams.ts';
 
 /** Adapts a simulated connection to the kind of socket that a broker accepts from clients. */
 class StreamSocket extends Duplex {

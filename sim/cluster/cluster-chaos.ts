@@ -1,10 +1,10 @@
 import { EVENTS, EXPIRING } from '../client/topic-names.ts';
-import type { SimWorld } from '../host.ts';
-import type { Release } from '../network.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
-import { SeededRandom } from '../random.ts';
-import type { RareState } from '../rare-states.ts';
-import { type Trace, WORLD } from '../trace.ts';
+import type { RareState } from '../run/rare-states.ts';
+import { type Trace, WORLD } from '../run/trace.ts';
+import type { SimWorld } from '../world/host.ts';
+import type { Release } from '../world/network.ts';
+import { SeededRandom } from '../world/random.ts';
 import type { Administrator } from './administrator.ts';
 import type { BrokerNode } from './broker-node.ts';
 import {

@@ -7,7 +7,7 @@ import type { ProducerPlan } from '../client/producer-lane.ts';
 import { SessionConsumer } from '../client/session-consumer.ts';
 import { Subscriber } from '../client/subscriber.ts';
 import { EVENTS, EXPIRING, LATEST, ROUNDS } from '../client/topic-names.ts';
-import type { SeededRandom } from '../random.ts';
+import type { SeededRandom } from '../world/random.ts';
 import type { MakeActor } from './actor.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { rackOf } from './node-options.ts';

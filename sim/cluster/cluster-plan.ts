@@ -1,7 +1,7 @@
 import type { Limits } from '../../src/base/index.ts';
-import type { LinkQuality } from '../network.ts';
 import type { StoreOutage, StoreQuality } from '../object-store/store-quality.ts';
-import type { RareState } from '../rare-states.ts';
+import type { RareState } from '../run/rare-states.ts';
+import type { LinkQuality } from '../world/network.ts';
 
 /**
  * The target of a fault: the number of a node, counted from 1, or one of the constants below. Replicas of a reassignment

@@ -1,6 +1,6 @@
-import type { Simplifications } from '../minimize.ts';
-import { GOOD_LINKS } from '../network.ts';
 import { GOOD_STORE } from '../object-store/store-quality.ts';
+import type { Simplifications } from '../run/minimize.ts';
+import { GOOD_LINKS } from '../world/network.ts';
 import type { ClusterPlan, TieringPlan, TransactionLoad } from './cluster-plan.ts';
 
 /** Simplifications to try on a failing cluster plan. */

@@ -1,7 +1,7 @@
 import { CONSUMER_OFFSETS } from '../../src/metadata/index.ts';
-import type { LinkQuality } from '../network.ts';
-import { SeededRandom } from '../random.ts';
-import { firstIdOf } from '../swarm.ts';
+import { firstIdOf } from '../group/plan/swarm.ts';
+import type { LinkQuality } from '../world/network.ts';
+import { SeededRandom } from '../world/random.ts';
 import {
   type ClusterFault,
   type ClusterFaultKind,

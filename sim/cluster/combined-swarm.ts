@@ -1,5 +1,5 @@
-import { SeededRandom } from '../random.ts';
-import { THRESHOLDS } from '../thresholds.ts';
+import { THRESHOLDS } from '../run/thresholds.ts';
+import { SeededRandom } from '../world/random.ts';
 import { withClusterCaching } from './caching-swarm.ts';
 import type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
 import { ClusterStream } from './cluster-swarm.ts';

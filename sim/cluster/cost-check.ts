@@ -1,7 +1,7 @@
 import { type Entry, type Index, MessageType } from '../../src/raft/index.ts';
 import type { RaftPartition, ReplicaManager } from '../../src/replication/index.ts';
 import { chargeOf } from '../../src/transport/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 
 /** In units of `memory.tail.bytes`: one for producers, half of one for committed entries of followers, half for budgets. */

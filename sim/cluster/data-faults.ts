@@ -1,6 +1,6 @@
 import { batchHeader } from '../../src/protocol/index.ts';
-import type { SimulatedDisk } from '../disk.ts';
-import type { SimWorld } from '../host.ts';
+import type { SimulatedDisk } from '../world/disk.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { ClusterFault, ClusterPlan } from './cluster-plan.ts';
 import type { FaultTolerance } from './fault-tolerance.ts';

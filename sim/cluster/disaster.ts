@@ -1,7 +1,7 @@
 import type { ClusterRecovery, RestoreReport } from '../../src/cluster/index.ts';
 import { ApiError } from '../../src/metadata/index.ts';
-import type { SimWorld } from '../host.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { BrokerNode } from './broker-node.ts';
 
 /** Time until another node is asked to restore the cluster, if one refuses because it is not the controller. */

@@ -1,4 +1,4 @@
-import type { SimWorld } from '../host.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { machinesOf } from './sim-cluster.ts';
 

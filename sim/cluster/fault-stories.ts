@@ -1,6 +1,6 @@
 import { EVENTS, EXPIRING, LATEST } from '../client/topic-names.ts';
-import { SeededRandom } from '../random.ts';
-import type { RareState } from '../rare-states.ts';
+import type { RareState } from '../run/rare-states.ts';
+import { SeededRandom } from '../world/random.ts';
 import {
   type ClusterFault,
   type ClusterPlan,

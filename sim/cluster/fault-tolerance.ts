@@ -1,10 +1,10 @@
 import { METADATA_TOPIC, SCALE_LEVEL } from '../../src/metadata/index.ts';
 import type { MembershipConfig } from '../../src/raft/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
-import type { Excuse } from '../excuses.ts';
-import type { SimWorld } from '../host.ts';
-import type { Trace } from '../trace.ts';
-import { check } from '../violation.ts';
+import type { Excuse } from '../run/excuses.ts';
+import type { Trace } from '../run/trace.ts';
+import { check } from '../run/violation.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { type GroupFacts, nameOf, type ReplicaWatch } from './replica-watch.ts';

@@ -6,7 +6,7 @@ import { type FetchTerms, PartitionCursor } from '../client/reader.ts';
 import { withoutSkipped } from '../client/restored-end.ts';
 import { CACHED, EVENTS, INVOICES, ORDERS } from '../client/topic-names.ts';
 import { CommittedCursor } from '../client/transactions/committed-cursor.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { TopicKeeper } from './topic-keeper.ts';
 import { verifyTopics } from './verify-topics.ts';

@@ -1,5 +1,5 @@
 import type { LogEvent, LogFields } from '../../src/base/index.ts';
-import type { RareState } from '../rare-states.ts';
+import type { RareState } from '../run/rare-states.ts';
 
 const STATES: Partial<Record<LogEvent, RareState>> = {
   'snapshot installed': 'a snapshot replaces a log',

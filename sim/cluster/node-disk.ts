@@ -1,7 +1,7 @@
 import type { Disk, DiskFile } from '../../src/log/index.ts';
 import type { ServerDependencies } from '../../src/server/index.ts';
-import type { Machine } from '../machine.ts';
-import type { RareState } from '../rare-states.ts';
+import type { RareState } from '../run/rare-states.ts';
+import type { Machine } from '../world/machine.ts';
 
 /** Folders for `wal.dir`. They are on the machine's only disk, so they share its faults. */
 const WAL_FOLDERS = ['WAL 1', 'WAL 2'];

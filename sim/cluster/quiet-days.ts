@@ -1,5 +1,5 @@
-import type { Machine } from '../machine.ts';
-import { SeededRandom } from '../random.ts';
+import type { Machine } from '../world/machine.ts';
+import { SeededRandom } from '../world/random.ts';
 import type { BrokerNode } from './broker-node.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { ClusterStream } from './cluster-swarm.ts';

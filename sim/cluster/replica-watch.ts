@@ -1,7 +1,7 @@
 import type { Metadata } from '../../src/metadata/index.ts';
 import type { Index, MembershipConfig, Term } from '../../src/raft/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 
 /** What the replicas of one Raft group have shown, also those that are down or deleted by now. */

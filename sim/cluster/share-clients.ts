@@ -5,7 +5,7 @@ import type { ClusterHistory } from '../client/history.ts';
 import type { KafkaClient } from '../client/kafka-client.ts';
 import { ShareConsumer } from '../client/share-consumer.ts';
 import { EVENTS } from '../client/topic-names.ts';
-import { SeededRandom } from '../random.ts';
+import { SeededRandom } from '../world/random.ts';
 import type { MakeActor } from './actor.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 

@@ -1,10 +1,10 @@
 import { loopId, METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { ClusterHistory } from '../client/history.ts';
-import type { SimWorld } from '../host.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
-import type { RareState } from '../rare-states.ts';
-import { InvariantViolation } from '../violation.ts';
+import type { RareState } from '../run/rare-states.ts';
+import { InvariantViolation } from '../run/violation.ts';
+import type { SimWorld } from '../world/host.ts';
 import { Administrator } from './administrator.ts';
 import { BrokerNode, type StartServer } from './broker-node.ts';
 import { ClusterChaos } from './cluster-chaos.ts';

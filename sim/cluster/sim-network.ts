@@ -1,6 +1,6 @@
 import { assert, type Connection, type Network } from '../../src/base/index.ts';
-import type { HostEnvironment } from '../host.ts';
-import type { SimStream, StreamEnd, StreamEvents } from '../streams.ts';
+import type { HostEnvironment } from '../world/host.ts';
+import type { SimStream, StreamEnd, StreamEvents } from '../world/streams.ts';
 
 const CODES: Readonly<Record<Exclude<StreamEnd, 'closed'>, string>> = {
   reset: 'ECONNRESET',

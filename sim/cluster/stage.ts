@@ -1,6 +1,6 @@
-import type { SimWorld } from '../host.ts';
-import type { Trace } from '../trace.ts';
-import type { Invariant } from '../violation.ts';
+import type { Trace } from '../run/trace.ts';
+import type { Invariant } from '../run/violation.ts';
+import type { SimWorld } from '../world/host.ts';
 
 /** What a companion or a further check may use of a run. */
 export interface Stage {

@@ -2,7 +2,7 @@ import type { Partition } from '../../src/replication/index.ts';
 import { decodeManifest, partitionPrefix, type RemoteManifest, TOPICS_PREFIX } from '../../src/tiering/index.ts';
 import type { Bucket, BucketWatcher } from '../object-store/bucket.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 
 /** What the check needs of a node. */
 export interface CheckedNode {

@@ -1,5 +1,5 @@
 import type { StoreQuality } from '../object-store/store-quality.ts';
-import { SeededRandom } from '../random.ts';
+import { SeededRandom } from '../world/random.ts';
 import type { ClusterFault, ClusterPlan, TieringPlan } from './cluster-plan.ts';
 import { ClusterStream, makeClusterPlan } from './cluster-swarm.ts';
 

@@ -3,7 +3,7 @@ import { deleteTopicsApi } from '../../src/protocol/generated/delete-topics.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import type { KafkaClient } from '../client/kafka-client.ts';
 import { ROUNDS } from '../client/topic-names.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { type WantedTopic, wantedTopics } from './wanted-topics.ts';
 

@@ -4,7 +4,7 @@ import { ChainMember } from '../client/transactions/chain-member.ts';
 import { CommittedReader } from '../client/transactions/committed-reader.ts';
 import type { TransactionTerms } from '../client/transactions/transaction-session.ts';
 import { TransactionalProducer } from '../client/transactions/transactional-producer.ts';
-import type { SeededRandom } from '../random.ts';
+import type { SeededRandom } from '../world/random.ts';
 import type { MakeActor } from './actor.ts';
 import type { ClusterPlan, TransactionLoad } from './cluster-plan.ts';
 

@@ -5,8 +5,8 @@ import { printOf } from '../client/reader.ts';
 import type { PartitionHistory } from '../client/record-history.ts';
 import { identityOf } from '../client/record-identity.ts';
 import { CACHED, INVOICES, ORDERS } from '../client/topic-names.ts';
-import type { SimWorld } from '../host.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { TieringPlan } from './cluster-plan.ts';
 import type { StoreCheck } from './store-check.ts';
 

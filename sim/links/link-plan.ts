@@ -1,7 +1,7 @@
 import type { ClusterFault, ClusterPlan, NodesPlan } from '../cluster/cluster-plan.ts';
 import { makeClusterPlan } from '../cluster/cluster-swarm.ts';
 import { makeTieredPlan } from '../cluster/tiered-swarm.ts';
-import { SeededRandom } from '../random.ts';
+import { SeededRandom } from '../world/random.ts';
 
 const STREAM = 41;
 const GROUP_STREAM = 43;

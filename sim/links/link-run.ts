@@ -8,9 +8,9 @@ import { type ClusterResult, type Companion, runCluster, SOUND_CLUSTER } from '.
 import { machinesOf, nodeIdsOf } from '../cluster/sim-cluster.ts';
 import { hostOf } from '../cluster/sim-network.ts';
 import type { Stage } from '../cluster/stage.ts';
-import type { HostEnvironment } from '../host.ts';
-import { Trace } from '../trace.ts';
-import { check } from '../violation.ts';
+import { Trace } from '../run/trace.ts';
+import { check } from '../run/violation.ts';
+import type { HostEnvironment } from '../world/host.ts';
 import type { LinkPlan } from './link-plan.ts';
 import { MovingGroup } from './moving-group.ts';
 import { Operator, OWN } from './operator.ts';

@@ -11,8 +11,8 @@ import {
   partitionKey,
   sendRecords,
 } from '../../src/client/index.ts';
-import type { Trace } from '../trace.ts';
-import { check, InvariantViolation } from '../violation.ts';
+import type { Trace } from '../run/trace.ts';
+import { check, InvariantViolation } from '../run/violation.ts';
 import type { GroupStep, LinkPlan } from './link-plan.ts';
 import { endOf, GROUP, LEDGERS, Member } from './member.ts';
 import { LINK, type Operator } from './operator.ts';

@@ -13,8 +13,8 @@ import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { EVENTS, INVOICES, LATEST, ORDERS, ROUNDS } from '../client/topic-names.ts';
 import { nodeIdsOf } from '../cluster/sim-cluster.ts';
 import { hostOf } from '../cluster/sim-network.ts';
-import type { HostEnvironment } from '../host.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { HostEnvironment } from '../world/host.ts';
 import type { LinkPlan, LinkStep } from './link-plan.ts';
 import { LEDGERS } from './member.ts';
 

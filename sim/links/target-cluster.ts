@@ -7,10 +7,10 @@ import type { ClusterChaos } from '../cluster/cluster-chaos.ts';
 import type { ClusterPlan } from '../cluster/cluster-plan.ts';
 import { nodeIdsOf, SimCluster } from '../cluster/sim-cluster.ts';
 import type { Stage } from '../cluster/stage.ts';
-import type { HostEnvironment } from '../host.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
-import { SeededRandom } from '../random.ts';
-import { Trace } from '../trace.ts';
+import { Trace } from '../run/trace.ts';
+import type { HostEnvironment } from '../world/host.ts';
+import { SeededRandom } from '../world/random.ts';
 import type { LinkPlan } from './link-plan.ts';
 
 const STORE_STREAM = 42;

@@ -1,6 +1,6 @@
 import { batchRecords, type Fetched, Fetcher, type KafkaClient, visibleBatches } from '../../src/client/index.ts';
 import { batchHeader, iterateBatches } from '../../src/protocol/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 
 const POLL_MS = 100;
 

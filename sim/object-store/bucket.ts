@@ -1,4 +1,4 @@
-import type { TimeUs } from '../scheduler.ts';
+import type { TimeUs } from '../world/scheduler.ts';
 
 /** An object as a listing shows it. */
 export interface ListedObject {

@@ -1,8 +1,8 @@
 import type { ObjectStore } from '../../src/object-store/index.ts';
-import type { Machine } from '../machine.ts';
-import type { SeededRandom } from '../random.ts';
-import type { Scheduler } from '../scheduler.ts';
-import type { Trace } from '../trace.ts';
+import type { Trace } from '../run/trace.ts';
+import type { Machine } from '../world/machine.ts';
+import type { SeededRandom } from '../world/random.ts';
+import type { Scheduler } from '../world/scheduler.ts';
 import { Bucket } from './bucket.ts';
 import { StoreClient } from './store-client.ts';
 import { GOOD_STORE, type StoreOutage, type StoreQuality } from './store-quality.ts';

@@ -1,9 +1,9 @@
 import { assert } from '../../src/base/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
-import type { Machine } from '../machine.ts';
-import type { SeededRandom } from '../random.ts';
-import type { Scheduler, TimeUs } from '../scheduler.ts';
-import type { Trace } from '../trace.ts';
+import type { Trace } from '../run/trace.ts';
+import type { Machine } from '../world/machine.ts';
+import type { SeededRandom } from '../world/random.ts';
+import type { Scheduler, TimeUs } from '../world/scheduler.ts';
 import type { Bucket, ListedObject } from './bucket.ts';
 import type { StoreOutage, StoreQuality } from './store-quality.ts';
 

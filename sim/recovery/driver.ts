@@ -1,7 +1,7 @@
 import type { Server } from '../../src/server/index.ts';
-import type { SimWorld } from '../host.ts';
 import { SimClient } from '../restore/sim-client.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
+import type { SimWorld } from '../world/host.ts';
 import type { RecoveryCluster } from './recovery-cluster.ts';
 
 export const CLIENT_ID = 7;

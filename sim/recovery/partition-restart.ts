@@ -9,12 +9,12 @@ import {
   TRANSACTION_STATE,
 } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import type { SeededRandom } from '../random.ts';
 import type { SimClient } from '../restore/sim-client.ts';
 import { boundsOf } from '../restore/sim-consumer.ts';
 import { SimProducer } from '../restore/sim-producer.ts';
-import type { Trace } from '../trace.ts';
-import { check } from '../violation.ts';
+import type { Trace } from '../run/trace.ts';
+import { check } from '../run/violation.ts';
+import type { SeededRandom } from '../world/random.ts';
 import type { Driver } from './driver.ts';
 import { PARTITIONS, PAYMENTS, pay, stableOffsetOf, visibleIn } from './payments.ts';
 import { NODES, type RecoveryCluster } from './recovery-cluster.ts';

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../src/protocol/index.ts';
 import type { SimClient } from '../restore/sim-client.ts';
 import { boundsOf, readCommitted } from '../restore/sim-consumer.ts';
 import type { SimProducer } from '../restore/sim-producer.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 
 export const PAYMENTS = { name: 'payments', partitions: 2 } as const;
 export const PARTITIONS = [0, 1];

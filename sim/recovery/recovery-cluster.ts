@@ -9,9 +9,9 @@ import { recoverFolders } from '../../src/server/recover/recover-folders.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { simulatedListener } from '../cluster/client-listener.ts';
 import { hostOf, simulatedNetwork } from '../cluster/sim-network.ts';
-import type { HostEnvironment, SimWorld } from '../host.ts';
-import { reportsDefect } from '../log-errors.ts';
-import type { Trace } from '../trace.ts';
+import { reportsDefect } from '../run/log-errors.ts';
+import type { Trace } from '../run/trace.ts';
+import type { HostEnvironment, SimWorld } from '../world/host.ts';
 
 export const NODES: readonly number[] = [1, 2, 3];
 const RAFT_PORT = 9192;

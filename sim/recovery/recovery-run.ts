@@ -1,10 +1,10 @@
 import { initProducerIdApi } from '../../src/protocol/generated/init-producer-id.ts';
 import { buildBatch, ErrorCode, iterateBatches, loadApi, readRecords } from '../../src/protocol/index.ts';
 import type { Server } from '../../src/server/index.ts';
-import { SimWorld } from '../host.ts';
-import { SeededRandom } from '../random.ts';
-import { Trace } from '../trace.ts';
-import { check, type Invariant, InvariantViolation } from '../violation.ts';
+import { Trace } from '../run/trace.ts';
+import { check, type Invariant, InvariantViolation } from '../run/violation.ts';
+import { SimWorld } from '../world/host.ts';
+import { SeededRandom } from '../world/random.ts';
 import { CLIENT_ID, Driver, WAIT_US_MAX } from './driver.ts';
 import { makeRestartPlan, PartitionRestart, type RestartPlan } from './partition-restart.ts';
 import { PAYMENTS } from './payments.ts';

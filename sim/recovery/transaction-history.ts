@@ -7,11 +7,11 @@ import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../../src/metadata/index.ts
 import { batchHeader } from '../../src/protocol/index.ts';
 import type { LogEndings } from '../../src/server/recover/log-endings.ts';
 import { FENCED } from '../client/transactions/transaction-session.ts';
-import type { SeededRandom } from '../random.ts';
 import type { SimClient } from '../restore/sim-client.ts';
 import { SimProducer } from '../restore/sim-producer.ts';
-import type { Trace } from '../trace.ts';
-import { check } from '../violation.ts';
+import type { Trace } from '../run/trace.ts';
+import { check } from '../run/violation.ts';
+import type { SeededRandom } from '../world/random.ts';
 import { PARTITIONS, PAYMENTS, pay, stableOffsetOf, visibleIn } from './payments.ts';
 import type { Lag } from './recovery-cluster.ts';
 

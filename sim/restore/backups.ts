@@ -2,7 +2,7 @@ import { backUp, listBackup, type Restore, restore, Transfer, verifyBackup } fro
 import { readUncompacted } from '../../src/backup/uncompacted.ts';
 import { commitOffsets, committedOffsets, deleteTopics } from '../../src/client/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import { compare, type Restored } from './compare.ts';
 import type { FaultyStore } from './faulty-store.ts';
 import { GROUP, type History } from './history.ts';

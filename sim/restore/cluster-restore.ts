@@ -1,7 +1,7 @@
 import type { RestoreReport } from '../../src/cluster/index.ts';
 import { ApiError } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import type { CrossingProducers } from './crossing-producers.ts';
 import { EarlyTopic } from './early-topic.ts';
 import type { FaultyStore } from './faulty-store.ts';

@@ -1,5 +1,5 @@
 import type { AffectedTransaction } from '../../src/recovery-points/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import { isCommitted, type ModelPartition, type ModelRecord, type ModelTransaction } from './model.ts';
 import type { SeenRecord } from './sim-consumer.ts';
 

@@ -1,6 +1,6 @@
 import { KafkaError, type TopicPartition } from '../../src/client/index.ts';
-import type { Trace } from '../trace.ts';
-import { check } from '../violation.ts';
+import type { Trace } from '../run/trace.ts';
+import { check } from '../run/violation.ts';
 import type { History } from './history.ts';
 import type { Moment, Moments } from './moments.ts';
 import type { RestorePlan } from './restore-plan.ts';

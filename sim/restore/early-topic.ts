@@ -1,8 +1,8 @@
 import { deleteTopics, topicRefusal } from '../../src/client/index.ts';
 import { createTopicsApi } from '../../src/protocol/generated/create-topics.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
-import type { Trace } from '../trace.ts';
-import { check } from '../violation.ts';
+import type { Trace } from '../run/trace.ts';
+import { check } from '../run/violation.ts';
 import type { Moments } from './moments.ts';
 import type { EarlyTopicPlan } from './restore-plan.ts';
 import type { Side } from './sim-cluster.ts';

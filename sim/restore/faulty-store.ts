@@ -1,6 +1,6 @@
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
-import type { Machine } from '../machine.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
+import type { Machine } from '../world/machine.ts';
 import type { Stalls } from './stalls.ts';
 
 /** A request at the moment that it leaves its machine. */

@@ -1,5 +1,5 @@
 import { deleteTopics } from '../../src/client/index.ts';
-import { InvariantViolation } from '../violation.ts';
+import { InvariantViolation } from '../run/violation.ts';
 import type { FaultyStore } from './faulty-store.ts';
 import type { Moments } from './moments.ts';
 import { type Loss, TOPICS } from './restore-plan.ts';

@@ -1,5 +1,5 @@
-import type { Simplifications } from '../minimize.ts';
-import { SeededRandom } from '../random.ts';
+import type { Simplifications } from '../run/minimize.ts';
+import { SeededRandom } from '../world/random.ts';
 import type { StoreRequest } from './faulty-store.ts';
 import type { Moment } from './moments.ts';
 import type { Stall } from './stalls.ts';

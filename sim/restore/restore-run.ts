@@ -1,9 +1,9 @@
 import { loadApi } from '../../src/protocol/index.ts';
-import { type HostEnvironment, SimWorld } from '../host.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
-import { SeededRandom } from '../random.ts';
-import { Trace, WORLD } from '../trace.ts';
-import { check, type Invariant, InvariantViolation } from '../violation.ts';
+import { Trace, WORLD } from '../run/trace.ts';
+import { check, type Invariant, InvariantViolation } from '../run/violation.ts';
+import { type HostEnvironment, SimWorld } from '../world/host.ts';
+import { SeededRandom } from '../world/random.ts';
 import { Backups } from './backups.ts';
 import { ClusterRestore } from './cluster-restore.ts';
 import { CrossingProducers } from './crossing-producers.ts';

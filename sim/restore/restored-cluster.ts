@@ -1,6 +1,6 @@
 import { committedOffsets } from '../../src/client/index.ts';
 import type { RestoreReport } from '../../src/cluster/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import { compare, type Restored } from './compare.ts';
 import { GROUP } from './history.ts';
 import { type Bounds, isCommitted, type ModelPartition, type ModelTopic } from './model.ts';

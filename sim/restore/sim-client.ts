@@ -10,7 +10,7 @@ import { ErrorCode, errorInfo } from '../../src/protocol/index.ts';
 import { KAFKA_PORT } from '../client/broker-connection.ts';
 import { simulatedBrokers } from '../client/simulated-brokers.ts';
 import { hostOf } from '../cluster/sim-network.ts';
-import type { HostEnvironment } from '../host.ts';
+import type { HostEnvironment } from '../world/host.ts';
 
 const PATIENCE_MS = 15_000;
 const RETRY_MS = 50;

@@ -2,7 +2,7 @@ import { EARLIEST, groupByLeader, KafkaError, LATEST, offsetsAt, type TopicParti
 import { fetchApi } from '../../src/protocol/generated/fetch.ts';
 import { produceApi } from '../../src/protocol/generated/produce.ts';
 import { type Api, batchHeader, buildBatch, ErrorCode, iterateBatches, readRecords } from '../../src/protocol/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import type { Bounds } from './model.ts';
 import type { SimClient } from './sim-client.ts';
 

@@ -1,7 +1,7 @@
 import type { Disk } from '../../src/log/index.ts';
-import type { Machine } from '../machine.ts';
-import type { Scheduler } from '../scheduler.ts';
-import type { Trace } from '../trace.ts';
+import type { Trace } from '../run/trace.ts';
+import type { Machine } from '../world/machine.ts';
+import type { Scheduler } from '../world/scheduler.ts';
 
 /** One operation that takes seconds: the next of its kind, after `skips` others. */
 export interface Stall {

@@ -2,7 +2,7 @@ import { createTopics, deleteTopics, topicRefusal } from '../../src/client/index
 import type { RestorePoint, RestoreReport, RestoreStep } from '../../src/cluster/index.ts';
 import { ApiError } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
-import { check } from '../violation.ts';
+import { check } from '../run/violation.ts';
 import { compare, type Restored } from './compare.ts';
 import type { History } from './history.ts';
 import type { Bounds, ModelTopic } from './model.ts';

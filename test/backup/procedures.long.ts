@@ -2,7 +2,7 @@
 // that is kept must restore what the topic had at its run, except for what the restore reports as lost.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { BackupPoints, planPrune, prune, Transfer, verifyBackup } from '../../src/backup/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, refuse } from '../disaster-recovery/disasters.ts';

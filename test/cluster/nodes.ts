@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { SimulatedDisk } from '../../sim/disk.ts';
 import { SimWorld } from '../../sim/index.ts';
+import type { SimulatedDisk } from '../../sim/world/disk.ts';
 import { BufferPool, type Clock, DEFAULT_LIMITS, type Logger, silentLogger } from '../../src/base/index.ts';
 import { Cluster, type ClusterNode, diskNodeStateStore, MajorityClock, NodeState } from '../../src/cluster/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { type MetadataEvent, SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { type TestNode, TestNodes } from './nodes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { METADATA_ID } from '../../src/cluster/data-folder/metadata-opener.ts';
 import { forceSoleVoter } from '../../src/cluster/majority-loss/forced-log.ts';
 import { rebuildProducers } from '../../src/cluster/majority-loss/stored-logs.ts';

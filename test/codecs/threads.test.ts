@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
 import type { Worker } from 'node:worker_threads';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { BufferPool, silentLogger } from '../../src/base/index.ts';
 import { Codecs, CodecThreads, checkBatch } from '../../src/codecs/index.ts';
 import { buildBatch, Compression } from '../../src/protocol/index.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { DEFAULT_LIMITS, silentLogger } from '../../src/base/index.ts';
 import { PartitionLoader } from '../../src/coordinator/runtime/loader.ts';
 import type { CoordinatorDefinition } from '../../src/coordinator/runtime/types.ts';

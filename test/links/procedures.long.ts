@@ -2,7 +2,7 @@
 // must get every acknowledged record, if the operator follows what the commands say.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { committedOffsets, deleteGroup, sendRecords } from '../../src/client/index.ts';
 import { GroupSync } from '../../src/links/sync/group-sync.ts';
 import { consumerGroupHeartbeatApi } from '../../src/protocol/generated/consumer-group-heartbeat.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import { type AbortedRange, AbortedTransactions } from '../../src/log/state/aborted-transactions.ts';
 

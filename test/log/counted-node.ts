@@ -1,5 +1,5 @@
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import type { LogManager, LogManagerOptions, LogSettings } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { ManualClock } from './manual-clock.ts';

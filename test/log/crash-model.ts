@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { copiedEntries } from '../../sim/copied-entries.ts';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { copiedEntries } from '../../sim/group/storage/copied-entries.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
 import {
   DEFAULT_LOG_SETTINGS,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { KnownDamage } from '../../src/log/damage/known-damage.ts';
 import { DamagedRecordsError } from '../../src/log/damage/types.ts';
 import type { FileCache } from '../../src/log/disk/file-cache.ts';

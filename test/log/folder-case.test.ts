@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import type { Disk, LogId, LogManager } from '../../src/log/index.ts';
 import { logId, openOn, readAll, Writer } from './opened.ts';
 import { overridden } from './overridden.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as tick } from 'node:timers/promises';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { DEFAULT_LOG_SETTINGS, LogError, type LogManager, type LogSettings } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import type { HardState } from '../../src/raft/index.ts';

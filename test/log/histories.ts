@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../sim/random.ts';
+import type { SeededRandom } from '../../sim/world/random.ts';
 import type { Entry } from '../../src/raft/index.ts';
 import { batch, dataEntry, marker, noOp } from './batches.ts';
 

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { readRecords } from '../../src/protocol/index.ts';
 import { logId, openIn, readAll, Writer, withFolder } from './opened.ts';
 

@@ -1,5 +1,5 @@
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { silentLogger } from '../../src/base/index.ts';
 import type { Disk, LogManager, LogManagerOptions } from '../../src/log/index.ts';
 import { ManualClock } from './manual-clock.ts';

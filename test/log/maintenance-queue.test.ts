@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { LogError } from '../../src/log/index.ts';
 import { MaintenanceQueue } from '../../src/log/maintenance/maintenance-queue.ts';
 import { ID, openOn, SMALL, Writer } from './opened.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { hashKey } from '../../src/log/compaction/key-hash.ts';
 import { OffsetMap } from '../../src/log/compaction/offset-map.ts';
 

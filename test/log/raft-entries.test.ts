@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { copiedEntries } from '../../sim/copied-entries.ts';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { copiedEntries } from '../../sim/group/storage/copied-entries.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import {
   DEFAULT_LOG_SETTINGS,
   encodeLogStart,

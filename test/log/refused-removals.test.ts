@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { DiskError, type LogManager, type LogSettings, type PartitionLog } from '../../src/log/index.ts';
 import { ManualClock } from './manual-clock.ts';
 import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';

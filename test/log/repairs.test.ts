@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { type BatchSource, memoryDisk, type PartitionLog } from '../../src/log/index.ts';
 import { batchHeader } from '../../src/protocol/index.ts';
 import { batch } from './batches.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as tick } from 'node:timers/promises';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { DEFAULT_LOG_SETTINGS, encodeRemoteHead, type LogManager, type PartitionLog } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import { type Entry, EntryKind } from '../../src/raft/index.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { memoryDisk } from '../../src/log/index.ts';
 import { batch, marker } from './batches.ts';
 import { ID, openOn, readAll, SMALL, Writer } from './opened.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copiedEntries } from '../../sim/copied-entries.ts';
+import { copiedEntries } from '../../sim/group/storage/copied-entries.ts';
 import type { LogSnapshot, PartitionLog } from '../../src/log/index.ts';
 import type { Entry, HardState, MembershipConfig } from '../../src/raft/index.ts';
 import { batch, dataEntry, marker, noOp } from './batches.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import zlib, { constants, crc32, createZstdCompress, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { compressSync as snappyBlock } from 'snappy';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { Compression, compress, decompress, RecordsError, type RecordsFault } from '../../src/protocol/index.ts';
 
 const MIB = 1 << 20;

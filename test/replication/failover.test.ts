@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import type { LogId } from '../../src/log/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { type Message, MessageType } from '../../src/raft/index.ts';

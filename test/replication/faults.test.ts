@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { firstSeed, seedCount } from '../support/seeds.ts';
 import { batchOf, NONE, TestCluster } from './support/cluster.ts';

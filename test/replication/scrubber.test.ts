@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { type Clock, silentLogger, systemClock } from '../../src/base/index.ts';
 import { DiskError, type LogManager, type PartitionLog } from '../../src/log/index.ts';
 import type { RaftPartition } from '../../src/replication/raft-partition.ts';

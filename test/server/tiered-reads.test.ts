@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { silentLogger, ZERO_UUID } from '../../src/base/index.ts';
 import { visibleBatches } from '../../src/client/index.ts';
 import { memoryStore, type ObjectStore } from '../../src/object-store/index.ts';

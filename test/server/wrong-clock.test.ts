@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimWorld } from '../../sim/host.ts';
 import { CLIENT_ID, Driver } from '../../sim/recovery/driver.ts';
 import { PAYMENTS, pay } from '../../sim/recovery/payments.ts';
 import { NODES, RecoveryCluster } from '../../sim/recovery/recovery-cluster.ts';
 import { produce } from '../../sim/restore/sim-consumer.ts';
 import { SimProducer } from '../../sim/restore/sim-producer.ts';
-import { Trace } from '../../sim/trace.ts';
+import { Trace } from '../../sim/run/trace.ts';
+import { SimWorld } from '../../sim/world/host.ts';
 import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../../src/metadata/index.ts';
 import { ApiKey, batchHeader, buildBatch, loadApi } from '../../src/protocol/index.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { History, type Operation } from '../../sim/history.ts';
-import { InvariantViolation } from '../../sim/violation.ts';
+import { History, type Operation } from '../../sim/run/history.ts';
+import { InvariantViolation } from '../../sim/run/violation.ts';
 import { fc } from '../support/fast-check.ts';
 
 interface Call {

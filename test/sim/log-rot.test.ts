@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '../../sim/disk.ts';
-import { EntryLog } from '../../sim/entry-log.ts';
-import { LogRot } from '../../sim/log-rot.ts';
-import { SeededRandom } from '../../sim/random.ts';
+import { EntryLog } from '../../sim/group/storage/entry-log.ts';
+import { LogRot } from '../../sim/group/storage/log-rot.ts';
+import { SimulatedDisk } from '../../sim/world/disk.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 
 const WAL = 'wal/0.wal';
 const SEGMENT = 'topic-0/00000000000000000000.log';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GOOD_LINKS, REORDERED_MESSAGES_MAX, SimNetwork } from '../../sim/network.ts';
-import { SeededRandom } from '../../sim/random.ts';
-import { Scheduler } from '../../sim/scheduler.ts';
+import { GOOD_LINKS, REORDERED_MESSAGES_MAX, SimNetwork } from '../../sim/world/network.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
+import { Scheduler } from '../../sim/world/scheduler.ts';
 
 function world(): { scheduler: Scheduler; network: SimNetwork<number>; arrived: number[] } {
   const scheduler = new Scheduler();

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimWorld } from '../../sim/host.ts';
 import { SimulatedStore } from '../../sim/object-store/simulated-store.ts';
 import { GOOD_STORE, type StoreQuality } from '../../sim/object-store/store-quality.ts';
-import { SeededRandom } from '../../sim/random.ts';
-import { Trace } from '../../sim/trace.ts';
+import { Trace } from '../../sim/run/trace.ts';
+import { SimWorld } from '../../sim/world/host.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
 
 const SECOND_US = 1_000_000;

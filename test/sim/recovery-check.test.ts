@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EntryLog } from '../../sim/entry-log.ts';
-import { explainRecovery } from '../../sim/recovery-check.ts';
+import { explainRecovery } from '../../sim/group/checks/recovery-check.ts';
+import { EntryLog } from '../../sim/group/storage/entry-log.ts';
 import { type AppendWork, type Entry, EntryKind, type HardState } from '../../src/raft/index.ts';
 
 function entry(index: number, term: number): Entry {

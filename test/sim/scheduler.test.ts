@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Machine } from '../../sim/machine.ts';
-import { SeededRandom } from '../../sim/random.ts';
-import { Scheduler } from '../../sim/scheduler.ts';
+import { Machine } from '../../sim/world/machine.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
+import { Scheduler } from '../../sim/world/scheduler.ts';
 
 test('events run in the order of their times, and then of their scheduling', () => {
   const scheduler = new Scheduler();

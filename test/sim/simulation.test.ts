@@ -14,7 +14,7 @@ import {
   runGroup,
   Trace,
 } from '../../sim/index.ts';
-import { watchedDisk } from '../../sim/watched-disk.ts';
+import { watchedDisk } from '../../sim/world/watched-disk.ts';
 import { createRaftNode } from '../../src/raft/index.ts';
 import { mutants } from './mutants/index.ts';
 import { firstCatch } from './mutants/mutant.ts';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type CheckedNode, StoreCheck } from '../../sim/cluster/store-check.ts';
 import { SimulatedStore } from '../../sim/object-store/simulated-store.ts';
-import { SeededRandom } from '../../sim/random.ts';
-import { Scheduler } from '../../sim/scheduler.ts';
-import { Trace } from '../../sim/trace.ts';
+import { Trace } from '../../sim/run/trace.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
+import { Scheduler } from '../../sim/world/scheduler.ts';
 import {
   encodeManifest,
   manifestKey,

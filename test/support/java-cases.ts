@@ -1,7 +1,7 @@
 // Inputs for which tools/java-reference.ts records the results of Java and of Kafka's clients.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 
 export const RECORDED = new URL('../data/java-reference.json', import.meta.url);
 

@@ -1,4 +1,4 @@
-import { SeededRandom } from '../../sim/random.ts';
+import { SeededRandom } from '../../sim/world/random.ts';
 import { Decimal } from '../../src/decoding/index.ts';
 
 const TEXTS = [

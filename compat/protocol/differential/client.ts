@@ -1,4 +1,4 @@
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import type { Api } from '../../../src/protocol/index.ts';
 import type { Exchange } from './compare.ts';
 import type { Connections, Place, Route, Target } from './connections.ts';

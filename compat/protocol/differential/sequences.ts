@@ -1,4 +1,4 @@
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { createAcls, deleteAcls, describeAcls, describeClusterRights } from './actions/acls.ts';
 import { heartbeatClassic, joinClassic, leaveClassic, syncClassic } from './actions/classic-groups.ts';
 import { heartbeatConsumer } from './actions/consumer-groups.ts';

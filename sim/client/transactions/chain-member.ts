@@ -1,9 +1,9 @@
 import { offsetFetchApi } from '../../../src/protocol/generated/offset-fetch.ts';
 import { txnOffsetCommitApi } from '../../../src/protocol/generated/txn-offset-commit.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
-import type { SeededRandom } from '../../random.ts';
-import type { TimeUs } from '../../scheduler.ts';
-import { check } from '../../violation.ts';
+import { check } from '../../run/violation.ts';
+import type { SeededRandom } from '../../world/random.ts';
+import type { TimeUs } from '../../world/scheduler.ts';
 import { NoAnswer } from '../broker-connection.ts';
 import { errorName } from '../error-name.ts';
 import { FIND_AGAIN, GroupMember, type GroupMemberPlan, REFUSED } from '../group-member.ts';

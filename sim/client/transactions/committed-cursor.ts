@@ -8,7 +8,7 @@ import {
   readRecords,
   validateBatch,
 } from '../../../src/protocol/index.ts';
-import { check } from '../../violation.ts';
+import { check } from '../../run/violation.ts';
 import { NoAnswer } from '../broker-connection.ts';
 import { errorName } from '../error-name.ts';
 import type { ClusterHistory } from '../history.ts';

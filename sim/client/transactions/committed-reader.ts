@@ -1,6 +1,6 @@
-import type { SeededRandom } from '../../random.ts';
-import type { TimeUs } from '../../scheduler.ts';
-import { check } from '../../violation.ts';
+import { check } from '../../run/violation.ts';
+import type { SeededRandom } from '../../world/random.ts';
+import type { TimeUs } from '../../world/scheduler.ts';
 import type { ClusterHistory } from '../history.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import { CommittedCursor } from './committed-cursor.ts';

@@ -1,4 +1,4 @@
-import { check } from '../../violation.ts';
+import { check } from '../../run/violation.ts';
 import { isTombstone, type RecordIdentity, keyOf as sharedKeyOf } from '../record-identity.ts';
 import { INVOICES, ORDERS } from '../topic-names.ts';
 

@@ -3,8 +3,8 @@ import { addPartitionsToTxnApi } from '../../../src/protocol/generated/add-parti
 import { endTxnApi } from '../../../src/protocol/generated/end-txn.ts';
 import { initProducerIdApi } from '../../../src/protocol/generated/init-producer-id.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
-import type { SeededRandom } from '../../random.ts';
-import { check } from '../../violation.ts';
+import { check } from '../../run/violation.ts';
+import type { SeededRandom } from '../../world/random.ts';
 import { NoAnswer } from '../broker-connection.ts';
 import { errorName } from '../error-name.ts';
 import { FIND_AGAIN } from '../group-member.ts';

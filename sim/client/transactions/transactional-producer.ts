@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../random.ts';
+import type { SeededRandom } from '../../world/random.ts';
 import type { ClusterHistory } from '../history.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import { ORDERS } from '../topic-names.ts';

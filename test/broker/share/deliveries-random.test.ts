@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import type { ReadBatch } from '../../../src/broker/share/state/acquisition.ts';
 import { type Acknowledgement, Deliveries } from '../../../src/broker/share/state/deliveries.ts';
 import { AcknowledgeType, RecordState } from '../../../src/broker/share/state/record-state.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '../../../sim/disk.ts';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SimulatedDisk } from '../../../sim/world/disk.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { readBatches } from '../../../src/broker/share/read-batches.ts';
 import { batch, marker } from '../../log/batches.ts';
 import { ManualClock } from '../../log/manual-clock.ts';

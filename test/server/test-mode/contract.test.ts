@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Partitioners } from 'kafkajs';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { randomBelow } from '../../../src/base/index.ts';
 import { startTestCluster, startTestServer, type TestCluster } from '../../../src/server/testing.ts';
 import { eventually, PATIENCE_MS } from '../../support/patience.ts';

@@ -7,7 +7,11 @@ const REPLAYS_MEMBERSHIPS: Edit = {
   to: 'return false;',
 };
 /** These layers do not run ReplicaOpener, so this edits their copy of its rule. */
-const STARTS_IN_TERM_0: Edit = { file: 'sim/placement.ts', from: '=== 0 ? this.leaderEpoch : 0', to: '=== 0 ? 0 : 0' };
+const STARTS_IN_TERM_0: Edit = {
+  file: 'sim/group/placement.ts',
+  from: '=== 0 ? this.leaderEpoch : 0',
+  to: '=== 0 ? 0 : 0',
+};
 
 function sealsWhenFull(condition: string): Edit {
   return {

@@ -1,5 +1,5 @@
 import { type ClusterParts, makeBalancedPlan } from '../../../sim/cluster/index.ts';
-import type { Invariant } from '../../../sim/violation.ts';
+import type { Invariant } from '../../../sim/run/violation.ts';
 import { MetadataState, PrivateResource } from '../../../src/metadata/index.ts';
 import { startServer } from '../../../src/server/server.ts';
 import { type ClusterMutant, patch } from './cluster-mutant.ts';

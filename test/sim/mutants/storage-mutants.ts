@@ -1,5 +1,5 @@
-import { EntryDisk } from '../../../sim/entry-disk.ts';
-import type { UnsyncedFate } from '../../../sim/faults.ts';
+import type { UnsyncedFate } from '../../../sim/group/plan/faults.ts';
+import { EntryDisk } from '../../../sim/group/storage/entry-disk.ts';
 import { coreParts, type Parts } from '../../../sim/index.ts';
 import { type AppendWork, createRaftNode } from '../../../src/raft/index.ts';
 import type { Mutant } from './mutant.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { silentLogger } from '../../../src/base/index.ts';
 import { LogError, memoryDisk, type Offset, type RemoteSegments } from '../../../src/log/index.ts';
 import { batchHeader } from '../../../src/protocol/index.ts';

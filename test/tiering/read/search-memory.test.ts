@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { silentLogger } from '../../../src/base/index.ts';
 import { RemoteReads } from '../../../src/tiering/index.ts';
 import { batch } from '../../log/batches.ts';

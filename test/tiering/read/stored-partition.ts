@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../../sim/random.ts';
+import type { SeededRandom } from '../../../sim/world/random.ts';
 import type { LogId, Offset, RemoteHead } from '../../../src/log/index.ts';
 import type { ObjectStore } from '../../../src/object-store/index.ts';
 import { batchHeader } from '../../../src/protocol/index.ts';

@@ -1,5 +1,5 @@
-import type { SeededRandom } from '../../../sim/random.ts';
-import { Scheduler } from '../../../sim/scheduler.ts';
+import type { SeededRandom } from '../../../sim/world/random.ts';
+import { Scheduler } from '../../../sim/world/scheduler.ts';
 import type { Clock } from '../../../src/base/index.ts';
 import { memoryStore, type ObjectStore, ObjectStoreError } from '../../../src/object-store/index.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import type { UnifiedLog } from '../../../src/log/unified-log.ts';
 import { Replicas, type View, valueIn, type Written } from './replicas.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
 import { findBatch } from '../../../src/web/scan/reading/batch-search.ts';
 import { readBlocking, SegmentFile } from '../../../src/web/scan/reading/segment-file.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { deleteRecordsBefore } from '../../../src/client/index.ts';
 import { iterateBatches, readRecords } from '../../../src/protocol/index.ts';
 import type { WebServices } from '../../../src/web/api/index.ts';

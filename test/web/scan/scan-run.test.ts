@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { PartitionSlices } from '../../../src/web/scan/run/partition-slices.ts';
 import { ScanRun } from '../../../src/web/scan/run/scan-run.ts';
 import type { ScanRange } from '../../../src/web/scan/types.ts';

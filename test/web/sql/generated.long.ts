@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { generateQuery } from './support/generated-query.ts';
 import { GeneratedTopic } from './support/generated-topic.ts';

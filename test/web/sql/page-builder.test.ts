@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom } from '../../../sim/random.ts';
+import { SeededRandom } from '../../../sim/world/random.ts';
 import { Decoder } from '../../../src/decoding/index.ts';
 import { buildBatch, Compression, type RecordInput, readRecords } from '../../../src/protocol/index.ts';
 import { type Page, SCAN_COLUMNS, type ScanColumn, type TextColumn } from '../../../src/web/sql/duck/types.ts';

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { SeededRandom } from '../../../../sim/random.ts';
+import { SeededRandom } from '../../../../sim/world/random.ts';
 import { randomBelow } from '../../../../src/base/index.ts';
 
 const PATIENCE_MS = Number(process.env['PATIENCE_MS'] ?? 120_000);

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../../../sim/random.ts';
+import type { SeededRandom } from '../../../../sim/world/random.ts';
 import type { KafkaClient } from '../../../../src/client/index.ts';
 import { produceApi } from '../../../../src/protocol/generated/produce.ts';
 import { buildBatch, type Compression, type RecordInput } from '../../../../src/protocol/index.ts';

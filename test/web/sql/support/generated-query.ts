@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../../../../sim/random.ts';
+import type { SeededRandom } from '../../../../sim/world/random.ts';
 import { type GeneratedTopic, MAP_KEYS, pick, quoted, RECORDS, type Shape, scalarText } from './generated-topic.ts';
 
 interface Expression {

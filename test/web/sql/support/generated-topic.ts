@@ -1,7 +1,7 @@
 // Topics with generated types and values, and the same rows as SQL for a table of DuckDB. Nothing here uses Chronik's decoders.
 import avro from 'avsc';
 import protobuf from 'protobufjs';
-import type { SeededRandom } from '../../../../sim/random.ts';
+import type { SeededRandom } from '../../../../sim/world/random.ts';
 
 export type Format = 'json' | 'avro' | 'protobuf';
 export type Scalar = 'int' | 'long' | 'double' | 'boolean' | 'string' | 'micros' | 'nanos' | 'decimal' | 'date';

@@ -1,0 +1,48 @@
+import type { Limits } from '../../src/base/index.ts';
+
+/** Set by the plans that need them, not drawn. */
+type ScriptedLimit = 'moveShareBytesMin' | 'peerCallsMax' | 'heartbeatMsPerGroup';
+
+/** The values that plans draw instead of `DEFAULT_LIMITS`. The order is that of the draws, so new ones go last. */
+export const THRESHOLDS: Readonly<Record<Exclude<keyof Limits, ScriptedLimit>, readonly number[]>> = {
+  raftOnlyEntriesMax: [2, 3, 6],
+  openFilesMax: [2, 8],
+  walCommitFramesMax: [2, 8],
+  walOwnersPerTurn: [1, 2],
+  tailFreePlacesMax: [2, 16],
+  compactionLogsPerCheckpoint: [1, 2],
+  compactionWriteBytes: [256, 2_048],
+  compactionStepUnits: [1, 10],
+  abortedRangesPerBlock: [2, 4],
+  stableTransactionsMax: [1, 4],
+  producerChangesMin: [0],
+  checkpointProducersPerRecord: [1, 2],
+  checkpointLogsPerTurn: [1, 2],
+  checkpointAppendedBytesMin: [0, 4_096],
+  checkpointLongItemsMin: [0],
+  flushedLogsMin: [0, 1],
+  entriesFileBytesMin: [1],
+  indexPageRows: [1, 2],
+  unindexedBytesMax: [0, 1_024],
+  indexStoreStepBytes: [256, 4_096],
+  readCursorsMax: [1],
+  entryPlacesMax: [1],
+  snapshotPieceBytes: [512, 2_048],
+  snapshotFetchesAtOnce: [1],
+  snapshotOffersMax: [1, 2],
+  commitHintEntries: [1, 5],
+  heldMessagesMax: [1],
+  entryLoadsAtOnce: [1],
+  firstOpeningsPerTurn: [1],
+  openedTopicsAtOnce: [1],
+  openedReplicasAtOnce: [1],
+  leadersPerEvent: [1],
+  metadataSnapshotBatchEvents: [1, 4],
+  metadataReadBytes: [256],
+  coordinatorBatchRecordsMax: [2],
+  coordinatorReadBytes: [256, 2_048],
+  markersPerRequestMax: [1],
+  mergedObjectsMin: [2, 3],
+  uploadRoundObjectsMax: [1, 2],
+  objectRemovalBatchMax: [1],
+};
