@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import type { Setting } from '../../src/config/schema/setting.ts';
 import { exportedTypes } from './exported-types.ts';
 import { schemaLines } from './json-schema.ts';
+import { UpperBounds } from './upper-bounds.ts';
 
 type Read = (file: string) => string;
 
@@ -79,12 +80,17 @@ function* grpc(read: Read): Iterable<string> {
 /** Public classes and methods; for Python also the names of the parameters, which callers use. */
 function* wrapper(file: string, source: string): Iterable<string> {
   if (file.endsWith('.py')) {
+    const bounds = new UpperBounds();
     for (const [, name, parameters = ''] of source.matchAll(
       /^ *(?:def|class) ([a-zA-Z]\w*|__init__)(?:\((.*?)\)(?: ->|:))?/gms,
     )) {
       yield `python ${file} ${name}`;
       for (const [, parameter] of parameters.matchAll(/(\w+):/g)) yield `python ${file} ${name}(${parameter})`;
+      // Without brackets, whose commas separate no parameters.
+      const required = parameters.replaceAll(/\[[^=:]*\]/g, '').match(/(?<![*\w])\w+(?=:[^=,]*(,|$))/g);
+      bounds.add(`python ${file} ${name} needs only`, required ?? []);
     }
+    yield* bounds.lines();
   } else if (/^public /m.test(source)) {
     for (const [, declaration] of source.matchAll(/^ *(public [^{;=]*|\S+ \w+\(\)(?= default ))/gm))
       yield `java ${file} ${declaration!

@@ -12,6 +12,7 @@ import { withNodes } from '../promise/nodes.ts';
 import { finishMove, SEQUELS } from '../promise/sequels.ts';
 import { metricLabels, servedInterface } from '../promise/served.ts';
 import { Session } from '../promise/session.ts';
+import { brokenLines } from '../promise/upper-bounds.ts';
 import { writeArchive } from '../promise/writers.ts';
 import { readFlags } from '../support/flags.ts';
 import { printTotals } from '../support/verdict.ts';
@@ -128,7 +129,7 @@ async function checkInterface(): Promise<void> {
   // Only a sample shows labels. That the metric exists has a line of its own.
   const unseen = promised.filter((line) => /^metric \w+ label /.test(line) && !sampled.has(line.split(' ')[1]!));
   for (const line of unseen) console.log(`not checked, for lack of a sample: ${line}`);
-  const broken = promised.filter((line) => !found.has(line) && !corrected.has(line) && !unseen.includes(line));
+  const broken = brokenLines(promised, found).filter((line) => !corrected.has(line) && !unseen.includes(line));
   expect(
     broken.length === 0,
     `these lines no longer hold. If that corrects a wrong result, add them to ${CORRECTIONS}:\n${broken.join('\n')}`,
