@@ -1,6 +1,8 @@
 import type { RestoreReport } from '../../src/cluster/index.ts';
+import { kindOf } from '../../src/disaster-recovery/index.ts';
 import { ApiError } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
+import type { FindingKind } from '../../src/recovery-points/index.ts';
 import { check } from '../run/violation.ts';
 import type { CrossingProducers } from './crossing-producers.ts';
 import { EarlyTopic } from './early-topic.ts';
@@ -52,7 +54,7 @@ export class ClusterRestore {
       producers.start(moments, (moment) => moment !== 'before'),
     ]);
     await earlyTopic?.checkKept();
-    if (report.notes.some((note) => note.includes('as by the former defaults'))) {
+    if (report.findings.some(({ kind }) => kind === 'former defaults kept')) {
       surroundings.trace.reach('a restored topic keeps a default of the old cluster');
     }
     return report;
@@ -67,19 +69,19 @@ export class ClusterRestore {
         return report;
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        const { message } = error;
-        check(attempt < ATTEMPTS_MAX && (await this.removeCause(message)), 'a restore can be completed', () => message);
+        const isExplained = attempt < ATTEMPTS_MAX && (await this.removeCause(kindOf(error)));
+        check(isExplained, 'a restore can be completed', () => error.message);
       }
     }
   }
 
   /** False if nothing in the plan explains the failure. */
-  private async removeCause(failure: string): Promise<boolean> {
+  private async removeCause(failure: FindingKind | undefined): Promise<boolean> {
     const { old } = this.options;
-    if (failure.includes('simulated: access is denied')) return true;
+    if (failure === 'store denied') return true;
     if (await this.earlyTopic?.giveWay(failure)) return true;
     // Until the mark is set, it may also delete what the restore is about to read.
-    if (!old.hasReturned || (!failure.includes('is running') && this.moments.hasPassed('marked'))) return false;
+    if (!old.hasReturned || (failure !== 'cluster running' && this.moments.hasPassed('marked'))) return false;
     old.stop();
     return true;
   }
@@ -90,7 +92,7 @@ export class ClusterRestore {
     const request = { from: plan.isSameStore ? '' : SOURCE_ADDRESS, clusterId: '', dryRun: false };
     for (const recovery of target.cluster.recoveries) {
       try {
-        return await reportOf(recovery.restoreCluster(request, signal), (message) => this.moments.see(message));
+        return await reportOf(recovery.restoreCluster(request, signal), (step) => this.moments.see(step));
       } catch (error) {
         if (!(error instanceof ApiError) || error.code !== ErrorCode.NOT_CONTROLLER) throw error;
       }

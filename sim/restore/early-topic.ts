@@ -1,6 +1,7 @@
 import { deleteTopics, topicRefusal } from '../../src/client/index.ts';
 import { createTopicsApi } from '../../src/protocol/generated/create-topics.ts';
 import { buildBatch, ErrorCode } from '../../src/protocol/index.ts';
+import type { FindingKind } from '../../src/recovery-points/index.ts';
 import type { Trace } from '../run/trace.ts';
 import { check } from '../run/violation.ts';
 import type { Moments } from './moments.ts';
@@ -53,15 +54,15 @@ export class EarlyTopic {
   }
 
   /** Does what a refusal of the restore asks for. False if this topic does not explain it. */
-  async giveWay(refusal: string): Promise<boolean> {
+  async giveWay(refusal: FindingKind | undefined): Promise<boolean> {
     const { client } = this.side;
     const { name } = this.plan;
-    if (this.isDown && refusal.includes('no leader answers')) {
+    if (this.isDown && refusal === 'leader missing') {
       this.trace.reach('a restore is refused because a topic has no leader');
       await this.bringUp();
       return true;
     }
-    if (!refusal.includes(`topics of its own: ${name}`)) return false;
+    if (refusal !== 'own topics') return false;
     this.trace.reach('a restore is refused because of an early topic');
     await this.bringUp();
     await this.checkKept();

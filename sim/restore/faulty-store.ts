@@ -1,4 +1,5 @@
 import { type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
+import { parseObjectKey } from '../../src/tiering/index.ts';
 import type { SimulatedStore } from '../object-store/simulated-store.ts';
 import type { Machine } from '../world/machine.ts';
 import type { Stalls } from './stalls.ts';
@@ -33,6 +34,11 @@ export class FaultyStore {
 
   watch(watcher: (request: StoreRequest) => void): void {
     this.watchers.push(watcher);
+  }
+
+  hasManifestOf(topicId: string): boolean {
+    const objects = this.store.bucket.keys.map(parseObjectKey);
+    return objects.some((each) => each?.id.topicId === topicId && each.baseOffset === undefined);
   }
 
   connect(machine: Machine): ObjectStore {

@@ -1,3 +1,4 @@
+import type { RestorePhase, RestoreStep } from '../../src/cluster/index.ts';
 import type { FaultyStore } from './faulty-store.ts';
 
 /** The phases of `chronik cluster restore`, in order. `marked` and `planned` are its first two marks in the store. */
@@ -5,11 +6,11 @@ const MOMENTS = ['before', 'watching', 'reading', 'marked', 'planned', 'filling'
 
 export type Moment = (typeof MOMENTS)[number];
 
-const STEPS: readonly (readonly [words: string, Moment])[] = [
-  ['watching for', 'watching'],
-  ['reading the copies', 'reading'],
-  ['restoring topics', 'filling'],
-];
+const MOMENT_OF: Partial<Record<RestorePhase, Moment>> = {
+  watching: 'watching',
+  reading: 'reading',
+  topics: 'filling',
+};
 
 /** Lets others act at a certain phase of a restore. */
 export class Moments {
@@ -36,8 +37,8 @@ export class Moments {
     while (!this.hasPassed(moment)) this.gates[++this.passed]!.resolve();
   }
 
-  /** Takes note of a step that the command prints. */
-  see(message: string): void {
-    for (const [words, moment] of STEPS) if (message.includes(words)) this.pass(moment);
+  see({ phase }: RestoreStep): void {
+    const moment = phase && MOMENT_OF[phase];
+    if (moment !== undefined) this.pass(moment);
   }
 }

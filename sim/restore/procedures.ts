@@ -4,10 +4,10 @@
 import assert from 'node:assert/strict';
 import { commitOffsets, committedOffsets, createTopics, deleteRecordsBefore } from '../../src/client/index.ts';
 import type { ClusterRestoreRequest, RestoreReport } from '../../src/cluster/index.ts';
-import { drill, readPoints } from '../../src/disaster-recovery/index.ts';
+import { drill, kindOf, readPoints } from '../../src/disaster-recovery/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { buildBatch, loadApi } from '../../src/protocol/index.ts';
-import { verdictOf } from '../../src/recovery-points/index.ts';
+import { type FindingKind, verdictOf } from '../../src/recovery-points/index.ts';
 import { decodeManifest, parseObjectKey, type RemoteSegment } from '../../src/tiering/index.ts';
 import { SimulatedStore } from '../object-store/simulated-store.ts';
 import { Trace } from '../run/trace.ts';
@@ -46,6 +46,8 @@ const SHAPES = [SINGLE, { nodes: 3, loops: 1 }, { nodes: 1, loops: 2 }];
 const [REHEARSAL_ID, MISHAP_ID, TARGET_ID, CLIENT_ID] = [4, 5, 6, 7];
 const TOPICS = { events: 'delete', table: 'compact,delete' };
 const PLACES = Object.keys(TOPICS).map((topic) => ({ topic, partition: 0 }));
+/** After these, the manual tells the operator to repeat the restore. */
+const REFUSALS = new Set<FindingKind | undefined>(['cluster not named', 'store denied', 'damaged segment']);
 const RUN_US_MAX = 600_000_000;
 const { signal } = new AbortController();
 
@@ -154,7 +156,7 @@ class Operator {
     const from = plan.way === 'in the store' ? '' : SOURCE_ADDRESS;
     const report = await this.restore(target, { from, point }).catch((error: unknown) => {
       assert.notEqual(plan.mishap, 'none', String(error));
-      assert.match(String(error), /--cluster|access is denied|good copy/);
+      assert.ok(REFUSALS.has(kindOf(error)), String(error));
       return this.restore(target, { from, clusterId });
     });
     source.faults.failingRead = 0;
@@ -341,7 +343,6 @@ class Operator {
       const row = report.partitions.find(({ topic }) => topic === place.topic)!;
       const seen = await readCommitted(client, place, 1 << 20);
       for (const { key, offset } of seen) assert.equal(key, `k${offset}`, text);
-      const ranges = [...row.problem.matchAll(/(\d+) to (\d+)/g)].map((match) => match.map(Number));
       for (const [offset, timeMs] of this.writtenMs.entries()) {
         if (offset < this.deletedTo || seen.some((each) => each.offset === offset)) continue;
         const stored = intact.find(
@@ -351,10 +352,10 @@ class Operator {
         assert.ok(stored === undefined, `${place.topic} lacks offset ${offset}, which is in ${stored?.key}: ${text}`);
         const isNamed =
           offset < row.endOffset
-            ? !isComplete && ranges.some(([, from, to]) => offset >= from! && offset <= to!)
+            ? !isComplete && row.lostRanges?.some(([from, to]) => offset >= from && offset < to)
             : offset < row.lastKnownEnd ||
               timeMs >= report.pointMs ||
-              report.notes.some((note) => note.includes('watermarks'));
+              report.findings.some(({ kind }) => kind === 'watermarks missing');
         assert.ok(isNamed, `${place.topic} lacks offset ${offset}: ${text}`);
       }
     }

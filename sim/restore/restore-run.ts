@@ -123,7 +123,7 @@ class RestoreRun {
     this.source = side(SOURCE_ID, 'source', store);
     this.target = side(TARGET_ID, 'target', this.stores.target);
     this.history = new History(this.source.client, plan, stalls);
-    this.attached = new Attached(plan);
+    this.attached = new Attached(plan, store);
     const faults = newStore('backup');
     this.backups = new Backups(plan, { faults, store: faults.connect(world.machine(CLIENT_ID)) });
   }

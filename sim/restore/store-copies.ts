@@ -1,9 +1,11 @@
 import { createTopics, deleteTopics, topicRefusal } from '../../src/client/index.ts';
 import type { RestorePoint, RestoreReport, RestoreStep } from '../../src/cluster/index.ts';
+import { kindOf } from '../../src/disaster-recovery/index.ts';
 import { ApiError } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { check } from '../run/violation.ts';
 import { compare, type Restored } from './compare.ts';
+import type { FaultyStore } from './faulty-store.ts';
 import type { History } from './history.ts';
 import type { Bounds, ModelTopic } from './model.ts';
 import type { Action, RestorePlan } from './restore-plan.ts';
@@ -21,12 +23,12 @@ const { signal } = new AbortController();
 
 export async function reportOf(
   steps: AsyncIterable<RestoreStep>,
-  onStep?: (message: string) => void,
+  onStep?: (step: RestoreStep) => void,
 ): Promise<RestoreReport> {
   let last: RestoreReport | undefined;
-  for await (const { message, report } of steps) {
-    onStep?.(message);
-    last = report;
+  for await (const step of steps) {
+    onStep?.(step);
+    last = step.report;
   }
   return last!;
 }
@@ -58,12 +60,12 @@ export async function checkTopicRestore(
     report = await reportOf(cluster.recoveries[0]!.restoreTopic({ topic: step.topic, as: topic, to }, signal));
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    if (error.message.includes('has nothing of the topic')) {
+    if (kindOf(error) === 'nothing stored') {
       stalls.trace.excuse('a topic is not compared because the store has nothing of it');
       return;
     }
     // A replaced object is kept only for `file.delete.delay.ms`, which a stall outlasts. The same command must then work.
-    if (stalls.storeReads === storeReads || !error.message.includes('there is no object')) throw error;
+    if (stalls.storeReads === storeReads || kindOf(error) !== 'store missing') throw error;
     stalls.trace.excuse('a restore is repeated because a stall outlasted a replaced object');
     await client.sleep(300);
     return checkTopicRestore(plan, { cluster, client }, history, stalls, step);
@@ -97,10 +99,13 @@ export async function checkTopicRestore(
 /** `chronik topic attach`: topics of the source in the target cluster. */
 export class Attached {
   private readonly plan: RestorePlan;
+  private readonly store: FaultyStore;
   private readonly topics = new Set<ModelTopic>();
 
-  constructor(plan: RestorePlan) {
+  /** `store`: that of the source. */
+  constructor(plan: RestorePlan, store: FaultyStore) {
     this.plan = plan;
+    this.store = store;
   }
 
   /** Attaches the topic unless it is attached, and compares it. The source must have been quiet. */
@@ -108,8 +113,10 @@ export class Attached {
     const topic = `attached-${source.id}`;
     if (!this.topics.has(source)) {
       const settings = [['remote.source', `${SOURCE_ADDRESS}#${source.name}/${source.id}`] as const];
+      // Kafka's protocol has one code for all refusals, so the store itself must show the reason.
+      const isStored = this.store.hasManifestOf(source.id);
       const [result] = await createTopics(client, [{ name: topic, partitions: 1, replicationFactor: -1, settings }]);
-      if (/has no (topic|records)/.test(result!.errorMessage ?? '')) {
+      if (result!.errorCode === ErrorCode.INVALID_CONFIG && !isStored) {
         history.stalls.trace.excuse('a topic is not compared because the store has nothing of it');
         return;
       }

@@ -88,7 +88,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   // Keep the settings of an existing topic, whether empty or restored before, since its owner chose them.
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
   const added = isRestoring ? needed : {};
-  if (isRestoring) for (const text of retentionNotes([[name, kept]])) onNote(text);
+  if (isRestoring) for (const { text } of retentionNotes([[name, kept]])) onNote(text);
   const raised = raisedMaxLag(added, present(MAX_LAG), target);
   const settings = { ...chosen, ...added };
   const wanted = {

@@ -17,6 +17,7 @@ export type {
   ClusterRestoreRequest,
   RestoredGroup,
   RestoredPartition,
+  RestorePhase,
   RestorePoint,
   RestoreReport,
   RestoreStep,

@@ -1,3 +1,5 @@
+import type { ObjectStoreFailure } from '../object-store/index.ts';
+
 /**
  * - `note`: the result is complete, and the user should know this;
  * - `damage`: something is lost or unusable, and another attempt cannot help;
@@ -5,11 +7,27 @@
  */
 type Severity = 'note' | 'damage' | 'failure';
 
+/**
+ * Names what a finding or a refusal is about, for programs in the same process, such as the simulator's checks: the
+ * sentence may be reworded at any time. Commands do not print it.
+ */
+export type FindingKind =
+  | 'cluster not named'
+  | 'cluster running'
+  | 'damaged segment'
+  | 'former defaults kept'
+  | 'leader missing'
+  | 'nothing stored'
+  | 'own topics'
+  | 'watermarks missing'
+  | `store ${ObjectStoreFailure}`;
+
 /** Whatever a restore, a backup or a check has to say beside its tables. */
 export interface Finding {
   readonly severity: Severity;
   /** What happened, where, and what to do. */
   readonly text: string;
+  readonly kind?: FindingKind | undefined;
   /** Absent if the finding concerns no single topic. */
   readonly topicId?: string | undefined;
   /** Present if the finding concerns a single partition. */

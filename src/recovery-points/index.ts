@@ -8,7 +8,7 @@ export {
 } from './affected-transactions.ts';
 export { missingIn } from './backup-gaps.ts';
 export { applyDifferences, type Differences, differences } from './differences.ts';
-export { damageIn, type Finding, finding, verdictOf } from './findings.ts';
+export { damageIn, type Finding, type FindingKind, finding, verdictOf } from './findings.ts';
 export {
   chooseGeneration,
   type Generation,

@@ -1,3 +1,5 @@
+import type { Finding } from './findings.ts';
+
 /** Topic settings by name. */
 type Settings = Readonly<Record<string, string>>;
 
@@ -80,9 +82,9 @@ function extentOf(limit: string | undefined): number {
   return Number(limit) < 0 ? Number.POSITIVE_INFINITY : Number(limit);
 }
 
-/** Sentences for the user about what topics have got. Topics with the same settings share one. */
-export function retentionNotes(topics: readonly (readonly [name: string, KeptRetention])[]): string[] {
-  const notes = (kind: keyof KeptRetention, reason: string): string[] => {
+/** Notes for the user about what topics have got. Topics with the same settings share one. */
+export function retentionNotes(topics: readonly (readonly [name: string, KeptRetention])[]): Finding[] {
+  const notes = (kind: keyof KeptRetention, reason: string): Finding[] => {
     const changed = topics.filter(([, kept]) => Object.keys(kept[kind]).length > 0);
     return [...Map.groupBy(changed, ([, kept]) => JSON.stringify(kept[kind])).values()].map((group) => {
       const settings = Object.entries(group[0]![1][kind]);
@@ -90,7 +92,8 @@ export function retentionNotes(topics: readonly (readonly [name: string, KeptRet
       const set = settings.map(([name, value]) => `${name}=${value || '""'}`).join(' and ');
       const reset = settings.map(([name]) => `${name}=`).join(' ');
       const [verb, topic] = names.length === 1 ? ['gets', names[0]] : ['get', 'NAME'];
-      return `${names.join(', ')} ${verb} ${set}${reason}. "chronik config set topic:${topic} ${reset}" applies the defaults of this cluster instead.`;
+      const text = `${names.join(', ')} ${verb} ${set}${reason}. "chronik config set topic:${topic} ${reset}" applies the defaults of this cluster instead.`;
+      return { severity: 'note', text, kind: kind === 'known' ? 'former defaults kept' : undefined };
     });
   };
   return [

@@ -26,6 +26,8 @@ export interface RestoredPartition {
   readonly lostAtStart: number;
   /** Number of offsets between `startOffset` and `endOffset` whose objects are missing. */
   readonly lostInGaps: number;
+  /** The lost offsets before `endOffset` that `problem` names, each as [from, to). Not sent to commands. */
+  readonly lostRanges?: readonly (readonly [Offset, Offset])[] | undefined;
   /** Why the partition is incomplete, as a sentence; empty if it is complete. */
   readonly problem: string;
 }
@@ -64,8 +66,13 @@ export interface RestoreReport {
   readonly notes: readonly string[];
 }
 
+/** A cluster restore watches whether the lost cluster still runs, reads its snapshots, and restores groups and topics. */
+export type RestorePhase = 'watching' | 'reading' | 'groups' | 'topics';
+
 /** The last step has the report. An error follows it if some topics or groups could not be restored. */
 export interface RestoreStep extends Progress {
+  /** Of a cluster restore, except for its last step. Not sent to commands. */
+  readonly phase?: RestorePhase;
   readonly report: RestoreReport | undefined;
 }
 

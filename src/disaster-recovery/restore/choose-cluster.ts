@@ -1,6 +1,7 @@
 import type { Uuid } from '../../base/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
+import { RestoreError } from '../source/api-error.ts';
 import { UNKNOWN } from './restore-marker.ts';
 import type { SurveyedCluster } from './survey.ts';
 
@@ -45,9 +46,14 @@ export function chooseCluster(
   const restored = new Set(others.flatMap(({ restoredAs }) => restoredAs));
   const full = free.filter(({ clusterId, topics }) => topics !== 0 || restored.has(clusterId));
   const lost = full.length === 0 ? free : full;
-  if (lost.length > 1) throw refuse(`${store} has several clusters. Name one with --cluster: ${listed(lost)}.`);
+  if (lost.length > 1)
+    throw new RestoreError(
+      'cluster not named',
+      `${store} has several clusters. Name one with --cluster: ${listed(lost)}.`,
+    );
   if (lost.length === 0 && others.length > 0) {
-    throw refuse(
+    throw new RestoreError(
+      'cluster not named',
       `All clusters in ${store} were restored as others already. Name one with --cluster: ${listed(others)}.`,
     );
   }

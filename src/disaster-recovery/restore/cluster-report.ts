@@ -25,7 +25,9 @@ export function reportStep(
       );
   }
   if (topics.some(({ partitions }) => partitions.some(endsWithoutLedger))) all.push(finding('note', WITHOUT_LEDGER));
-  const findings = [...new Map(all.map(({ severity, text }) => [text, { severity, text }])).values()];
+  const findings = [
+    ...new Map(all.map(({ severity, text, kind }) => [text, { severity, text, ...(kind && { kind }) }])).values(),
+  ];
   const shares = Map.groupBy(
     topics.flatMap((topic) => topic.shares),
     ({ group }) => group,

@@ -1,5 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
-import type { ClusterRestoreRequest, RestoreStep } from '../../cluster/index.ts';
+import type { ClusterRestoreRequest, RestorePhase, RestoreStep } from '../../cluster/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
@@ -8,6 +8,7 @@ import type { Finding } from '../../recovery-points/index.ts';
 import { partOf } from '../format/keys.ts';
 import type { ClusterPoints } from '../points/cluster-points.ts';
 import { askForRetentionDefaults, commonDefaults } from '../snapshots/retention-defaults.ts';
+import { RestoreError } from '../source/api-error.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { pointIds } from '../source/source-point.ts';
 import { surveySource } from '../source/source-survey.ts';
@@ -41,6 +42,8 @@ export interface ClusterRestoreOptions
   readonly request: ClusterRestoreRequest;
 }
 
+const READING = stepOf('reading', 'reading the copies');
+
 /** One run of `chronik cluster restore`: survey, plan, execution and report. Skips whatever is already restored. */
 export class ClusterRestore {
   readonly #options: ClusterRestoreOptions;
@@ -59,7 +62,7 @@ export class ClusterRestore {
     const { metadata, source, request } = this.#options;
     const { listed, cluster } = await this.#choose();
     const inherited = await inheritedFindings(source, metadata.clusterId, request, listed, cluster);
-    yield stepOf('reading the copies');
+    yield READING;
     yield { ...reportStep(await this.#plan(cluster.clusterId), inherited), message: 'nothing was changed' };
   }
 
@@ -80,7 +83,7 @@ export class ClusterRestore {
     const owners = ownersOf([...listed.values(), ...own.values()], clusterId).filter((id) => id !== ownId);
     yield* this.#refuseLive(store, owners, aheadMs ?? (await clockDifference(store, store, ownId, clock)) ?? 0);
     const inherited = await inheritedFindings(source, ownId, request, listed, cluster);
-    yield stepOf('reading the copies');
+    yield READING;
     if (earlier === undefined) await this.#takeOver(clusterId, owners);
     const result = yield* this.#execute(clusterId, isSameStore, earlier);
     const failures = result.findings.filter(({ severity }) => severity === 'failure');
@@ -179,13 +182,16 @@ export class ClusterRestore {
       const watch = watchLiveness({ store, clusterId: id, storeMs, clock, signal });
       let next = await watch.next();
       while (next.done !== true) {
-        yield stepOf(`the cluster ${id} wrote a moment ago: watching for ${next.value} s whether it still runs`);
+        yield stepOf(
+          'watching',
+          `the cluster ${id} wrote a moment ago: watching for ${next.value} s whether it still runs`,
+        );
         next = await watch.next();
       }
       if (signal.aborted) throw interrupted();
       if (!next.value) continue;
-      throw new ApiError(
-        ErrorCode.INVALID_REQUEST,
+      throw new RestoreError(
+        'cluster running',
         `The cluster ${id} is running and writes to ${store.description}. Stop all its nodes before it is restored here. Without stopping it, "chronik topic attach" shows its topics here, and "chronik cluster drill" what could be restored.`,
       );
     }
@@ -197,14 +203,14 @@ export class ClusterRestore {
   }
 }
 
-function stepOf(message: string): RestoreStep {
-  return { message, done: 0, total: 1, report: undefined };
+function stepOf(phase: RestorePhase, message: string): RestoreStep {
+  return { phase, message, done: 0, total: 1, report: undefined };
 }
 
 function incomplete([first, ...others]: readonly Finding[]): ApiError {
   const more = others.length === 0 ? '' : ` The report names ${others.length} more.`;
-  return new ApiError(
-    ErrorCode.INVALID_REQUEST,
+  return new RestoreError(
+    first!.kind,
     `The restore is not complete: ${first!.text}${more} Remove the cause and repeat the command: it continues with what is missing.`,
   );
 }

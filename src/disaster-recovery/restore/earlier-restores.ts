@@ -7,6 +7,7 @@ import type { ObjectStore } from '../../object-store/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { type Finding, finding } from '../../recovery-points/index.ts';
 import { successorsPrefix } from '../format/keys.ts';
+import { RestoreError } from '../source/api-error.ts';
 import type { ListedCluster } from '../source/cluster-listing.ts';
 import { pointIds } from '../source/source-point.ts';
 import {
@@ -85,8 +86,8 @@ export async function inheritedFindings(
   const remedy = `with --cluster=${found.original} and the --from of that restore, if it had one`;
   if (request.clusterId !== '')
     return [finding('damage', `${problem} To get them, restore on empty data folders ${remedy}.`)];
-  throw new ApiError(
-    ErrorCode.INVALID_REQUEST,
+  throw new RestoreError(
+    'cluster not named',
     `${problem} Repeat the command ${remedy}. To restore only the part that is here, add just --cluster=${cluster.clusterId || found.original}.`,
   );
 }

@@ -5,7 +5,7 @@ import type { GroupOffsets } from '../../coordinator/index.ts';
 import { ApiError } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { type AffectedTransaction, type Finding, finding } from '../../recovery-points/index.ts';
-import { asApiError } from '../source/api-error.ts';
+import { asApiError, kindOf, RestoreError } from '../source/api-error.ts';
 import { interrupted } from './fill-log.ts';
 import { type ClusterPlan, failureOf } from './plan-cluster.ts';
 import { type Attempt, markSuccessor } from './restore-marker.ts';
@@ -120,7 +120,12 @@ export class Execution {
         if (!topic.isCompacted || options.reported.includes(key)) options.damaged.set(key, reason);
         else this.#reported.add(key);
       }
-      if (damaged.size > 0) throw new ApiError(ErrorCode.CORRUPT_MESSAGE, `${listed([...damaged.values()])} ${REPAIR}`);
+      if (damaged.size > 0)
+        throw new RestoreError(
+          'damaged segment',
+          `${listed([...damaged.values()])} ${REPAIR}`,
+          ErrorCode.CORRUPT_MESSAGE,
+        );
     }
     const onProblem = (text: string): void => void this.#findings.push(finding('damage', text, topic.id));
     for (const [partition, unverified] of (await restoreTopic({ ...options, onProblem }, topic)).entries()) {
@@ -138,7 +143,7 @@ export class Execution {
 
   /** Processes items in concurrent batches, and saves what they find: another attempt skips the complete topics. */
   async *#each<Item extends PlannedTopic | GroupOffsets>(
-    kind: string,
+    kind: 'group' | 'topic',
     items: readonly Item[],
     work: (item: Item) => Promise<void>,
   ): AsyncIterable<RestoreStep> {
@@ -148,7 +153,14 @@ export class Execution {
       this.#transactions.length +
       this.#reported.size;
     for (let from = 0; from < items.length; from += AT_ONCE) {
-      yield { message: `restoring ${kind}s: ${from} of ${items.length}`, done: this.#done, total, report: undefined };
+      const phase = `${kind}s` as const;
+      yield {
+        phase,
+        message: `restoring ${phase}: ${from} of ${items.length}`,
+        done: this.#done,
+        total,
+        report: undefined,
+      };
       if (this.#options.signal.aborted) throw interrupted();
       const [batch, before] = [items.slice(from, from + AT_ONCE), lasting()];
       await Promise.all(
@@ -167,6 +179,7 @@ export class Execution {
     if (signal.aborted) throw error;
     const reason = asApiError(error)?.message;
     if (reason === undefined) logger.error({ err: error }, `unexpected error in the restore of ${name}`);
-    this.#findings.push(failureOf(name, reason ?? `Unexpected error, see the controller's log: ${String(error)}.`));
+    const failure = failureOf(name, reason ?? `Unexpected error, see the controller's log: ${String(error)}.`);
+    this.#findings.push({ ...failure, kind: kindOf(error) });
   }
 }

@@ -30,9 +30,22 @@ export function lossesOf(
   return {
     partitions: topics
       .flatMap(({ name, partitions }): Losses['partitions'] => before.get(name) ?? partitions)
-      .map(({ topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, lostInGaps = 0, problem }) => {
-        return { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, lostInGaps, problem };
-      }),
+      .map(
+        ({
+          topic,
+          partition,
+          startOffset,
+          endOffset,
+          lastKnownEnd,
+          lostAtStart,
+          lostInGaps = 0,
+          problem,
+          lostRanges,
+        }) => {
+          const row = { topic, partition, startOffset, endOffset, lastKnownEnd, lostAtStart, lostInGaps, problem };
+          return lostRanges?.length ? { ...row, lostRanges } : row;
+        },
+      ),
     transactions: [...new Map(all.map((each) => [JSON.stringify(each), each])).values()],
   };
 }

@@ -77,13 +77,14 @@ export function planCluster(survey: Survey, target: Target): ClusterPlan {
     else pending.push(topic);
   }
   const found = [...survey.findings, ...refusals, ...unfinishedTopics(plan, lost), ...plan.topics.flatMap(findingsOf)];
-  const notes = [...deleted.map((topic) => deletedNote(survey, topic)), ...clusterNotes(survey, plan, target)];
   const findings = [
     ...(earlier?.findings ?? []).filter(({ severity, topicId }) =>
       topicId === undefined ? severity === 'damage' : exists(topicId),
     ),
     ...found.filter(({ topicId }) => topicId === undefined || !(exists(topicId) || isDeletedRestore(state, topicId))),
-    ...notes.map((text) => finding('note', text)),
+    ...deleted.map((topic) => finding('note', deletedNote(survey, topic))),
+    ...retentionNotes(plan.topics.map(({ name, retention }) => [name, retention])),
+    ...clusterNotes(survey, plan, target).map((text) => finding('note', text)),
     ...failures,
   ];
   return { ...plan, survey, pending, sources, findings, losses: lossesOf(lost, plan, exists, earlier?.losses) };
@@ -107,7 +108,7 @@ function deletedNote({ store }: Survey, { name, id }: PlannedTopic): string {
 
 function clusterNotes({ store, lost, unknown }: Survey, plan: RestorePlan, { state, schemaTopic }: Target): string[] {
   const { metadata, schemas, shares } = lost;
-  const notes = [...settingsNotes(plan, lost), ...addedPartitionNotes(plan, lost)];
+  const notes = [...policyNotesOf(plan, lost), ...addedPartitionNotes(plan, lost)];
   if (metadata === undefined) notes.push(NO_METADATA);
   else if (plan.topics.length === 0) notes.push('The cluster had no topics when its metadata were copied.');
   if (metadata === undefined && schemas?.length && !plan.topics.some(({ name }) => name === schemaTopic))
@@ -124,11 +125,9 @@ function clusterNotes({ store, lost, unknown }: Survey, plan: RestorePlan, { sta
   return notes;
 }
 
-function settingsNotes(plan: RestorePlan, lost: ClusterSource): string[] {
-  const notes = retentionNotes(plan.topics.map(({ name, retention }) => [name, retention]));
+function policyNotesOf(plan: RestorePlan, lost: ClusterSource): string[] {
   const usesDefault = plan.topics.some(({ configs }) => !configs.has('cleanup.policy'));
-  if (usesDefault && !('cleanup.policy' in lost.retentionDefaults)) notes.push(UNKNOWN_POLICY);
-  return notes;
+  return usesDefault && !('cleanup.policy' in lost.retentionDefaults) ? [UNKNOWN_POLICY] : [];
 }
 
 /** The store does not show whether such a partition is newer than the snapshot, or older. */

@@ -21,7 +21,7 @@ import {
   UNKNOWN_OFFSETS,
   withoutOutdated,
 } from '../../recovery-points/index.ts';
-import { describeLoss, isBackupKey, isLeaderKey, lostInGaps, parseObjectKey } from '../../tiering/index.ts';
+import { describeLoss, isBackupKey, isLeaderKey, lostInGaps, lostRanges, parseObjectKey } from '../../tiering/index.ts';
 import { type ClusterSource, schemaSeriesOf } from '../source/cluster-source.ts';
 import type { StoredPartition, StoredTopics } from '../source/stored-partitions.ts';
 import { type LogPlan, planLog } from './log-plan.ts';
@@ -252,6 +252,7 @@ function planPartition(
     lastKnownEnd,
     lostAtStart,
     lostInGaps: lostInGaps(stored),
+    lostRanges: lostRanges(stored),
     continueAt,
     problem,
     stored,

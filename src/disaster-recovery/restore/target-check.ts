@@ -4,6 +4,7 @@ import { REPLACING, ResourceType } from '../../config/index.ts';
 import { ApiError, type Controller, type Metadata, type TopicImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
+import { RestoreError } from '../source/api-error.ts';
 import type { RestorePlan } from './restore-plan.ts';
 import { openTopic } from './restore-topic.ts';
 
@@ -122,8 +123,8 @@ async function checkEmpty(
   const written = new Set(ends.filter(([, , end]) => end > 0).map(([id]) => id));
   const own = others.filter(({ id, name }) => !names.has(name) || written.has(id)).map(({ name }) => name);
   if (own.length > 0) {
-    throw new ApiError(
-      ErrorCode.INVALID_REQUEST,
+    throw new RestoreError(
+      'own topics',
       `This cluster has topics of its own: ${named(own)}. Delete them, or start the nodes with empty data folders. Single topics can be added with "chronik restore --tiered" or "chronik topic attach".`,
     );
   }
@@ -134,8 +135,8 @@ async function checkEmpty(
       .map((each) => `${name}-${each.partition}`),
   );
   if (unknown.length === 0) return;
-  throw new ApiError(
-    ErrorCode.INVALID_REQUEST,
+  throw new RestoreError(
+    'leader missing',
     `The restore would replace topics of this cluster that may have records: no leader answers for ${named(unknown)}. Start all nodes and repeat the command, or delete these topics.`,
   );
 }

@@ -2,7 +2,7 @@ import type { Uuid } from '../../base/index.ts';
 import type { GroupOffsets } from '../../coordinator/index.ts';
 import { CONSUMER_OFFSETS, type MetadataState } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
-import type { RetentionDefaults } from '../../recovery-points/index.ts';
+import { type Finding, finding, type RetentionDefaults } from '../../recovery-points/index.ts';
 import { schemasNumber } from '../format/keys.ts';
 import { decodeMetadataSnapshot, type MetadataSnapshot } from '../format/metadata-snapshot.ts';
 import { decodeOffsetsSnapshot } from '../format/offsets-snapshot.ts';
@@ -30,8 +30,8 @@ export interface ClusterSource {
   readonly schemas: Buffer | undefined;
   /** The series of `schemas`. */
   readonly schemaSeries?: string;
-  /** One sentence for each snapshot that cannot be read, or is certainly missing. */
-  readonly problems: readonly string[];
+  /** One for each snapshot that cannot be read, or is certainly missing. */
+  readonly problems: readonly Finding[];
 }
 
 /** Reads the newest usable snapshot of each kind. Rejects with ObjectStoreError. */
@@ -40,17 +40,21 @@ export async function readClusterSource(
   cluster: ListedCluster,
   schemaTopic: string,
 ): Promise<ClusterSource> {
-  const problems: string[] = [];
+  const problems: Finding[] = [];
   const keys: string[] = [];
   const newest = async <Value>(series: string, decode: (body: Buffer) => Value) => {
-    const found = await newestUsable(store, cluster.copies.get(series), decode, problems);
+    const texts: string[] = [];
+    const found = await newestUsable(store, cluster.copies.get(series), decode, texts);
+    for (const text of texts) problems.push(snapshotDamage(series, text));
     if (found !== undefined) keys.push(found.copy.key);
     return found;
   };
   const metadata = await newest('metadata', decodeMetadataSnapshot);
   // The first round of snapshots has the metadata. A store without any snapshots may just hold backups.
   if (cluster.copies.size > 0 && !cluster.copies.has('metadata'))
-    problems.push(`The store has copies of the cluster ${cluster.clusterId}, but none of its metadata.`);
+    problems.push(
+      finding('damage', `The store has copies of the cluster ${cluster.clusterId}, but none of its metadata.`),
+    );
   const state = metadata?.value.state;
   const copiedMs = metadata?.copy.modifiedMs ?? -1;
   const groupsIn = async (kind: string): Promise<GroupOffsets[] | undefined> => {
@@ -77,13 +81,17 @@ export async function readClusterSource(
   };
 }
 
+export function snapshotDamage(series: string | undefined, text: string): Finding {
+  return series === 'watermarks' ? { severity: 'damage', text, kind: 'watermarks missing' } : finding('damage', text);
+}
+
 const NO_WATERMARKS =
   'The store has no copy of the high watermarks, so more records may be lost than the report shows.';
 
-/** Sentences about snapshots that others imply. They need not be lost: the cluster may have ended before their turn. */
-export function missingSnapshotNotes({ copies }: ListedCluster, { metadata, watermarks }: ClusterSource): string[] {
+/** Notes about snapshots that others imply. They need not be lost: the cluster may have ended before their turn. */
+export function missingSnapshotNotes({ copies }: ListedCluster, { metadata, watermarks }: ClusterSource): Finding[] {
   if (metadata === undefined) return [];
-  if (!copies.has('watermarks')) return [NO_WATERMARKS];
+  if (!copies.has('watermarks')) return [{ severity: 'note', text: NO_WATERMARKS, kind: 'watermarks missing' }];
   const topic = metadata.topic(CONSUMER_OFFSETS);
   if (topic === undefined) return [];
   const missing = [...topic.partitions.keys()].filter(
@@ -92,9 +100,8 @@ export function missingSnapshotNotes({ copies }: ListedCluster, { metadata, wate
       !copies.has(seriesOf({ kind: 'offsets', partition })),
   );
   if (missing.length === 0) return [];
-  return [
-    `The store has no copy of the committed offsets in these partitions of ${CONSUMER_OFFSETS}, although they had records: ${missing.join(', ')}. Their groups are not restored, and start where auto.offset.reset says.`,
-  ];
+  const text = `The store has no copy of the committed offsets in these partitions of ${CONSUMER_OFFSETS}, although they had records: ${missing.join(', ')}. Their groups are not restored, and start where auto.offset.reset says.`;
+  return [finding('note', text)];
 }
 
 export function schemaSeriesOf(topicId: Uuid): string {

@@ -9,8 +9,9 @@ import {
   type RecoveryPoint,
 } from '../../recovery-points/index.ts';
 import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
-import { partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
+import { parseSnapshotKey, partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
+import { snapshotDamage } from './cluster-source.ts';
 
 /** The point that a restore reads. What it names and the store lacks is damage. */
 export interface SourcePoint extends RecoveryPoint {
@@ -71,7 +72,7 @@ export function missingParts(point: SourcePoint, present: readonly string[], pre
 export function missingPart(key: string): Finding {
   const id = parseObjectKey(key)?.id;
   const text = `The recovery point names ${key}, which is missing or unusable. An older version is used, if there is one.`;
-  return id === undefined ? finding('damage', text) : damageIn(id, text);
+  return id === undefined ? snapshotDamage(parseSnapshotKey(key)?.kind, text) : damageIn(id, text);
 }
 
 /** Damage, if the store has `key` and a chosen point does not know which version of that part it needs. */

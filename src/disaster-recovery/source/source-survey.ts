@@ -123,7 +123,7 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
       : { stored: found, ofBackups: new Map(), refused: [], findings: [] };
   const all = [
     ...findings,
-    ...lost.problems.map((text) => finding('damage', text)),
+    ...lost.problems,
     ...found.problems,
     ...missingParts(point, present)
       .map(missingPart)
@@ -131,7 +131,7 @@ async function surveyOnce(store: ObjectStore, request: SurveyRequest): Promise<S
     ...[...listed.copies.values()]
       .flatMap(([newest]) => unreportedPart(point, newest!.key) ?? [])
       .map((text) => finding('damage', text)),
-    ...missingSnapshotNotes(cluster, lost).map((text) => finding('note', text)),
+    ...missingSnapshotNotes(cluster, lost),
     ...topics.findings,
   ];
   return { ...topics, store: store.description, point, lost, unknown: [...unknown.values()], findings: all };

@@ -27,6 +27,7 @@ import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import type { TopicToFill } from '../restore/refill.ts';
 import { openTopic } from '../restore/restore-topic.ts';
 import { askForWatermarks } from '../snapshots/watermark-reports.ts';
+import { RestoreError } from '../source/api-error.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { readSourcePoint, type SourcePoint } from '../source/source-point.ts';
 import type { StoredPartition } from '../source/stored-partitions.ts';
@@ -69,7 +70,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   // Partitions that are planned from a later look may have transactions of which the others know nothing.
   const { watermarks: firstSeen } = found;
   if (found.stored.size === 0) {
-    throw new ApiError(ErrorCode.INVALID_REQUEST, `${store.description} has nothing of the topic ${source.name} yet.`);
+    throw new RestoreError('nothing stored', `${store.description} has nothing of the topic ${source.name} yet.`);
   }
   const topic = { name: request.as, id: newUuid(random) };
   const plans: PlannedCopy[] = [];

@@ -81,9 +81,15 @@ export function lostInGaps({ gaps }: IntactPart): number {
   return gaps.reduce((sum, [from, to]) => sum + to - from, 0);
 }
 
+/** The lost offsets before the end. */
+export function lostRanges({ intact, lostAtStart, gaps }: IntactPart): IntactPart['gaps'] {
+  return lostAtStart === 0 ? gaps : [[intact.startOffset - lostAtStart, intact.startOffset], ...gaps];
+}
+
 /** Sentences about the lost offsets before the end, or ''. */
-export function describeLoss({ intact, lostAtStart, gaps }: IntactPart): string {
-  const all = lostAtStart === 0 ? gaps : [[intact.startOffset - lostAtStart, intact.startOffset] as const, ...gaps];
+export function describeLoss(part: IntactPart): string {
+  const { intact, gaps } = part;
+  const all = lostRanges(part);
   if (all.length === 0) return '';
   // Nothing tells which transactions these were, unless they are among the last ones of this partition.
   const split = intact.ledger?.isUsed === true ? ' Transactions that wrote there may be visible in part.' : '';

@@ -53,13 +53,14 @@ export function printClusterReport(format: OutputFormat, report: RestoreReport):
   const point = report.point || null;
   const knownUntil = point && new Date(report.pointMs).toISOString();
   if (format === 'json') {
-    const found = partitions.map((each) => ({ ...each, lost: lostRecords(each) }));
+    // A drill runs in this process, so its report has fields that a server does not send.
+    const found = partitions.map(({ lostRanges: _, ...each }) => ({ ...each, lost: lostRecords(each) }));
     printJson({
       clusterId,
       copiedAt,
       point,
       knownUntil,
-      findings: report.findings,
+      findings: report.findings.map(({ severity, text }) => ({ severity, text })),
       partitions: found,
       groups,
       users,
