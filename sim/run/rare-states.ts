@@ -25,6 +25,7 @@ const LOG = [
   'own entries fill a segment that is written directly',
   'a checkpoint is written but not synced',
   'a node writes after a kill that left its checkpoint unsynced',
+  'a checkpoint begins after a kill that left the last one unsynced',
   'a refused log is created after a newer one',
   'the last write before an orderly stop is damaged',
   'a bit flips in a segment',

@@ -51,10 +51,15 @@ export function withBadStops(plan: Plan, random: SeededRandom): Plan {
     const node = random.between(LEADER, plan.group.voters);
     switch (random.pick(['checkpoint', 'checkpoint', 'checkpoint', 'creation', 'creation', 'orderly'] as const)) {
       case 'checkpoint': {
-        const when = 'a node writes after a kill that left its checkpoint unsynced';
+        const afterMs = random.between(5, 50);
+        // The last synced checkpoint needs files of the write-ahead log that are reused now, most of them just before the next.
+        const time =
+          afterMs % 2 === 0
+            ? ({ when: 'a node writes after a kill that left its checkpoint unsynced', afterMs } as const)
+            : ({ when: 'a checkpoint begins after a kill that left the last one unsynced' } as const);
         return [
           { ...KILL, atMs, when: 'a checkpoint is written but not synced' },
-          { ...KILL, atMs, when, afterMs: random.between(5, 50), unsynced: 'all-lost' },
+          { ...KILL, atMs, ...time, unsynced: 'all-lost' },
         ];
       }
       case 'creation':

@@ -21,7 +21,9 @@ export class LogWatch {
   private readonly rot: LogRot;
   private log: UnifiedLog | undefined;
   private checkpointSyncs = 0;
+  /** Until the first checkpoint of this process. */
   private followsUnsyncedCheckpoint: boolean;
+  private hasCommitted = false;
 
   constructor(
     machine: Machine,
@@ -72,6 +74,9 @@ export class LogWatch {
   };
 
   private beforeCheckpoint(operation: FileOperation, path: string): void {
+    if (this.followsUnsyncedCheckpoint)
+      this.listener.reach('a checkpoint begins after a kill that left the last one unsynced');
+    this.followsUnsyncedCheckpoint = false;
     // An appended checkpoint is synced before and after its end record.
     this.isCheckpointUnsynced = operation === 'sync' && path === 'checkpoint' && ++this.checkpointSyncs % 2 === 0;
     if (this.isCheckpointUnsynced) this.listener.reach('a checkpoint is written but not synced');
@@ -85,8 +90,9 @@ export class LogWatch {
 
   private beforeCommit({ segments, entryLog, isBeingCompacted }: UnifiedLog): void {
     const { listener, raftOnlyEntriesMax } = this;
-    if (this.followsUnsyncedCheckpoint) listener.reach('a node writes after a kill that left its checkpoint unsynced');
-    this.followsUnsyncedCheckpoint = false;
+    if (this.followsUnsyncedCheckpoint && !this.hasCommitted)
+      listener.reach('a node writes after a kill that left its checkpoint unsynced');
+    this.hasCommitted = true;
     if (isBeingCompacted && entryLog.isBeingReplaced) listener.reach('a snapshot replaces a log in compaction');
     const { open } = segments;
     if (open === undefined) return;

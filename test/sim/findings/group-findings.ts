@@ -153,7 +153,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'damage before an orderly stop counts as a torn write',
     bug: 'a partition is in service without its last records',
     layer: 'log',
-    firstSeed: 3,
+    firstSeed: 17,
     edits: [
       {
         file: 'src/log/start-recovery.ts',
@@ -166,7 +166,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'a start relies on a checkpoint that was never synced',
     bug: 'after kill -9 and a power failure, the server does not start',
     layer: 'log',
-    firstSeed: 122,
+    firstSeed: 10,
     edits: [{ file: 'src/log/checkpoint/open-checkpoint.ts', from: 'await syncCheckpoint(disk);', to: '' }],
   },
 ];
