@@ -36,7 +36,7 @@ export const clusterFindings: readonly Finding[] = [
     name: 'retention uses outdated metadata',
     bug: 'a node that was away deletes records whose retention has been raised',
     layer: 'cluster',
-    firstSeed: 84,
+    firstSeed: 107,
     edits: [edit('cluster/replicas/current-settings.ts', 'await this.#findObstacle();', 'undefined;')],
   },
   {
@@ -117,14 +117,14 @@ export const clusterFindings: readonly Finding[] = [
     name: 'each partition sends without regard to the others',
     bug: 'a node that catches up takes all that it has missed into memory',
     layer: 'cluster',
-    firstSeed: 105,
+    firstSeed: 30,
     edits: [edit('replication/flow/node-flow.ts', 'topic !== this.#options.exemptTopic', 'false')],
   },
   {
     name: 'each heartbeat repeats the entries of a probe',
     bug: 'a node with a slow disk is sent what it has missed many times',
     layer: 'cluster',
-    firstSeed: 26,
+    firstSeed: 130,
     edits: [edit('raft/progress.ts', ' && !this.#probesAreEmpty')],
   },
 ];
