@@ -88,6 +88,11 @@ test('a drill reads every segment, and fails for a changed byte', (t) =>
     const bad = await drill();
     assert.equal(bad.code, 1);
     assert.match(bad.stdout, /offsets 0 to 1 are lost/);
+    // Its JSON has the fields of a restore's, which passes through the admin protocol.
+    await store.remove(await keysOf(store, /watermarks/));
+    const { stdout } = await runInProcess(['cluster', 'drill', '--from', folder, '--json']);
+    assert.match(stdout, /offsets 0 to 1 are lost/);
+    assert.doesNotMatch(stdout, /"(kind|lostRanges)"/);
   }));
 
 test('a restore notices that a partition has lost all its objects', async (t) => {
