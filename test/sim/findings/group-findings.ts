@@ -107,7 +107,7 @@ export const groupFindings: readonly Finding[] = [
     name: 'retention drops a segment while its swap is written',
     bug: 'after a crash, records that have not expired cannot be read',
     layer: 'log',
-    firstSeed: 5,
+    firstSeed: 12,
     edits: [
       {
         file: 'src/log/segment-owner.ts',
