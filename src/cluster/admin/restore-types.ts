@@ -71,7 +71,7 @@ export type RestorePhase = 'watching' | 'reading' | 'groups' | 'topics';
 
 /** The last step has the report. An error follows it if some topics or groups could not be restored. */
 export interface RestoreStep extends Progress {
-  /** Of a cluster restore, except for its last step. Not sent to commands. */
+  /** The current phase of a cluster restore; absent in the step with the report. The admin API omits this field. */
   readonly phase?: RestorePhase;
   readonly report: RestoreReport | undefined;
 }

@@ -93,7 +93,7 @@ export interface Disk {
   remove(path: string): Promise<void>;
   /**
    * Removes a file, and returns it open, so that the caller can free its space in pieces. Undefined if it has another
-   * name, as a hard link in a backup. Missing where that does not help.
+   * name, as a hard link in a backup. Only real disks on Linux have this method.
    */
   readonly detach?: ((path: string) => Promise<DiskFile | undefined>) | undefined;
   /** Removes the folder and its contents; no error if it is missing. */

@@ -25,7 +25,7 @@ export class FileCache {
   readonly #filesMax: number;
   /** Cached files in order of use, oldest first. */
   readonly #files = new Map<string, CachedFile>();
-  /** These are closed as soon as their last user is done. */
+  /** Renamed or removed files that are still in use. Each is closed when its last user is done. */
   readonly #forgottenInUse = new Set<CachedFile>();
   readonly #closing = new Set<Promise<unknown>>();
 

@@ -15,13 +15,13 @@ interface RemovalOptions {
 
 /**
  * Removes files and folders after Kafka's `file.delete.delay.ms`, or sooner if their space is needed. Large files are
- * freed in pieces, one file at a time: freeing a whole segment can hold up the write-ahead log for more than a second.
+ * freed in pieces, one file at a time: freeing a whole segment at once can hold up the write-ahead log.
  */
 export class DelayedRemovals {
   readonly #options: RemovalOptions;
   readonly #lane: Lane;
   readonly #waiting = new Map<() => Promise<void>, Timer>();
-  /** Aborted during a hurry, and after the stop. */
+  /** Ends the pacing of removals: aborted during `hurry`, and after `stop`. */
   #pacing = new AbortController();
   /** Resolves when all removals that are due have ended. */
   #due: Promise<void> = Promise.resolve();
