@@ -11,6 +11,7 @@ import {
   type DiskLock,
   type DiskSize,
   LostDiskError,
+  lacksHandles,
   type OpenOptions,
 } from './disk.ts';
 import { NodeFile, reasonOf, toDiskError } from './node-file.ts';
@@ -18,7 +19,6 @@ import { FolderInUse, LockedFolder } from './node-lock.ts';
 import { WindowsRenames } from './windows-renames.ts';
 
 const NO_FOLDER_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
-const NO_HANDLE_CODES: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE']);
 const HANDLE_RETRY_MS = 100;
 
 /**
@@ -160,7 +160,7 @@ class NodeDisk implements Disk {
       try {
         return await fs.promises.open(this.#at(path), 'r');
       } catch (error) {
-        if (!NO_HANDLE_CODES.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+        if (!lacksHandles(error)) throw error;
       }
       if (isFirst) {
         this.#warn(
