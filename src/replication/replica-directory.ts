@@ -51,5 +51,6 @@ function put(map: Partitions, key: string, partition: RaftPartition): void {
 function remove(map: Partitions, key: string, at: number): void {
   const partitions = map.get(key)!;
   partitions[at] = undefined;
-  if (partitions.every((each) => each === undefined)) map.delete(key);
+  while (partitions.length > 0 && partitions.at(-1) === undefined) partitions.pop();
+  if (partitions.length === 0) map.delete(key);
 }
