@@ -29,6 +29,7 @@ export class BufferPool {
   readonly #freeBytesMax: number;
   /** Free buffers by size; the least recently used size comes first. */
   readonly #free = new Map<number, Buffer[]>();
+  #latestCapacity = 0;
   #freeBytes = 0;
 
   /** Keeps at most `freeBytesMax` of free buffers, those of the most recently used sizes. Default 64 MiB. */
@@ -89,6 +90,8 @@ export class BufferPool {
 
   /** Marks a size as the most recently used one. */
   #use(capacity: number): void {
+    if (capacity === this.#latestCapacity) return;
+    this.#latestCapacity = capacity;
     const waiting = this.#free.get(capacity) ?? [];
     this.#free.delete(capacity);
     this.#free.set(capacity, waiting);

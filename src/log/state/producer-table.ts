@@ -286,7 +286,9 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   }
 
   #setNewest(producerId: ProducerId, facts: ProducerFacts): void {
-    const isKnown = this.#producers.delete(producerId);
+    // A sole producer is the newest already, and a map that becomes empty allocates a new table.
+    const isKnown =
+      (this.#producers.size === 1 && this.#producers.has(producerId)) || this.#producers.delete(producerId);
     if (!isKnown && this.#producers.size >= this.#limit.perLogMax && this.#idlest() !== undefined) this.dropIdlest();
     if (this.#producers === NO_PRODUCERS) this.#producers = new Map();
     this.#producers.set(producerId, facts);

@@ -80,6 +80,7 @@ export class AckQueue {
   }
 
   #shrink(): void {
+    if (this.#head === 0) return;
     if (this.#head === this.#waiters.length) {
       this.#waiters.length = 0;
       this.#head = 0;
