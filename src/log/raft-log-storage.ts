@@ -189,6 +189,8 @@ export interface RaftLogStorage {
   exposeTo(index: Index): void;
   /** Starts to write the appends that wait because of `mayWait`. */
   flushCached(): void;
+  /** When the latest batch was appended, on the wall clock. Undefined if none was since the node's start. */
+  readonly lastBatchMs: number | undefined;
   /** Whether the node's memory for entries is full, so that producers or leaders wait for its disk. */
   readonly isMemoryFull: boolean;
   /** Sets the receiver of progress: the replica that owns the log. Replaces the previous one. */

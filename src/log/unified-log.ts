@@ -132,6 +132,9 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   get memoryFrom(): Index {
     return this.entryLog.tail.first?.index ?? this.lastIndex + 1;
   }
+  get lastBatchMs(): number | undefined {
+    return this.entryLog.lastBatchMs;
+  }
   get isMemoryFull(): boolean {
     return this.#context.budget.isFull;
   }

@@ -61,6 +61,7 @@ export interface ReplicaManagerOptions {
   readonly limits?: Limits | undefined;
 }
 
+const RECENT_WRITE_MS = 1_000;
 const GONE: ReadonlySet<PeerState | undefined> = new Set(['dead', 'silent']);
 
 /** The partitions of this node, by topic name. The caller opens and deletes them as the metadata says. */
@@ -403,6 +404,17 @@ export class ReplicaManager implements PartitionDirectory {
       tasks.markActive();
       elections.peerChanged(event);
     }
+  }
+
+  /** Whether a partition has got records in the last second. Internal topics do not count. */
+  hasClientWrites(): boolean {
+    const { clock, isInternal } = this.#context;
+    const nowMs = clock.wallMs();
+    for (const { topic, log } of this.all()) {
+      const isRecent = log.lastBatchMs !== undefined && Math.abs(nowMs - log.lastBatchMs) < RECENT_WRITE_MS;
+      if (isRecent && !isInternal(topic)) return true;
+    }
+    return false;
   }
 
   get isDiskHung(): boolean {

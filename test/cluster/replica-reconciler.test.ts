@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { DEFAULT_LIMITS, silentLogger, systemClock } from '../../src/base/index.ts';
+import { pacedOpenings } from '../../src/cluster/replicas/opening-pace.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { MetadataState } from '../../src/metadata/state.ts';
@@ -110,4 +111,47 @@ test('a change of all partitions of a topic is reconciled once or twice, not onc
     reads.mock.restore();
     cluster.stop();
   }
+});
+
+/** Adds partitions to a topic, and returns how many of them are open after each of the delays. */
+async function openedAfter(count: number, isWrittenTo: boolean, delaysMs: readonly number[], stops = false) {
+  const clock = new ManualClock();
+  const cluster = await TestCluster.start({}, undefined, undefined, clock);
+  const id = await cluster.topic('t');
+  cluster.opener.isWrittenTo = isWrittenTo;
+  await cluster.metadata.propose([
+    { kind: 'partitions-added', id, replicas: Array.from({ length: count }, () => [1]) },
+  ]);
+  await settled();
+  if (stops) cluster.stop();
+  const counts = [];
+  for (const delayMs of delaysMs) {
+    clock.advance(delayMs);
+    await settled();
+    counts.push(cluster.opener.opened.size - 1);
+  }
+  if (!stops) cluster.stop();
+  return counts;
+}
+
+test('many new partitions are opened gradually while clients write, and within four seconds', async () => {
+  assert.deepEqual(await openedAfter(500, true, [0, 1_000, 1_000]), [4, 252, 500]);
+  assert.deepEqual(await openedAfter(2_000, true, [0, 2_000, 2_000]), [8, 1_008, 2_000]);
+});
+
+test('new partitions are opened at once if they are few, or if no client writes', async () => {
+  assert.deepEqual(await openedAfter(63, true, [0]), [63]);
+  assert.deepEqual(await openedAfter(500, false, [0]), [500]);
+});
+
+test('a node that stops opens none of the partitions that wait for their turn', async () => {
+  assert.deepEqual(await openedAfter(500, true, [5_000], true), [4]);
+});
+
+test('replicas of existing partitions never wait for their turn', () => {
+  const replicas = Array.from({ length: 500 }, (_, at) => ({ mayStartGroup: at > 0 }));
+  assert.equal(
+    pacedOpenings(replicas, 0, () => true),
+    replicas,
+  );
 });

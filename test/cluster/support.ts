@@ -43,6 +43,7 @@ export class FakeOpener implements ReplicaOpener {
   /** `open` waits for this. */
   gate: Promise<void> = Promise.resolve();
   failing: string | undefined;
+  isWrittenTo = false;
 
   async open(id: LogId, settings: TopicSettings): Promise<FakePartition> {
     await this.gate;
@@ -51,6 +52,10 @@ export class FakeOpener implements ReplicaOpener {
     this.opened.set(`${id.topic}-${id.partition}`, partition);
     this.settings.set(id.topic, settings);
     return partition;
+  }
+
+  hasClientWrites(): boolean {
+    return this.isWrittenTo;
   }
 
   inheritIsr(): void {}

@@ -140,3 +140,19 @@ test('a deleted partition refuses new records and fails waiting producers', asyn
   await deleted;
   assert.equal(replicas.get('orders', 0), undefined);
 });
+
+test('only recent records of other than internal topics count as writes of clients', async (t) => {
+  replicas.close();
+  const isInternal = (topic: string): boolean => topic === '__internal';
+  replicas = new ReplicaManager({ logs, nodeId: 1, clock: systemClock, logger: silentLogger, isInternal });
+  const internal = await replicas.open({ ...id, topic: '__internal', topicId: 'AAAAAAAAAAAAAAAAAAAAAg' }, settings);
+  const orders = await replicas.open(id, settings);
+  let nowMs = Date.now();
+  t.mock.method(systemClock, 'wallMs', () => nowMs);
+  await internal.append(batchOf(['a']), asked());
+  assert.equal(replicas.hasClientWrites(), false);
+  await orders.append(batchOf(['b']), asked());
+  assert.equal(replicas.hasClientWrites(), true);
+  nowMs += 1_000;
+  assert.equal(replicas.hasClientWrites(), false);
+});

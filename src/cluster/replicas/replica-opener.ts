@@ -39,6 +39,8 @@ export interface ReplicaOpener {
   inheritIsr(reportedIsr: (id: Omit<LogId, 'topic'>) => readonly NodeId[] | undefined): void;
   /** Sets how to tell whether clients can use this node. */
   leadWhile(isServing: () => boolean): void;
+  /** Whether a partition on this node has got records in the last second. Internal topics do not count. */
+  hasClientWrites(): boolean;
   /** See Fitness. */
   readonly isDiskHung: boolean;
   /** Whether a node has only the reserve of its disk left. The controller knows this of every node that is up. */

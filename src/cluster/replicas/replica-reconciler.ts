@@ -14,6 +14,7 @@ import {
 import { type NodeId, type ReplicaId, replicaIdOf } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { LocalReplica, type LocalReplicaEvents, leaderStateOf, targetOf } from './local-replica.ts';
+import { pacedOpenings } from './opening-pace.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 import { ReplicaOpenings, type ReplicaToOpen } from './replica-openings.ts';
 import { StrayLogs } from './stray-logs.ts';
@@ -249,7 +250,7 @@ export class ReplicaReconciler {
    * `planned`.
    */
   async #reconcile(planned: TopicImage, scope: Scope): Promise<void> {
-    const { metadata, nodeId, opener } = this.#options;
+    const { metadata, nodeId, opener, clock, limits } = this.#options;
     const topic = metadata.state.topicById(planned.id);
     if (topic === undefined || this.#closed) return;
     const replicas = this.#replicas.get(topic.id) ?? new Map<number, LocalReplica>();
@@ -268,8 +269,9 @@ export class ReplicaReconciler {
         toOpen.push(this.#toOpen(topic.id, partition, assignment));
       }
     }
-    for (let from = 0; from < toOpen.length && !this.#closed; from += this.#options.limits.openedReplicasAtOnce) {
-      await this.#open(topic, toOpen.slice(from, from + this.#options.limits.openedReplicasAtOnce), replicas);
+    const paced = pacedOpenings(toOpen, clock.monotonicMs(), () => opener.hasClientWrites());
+    for (let from = 0; from < paced.length && !this.#closed; from += limits.openedReplicasAtOnce) {
+      await this.#open(topic, paced.slice(from, from + limits.openedReplicasAtOnce), replicas);
     }
   }
 
