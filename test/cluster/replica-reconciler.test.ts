@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { DEFAULT_LIMITS, silentLogger, systemClock } from '../../src/base/index.ts';
-import { pacedOpenings } from '../../src/cluster/replicas/opening-pace.ts';
+import { mayBePaced } from '../../src/cluster/replicas/opening-pace.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { MetadataState } from '../../src/metadata/state.ts';
@@ -148,10 +148,63 @@ test('a node that stops opens none of the partitions that wait for their turn', 
   assert.deepEqual(await openedAfter(500, true, [5_000], true), [4]);
 });
 
-test('replicas of existing partitions never wait for their turn', () => {
-  const replicas = Array.from({ length: 500 }, (_, at) => ({ mayStartGroup: at > 0 }));
-  assert.equal(
-    pacedOpenings(replicas, 0, () => true),
-    replicas,
+test('replicas of partitions that have had a leader never wait for their turn', () => {
+  const replicas = (first: object) => [first, ...Array(500).fill({ mayStartGroup: true, leaderEpoch: 0 })];
+  assert.equal(mayBePaced(replicas({ mayStartGroup: true, leaderEpoch: 0 })), true);
+  assert.equal(mayBePaced(replicas({ mayStartGroup: false, leaderEpoch: 0 })), false);
+  assert.equal(mayBePaced(replicas({ mayStartGroup: true, leaderEpoch: 1 })), false);
+});
+
+/** A busy node that has opened the first of 500 partitions that were added to the topic `t`. */
+async function whilePaced() {
+  const clock = new ManualClock();
+  const cluster = await TestCluster.start({}, undefined, undefined, clock);
+  const id = await cluster.topic('t');
+  cluster.opener.isWrittenTo = true;
+  await cluster.metadata.propose([{ kind: 'partitions-added', id, replicas: Array.from({ length: 500 }, () => [1]) }]);
+  await settled();
+  const nextStep = async () => {
+    clock.advance(16);
+    await settled();
+  };
+  return { cluster, id, nextStep };
+}
+
+test('the deletion of a topic does not wait for the turns of its partitions', async () => {
+  const { cluster, id, nextStep } = await whilePaced();
+  const opens = mock.method(cluster.opener, 'open');
+  await cluster.metadata.propose([{ kind: 'topic-deleted', id }]);
+  await nextStep();
+  assert.equal(opens.mock.callCount(), 0);
+  assert.equal(cluster.opener.deleted.length, 5);
+  cluster.stop();
+});
+
+test('a partition that has waited for its turn is opened with the current settings', async () => {
+  const { cluster, nextStep } = await whilePaced();
+  const opens = mock.method(cluster.opener, 'open');
+  const change = { resourceType: ResourceType.Topic, resourceName: 't', changes: { 'retention.ms': '77' } };
+  await cluster.metadata.propose([{ kind: 'configs-changed', ...change }]);
+  await nextStep();
+  assert.deepEqual(
+    opens.mock.calls.map((call) => call.arguments[1].retentionMs),
+    [77, 77, 77, 77],
   );
+  cluster.stop();
+});
+
+test('a starting node opens new partitions at once, also while it receives records', async () => {
+  const cluster = await TestCluster.start();
+  const { metadata, config } = cluster;
+  await cluster.topic('t', 100);
+  const opener = new FakeOpener();
+  opener.isWrittenTo = true;
+  const options = { limits: DEFAULT_LIMITS, metadata, config, opener, nodeId: 1, logger: silentLogger };
+  const reconciler = new ReplicaReconciler({ ...options, clock: new ManualClock() });
+  await reconciler.start([]);
+  void reconciler.upToDate();
+  await settled();
+  assert.equal(opener.opened.size, 100);
+  reconciler.close();
+  cluster.stop();
 });

@@ -19,8 +19,6 @@ export interface ReplicaToOpen extends ReplicaTarget {
   readonly mayBeOutdated: boolean;
   readonly founders: readonly NodeId[];
   readonly losses: Losses | undefined;
-  /** On the monotonic clock; see `pacedOpenings`. */
-  readonly notBeforeMs?: number;
 }
 
 export interface ReplicaOpeningsOptions {
@@ -70,15 +68,9 @@ export class ReplicaOpenings {
     replica: Replica,
     settings: TopicSettings,
   ): Promise<readonly [Partition, Replica] | undefined> {
-    const { opener, clock, logger } = this.#options;
+    const { opener, logger } = this.#options;
     const { partition, target, initialVoters, firstHead, leaderEpoch, mayBeOutdated, founders, losses } = replica;
     const id: LogId = { topic, topicId, partition };
-    const waitMs = replica.notBeforeMs === undefined ? 0 : replica.notBeforeMs - clock.monotonicMs();
-    if (waitMs > 0) {
-      // The server's stop may wait for the request that creates the topic.
-      await new Promise<void>((resolve) => clock.setTimer(waitMs, resolve).keepAlive?.());
-      if (this.#closed) return undefined;
-    }
     try {
       const opened = await opener.open(id, settings, target.voters, initialVoters, {
         ...target,

@@ -14,7 +14,7 @@ import {
 import { type NodeId, type ReplicaId, replicaIdOf } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { LocalReplica, type LocalReplicaEvents, leaderStateOf, targetOf } from './local-replica.ts';
-import { pacedOpenings } from './opening-pace.ts';
+import { mayBePaced, OpeningPace } from './opening-pace.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 import { ReplicaOpenings, type ReplicaToOpen } from './replica-openings.ts';
 import { StrayLogs } from './stray-logs.ts';
@@ -269,9 +269,16 @@ export class ReplicaReconciler {
         toOpen.push(this.#toOpen(topic.id, partition, assignment));
       }
     }
-    const paced = pacedOpenings(toOpen, clock.monotonicMs(), () => opener.hasClientWrites());
-    for (let from = 0; from < paced.length && !this.#closed; from += limits.openedReplicasAtOnce) {
-      await this.#open(topic, paced.slice(from, from + limits.openedReplicasAtOnce), replicas);
+    // A starting node does not wait, since it accepts clients only when its replicas are open.
+    const isPaced = this.#isReconciled && mayBePaced(toOpen) && opener.hasClientWrites();
+    const pace = isPaced ? new OpeningPace(toOpen.length, clock) : undefined;
+    for (let from = 0; from < toOpen.length; ) {
+      const due = pace === undefined ? toOpen.length : await pace.dueAfter(from);
+      const current = metadata.state.topicById(topic.id);
+      if (current === undefined || this.#closed) return;
+      const to = Math.min(due, from + limits.openedReplicasAtOnce);
+      await this.#open(current, toOpen.slice(from, to), replicas);
+      from = to;
     }
   }
 
