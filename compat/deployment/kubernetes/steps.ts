@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { SCALE_LEVEL } from '../../../src/metadata/index.ts';
 import { until } from '../../../test/support/system/expect.ts';
 import type { Load } from '../../../test/support/system/load.ts';
 import { repositoryRoot } from '../../../test/support/system/paths.ts';
@@ -41,7 +42,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   async upgrade(release) {
     await release.apply(CHART);
     await release.healthy(3);
-    assert.match(await release.admin('cluster status --output json'), /"featureLevel": ?8/);
+    assert.equal(JSON.parse(await release.admin('cluster status --output json')).featureLevel, SCALE_LEVEL);
     return undefined;
   },
 
