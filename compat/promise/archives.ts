@@ -87,6 +87,7 @@ export const ARCHIVES: readonly Archive[] = [
   { name: '3-backup', folders: ['empty'], restore: `restore --from ${FOLDER}/backup` },
   { name: '4-cluster-killed', folders: THREE, settings: STORE, firstSettings: { 'wal.dir': `${FOLDER}/wal-1` } },
   ...archivesOf(5),
+  ...archivesOf(6),
 ];
 
 export const dataPath = (file: string): string => join(import.meta.dirname, 'data', file);
