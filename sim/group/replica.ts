@@ -85,6 +85,7 @@ export class Replica implements Witness {
   private readonly state = new AppliedState();
   private readonly calls = new ClientCalls();
   private awaitsWrite = false;
+  private proposedChangeIndex: Index = 0;
   private isFailed = false;
   private applyQueue: (readonly Entry[])[] = [];
   private isApplying = false;
@@ -127,6 +128,11 @@ export class Replica implements Witness {
   get isAboutToStop(): boolean {
     const { failsNextSync, isFull } = this.disk.condition;
     return this.isFailed || this.isCrashDue || failsNextSync || isFull;
+  }
+
+  /** Whether only its core has a membership change that it proposed, because the storage is busy with an earlier write. */
+  get hasUnwrittenChange(): boolean {
+    return this.isRunning && this.proposedChangeIndex > this.handedOut.lastIndex;
   }
 
   /** An index at which its membership was in force already. */
@@ -309,6 +315,7 @@ export class Replica implements Witness {
     this.machine.run(() => {
       this.call(() => {
         const result: ProposeResult = this.node.proposeConfChange(change);
+        if (result.outcome === 'appended') this.proposedChangeIndex = result.index;
         this.note('change', 0, 0, 0, () => `${JSON.stringify(change.changes)} ${JSON.stringify(result)}`);
       });
     });
@@ -406,6 +413,7 @@ export class Replica implements Witness {
   }
 
   private forgetLife(): void {
+    this.proposedChangeIndex = 0;
     this.core = undefined;
     this.storage = undefined;
     this.awaitsWrite = false;

@@ -13,7 +13,7 @@ export function mayLoseDisk(victim: Replica, leader: Replica, replicas: readonly
   const { configuredIndex } = leader;
   const isChanging = (replica: Replica): boolean => {
     const log = replica.isRunning ? replica.handedOut : replica.disk.durable;
-    return log.confChanges().some(({ index }) => index > configuredIndex);
+    return replica.hasUnwrittenChange || log.confChanges().some(({ index }) => index > configuredIndex);
   };
   const knowsMembers = (voter: Replica): boolean =>
     voter.isRunning &&
