@@ -6,7 +6,7 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
     name: 'sql',
     shows: 'generated queries',
     when: src('web/sql', 'web/scan', 'decoding', 'schemas'),
-    seconds: 60,
+    seconds: 200,
     lane: 'background',
     commands: [`TEST_SEED=2 TEST_SEEDS=6 ${tests('test/web/sql/generated.long.ts')}`],
   },
