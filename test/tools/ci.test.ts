@@ -47,7 +47,7 @@ test('if everything has changed, the run fits its budget, and names the rest', (
   assert.ok(durationOf(checks) <= BUDGET_SECONDS);
   assert.equal(
     beyondEveryRun(checks),
-    'basics/workflows storage/crash cluster/losses protocol/hostile simulator/raft simulator/cluster simulator/store',
+    'basics/workflows storage/crash storage/object-store cluster/losses simulator/raft simulator/cluster simulator/store',
   );
   assert.deepEqual(new Set(deferred), new Set(wide.filter((check) => !checks.includes(check))));
 });
