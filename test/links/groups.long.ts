@@ -321,7 +321,13 @@ test('a running group begins a topic that is added at its offset of the source, 
   const slow = t.mock.method(MirrorLog.prototype, 'append', () => false);
   await here.done('link update move --topics orders,payments');
   await eventually(async () => (await startOf(here, 'payments')) === 'held', 'the hold');
-  await here.reports(/^held billing: .* payments-0 has not reached its offset 4/);
+  // The first request can precede the mirror topic, and only another request updates the reason.
+  await eventually(async () => {
+    assert.equal(await startOf(here, 'payments'), 'held');
+    return (await here.problems()).some((each) =>
+      /^held billing: .* payments-0 has not reached its offset 4/.test(each),
+    );
+  }, 'the hold for the lagging copy');
   slow.mock.restore();
   await eventually(async () => (await startOf(here, 'payments')) !== 'held', 'the end of the hold');
   assert.equal(await startOf(here, 'payments'), 4);
