@@ -8,6 +8,10 @@ const FULL_BYTES = 2048 * MIB;
 const SCALE_MIN = 1 / 8;
 /** What a process takes before it holds any records: an event loop, the web process or a query. */
 const PROCESS_BYTES = 128 * MIB;
+/** The part of the web process's heap that is left for everything but the aggregations of a search. */
+const HEAP_RESERVE_MEGABYTES = 64;
+/** A search's aggregations are in that heap up to four times: threads report them repeatedly, and they are merged. */
+const AGGREGATION_COPIES = 4;
 const SQL_BYTES_MIN = 64 * MIB;
 /** A thread of a scan or a query needs this much of the limit, since a container often sees all cores of its host. */
 const THREAD_BYTES = 512 * MIB;
@@ -27,6 +31,8 @@ export interface MemoryPlan {
   readonly readBuffersBytes: number;
   /** JavaScript heap of the web process, of its children and of each worker thread. */
   readonly heapMegabytes: number;
+  /** For the buckets of one search. */
+  readonly aggregationBytesMax: number;
   /** For scans, and for each query. */
   readonly threadsMax: number;
 }
@@ -47,6 +53,7 @@ export function memoryPlan(config: Pick<LiveConfig, 'number'>): MemoryPlan {
   const scaled = (name: string, factor = scale): number => Math.floor((builtIn(name) * factor) / MIB) * MIB;
   const requestBytes = scaled('queued.max.request.bytes', loopScale);
   const sqlBytes = scaled('sql.memory.bytes', Math.min(scale, limitBytes / (2 * FULL_BYTES)));
+  const heapMegabytes = Math.max(128, Math.floor(512 * scale));
   return {
     settings: {
       'memory.tail.bytes': scaled('memory.tail.bytes'),
@@ -64,7 +71,8 @@ export function memoryPlan(config: Pick<LiveConfig, 'number'>): MemoryPlan {
     scale,
     poolBytes: Math.floor(64 * loopScale) * MIB,
     readBuffersBytes: Math.floor(32 * loopScale) * MIB,
-    heapMegabytes: Math.max(128, Math.floor(512 * scale)),
+    heapMegabytes,
+    aggregationBytesMax: Math.floor((heapMegabytes - HEAP_RESERVE_MEGABYTES) / AGGREGATION_COPIES) * MIB,
     threadsMax: limitBytes < 2 * FULL_BYTES ? Math.max(1, Math.floor(limitBytes / THREAD_BYTES)) : Infinity,
   };
 }

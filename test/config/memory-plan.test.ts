@@ -15,6 +15,7 @@ test('without a limit, and from 4 GiB on, the built-in defaults stay', () => {
       poolBytes: 64 * MIB,
       readBuffersBytes: 32 * MIB,
       heapMegabytes: 512,
+      aggregationBytesMax: 112 * 2 ** 20,
       threadsMax: Infinity,
     });
     assert.deepEqual(warnings, []);

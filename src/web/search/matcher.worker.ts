@@ -12,8 +12,8 @@ import { compileRequest } from './request/search-request.ts';
 import { parseBody, type SearchTask } from './request/task.ts';
 
 const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
-  const { topic, body, nowMs, statistics } = parameter as SearchTask;
-  const request = compileRequest(parseBody(body), nowMs, statistics);
+  const { topic, body, nowMs, statistics, aggregationBytesMax } = parameter as SearchTask;
+  const request = compileRequest(parseBody(body), nowMs, statistics, aggregationBytesMax);
   const collector = new Collector(request);
   const decoder = new Decoder(schemas, { needsRegistry: true });
   const mayMatch = rawFilter(request.clause.prefilter);

@@ -45,6 +45,11 @@ export class Aggregations {
     return this.#all.length === 0;
   }
 
+  /** Estimated memory of the state that was started last. */
+  get bytes(): number {
+    return this.#entries?.bytes ?? 0;
+  }
+
   typeOf(name: string): string | undefined {
     return this.#all.find(([own]) => own === name)?.[2];
   }
@@ -91,9 +96,10 @@ export class Buckets {
     return this.#within.typeOf(name);
   }
 
-  create(): Bucket {
-    this.#entries.take();
-    return { count: 0, parts: this.#within.start() };
+  create(key?: unknown): Bucket {
+    const parts = this.#within.start();
+    this.#entries.take(key, parts.length);
+    return { count: 0, parts };
   }
 
   add(bucket: Bucket, document: Document): void {
@@ -122,7 +128,7 @@ export class Buckets {
   #bucketOf<Key>(all: Map<Key, Bucket>, key: Key): Bucket {
     const known = all.get(key);
     if (known !== undefined) return known;
-    const bucket = this.create();
+    const bucket = this.create(key);
     all.set(key, bucket);
     return bucket;
   }

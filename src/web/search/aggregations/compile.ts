@@ -42,8 +42,8 @@ const OF_FIELD: Readonly<Record<string, Compile>> = {
 };
 
 /** Compiles `aggs`. Throws SearchError for what is wrong or not supported. */
-export function compileAggregations(given: unknown, context: QueryContext): Aggregations {
-  const entries = new Entries();
+export function compileAggregations(given: unknown, context: QueryContext, bytesMax: number): Aggregations {
+  const entries = new Entries(bytesMax);
   const own = { ...context, scoring: undefined, named: new Map(), entries };
   return new Aggregations(compileAll(given, own, 1), entries);
 }

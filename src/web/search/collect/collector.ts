@@ -30,6 +30,8 @@ export interface Findings {
   /** The best hits, in order. */
   readonly hits: readonly FoundHit[];
   readonly aggregations: readonly unknown[];
+  /** Estimated memory of `aggregations`. */
+  readonly aggregationBytes: number;
 }
 
 /** A possible hit. If it lacks the record's content, that is read at the end, provided it is still among the best. */
@@ -121,6 +123,7 @@ export class Collector {
       scoreMax: this.#scoreMax,
       ...(length > HITS_LENGTH_MAX ? { hits: [], isTooLarge: true } : { hits }),
       aggregations: this.#aggregations,
+      aggregationBytes: this.#request.aggregations.bytes,
     };
   }
 
@@ -228,5 +231,5 @@ export function mergeFindings(request: SearchRequest, all: readonly Findings[]):
     for (const hit of findings.hits) best.add(hit);
     request.aggregations.merge(aggregations, findings.aggregations);
   }
-  return { total, scoreMax, hits: best.sorted(), aggregations };
+  return { total, scoreMax, hits: best.sorted(), aggregations, aggregationBytes: request.aggregations.bytes };
 }

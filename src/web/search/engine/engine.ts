@@ -1,3 +1,4 @@
+import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { SearchError } from '../request/search-error.ts';
@@ -33,7 +34,8 @@ export class SearchEngine {
   async prepare(services: WebServices, expression: string, body: unknown, choice?: TopicChoice): Promise<Search> {
     const startMs = performance.now();
     const nowMs = Date.now();
-    const request = compileRequest(body, nowMs);
+    const { aggregationBytesMax } = memoryPlan(services.config);
+    const request = compileRequest(body, nowMs, undefined, aggregationBytesMax);
     const chosen = await chosenTopics(services.kafka, expression, { ...choice, needsRead: true });
     const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({
@@ -42,7 +44,7 @@ export class SearchEngine {
       topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
       partitions: chosen.reduce((sum, { partitions }) => sum + partitions.length, 0),
       request,
-      task: { body: toJson(body ?? {}), nowMs },
+      task: { body: toJson(body ?? {}), nowMs, aggregationBytesMax },
     });
     return { running, startMs };
   }

@@ -3,6 +3,7 @@ import { type KafkaClient, KafkaError } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange, Scanner, type ScanProgress, type ScanRange } from '../../scan/index.ts';
+import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
@@ -107,10 +108,7 @@ export class RunningSearch {
 
   /** The results so far. */
   findings(): Findings {
-    return mergeFindings(
-      this.request,
-      [...this.#states.values()].flatMap(({ indexed, scanned }) => [...indexed, ...scanned]),
-    );
+    return mergeFindings(this.request, this.#allFindings());
   }
 
   progress(): SearchProgress {
@@ -142,7 +140,7 @@ export class RunningSearch {
     const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
     if (progress.totalRecords === 0) return;
     let state: TopicState = { indexed: [], scanned: [], progress };
-    this.#states.set(topic, state);
+    this.#keep(topic, state);
     const task = await this.#taskOf(topic, signal);
     if (signal.aborted) return;
     const search = { task, topicId: this.#topics.get(topic)!, address: this.#services.node.facts.kafka };
@@ -150,7 +148,7 @@ export class RunningSearch {
     if (answer !== undefined) {
       state = { ...state, indexed: answer.findings, progress: { ...progress, indexedRecords: answer.records } };
       if (!answer.isComplete) this.#isCut = true;
-      this.#states.set(topic, state);
+      this.#keep(topic, state);
     }
     const rest = answer?.rest ?? ranges;
     if (countOf(rest) === 0) return;
@@ -176,12 +174,25 @@ export class RunningSearch {
             scannedBytes: before.progress.scannedBytes + scannedBytes,
           },
         };
-        this.#states.set(topic, state);
+        this.#keep(topic, state);
         if (!event.isComplete) await this.#shorten(topic, starts);
         else if (starts.offsets.size > 0 && scannedRecords < countOf(round)) this.#isCut = true;
       }
     }
     if (state.scanned.some(({ isCut }) => isCut)) this.#isCut = true;
+  }
+
+  /** The aggregations of all threads and topics stay in this thread's heap until the end, so they share one limit. */
+  #keep(topic: string, state: TopicState): void {
+    this.#states.set(topic, state);
+    const { aggregationBytesMax: bytesMax } = this.#task;
+    if (bytesMax === undefined || this.request.aggregations.isEmpty) return;
+    const bytes = this.#allFindings().reduce((sum, { aggregationBytes }) => sum + aggregationBytes, 0);
+    if (bytes > bytesMax) throw aggregationsTooLarge(bytesMax);
+  }
+
+  #allFindings(): readonly Findings[] {
+    return [...this.#states.values()].flatMap(({ indexed, scanned }) => [...indexed, ...scanned]);
   }
 
   /** Records a failure: the other records are still searched, but the response must not look complete. */

@@ -56,8 +56,8 @@ class IndexSearch {
     this.#damaged = damaged;
     this.#lookUp = lookUp;
     this.#tools = tools;
-    const { body, nowMs, statistics } = lookUp.task;
-    this.#request = compileRequest(parseBody(body), nowMs, statistics);
+    const { body, nowMs, statistics, aggregationBytesMax } = lookUp.task;
+    this.#request = compileRequest(parseBody(body), nowMs, statistics, aggregationBytesMax);
     this.#collector = new Collector(this.#request);
     const { clause, sort, aggregations, hasScores } = this.#request;
     this.#needsRecords = hasScores || !aggregations.isPlace || !sort.keys.every(({ isPlace }) => isPlace);

@@ -52,7 +52,12 @@ export interface SearchRequest {
   readonly timeoutMs: number;
 }
 
-export function compileRequest(body: unknown, nowMs: number, statistics: Statistics = new Map()): SearchRequest {
+export function compileRequest(
+  body: unknown,
+  nowMs: number,
+  statistics: Statistics = new Map(),
+  aggregationBytesMax = Number.POSITIVE_INFINITY,
+): SearchRequest {
   const options = new Options(body ?? {}, 'search');
   const sort = parseSort(options.any('sort'), nowMs);
   const trackScores = options.boolean('track_scores') === true;
@@ -85,7 +90,7 @@ export function compileRequest(body: unknown, nowMs: number, statistics: Statist
   if (options.has('aggs') && options.has('aggregations'))
     throw new SearchError('[search] cannot have both [aggs] and [aggregations]');
   const aggs = options.any('aggs') ?? options.any('aggregations');
-  const aggregations = compileAggregations(aggs, context);
+  const aggregations = compileAggregations(aggs, context, aggregationBytesMax);
   const typedAggregations = options.boolean('typed_keys') === true ? aggs : undefined;
   const timeoutMs = parseTimeout(options.string('timeout'));
   for (const name of ['explain', 'profile', 'version', 'seq_no_primary_term'])

@@ -10,6 +10,8 @@ export interface SearchTask {
   readonly nowMs: number;
   /** The topic's statistics, if the request has scores. */
   readonly statistics?: Statistics;
+  /** Absent in scrolls, which have no aggregations. */
+  readonly aggregationBytesMax?: number;
 }
 
 /** Throws SearchError. */
