@@ -48,6 +48,8 @@ export class FaultTolerance {
   private losses: Loss[] = [];
   /** All that disks have suffered in this run. */
   private readonly damages: Damage[] = [];
+  /** An absent disk costs each replica twice: when the folder goes, and when it returns as an old copy. */
+  private absentDisk: Damage | undefined;
   /** The fewest nodes that a removal was to leave. */
   private fewestStaying = Number.POSITIVE_INFINITY;
   /** Targets of reassignments by partition. A request may take effect long after it was sent. */
@@ -119,6 +121,7 @@ export class FaultTolerance {
     if (!isAlone || this.plan.nodes.nodes < 3 || (this.isPlacing && this.leastFactor < 3)) return false;
     this.losses.push({ node });
     this.noteOldFolder(node);
+    this.absentDisk = this.damages.at(-1);
     return true;
   }
 
@@ -151,10 +154,19 @@ export class FaultTolerance {
 
   admitsReassignment(folder: string, target: NodeIds): boolean {
     if (target.length === 0) return true;
-    if (!this.hasMajority(folder, target, this.losses)) return false;
+    if (!this.hasMajority(folder, target, this.losses) || this.isPairOnAbsentDisk(folder)) return false;
     this.isPlacing = true;
     this.requested.set(folder, [...(this.requested.get(folder) ?? []), target]);
     return true;
+  }
+
+  /** A move suspends the rule by which one of two voters continues alone, which the second loss needs. */
+  private isPairOnAbsentDisk(folder: string): boolean {
+    const { absentDisk } = this;
+    const group = [...this.watch.groups.values()].find((each) => nameOf(each) === folder);
+    if (absentDisk === undefined || group === undefined || !covers(absentDisk, group)) return false;
+    const isOnIt = (id: number): boolean => this.nodeOf(id) === absentDisk.node;
+    return this.votingSets(group).some((set) => set.length === 2 && set.some(isOnIt));
   }
 
   /** For requests after which the cluster places replicas on any nodes. */
