@@ -15,6 +15,8 @@ import { type AnyPlan, LAYER_NAMES, type LayerName, layerOf, type Outcome, type 
 const PROGRESS_MS = 5_000;
 /** A search stops after this many failures, since they probably have the same cause. */
 const FAILURES_SHOWN_MAX = 10;
+/** The rarest states occur once in a few hundred runs, so that a search of that size can miss one by chance. */
+const STATE_SEARCH_FACTOR = 4;
 
 interface Options {
   readonly seed?: number;
@@ -99,7 +101,11 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   const failedSeeds: number[] = [];
   const runsOfState = new Map<RareState, number>(RARE_STATES[options.layer].map((state) => [state, 0]));
   const runsOfExcuse = new Map<Excuse, number>(EXCUSES[options.layer].map((excuse) => [excuse, 0]));
-  for (let seed = first; seed <= last; seed++) {
+  const unreached = (): RareState[] =>
+    options.requireStates ? [...runsOfState.keys()].filter((state) => runsOfState.get(state) === 0) : [];
+  const searchEnd = first + STATE_SEARCH_FACTOR * (last - first + 1);
+  for (let seed = first; seed <= last || (seed < searchEnd && unreached().length > 0); seed++) {
+    if (seed === last + 1) console.log(`continuing until there is a run in which ${unreached().join('; ')}`);
     const trace = new Trace();
     const result = await layer.run(layer.makePlan(seed), trace);
     for (const state of trace.reached.keys()) runsOfState.set(state, (runsOfState.get(state) ?? 0) + 1);
@@ -129,10 +135,9 @@ async function runMany(first: number, last: number, layer: SimLayer<AnyPlan>, op
   for (const [state, runs] of runsOfState) console.log(`${String(runs).padStart(7)} runs in which ${state}`);
   for (const [excuse, runs] of runsOfExcuse)
     console.log(`${String(runs).padStart(7)} runs with the excuse that ${excuse}`);
-  const unreached = options.requireStates ? [...runsOfState].filter(([, runs]) => runs === 0) : [];
-  for (const [state] of unreached) console.log(`FAILED: there was no run in which ${state}`);
+  for (const state of unreached()) console.log(`FAILED: there was no run in which ${state}`);
   console.log(`${passed} passed, ${failedSeeds.length} failed`);
-  return failedSeeds.length + unreached.length === 0;
+  return failedSeeds.length + unreached().length === 0;
 }
 
 function savedPlan(file: string): AnyPlan {
@@ -164,7 +169,10 @@ const command: Command = new Command('sim')
   .option('--trace', 'with --seed: print the plan and every event')
   .option('--minimize', 'cut the schedule of a failing run down before it is shown')
   .option('--keep-going', `do not stop after ${FAILURES_SHOWN_MAX} failures`)
-  .option('--require-states', 'with --seeds: fail if no run reaches one of the rare states of the layer')
+  .option(
+    '--require-states',
+    `with --seeds: continue until each rare state of the layer is reached, and fail after ${STATE_SEARCH_FACTOR} times the seeds`,
+  )
   .parse();
 const options = command.opts<Options>();
 const isReplay = options.seed !== undefined || options.plan !== undefined;

@@ -19,6 +19,11 @@ test('a count of seeds starts at the seed of the commit, and the range is printe
   assert.equal(stdout.split('\n')[0], `layer core, seeds ${commitSeed()}..${commitSeed() + 1}`);
 });
 
+test('a search for rare states continues up to four times its seeds, and then fails', async () => {
+  const stdout = /continuing until there is a run in which .*FAILED: there was no run in which .*\n4 passed, 0 failed/s;
+  await assert.rejects(sim('--seeds', '1..1', '--require-states'), { code: 1, stdout });
+});
+
 test('a seed can be replayed with all events, and gives the same hash each time', async () => {
   const plain = await sim('--seed', '7');
   const traced = await sim('--seed', '7', '--trace');
