@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { MessageType } from '../../src/raft/index.ts';
 import { Fitness } from '../../src/replication/fitness.ts';
@@ -131,6 +131,43 @@ test('a leader whose disk has hung for 20 s hands over to peers that are busy', 
   cluster.world.slowDisk(1, Number.POSITIVE_INFINITY);
   await cluster.append(['a']);
   assert.ok((await cluster.until(() => hasLeft(cluster), 22_000)) > 19_000);
+});
+
+/** Node 3 returns after the disk of node 1 has begun to hang, and gets no entries from that node. */
+async function hungWithLaggingFollower(t: TestContext, cluster: TestCluster): Promise<void> {
+  cluster.kill(3);
+  assert.equal((await cluster.append(['before'])).errorCode, NONE);
+  await cluster.until(() => !cluster.partition(1)!.status.isr.includes(3), 5_000);
+  cluster.world.slowDisk(1, Number.POSITIVE_INFINITY);
+  const { transport } = cluster.nodes.get(1)!;
+  const send = transport.send.bind(transport);
+  t.mock.method(transport, 'send', (...[group, message, done]: Parameters<typeof send>) => {
+    if (message.type !== MessageType.Append || message.to !== 3) return send(group, message, done);
+    done?.();
+    return true;
+  });
+  await cluster.append(['during'], { timeoutMs: 100 });
+  cluster.restart(3);
+}
+
+test('a leader whose disk has hung for 20 s hands over although a follower lacks entries from that disk', async (t) => {
+  const cluster = await ledByNode1(9);
+  await hungWithLaggingFollower(t, cluster);
+  await cluster.until(() => cluster.leader() === 2, 22_000);
+  await cluster.runFor(2_000);
+  assert.equal((await cluster.append(['after'])).errorCode, NONE);
+  await cluster.runFor(1_000);
+  assert.deepEqual(await cluster.values(3), ['before', 'during', 'after']);
+});
+
+test('with write caching, it keeps leading, since the vote of that follower may not count', async (t) => {
+  const settings = { writeCaching: { flushMs: 100, flushBytes: 1 << 20, flushRecords: 1_000 } };
+  const cluster = new TestCluster(9, { nodes: [1, 2, 3], settings });
+  await cluster.until(() => cluster.leader() === 1);
+  await cluster.runFor(2_000);
+  await hungWithLaggingFollower(t, cluster);
+  await cluster.runFor(30_000);
+  assert.equal(cluster.leader(), 1);
 });
 
 test('a node that stops passes over a peer in trouble, but not over a busy one', async () => {

@@ -207,7 +207,8 @@ export class ReplicaSet implements StateListener {
   /**
    * The replica that can take over without this node, which may be unable even to vote. The other in-sync replicas that
    * are well and have disk space must be a majority; the one with the longest log is chosen. Once this node's disk
-   * hangs for good, it suffices that they are not in trouble.
+   * hangs for good, it suffices that they are not in trouble, and voters that lag count towards the majority too: this
+   * node cannot read the entries that they lack, but its successor can.
    *
    * Example: of three replicas, both followers must qualify. A group of two never has a stand-in.
    */
@@ -220,7 +221,10 @@ export class ReplicaSet implements StateListener {
       (this.#isWell(id) || (fitness.isDiskHung && !this.#isInTrouble(id))) &&
       !disks.isFull(id, log.id.topic);
     const able = this.#isr.filter(isAble);
-    if (able.length < this.quorum) return undefined;
+    // With write caching, a voter that lags may be uncertain, and then its vote elects nobody without this node's.
+    const countsLagging = fitness.isDiskHung && log.settings.writeCaching === undefined;
+    const staying = countsLagging ? this.#voters.filter(isAble) : able;
+    if (able.length === 0 || staying.length < this.quorum) return undefined;
     const endOf = (id: NodeId): Index => members.find((peer) => peer.id === id)!.received;
     return able.reduce((best, id) => (endOf(id) > endOf(best) ? id : best));
   }
