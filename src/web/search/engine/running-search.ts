@@ -61,6 +61,7 @@ export class RunningSearch {
   readonly #end = new AbortController();
   /** An index or a scan has stopped counting. */
   #isCut = false;
+  #aggregationBytes = 0;
   #keptLength = 0;
 
   constructor(options: {
@@ -108,7 +109,10 @@ export class RunningSearch {
 
   /** The results so far. */
   findings(): Findings {
-    return mergeFindings(this.request, this.#allFindings());
+    return mergeFindings(
+      this.request,
+      [...this.#states.values()].flatMap(({ indexed, scanned }) => [...indexed, ...scanned]),
+    );
   }
 
   progress(): SearchProgress {
@@ -184,15 +188,10 @@ export class RunningSearch {
 
   /** The aggregations of all threads and topics stay in this thread's heap until the end, so they share one limit. */
   #keep(topic: string, state: TopicState): void {
+    this.#aggregationBytes += aggregationBytesOf(state) - aggregationBytesOf(this.#states.get(topic));
     this.#states.set(topic, state);
-    const { aggregationBytesMax: bytesMax } = this.#task;
-    if (bytesMax === undefined || this.request.aggregations.isEmpty) return;
-    const bytes = this.#allFindings().reduce((sum, { aggregationBytes }) => sum + aggregationBytes, 0);
-    if (bytes > bytesMax) throw aggregationsTooLarge(bytesMax);
-  }
-
-  #allFindings(): readonly Findings[] {
-    return [...this.#states.values()].flatMap(({ indexed, scanned }) => [...indexed, ...scanned]);
+    const { aggregationBytesMax: bytesMax = Number.POSITIVE_INFINITY } = this.#task;
+    if (this.#aggregationBytes > bytesMax) throw aggregationsTooLarge(bytesMax);
   }
 
   /** Records a failure: the other records are still searched, but the response must not look complete. */
@@ -269,4 +268,9 @@ function rounds(ranges: readonly ScanRange[]): readonly (readonly ScanRange[])[]
     found[round].push(range);
   }
   return found;
+}
+
+function aggregationBytesOf(state: TopicState | undefined): number {
+  const all = state === undefined ? [] : [...state.indexed, ...state.scanned];
+  return all.reduce((sum, { aggregationBytes }) => sum + aggregationBytes, 0);
 }
