@@ -23,6 +23,7 @@ const RELEASE_2: Release = { version: '0.2.0', level: 5 };
 const RELEASE_3: Release = { version: '0.3.0', level: 6 };
 const RELEASE_4: Release = { version: '0.4.0', level: 7 };
 const RELEASE_5: Release = { version: '0.5.0', level: 8 };
+const RELEASE_6: Release = { version: '0.6.0', level: 9 };
 
 /** An older release refuses the format or the feature level, whichever it finds raised first. */
 const TOO_OLD = /format says .* use the program that wrote it|supports feature levels .* its cluster uses level/;
@@ -308,10 +309,13 @@ function mixedReleases({ version }: Release): Scenario {
 }
 
 export const upgrades: Readonly<Record<string, Scenario>> = {
-  'rolling-upgrade': rollingUpgrade(RELEASE_5),
-  'rolling-upgrade-from-0.4': rollingUpgrade(RELEASE_4),
-  'mixed-releases': mixedReleases(RELEASE_5),
-  'mixed-releases-with-0.4': mixedReleases(RELEASE_4),
+  'rolling-upgrade': rollingUpgrade(RELEASE_6),
+  'rolling-upgrade-from-0.5': rollingUpgrade(RELEASE_5),
+  'rolling-upgrade-from-0.4': { ...rollingUpgrade(RELEASE_4), isExtra: true },
+  'mixed-releases': mixedReleases(RELEASE_6),
+  'mixed-releases-with-0.5': mixedReleases(RELEASE_5),
+  'mixed-releases-with-0.4': { ...mixedReleases(RELEASE_4), isExtra: true },
+  // Release 0.6.0 has the same feature level as this one, so there is nothing to hold.
   'held-upgrade': heldUpgrade(3, RELEASE_5),
   'held-upgrade-standalone': heldUpgrade(1, RELEASE_5),
   'held-upgrade-from-0.4': { ...heldUpgrade(3, RELEASE_4), isExtra: true },
