@@ -12,6 +12,12 @@ export function systemErrorCode(error: unknown): string | undefined {
   return errno === -constants.errno.EDQUOT ? 'EDQUOT' : code;
 }
 
+/** Whether an error of the file system says that a path does not exist, as opposed to that it cannot be read. */
+export function isMissingPath(error: unknown): boolean {
+  const code = systemErrorCode(error);
+  return code === 'ENOENT' || code === 'ENOTDIR';
+}
+
 interface Blocks {
   readonly blocks: number;
   readonly bavail: number;

@@ -22,7 +22,7 @@ export {
 } from './disk-status.ts';
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
-export { syncHandle, systemErrorCode, volumeSize } from './file-system.ts';
+export { isMissingPath, syncHandle, systemErrorCode, volumeSize } from './file-system.ts';
 export { FlushQueue } from './flush-queue.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
 export { forwardedFor } from './forwarded-for.ts';
@@ -41,6 +41,7 @@ export { keptItems, NO_ITEMS, withItem } from './lists.ts';
 export { isLogLevel, type LogLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
 export { LogThrottle } from './log-throttle.ts';
 export { type LogEvent, type LogFields, type Logger, silentLogger } from './logger.ts';
+export { maxOf, minOf, pushAll } from './long-lists.ts';
 export {
   HistogramCounts,
   LATENCY_BOUNDS_SECONDS,
