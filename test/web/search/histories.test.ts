@@ -26,6 +26,7 @@ describe('index and scan agree', () => {
       topics: [
         'late',
         'again',
+        'outage',
         {
           name: 'compacted',
           configs: { 'cleanup.policy': 'compact', 'segment.ms': 50, 'min.cleanable.dirty.ratio': 0.01 },
@@ -99,6 +100,23 @@ describe('index and scan agree', () => {
     await registerField('other');
     await agree('late', 'word:hello', 0);
     await agree('late', 'other:hello', 1);
+  });
+
+  test('when the registry fails while the index reads a record', async (t) => {
+    const { kafka, config } = disk.services;
+    const schema = JSON.stringify({ type: 'record', name: 'Outage', fields: [{ name: 'word', type: 'string' }] });
+    const registry = new SchemaRegistry(new SchemaStore(kafka, config), kafka);
+    const { id } = await register(registry, 'outage-value', { type: 'AVRO', schema, references: [], normalize: false });
+    await eventually(async () => (await disk.services.schemas.byId(id)) !== undefined, 'the schema is known');
+    await send('outage', `\0\0\0\0${String.fromCharCode(id)}\x0ahello`, 'key');
+    await eventually(() => indexes.statusOf('outage')?.indexedRecords === 1, 'the record is indexed');
+    // The first look-up checks the fingerprint of the index file, and the second decodes the record.
+    const byId = t.mock.method(disk.services.host.schemas, 'byId');
+    byId.mock.mockImplementationOnce(() => Promise.reject(new Error('no leader')), 1);
+    const engine = new SearchEngine(indexes);
+    const prepared = await engine.prepare(disk.services, 'outage', { query: { term: { 'word.keyword': 'hello' } } });
+    await engine.run(prepared, new AbortController().signal);
+    assert.equal(JSON.parse(answerOf(prepared.running, 0)).hits.total.value, 1);
   });
 
   test('when a topic is created again', async () => {

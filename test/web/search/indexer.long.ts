@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposable } from 'node:fs/promises';
+import { mkdir, mkdtempDisposable, readdir, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { ApiKey, type MetadataResponse } from '../../../src/protocol/index.ts';
@@ -36,4 +36,22 @@ test('the backlog of a deleted topic does not hold up other indexes', async () =
   }, 'the record is indexed');
   const problems = messages.filter(({ kind }) => kind === 'problem');
   assert.ok(problems.length <= 1, `only a fetch that had begun may fail: ${JSON.stringify(problems)}`);
+});
+
+test('an index that cannot be opened keeps its files, and does not hold up other indexes', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'chronik-indexer-'));
+  const unreadable = join(folder.path, 'id-0', '0-a.db');
+  await mkdir(dirname(unreadable));
+  await symlink(unreadable, unreadable);
+  const facts = { nodeId: 1, login: {} };
+  await using worker = new Worker(INDEXER, { workerData: { folder: folder.path, facts, fileRecords: 1_000 } });
+  const messages: FromIndexer[] = [];
+  worker.on('message', (message) => messages.push(message));
+  const partitions = [0, 1].map((partition) => ({ topic: 'orders', topicId: 'id', partition, ...BEHIND, to: 0 }));
+  await eventually(() => {
+    worker.postMessage({ kind: 'partitions', partitions });
+    return messages.some((each) => each.kind === 'states' && each.states.some(({ partition }) => partition === 1));
+  }, 'the other partition is followed');
+  assert.match(JSON.stringify(messages), /cannot open the search index in .*id-0/);
+  assert.deepEqual(await readdir(dirname(unreadable)), ['0-a.db']);
 });

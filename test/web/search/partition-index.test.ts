@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, truncateSync } from 'node:fs';
+import { readdirSync, renameSync, rmSync, symlinkSync, truncateSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -85,6 +85,21 @@ test('a damaged file is made again from the log', async (t) => {
   assert.equal(next.state().lag, 50);
   await next.follow(signal);
   assert.deepEqual([next.state().records, next.state().lag], [50, 0]);
+});
+
+test('a file that cannot be opened for the moment is kept', async (t) => {
+  const { folder, open } = await opened(t);
+  const first = open(0, 50);
+  await first.follow(signal);
+  first.release();
+  const path = join(folder, readdirSync(folder).find((name) => name.endsWith('.db'))!);
+  // A link to itself cannot be opened by any user, and says nothing about the content.
+  renameSync(path, `${path}.aside`);
+  symlinkSync(path, path);
+  assert.throws(() => open(0, 50), /unable to open/);
+  rmSync(path);
+  renameSync(`${path}.aside`, path);
+  assert.equal(open(0, 50).state().lag, 0);
 });
 
 test('a file of an earlier release is made again, since its words differ', async (t) => {

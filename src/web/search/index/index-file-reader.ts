@@ -54,7 +54,8 @@ export class IndexFileReader {
     try {
       return work(readState(this.#database));
     } finally {
-      this.#database.exec('commit');
+      // Some errors end the transaction, and a failed commit would hide them.
+      if (this.#database.isTransaction) this.#database.exec('commit');
     }
   }
 
@@ -156,7 +157,7 @@ export class IndexFileReader {
   #block(first: number): TimeBlock {
     let block = this.#blocks.get(first);
     if (block !== undefined) return block;
-    block = new TimeBlock(this.#prepare('select * from times where first = ?').get(first)!);
+    block = new TimeBlock(this.#prepare('select * from times where first = ?').get(first) ?? {});
     if (this.#blocks.size >= BLOCKS_MAX) this.#blocks.delete(this.#blocks.keys().next().value!);
     this.#blocks.set(first, block);
     return block;

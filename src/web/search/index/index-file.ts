@@ -1,6 +1,8 @@
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { isMissingPath } from '../../../base/index.ts';
+import { DamagedIndexError, isRejectedStatement } from './damage.ts';
 
 /** Raise this when the tables or their words change. Index files of another format are rebuilt from the log. */
 export const FORMAT = 3;
@@ -20,6 +22,10 @@ create table state (format integer, first integer, next integer, records integer
 create table times (first integer primary key, last integer, count integer, min integer, max integer, offsets blob, times blob);
 create virtual table words using fts5(${COLUMNS.join(', ')}, content='', columnsize=0, tokenize="ascii tokenchars '_'");
 `;
+/** Uses every column and the tokenizer, so that SQLite rejects it if the file defines its tables differently. */
+const PROBE = `select format, state.first, next, records, names, is_closed, schemas,
+times.first, last, count, min, max, offsets, times, ${COLUMNS.join(', ')} from state, times, words limit 0;
+select 1 from words where words match 'a' limit 1`;
 
 const NAME = /^(\d+)-[a-z0-9]+\.db$/;
 
@@ -47,8 +53,9 @@ export function indexFiles(folder: string): readonly string[] {
   let names: string[];
   try {
     names = readdirSync(folder);
-  } catch {
-    return [];
+  } catch (error) {
+    if (isMissingPath(error)) return [];
+    throw error;
   }
   const firstOf = (name: string): number => Number(NAME.exec(name)![1]);
   return names
@@ -61,16 +68,31 @@ export function newIndexFile(folder: string, first: number): string {
   return join(folder, `${first}-${Date.now().toString(36)}.db`);
 }
 
-export function openIndexFile(path: string): DatabaseSync {
+function connect(path: string, firstStatements: string): DatabaseSync {
   const database = new DatabaseSync(path, { timeout: 5_000 });
-  // After a crash the file has a recent, consistent state; the rest is indexed again.
-  database.exec('pragma journal_mode = wal; pragma synchronous = normal; pragma cache_size = -8192');
-  return database;
+  try {
+    // After a crash the file has a recent, consistent state; the rest is indexed again.
+    database.exec('pragma journal_mode = wal; pragma synchronous = normal; pragma cache_size = -8192');
+    database.exec(firstStatements);
+    return database;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/** `isDamage` tells whether an error is due to the content of the file. */
+export function openIndexFile(path: string): DatabaseSync {
+  try {
+    return connect(path, PROBE);
+  } catch (error) {
+    if (!isRejectedStatement(error)) throw error;
+    throw new DamagedIndexError(`${path} lacks the tables of an index file`, { cause: error });
+  }
 }
 
 export function createIndexFile(path: string, first: number): DatabaseSync {
-  const database = openIndexFile(path);
-  database.exec(`begin; ${SCHEMA}`);
+  const database = connect(path, `begin; ${SCHEMA}`);
   database.prepare('insert into state values (?, ?, ?, 0, ?, 0, ?)').run(FORMAT, first, first, '[]', '[]');
   database.exec('commit');
   return database;
@@ -79,15 +101,23 @@ export function createIndexFile(path: string, first: number): DatabaseSync {
 /** Throws if the file is damaged, incomplete or of another format. */
 export function readState(database: DatabaseSync): IndexFileState {
   const row = database.prepare('select * from state').get();
-  if (row === undefined || row['format'] !== FORMAT) throw new Error('a file of another format');
+  if (row === undefined || row['format'] !== FORMAT) throw new DamagedIndexError('the index file has another format');
   return {
     first: Number(row['first']),
     next: Number(row['next']),
     records: Number(row['records']),
-    names: JSON.parse(String(row['names'])) as string[],
+    names: parseList(row['names']) as string[],
     isClosed: row['is_closed'] === 1,
-    schemas: JSON.parse(String(row['schemas'])) as IndexFileState['schemas'],
+    schemas: parseList(row['schemas']) as IndexFileState['schemas'],
   };
+}
+
+function parseList(text: unknown): unknown {
+  try {
+    return JSON.parse(String(text));
+  } catch (error) {
+    throw new DamagedIndexError('the state of the index file is not JSON', { cause: error });
+  }
 }
 
 export function deleteIndexFile(path: string): void {

@@ -4,6 +4,7 @@ import { type Document, idOf, type Place } from '../document/document.ts';
 import { conditions } from '../query/prefilter.ts';
 import { compileRequest, type SearchRequest } from '../request/search-request.ts';
 import { parseBody } from '../request/task.ts';
+import { isDamage } from './damage.ts';
 import { type IndexFileState, indexFiles, SCHEMAS_MAX } from './index-file.ts';
 import type { Candidates, IndexFileReader } from './index-file-reader.ts';
 import type { LookUp, LookUpResult } from './messages.ts';
@@ -26,7 +27,7 @@ interface Tools {
   readonly fingerprintOf: (key: number | string) => Promise<string>;
 }
 
-/** Answers one search from the index files of some partitions, as far as they go. */
+/** Answers one search from the index files of some partitions, as far as they go. Rejects on errors other than damage. */
 export async function searchIndexes(lookUp: LookUp, tools: Tools): Promise<LookUpResult> {
   // If a file turns out to be damaged after part of it was counted, everything is counted again without it.
   const damaged = new Set<string>();
@@ -101,9 +102,8 @@ class IndexSearch {
     let used: IndexFileState['schemas'];
     try {
       used = this.#tools.open(path).read(({ schemas }) => schemas);
-    } catch {
-      this.#damaged.add(path);
-      this.#tools.close(path);
+    } catch (error) {
+      this.#noteDamageOrThrow(path, error);
       return false;
     }
     if (used.length > SCHEMAS_MAX) return false;
@@ -131,10 +131,15 @@ class IndexSearch {
             : this.#collectCandidates(found, partition, to - from);
         if (isAnswered) this.#covered.push({ partition, from, to });
       });
-    } catch {
-      this.#damaged.add(path);
-      this.#tools.close(path);
+    } catch (error) {
+      this.#noteDamageOrThrow(path, error);
     }
+  }
+
+  #noteDamageOrThrow(path: string, error: unknown): void {
+    this.#tools.close(path);
+    if (!isDamage(error)) throw error;
+    this.#damaged.add(path);
   }
 
   #countPlaces(found: Candidates, partition: number, from: number, to: number, isNewestFirst: boolean): boolean {
@@ -154,7 +159,9 @@ class IndexSearch {
 
   /** False if a scan finds the matches faster. */
   #collectCandidates(found: Candidates, partition: number, records: number): boolean {
-    const max = Math.min(READS_LIMIT, Math.max(READS_MAX, records * READS_SHARE)) - this.#candidates.length;
+    // SQLite accepts only an integer as a limit.
+    const share = Math.floor(records * READS_SHARE);
+    const max = Math.min(READS_LIMIT, Math.max(READS_MAX, share)) - this.#candidates.length;
     if (found.countUpTo(max + 1) > max) return false;
     const { topic } = this.#lookUp.task;
     for (const { offset, timestamp } of found.places()) {

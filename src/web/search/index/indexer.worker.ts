@@ -41,6 +41,8 @@ lowerThreadPriority();
 const signal = new AbortController().signal;
 /** Time of the latest list of partitions. */
 let listedMs = 0;
+/** End of the pause after an index could not be opened. */
+let openAgainMs = 0;
 let wake = Promise.withResolvers<void>();
 
 function tell(message: FromIndexer): void {
@@ -53,14 +55,10 @@ function nameOf({ topicId, partition }: SearchablePartition): string {
 
 function update(partitions: readonly SearchablePartition[]): void {
   const nowMs = performance.now();
+  if (nowMs >= openAgainMs) for (const each of partitions) if (!followed.has(nameOf(each))) open(each, nowMs);
   for (const partition of partitions) {
-    const name = nameOf(partition);
-    let entry = followed.get(name);
-    if (entry === undefined) {
-      const index = new PartitionIndex(join(folder, name), partition, tools);
-      entry = { index, namedMs: nowMs, busyMs: nowMs, pausedUntilMs: 0 };
-      followed.set(name, entry);
-    }
+    const entry = followed.get(nameOf(partition));
+    if (entry === undefined) continue;
     entry.namedMs = nowMs;
     entry.index.update(partition);
   }
@@ -70,13 +68,26 @@ function update(partitions: readonly SearchablePartition[]): void {
     index.delete();
     followed.delete(name);
   }
-  if (nowMs > FORGET_MS) deleteStrangers();
+  if (nowMs > FORGET_MS) deleteStrangers(new Set(partitions.map(nameOf)));
+}
+
+/** An index that cannot be opened now keeps its files, and does not hold up the others. */
+function open(partition: SearchablePartition, nowMs: number): void {
+  const name = nameOf(partition);
+  try {
+    const index = new PartitionIndex(join(folder, name), partition, tools);
+    followed.set(name, { index, namedMs: nowMs, busyMs: nowMs, pausedUntilMs: 0 });
+  } catch (error) {
+    openAgainMs = nowMs + PAUSE_AFTER_ERROR_MS;
+    const problem = `cannot open the search index in ${join(folder, name)}: ${(error as Error).message}`;
+    tell({ kind: 'problem', message: `${problem}. Trying again; delete the folder to have the index rebuilt` });
+  }
 }
 
 /** Deletes the folders of partitions that left this node while it was not running. */
-function deleteStrangers(): void {
+function deleteStrangers(listed: ReadonlySet<string>): void {
   for (const name of readdirSync(folder))
-    if (!followed.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
+    if (!followed.has(name) && !listed.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
 }
 
 parentPort!.on('message', (message: ToIndexer) => {

@@ -17,7 +17,7 @@ const TIDY_MS = 30_000;
 const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(message), {
   search,
 } satisfies LookUpMethods);
-const decoder = new Decoder(remoteSchemas(channel));
+const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true });
 const clients = new UserClients('chronik-search');
 const readers = new Map<string, IndexFileReader>();
 

@@ -15,7 +15,7 @@ export interface Expression {
 
 type Partial = { readonly match: string | null | undefined; readonly isExact: boolean };
 
-/** Maximum nesting of parentheses. Beyond it FTS5 fails, and the file would be taken for damaged. */
+/** Maximum nesting of parentheses. Beyond it FTS5 rejects the expression. */
 const DEPTH_MAX = 20;
 
 /** Translates a prefilter for an index file with these fields. */

@@ -5,6 +5,7 @@ import { batchHeader, iterateBatches } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import { readCommittedRange } from '../../scan/index.ts';
 import { toDocument } from '../document/document.ts';
+import { isDamage } from './damage.ts';
 import { deleteIndexFile, fileBytes, indexFiles } from './index-file.ts';
 import { IndexFileWriter } from './index-file-writer.ts';
 import type { PartitionState } from './messages.ts';
@@ -161,7 +162,7 @@ export class PartitionIndex {
     };
   }
 
-  /** A file that cannot be read is made again from the log. */
+  /** A damaged file is made again from the log. */
   dropPath(path: string): void {
     const file = this.#files.find((each) => each.path === path);
     if (file !== undefined) this.#drop(file);
@@ -236,7 +237,8 @@ function inspect(path: string): IndexFile | undefined {
     writer.close();
     const { first, next, records, isClosed } = writer;
     return { path, first, next, records, isClosed };
-  } catch {
-    return undefined;
+  } catch (error) {
+    if (isDamage(error)) return undefined;
+    throw error;
   }
 }

@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
+import { DamagedIndexError } from './damage.ts';
 
 /** Number of records whose timestamps share one row. */
 const BLOCK_RECORDS = 4_096;
@@ -62,7 +63,9 @@ class Packed {
   readonly #numbers: Uint32Array | Float64Array;
   readonly #base: number;
 
-  constructor(bytes: Uint8Array, count: number, min: number) {
+  constructor(bytes: unknown, count: number, min: number) {
+    if (!(bytes instanceof Uint8Array) || (bytes.length !== count * 4 && bytes.length !== count * 8))
+      throw new DamagedIndexError('a block of timestamps is missing or has the wrong size');
     const { buffer, byteOffset } = isAligned(bytes) ? bytes : new Uint8Array(bytes);
     const isWide = bytes.length === count * 8;
     this.#numbers = isWide ? new Float64Array(buffer, byteOffset, count) : new Uint32Array(buffer, byteOffset, count);
@@ -88,10 +91,8 @@ export class TimeBlock {
   readonly #times: Packed;
 
   constructor(row: Readonly<Record<string, unknown>>) {
-    const { first, last, count, min, offsets, times } = row as Readonly<Record<string, number>> & {
-      readonly offsets: Uint8Array | null;
-      readonly times: Uint8Array;
-    };
+    const { first, last, count, min } = row as Readonly<Record<string, number>>;
+    const { offsets, times } = row;
     this.first = first!;
     this.last = last!;
     this.count = count!;
