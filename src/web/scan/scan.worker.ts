@@ -9,7 +9,7 @@ import { PartitionReader } from './reading/partition-reader.ts';
 import { readBlocking } from './reading/segment-file.ts';
 import { UserClients } from './user-clients.ts';
 import { CallWatch } from './work/call-watch.ts';
-import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from './work/messages.ts';
+import type { Failure, FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from './work/messages.ts';
 import { SliceScan } from './work/slice-scan.ts';
 import { WatchedMatcher } from './work/watched-matcher.ts';
 
@@ -61,9 +61,10 @@ async function scanSlice(kafka: KafkaClient, order: SliceOrder): Promise<SliceRe
   try {
     const watched = new WatchedMatcher(matcher, watch, topic, partition);
     const result = await new SliceScan(order, reader, watched).run();
-    if (matcher?.summary === undefined || performance.now() - state.summaryMs < SUMMARY_MS) return result;
+    if (matcher?.summary === undefined) return result;
+    if (performance.now() - state.summaryMs < SUMMARY_MS) return { ...result, hasSummary: true };
     state.summaryMs = performance.now();
-    return { ...result, summary: matcher.summary() };
+    return { ...result, hasSummary: true, summary: matcher.summary() };
   } finally {
     reader.close();
   }
@@ -75,15 +76,17 @@ async function finish(taskId: number): Promise<void> {
   const matcher = await state?.matcher.catch(() => undefined);
   try {
     tell({ kind: 'finished', taskId, summary: matcher?.summary?.() });
-  } catch {
-    // The summary cannot be cloned, but the owner still waits for a response.
-    tell({ kind: 'finished', taskId, summary: undefined });
+  } catch (error) {
+    tell({ kind: 'finished', taskId, failure: failureOf(error) });
   }
 }
 
+function failureOf(error: unknown): Failure {
+  return { status: statusOf(error), message: error instanceof Error ? error.message : String(error) };
+}
+
 function fail(error: unknown): void {
-  const message = error instanceof Error ? error.message : String(error);
-  tell({ kind: 'failed', failure: { status: statusOf(error), message } });
+  tell({ kind: 'failed', failure: failureOf(error) });
 }
 
 parentPort!.on('message', (message: ToWorker) => {

@@ -77,6 +77,14 @@ describe('a scan', () => {
     assert.equal(progress.hits, (2 * RECORDS) / 10);
   });
 
+  test('fails if the summary of a matcher is lost, instead of returning the others', async () => {
+    for (const [behaviour, message] of [
+      ['lacks a summary', /the summary is odd/],
+      ['ends its thread', /thread .* has ended/],
+    ] as const)
+      await assert.rejects(hitsOf({ ...all, matcher: { program: odd, parameter: { behaviour } } }), message);
+  });
+
   test('ends with the record at which its matcher throws or does not come back, and the next one works', async () => {
     for (const [behaviour, message] of [
       ['throws', /offset 700 of orders-1: this record is odd/],

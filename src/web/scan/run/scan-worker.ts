@@ -15,11 +15,12 @@ export class ScanWorker {
   readonly #watch = new CallWatch();
   readonly #channel: Channel<object>;
   readonly #callMsMax: number;
-  readonly #finishing = new Map<number, (summary: unknown) => void>();
+  readonly #finishing = new Map<number, PromiseWithResolvers<unknown>>();
   #running:
     | { readonly task: ScanTask; readonly outcome: PromiseWithResolvers<SliceResult>; partition: number }
     | undefined;
   #isEnding = false;
+  #endError: Error | undefined;
   #call: { readonly number: number; readonly sinceMs: number } | undefined;
 
   /**
@@ -46,8 +47,9 @@ export class ScanWorker {
       ),
     );
     this.#worker.on('exit', () => {
-      this.#settle(new Error('the thread that looks through the topic has ended'));
-      for (const resolve of this.#finishing.values()) resolve(undefined);
+      this.#endError = new Error('the thread that looks through the topic has ended: repeat the request');
+      this.#settle(this.#endError);
+      for (const { reject } of this.#finishing.values()) reject(this.#endError);
       this.#finishing.clear();
       onEnd();
     });
@@ -77,12 +79,13 @@ export class ScanWorker {
     if (this.#running?.task.id === taskId) this.#watch.isCancelled = true;
   }
 
-  /** Forgets the matcher of a scan and resolves with its last summary. */
+  /** Forgets the matcher of a scan and resolves with its last summary. Rejects if that fails, or the thread ends. */
   finish(taskId: number): Promise<unknown> {
-    return new Promise((resolve) => {
-      this.#finishing.set(taskId, resolve);
-      this.#tell({ kind: 'finish', taskId });
-    });
+    if (this.#endError !== undefined) return Promise.reject(this.#endError);
+    const outcome = Promise.withResolvers<unknown>();
+    this.#finishing.set(taskId, outcome);
+    this.#tell({ kind: 'finish', taskId });
+    return outcome.promise;
   }
 
   /** Terminates the thread if its matcher exceeds the time limit. Call it periodically. */
@@ -111,8 +114,11 @@ export class ScanWorker {
   #receive(message: FromWorker): void {
     if (this.#channel.receive(message)) return;
     if (message.kind === 'finished') {
-      this.#finishing.get(message.taskId)?.(message.summary);
-      this.#finishing.delete(message.taskId);
+      const { taskId, summary, failure } = message;
+      const outcome = this.#finishing.get(taskId);
+      this.#finishing.delete(taskId);
+      if (failure === undefined) outcome?.resolve(summary);
+      else outcome?.reject(new HttpError(failure.status, failure.message));
     } else if (message.kind === 'done') this.#settle(message.result);
     else this.#settle(new HttpError(message.failure.status, message.failure.message));
   }

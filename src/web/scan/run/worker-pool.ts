@@ -28,6 +28,8 @@ export class WorkerPool {
   readonly #matchMsMax: number;
   readonly #sizeMax: number;
   readonly #workers = new Set<ScanWorker>();
+  /** The workers whose summaries are part of a scan's result, including those that have ended. */
+  readonly #summarizers = new WeakMap<SliceGiver, Set<ScanWorker>>();
   /** In round-robin order. */
   #scans: SliceGiver[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -51,13 +53,14 @@ export class WorkerPool {
     if (this.#workers.size === 0 && !this.#isClosed) this.#start();
   }
 
-  /** Ends the work for a scan, and returns the last summaries of its matchers. */
+  /** Ends the work for a scan, and returns the last summaries of its matchers. Rejects if one is lost. */
   async remove(scan: SliceGiver, wantsSummaries: boolean): Promise<unknown[]> {
     if (!this.#scans.includes(scan)) return [];
     this.#scans = this.#scans.filter((each) => each !== scan);
     for (const worker of this.#workers) worker.cancel(scan.taskId);
-    const finishing = [...this.#workers].map((worker) => worker.finish(scan.taskId));
-    if (!wantsSummaries) return [];
+    const needed = (wantsSummaries && this.#summarizers.get(scan)) || new Set<ScanWorker>();
+    for (const worker of this.#workers) if (!needed.has(worker)) worker.finish(scan.taskId).catch(() => {});
+    const finishing = [...needed].map((worker) => worker.finish(scan.taskId));
     return (await Promise.all(finishing)).filter((summary) => summary !== undefined);
   }
 
@@ -86,7 +89,10 @@ export class WorkerPool {
       worker
         .run(slice.order)
         .then(
-          (result) => slice.settle(result, worker),
+          (result) => {
+            if (result.hasSummary) this.#summarizers.set(scan, (this.#summarizers.get(scan) ?? new Set()).add(worker));
+            slice.settle(result, worker);
+          },
           (error: Error) => scan.fail(error),
         )
         .finally(() => this.wake());

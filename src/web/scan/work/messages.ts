@@ -34,6 +34,8 @@ export interface SliceResult {
   readonly lastTimestampMs: number;
   /** Set if the slice begins within a batch without records, as a recovery leaves it: the offsets of that batch. */
   readonly gap?: { readonly from: number; readonly to: number };
+  /** Set if the matcher has a summary. Only some results carry it. */
+  readonly hasSummary?: true;
   readonly summary?: unknown;
   /** Batches that cannot be decoded. */
   readonly unreadable?: { readonly count: number; readonly offset: number; readonly reason: string };
@@ -55,5 +57,5 @@ export type ToWorker =
 export type FromWorker =
   | { readonly kind: 'done'; readonly result: SliceResult }
   | { readonly kind: 'failed'; readonly failure: Failure }
-  | { readonly kind: 'finished'; readonly taskId: number; readonly summary: unknown }
+  | { readonly kind: 'finished'; readonly taskId: number; readonly summary?: unknown; readonly failure?: Failure }
   | ChannelMessage;

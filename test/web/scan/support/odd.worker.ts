@@ -13,7 +13,11 @@ const make: MakeMatcher = (parameter) => {
       const isHit = count++ % 10 === 0;
       return behaviour === 'waits' ? Promise.resolve(isHit) : isHit;
     },
-    summary: () => count,
+    summary: () => {
+      if (behaviour === 'lacks a summary') throw new Error('the summary is odd');
+      if (behaviour === 'ends its thread') process.exit();
+      return count;
+    },
   };
 };
 
