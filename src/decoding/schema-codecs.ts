@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
+import { InvalidSchemaError, type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
 import { createCodec, type SchemaCodec } from './schema-codec.ts';
 
 /** Maximum number of cached codecs. */
@@ -10,7 +10,7 @@ const RECHECK_MS = 2_000;
 /** Why there is no codec. */
 export interface NoCodec {
   readonly reason: string;
-  /** The registry did not respond, so the schema may exist. */
+  /** The registry did not respond, or the codec could not be loaded, so the schema may exist and be valid. */
   readonly isUnavailable?: true;
 }
 
@@ -82,7 +82,11 @@ export class SchemaCodecs {
     try {
       return { ...(await createCodec(schema)), fingerprint };
     } catch (error) {
-      return { reason: `schema ${key} cannot be used: ${(error as Error).message}`, fingerprint };
+      const reason = `schema ${key} cannot be used: ${(error as Error).message}`;
+      // With the schema's fingerprint, the result would be kept for as long as the schema is the same.
+      return error instanceof InvalidSchemaError
+        ? { reason, fingerprint }
+        : { reason, isUnavailable: true, fingerprint: '' };
     }
   }
 }

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import avro from 'avsc';
 import protobuf from 'protobufjs';
 import { type Decoded, Decoder, Encoder, parseJson, toJson } from '../../src/decoding/index.ts';
-import type { SchemaSource, SchemaType, StoredSchema } from '../../src/schemas/index.ts';
+import { parseSchema, type SchemaSource, type SchemaType, type StoredSchema } from '../../src/schemas/index.ts';
 import { fc } from '../support/fast-check.ts';
 
 const GUID = '12345678-9abc-def0-1234-56789abcdef0';
@@ -28,6 +28,29 @@ it('fails a query while the registry does not answer, and shows a record as bina
   assert.match((await decode(source, Buffer.from([0xff]))).reason ?? '', /cannot be read from the registry: no leader/);
   const decoder = new Decoder(source, { needsRegistry: true });
   for (const _ of ['loading', 'known']) await assert.rejects(async () => decoder.decode(MARK), /no leader/);
+});
+
+it('fails a query while a codec cannot be loaded, and loads it again later', async (t) => {
+  const stored = { id: 7, type: 'PROTOBUF', schema: 'message M { optional int32 a = 1; }', references: [] } as const;
+  const decoder = new Decoder({ byId: async () => stored }, { needsRegistry: true });
+  const record = Buffer.concat([MARK, Buffer.from([0, 8, 1])]);
+  const parsed = await parseSchema(stored.type, stored.schema, []);
+  const failing = t.mock.method(Object.getPrototypeOf(parsed), 'inFormat', () => {
+    throw new Error('too many open files');
+  });
+  await assert.rejects(async () => decoder.decode(record), /too many open files/);
+  failing.mock.restore();
+  decoder.expireSchemas();
+  assert.equal(toJson((await decoder.decode(record)).value), '{"a":1}');
+});
+
+it('shows a record as binary with the reason if its schema is invalid, also in a query', async () => {
+  const deep = `${'{"type":"array","items":'.repeat(20_000)}"int"${'}'.repeat(20_000)}`;
+  for (const source of [schemas('PROTOBUF', 'message'), schemas('AVRO', deep)]) {
+    const decoder = new Decoder(source, { needsRegistry: true });
+    const { reason } = await decoder.decode(Buffer.concat([MARK, Buffer.from([0xff])]));
+    assert.match(reason ?? '', /cannot be used: Invalid schema/);
+  }
 });
 
 const ORDER = {

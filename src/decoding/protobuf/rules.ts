@@ -1,6 +1,12 @@
 // Constraints on messages other than field types, read from the schema's file descriptors.
 import type { StoredSchema } from '../../schemas/index.ts';
-import { type MessageType, type ProtobufTypes, parseSchema, protobufTypes } from '../../schemas/index.ts';
+import {
+  InvalidSchemaError,
+  type MessageType,
+  type ProtobufTypes,
+  parseSchema,
+  protobufTypes,
+} from '../../schemas/index.ts';
 import { ByteReader } from '../values/byte-reader.ts';
 import { type FieldRules, type ProtobufSchema, readMessage } from './read.ts';
 
@@ -53,7 +59,10 @@ export async function protobufSchema(stored: StoredSchema, types: ProtobufTypes)
     // A file whose imports are missing has no descriptor; its fields can still be read.
     const bytes = await parseSchema('PROTOBUF', text, stored.references.slice(0, index))
       .then((parsed) => Buffer.from(parsed.inFormat?.('serialized') ?? '', 'base64'))
-      .catch(() => Buffer.alloc(0));
+      .catch((error: unknown) => {
+        if (error instanceof InvalidSchemaError) return Buffer.alloc(0);
+        throw error;
+      });
     const plain = { find: () => undefined, rulesOf: () => new Map() };
     rules.addFile(readMessage(plain, descriptor.find('File')!, new ByteReader(bytes)) as File);
   }
