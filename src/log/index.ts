@@ -18,6 +18,7 @@ export {
 } from './disk/disk.ts';
 export { memoryDisk } from './disk/memory-disk.ts';
 export { nodeDisk } from './disk/node-disk.ts';
+export { toDiskError } from './disk/node-file.ts';
 export { readText } from './disk/text-file.ts';
 export type { DiskSpace } from './disk-space.ts';
 export { encodeLinkNote, type LinkNote } from './link-note.ts';

@@ -1,8 +1,9 @@
-import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
 import type { ServerDependencies } from '../assembly/context.ts';
+import { withOwnerAdvice } from '../node/folder-owner.ts';
+import { listFolder } from '../node/list-folder.ts';
 import { type Server, startServer } from '../server.ts';
 import { firstLoopOptions, furtherLoopOptions, LOOPS_FOLDER } from './loop-options.ts';
 import { LoopProcess } from './loop-process.ts';
@@ -15,7 +16,10 @@ import { reservePort } from './reserved-port.ts';
  */
 export async function startNode(options: ServerOptions, dependencies: ServerDependencies): Promise<Server> {
   const cores = Number(options.settings.get('cores') ?? 1);
-  const loops = new Set(await foundLoops(options.dataDir));
+  const found = await foundLoops(options.dataDir).catch((error: unknown) => {
+    throw withOwnerAdvice(error, [options.dataDir], options.settings.get('container') === 'true');
+  });
+  const loops = new Set(found);
   for (let loop = 2; loop <= cores; loop++) loops.add(loop);
   if (loops.size === 0) {
     const server = await startServer(options, dependencies);
@@ -103,8 +107,8 @@ export class FurtherLoops {
   }
 }
 
-/** Returns the numbers of the additional event loops that have a data folder. */
+/** Returns the numbers of the additional event loops that have a data folder. Throws StartError. */
 export async function foundLoops(dataDir: string): Promise<readonly number[]> {
-  const names = await readdir(join(dataDir, LOOPS_FOLDER)).catch(() => []);
-  return names.map(Number).filter((loop) => Number.isInteger(loop) && loop > 1);
+  const entries = await listFolder(join(dataDir, LOOPS_FOLDER));
+  return entries.map(({ name }) => Number(name)).filter((loop) => Number.isInteger(loop) && loop > 1);
 }

@@ -1,6 +1,6 @@
-import { readdir } from 'node:fs/promises';
 import { IN_WAL_FOLDER } from '../../log/index.ts';
 import { StartError } from '../start-error.ts';
+import { listFolder } from './list-folder.ts';
 
 /** The first file that this server writes to a data folder. */
 const OWN_FILE = 'format';
@@ -14,7 +14,7 @@ const PARTITION_FOLDER = /^.+-\d+$/;
  * StartError.
  */
 export async function refuseForeignData(folder: string): Promise<void> {
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
+  const entries = await listFolder(folder);
   if (entries.some(({ name }) => name === OWN_FILE)) return;
   if (entries.some((entry) => entry.isFile() && entry.name === IN_WAL_FOLDER)) {
     throw new StartError(
