@@ -68,3 +68,15 @@ test('the replica that takes the place of an offline one is checked too', async 
   const kept = await replicaToKeep([replica(1, '111|', { lacksFile: true }), replica(2, '11|', DAMAGED)]);
   assert.equal(kept!.damage, 'offset 1 cannot be read');
 });
+
+test('a recovery ends if a replica that may have the damaged records cannot be read', async () => {
+  const keptAfter = (error: LogError) => {
+    const [damaged, other] = [replica(1, '111|1', DAMAGED), replica(2, '11|')];
+    damaged.log.damage.repair = async ([source]) => (await source!(DAMAGED.ranges[0]!)) !== undefined;
+    other.log.damage.supply = () => Promise.reject(error);
+    return replicaToKeep([damaged, other]);
+  };
+  await assert.rejects(keptAfter(new LogError('io-error', 'too many open files')), /too many open files/);
+  for (const reason of ['damaged', 'offset-out-of-range'] as const)
+    assert.equal((await keptAfter(new LogError(reason, 'no batch')))!.damage, 'offset 1 cannot be read');
+});

@@ -77,13 +77,18 @@ async function repairFrom(damaged: PartitionLog, others: readonly Candidate[]): 
   const sourceOf =
     ({ log }: Candidate): BatchSource =>
     async (range) =>
-      has(log, range) ? await log.damage.supply(range).catch(() => undefined) : undefined;
+      has(log, range) ? await log.damage.supply(range).catch(unlessLacking) : undefined;
   await damaged.damage.repair(others.map(sourceOf));
 }
 
 function damageOf({ damage, logStartOffset }: PartitionLog): string | undefined {
   const ranges = damage.ranges.filter(({ toOffset }) => toOffset > logStartOffset);
   return ranges.length === 0 ? undefined : `${describeOffsets(ranges)} cannot be read`;
+}
+
+/** After other errors the replica may still have the records, and would be deleted with them. */
+function unlessLacking(error: unknown): undefined {
+  if (!(error instanceof LogError && ['damaged', 'offset-out-of-range'].includes(error.reason))) throw error;
 }
 
 function unlessDamaged(error: unknown): undefined {
