@@ -1,5 +1,5 @@
 // The rules that tell crashing, stuck, paused and slow consumers apart.
-import { counted, listed, roughly } from '../base/index.ts';
+import { counted, listed, maxOf, roughly } from '../base/index.ts';
 import { type GroupMember, partitionKey } from '../client/index.ts';
 import {
   type Finding,
@@ -115,7 +115,7 @@ function ofMember(
   const lag = `the lag there is ${counted(sumOfLags(stalled), 'record')}`;
   const common = { member: member.member, ...pointAt(worst) };
   const silentMs = (partitions: readonly GroupPartition[]): number =>
-    nowMs - Math.max(...partitions.flatMap(({ committedMs, stillMs }) => committedMs ?? stillMs ?? []));
+    nowMs - maxOf(partitions.flatMap(({ committedMs, stillMs }) => committedMs ?? stillMs ?? []));
   const others = owned.filter((each) => !stalled.includes(each));
   // Without commit times, only an offset that has moved in a partition with lag shows that the member is alive.
   const witnesses = owned.filter(({ committedMs, lag }) => committedMs !== null || (lag ?? 0) > 0);
@@ -159,7 +159,12 @@ function isBusy({ rates, group }: Situation, advancing: readonly GroupPartition[
 /** The members of a share group share all partitions: only the group as a whole can be stuck. */
 export function stalledShareGroup(situation: Situation, behind: readonly GroupPartition[]): Finding[] {
   const { nowMs, delayedRecords = 0 } = situation;
-  const silentMs = nowMs - Math.max(lastJoinMs(situation), ...behind.map(({ stillMs }) => stillMs ?? nowMs));
+  const silentMs =
+    nowMs -
+    maxOf(
+      behind.map(({ stillMs }) => stillMs ?? nowMs),
+      lastJoinMs(situation),
+    );
   if (silentMs < SILENT_MS || sumOfLags(behind) <= delayedRecords) return [];
   return [
     {

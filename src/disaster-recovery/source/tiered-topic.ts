@@ -1,4 +1,5 @@
 import type { Uuid } from '../../base/index.ts';
+import { pushAll } from '../../base/index.ts';
 import { RESTORING, withoutLink } from '../../metadata/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { type Finding, PointError, type TieredTopic } from '../../recovery-points/index.ts';
@@ -111,7 +112,7 @@ async function readSnapshots(store: ObjectStore, asked: string, findings: Findin
     const descendants = withSuccessors(clusters, clusterId).length - 1;
     snapshots.push({ ...cluster, ...found.value, descendants, copiedMs: found.copy.modifiedMs, point, clusters });
   }
-  findings.push(...damage);
+  pushAll(findings, damage);
   return snapshots.sort((a, b) => b.descendants - a.descendants || a.copiedMs - b.copiedMs);
 }
 

@@ -1,3 +1,4 @@
+import { maxOf, minOf } from '../../base/index.ts';
 import { isObject, type JsonObject, numberOf, sorted } from '../json-text.ts';
 
 /** Kinds of values. Numbers are split, because an integer is a number but not the other way round. */
@@ -72,7 +73,7 @@ export function boundOf(node: JsonObject, sign: 1 | -1, isWritten = false): Boun
       ?.map(numberOf)
       .filter((each) => each !== undefined) ?? [];
   if (numbers.length === 0) return undefined;
-  return { value: sign === 1 ? Math.min(...numbers) : Math.max(...numbers), isExclusive: false };
+  return { value: sign === 1 ? minOf(numbers) : maxOf(numbers), isExclusive: false };
 }
 
 /** Whether everything within `inner` is within `outer`. */
@@ -89,7 +90,7 @@ export function limitOf(node: JsonObject, keyword: string): number | undefined {
     ?.filter((each) => typeof each === 'string')
     .map((each) => [...each].length);
   if (lengths === undefined || lengths.length === 0) return undefined;
-  return keyword.startsWith('max') ? Math.max(...lengths) : Math.min(...lengths);
+  return keyword.startsWith('max') ? maxOf(lengths) : minOf(lengths);
 }
 
 export function isMultiple(value: number, factor: number): boolean {

@@ -1,3 +1,4 @@
+import { pushAll } from '../../base/index.ts';
 import { InvalidSchemaError } from '../errors.ts';
 import { DEPTH_MAX, option, options, TYPE_NAME } from './parse-options.ts';
 import { Tokens } from './tokens.ts';
@@ -225,7 +226,7 @@ function reserved(tokens: Tokens, max: number): Reserved {
   if (tokens.isString || NAME.test(tokens.peek() ?? '')) {
     do names.push(tokens.isString ? tokens.string() : tokens.word('a name', NAME));
     while (tokens.skip(','));
-  } else ranges.push(...rangesIn(tokens, max));
+  } else pushAll(ranges, rangesIn(tokens, max));
   tokens.expect(';');
   return { ranges, names };
 }

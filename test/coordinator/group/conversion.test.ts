@@ -333,3 +333,17 @@ describe('Conversion during a cooperative rebalance', () => {
     assertHandover();
   });
 });
+
+it('a conversion can write more records than a call has arguments', (t) => {
+  const harness = new CoreHarness();
+  harness.topic('t', 1);
+  const consumer = new ConsumerClient(harness, 'a');
+  run(harness, [], [consumer]);
+  run(harness, [new CooperativeClient(harness)], [consumer]);
+  const group = harness.core.groups.get(GROUP)!;
+  const tombstones = group.tombstones.bind(group);
+  const ofOthers = Array(150_000).fill({ kind: 'target-member', groupId: GROUP, memberId: 'other', value: null });
+  t.mock.method(group, 'tombstones', () => [...ofOthers, ...tombstones()]);
+  consumer.send({ memberEpoch: -1 });
+  assert.equal(harness.core.groups.get(GROUP)!.kind, 'classic');
+});

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SchemaType } from '../../../src/schemas/index.ts';
 import { parseSchema } from '../../../src/schemas/index.ts';
+import { boundOf, limitOf } from '../../../src/schemas/json/constraints.ts';
 
 const deep = (depth: number, before: string, after: string): string =>
   `${before.repeat(depth)}"string"${after.repeat(depth)}`;
@@ -55,4 +56,11 @@ test('a name is searched for an expensive pattern in a short time', async () => 
   const parsed = await parseSchema('JSON', schema, [], true);
   const other = await parseSchema('JSON', JSON.stringify({ type: 'object', properties: {} }), [], true);
   assert(Array.isArray(parsed.problemsReading(other)));
+});
+
+test('a long list in a schema is not taken for deep nesting', async () => {
+  const numbers = Array.from({ length: 140_000 }, (_, index) => 20_000 + index);
+  await parseSchema('PROTOBUF', `message A { reserved ${numbers.join()}; }`, []);
+  assert.equal(boundOf({ enum: numbers }, 1, true)?.value, 20_000);
+  assert.equal(limitOf({ enum: numbers.map(String) }, 'maxLength'), 6);
 });

@@ -1,3 +1,4 @@
+import { maxOf } from '../../../base/index.ts';
 import {
   diagnoseGroup,
   type GroupReading,
@@ -62,7 +63,7 @@ export async function describeGroup(
         host: member.host.replace(/^\//, ''),
         assigned: assigned === null ? null : groupedByTopic(assigned),
         lag: type === 'share' ? null : totalLagOf(mine),
-        committedMs: times.length === 0 ? null : Math.max(...times),
+        committedMs: times.length === 0 ? null : maxOf(times),
         ...tasksOf(reading, member.member),
       };
     }),

@@ -1,3 +1,4 @@
+import { minOf } from '../../../base/index.ts';
 import { firstRecord, type KafkaClient, partitionKey } from '../../../client/index.ts';
 import type { GroupPartition } from '../../../diagnosis/index.ts';
 
@@ -26,7 +27,7 @@ export class UnreadAge {
       .slice(0, PARTITIONS_MAX);
     const times = await Promise.all(behind.map((each) => this.#timeOf(each, each.committed!)));
     const known = times.filter((time) => time !== null);
-    return known.length === 0 ? null : Math.min(...known);
+    return known.length === 0 ? null : minOf(known);
   }
 
   async #timeOf(partition: GroupPartition, offset: number): Promise<number | null> {

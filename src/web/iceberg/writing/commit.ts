@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { minOf } from '../../../base/index.ts';
 import type { TablePointer } from '../../api/index.ts';
 import { avroRecords } from '../format/avro-file.ts';
 import {
@@ -159,7 +160,10 @@ export class Commit {
       manifest_length: content.length,
       content: 0,
       sequence_number: this.#sequence,
-      min_sequence_number: Math.min(this.#sequence, ...live.map((entry) => entry.sequence_number)),
+      min_sequence_number: minOf(
+        live.map((entry) => entry.sequence_number),
+        this.#sequence,
+      ),
       added_snapshot_id: this.#snapshotId,
       ...manifestSummary(schema, spec, entries),
     });

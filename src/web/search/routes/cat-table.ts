@@ -1,3 +1,4 @@
+import { maxOf } from '../../../base/index.ts';
 import { SearchError } from '../request/search-error.ts';
 
 type Row = Readonly<Record<string, string>>;
@@ -31,7 +32,7 @@ export function tableText(rows: readonly Row[], hasNames: boolean): string {
   if (first === undefined) return '';
   const names = Object.keys(first);
   const lines = [...(hasNames ? [names] : []), ...rows.map((row) => names.map((name) => row[name]!))];
-  const widths = names.map((_, at) => Math.max(...lines.map((line) => line[at]!.length)));
+  const widths = names.map((_, at) => maxOf(lines.map((line) => line[at]!.length)));
   return lines
     .map(
       (line) =>

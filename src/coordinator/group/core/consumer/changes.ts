@@ -14,6 +14,11 @@ export class Changes {
   }
 
   add(...records: readonly GroupRecord[]): void {
+    this.addAll(records);
+  }
+
+  /** For the records of all members, which can be too many for the arguments of a call. */
+  addAll(records: readonly GroupRecord[]): void {
     for (const record of records) {
       this.#core.apply(record);
       this.#records.push(record);

@@ -37,7 +37,7 @@ export function downgradeIfAllClassic(core: GroupCore, changes: Changes, group: 
   const members = [...group.members.values()];
   for (const { memberId } of members) cancelTimers(core, group.groupId, memberId);
   const snapshot = snapshotOf(core, group, members);
-  changes.add(...group.tombstones(), { kind: 'group-metadata', groupId: group.groupId, value: snapshot });
+  changes.addAll([...group.tombstones(), { kind: 'group-metadata', groupId: group.groupId, value: snapshot }]);
   const classic = core.classicGroup(group.groupId)!;
   for (const { memberId, facts } of members) {
     const member = classic.members.get(memberId)!;

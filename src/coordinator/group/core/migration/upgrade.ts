@@ -51,7 +51,7 @@ export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup):
   const assignmentEpoch = Math.max(generationId, 1);
   // Even a stable group may have unassigned partitions: new ones, or those between two cooperative rounds.
   const epoch = assignmentEpoch + 1;
-  changes.add(
+  changes.addAll([
     ...members.map((upgraded) => factsRecord(groupId, upgraded)),
     {
       kind: 'consumer-group-metadata',
@@ -67,7 +67,7 @@ export function upgrade(core: GroupCore, changes: Changes, group: ClassicGroup):
       value: { assignmentEpoch, assignmentTimestampMs: core.env.wallMs() },
     },
     ...members.map((upgraded) => assignmentRecord(groupId, generationId, upgraded)),
-  );
+  ]);
 }
 
 /** Converts the members to those of a consumer group; undefined if their metadata or assignments cannot be decoded. */
