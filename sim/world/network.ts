@@ -112,6 +112,11 @@ export class SimNetwork<Message> {
     return shutBy === 0 && sizeBytes <= segmentBytesMax;
   }
 
+  /** The speed of a slowed link; 0 if it is not slowed. */
+  bytesPerMs(from: number, to: number): number {
+    return this.link(from, to).bytesPerMs;
+  }
+
   /** Draws the transit time of a message under the current conditions. */
   transitUs(): number {
     return this.random.heavyTailed(this.linkQuality.delayUs, this.linkQuality.delayUsMax);
@@ -146,7 +151,7 @@ export class SimNetwork<Message> {
     };
   }
 
-  /** Limits the link to `bytesPerMs`; messages beyond a small queue are dropped. */
+  /** Limits the link to `bytesPerMs`; messages beyond a small queue are dropped. Each connection has that speed. */
   slowDown(from: number, to: number, bytesPerMs: number): Release {
     const link = this.link(from, to);
     link.bytesPerMs = bytesPerMs;

@@ -11,6 +11,10 @@ const RETRANSMIT_US = 200_000;
 const RESET_US = 15_000_000;
 /** With this many bytes in transit in one direction, `write` asks the sender to wait. */
 const WINDOW_BYTES = 256 * 1024;
+/** On a slowed link, a write arrives in parts of this size. */
+const SLOW_SEGMENT_BYTES = 16 * 1024;
+
+type Links = Pick<SimNetwork<unknown>, 'isOpen' | 'transitUs' | 'isLost' | 'bytesPerMs'>;
 
 /**
  * Why a connection ended: closed by the other end, broken, refused because nothing listens, or given up after silence.
@@ -44,17 +48,13 @@ export type Accept = (stream: SimStream) => StreamEvents;
  */
 export class SimStreams {
   readonly scheduler: Scheduler;
-  private readonly network: Pick<SimNetwork<unknown>, 'isOpen' | 'transitUs' | 'isLost'>;
+  private readonly network: Links;
   private readonly machines: ReadonlyMap<number, Machine>;
   private readonly listeners = new Map<string, { readonly incarnation: number; readonly accept: Accept }>();
   /** Open ends by machine, in the order in which they were opened. */
   private readonly open = new Map<number, Set<Endpoint>>();
 
-  constructor(
-    scheduler: Scheduler,
-    network: Pick<SimNetwork<unknown>, 'isOpen' | 'transitUs' | 'isLost'>,
-    machines: ReadonlyMap<number, Machine>,
-  ) {
+  constructor(scheduler: Scheduler, network: Links, machines: ReadonlyMap<number, Machine>) {
     this.scheduler = scheduler;
     this.network = network;
     this.machines = machines;
@@ -111,6 +111,10 @@ export class SimStreams {
     return this.network.isOpen(from, to, sizeBytes);
   }
 
+  bytesPerMs(from: number, to: number): number {
+    return this.network.bytesPerMs(from, to);
+  }
+
   /** Draws the transit time of one segment, which is sent again if it is lost. */
   transitUs(): TimeUs {
     let delayUs = this.network.transitUs();
@@ -158,13 +162,25 @@ class Endpoint implements SimStream {
   write(bytes: Buffer): boolean {
     if (this.isClosed) return false;
     this.unreadBytes += bytes.length;
-    const { peer } = this;
-    this.sendToPeer(bytes.length, () => {
-      peer.events?.data(bytes);
-      this.delivered(bytes.length);
-    });
+    const bytesPerMs = this.streams.bytesPerMs(this.machine.id, this.remoteNode);
+    if (bytesPerMs === 0) this.sendData(bytes);
+    else {
+      for (let at = 0; at < bytes.length; at += SLOW_SEGMENT_BYTES) {
+        const segment = bytes.subarray(at, at + SLOW_SEGMENT_BYTES);
+        const startUs = Math.max(this.lastArrivalUs, this.streams.scheduler.nowUs);
+        this.lastArrivalUs = startUs + Math.ceil((segment.length * 1000) / bytesPerMs);
+        this.sendData(segment);
+      }
+    }
     this.isWaiting = this.unreadBytes >= WINDOW_BYTES;
     return !this.isWaiting;
+  }
+
+  private sendData(bytes: Buffer): void {
+    this.sendToPeer(bytes.length, () => {
+      this.peer.events?.data(bytes);
+      this.delivered(bytes.length);
+    });
   }
 
   close(): void {
