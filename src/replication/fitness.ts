@@ -103,9 +103,13 @@ export class Fitness {
     return this.#runningMs;
   }
 
-  /** A partition has committed nothing for `ms` on `runningMs`, although a majority of its other replicas is well. */
-  noteUncommitted(ms: number): void {
-    this.#noteWait('commits', ms);
+  /**
+   * A partition has committed nothing for `ms` on `runningMs`, although a majority of its other replicas is well. That
+   * is a trouble only if the connections to them are blocked. Otherwise its entries wait for their turn on a full
+   * network, which is a symptom however long it takes.
+   */
+  noteUncommitted(ms: number, isCutOff: boolean): void {
+    this.#noteWait('commits', isCutOff ? ms : Math.min(ms, SLOW_AFTER_MS));
   }
 
   look(): void {

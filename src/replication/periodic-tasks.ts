@@ -18,7 +18,7 @@ export interface TaskBudget {
 
 /** A group without a leader for this long lacks a majority: an election would be over by then. */
 const QUORUM_LOST_AFTER_MS = 3_000;
-/** A forced transfer loses records that only the leader has (acks=1), so the partition itself must have stalled. */
+/** A forced transfer loses records that only the leader has (acks=1), so the partition itself must be cut off. */
 const FORCED_AFTER_MS = 2_000;
 
 export interface PeriodicTasksOptions {
@@ -138,7 +138,8 @@ export class PeriodicTasks implements StateListener {
   #watchCommits(): void {
     const { group, replicas, fitness } = this.#options;
     if (group.acknowledgedIndex >= group.lastIndex || !replicas.areFollowersWell) this.#stall = undefined;
-    else if (this.#stall?.received === replicas.receivedTotal) fitness.noteUncommitted(this.#stalledMs);
+    else if (this.#stall?.received === replicas.receivedTotal)
+      fitness.noteUncommitted(this.#stalledMs, replicas.isCutOff);
     else this.#stall = { received: replicas.receivedTotal, sinceMs: fitness.runningMs };
   }
 
@@ -151,7 +152,7 @@ export class PeriodicTasks implements StateListener {
     const { replicas, fitness } = this.#options;
     const standIn = fitness.trouble === undefined ? undefined : replicas.standIn();
     if (standIn === undefined) return false;
-    const isStalled = fitness.trouble === 'commits' && this.#stalledMs >= FORCED_AFTER_MS;
+    const isStalled = fitness.trouble === 'commits' && this.#stalledMs >= FORCED_AFTER_MS && replicas.isCutOff;
     void this.#transfer(standIn, budget, isStalled);
     return true;
   }

@@ -22,6 +22,9 @@ import {
 
 /** The first bytes of an HTTP/2 client. */
 const HTTP2_START = Buffer.from('PRI ', 'latin1');
+/** While bytes arrive, a pong follows after this share of `abandonAfterMs` at the latest. */
+const PONG_SHARE = 1 / 2;
+const NO_PING = Buffer.alloc(8);
 
 export interface InboundOwner {
   /** Registers the connection as the peer's only one of its class, or returns why it is refused. */
@@ -47,6 +50,7 @@ export class Inbound implements ConnectionEvents, Grantee {
   #preamble: Buffer | undefined = Buffer.alloc(0);
   #messages: MessageReader | undefined;
   #calls: CallServer | undefined;
+  #pongedMs: number;
   #isPaused = false;
   #isEnded = false;
 
@@ -56,6 +60,7 @@ export class Inbound implements ConnectionEvents, Grantee {
     this.#connection = connection;
     this.remoteAddress = connection.remoteAddress;
     this.heardMs = context.nowMs();
+    this.#pongedMs = this.heardMs;
     this.#reader = new FrameReader(context.pool, HELLO_BYTES_MAX, (frame, own) => this.#onFrame(frame, own));
     this.#outbox = new Outbox(context, context.limits.callQueueBytesMax);
     const { handshakeTimeoutMs } = context.limits;
@@ -103,11 +108,19 @@ export class Inbound implements ConnectionEvents, Grantee {
     this.#connection.setPaused?.(isOverdrawn);
   }
 
-  /** The pings of a paused connection are not read, so both sides would give it up as silent. */
+  /**
+   * Sends a pong without a ping, so that the sender does not give up a connection that works. On a slow network, pings
+   * wait behind megabytes of entries, and those of a paused connection are not read.
+   */
   tick(): void {
-    if (!this.#isPaused) return;
-    this.heardMs = this.#context.nowMs();
-    this.#outbox.frame(FrameType.Pong, Buffer.alloc(8));
+    if (this.#isPaused) this.heardMs = this.#context.nowMs();
+    const isDue = this.heardMs - this.#pongedMs >= PONG_SHARE * this.#context.limits.abandonAfterMs;
+    if (this.#isPaused || isDue) this.#pong(NO_PING);
+  }
+
+  #pong(head: Buffer): void {
+    this.#pongedMs = this.heardMs;
+    this.#outbox.frame(FrameType.Pong, head);
   }
 
   #accept(bytes: Buffer): void {
@@ -156,7 +169,7 @@ export class Inbound implements ConnectionEvents, Grantee {
       case FrameType.Ping: {
         const head = Buffer.from(frame.subarray(FRAME_HEADER_BYTES, headEnd));
         if (this.hello.class === 'control') this.#context.onCondition(this.hello.identity.nodeId, conditionOf(head));
-        this.#outbox.frame(FrameType.Pong, head);
+        this.#pong(head);
         break;
       }
       case FrameType.Call:

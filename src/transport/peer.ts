@@ -17,6 +17,8 @@ import { FrameType, frameType, WireError } from './wire.ts';
 /** Data and call connections are pinged only in every n-th tick, which is enough to notice that they broke. */
 const SLOW_PING_TICKS = 5;
 const SILENT_HEARTBEATS = 2;
+/** Duration of `isDataBlocked`, in multiples of `abandonAfterMs`; long enough for the next connection to time out too. */
+const BLOCKED_TIMEOUTS = 2;
 
 /** Another node: the three connections to it, and its state. */
 export class Peer implements LinkOwner {
@@ -38,6 +40,8 @@ export class Peer implements LinkOwner {
   #lastHeardMs = 0;
   /** When the peer last sent on one of its own connections. Undefined before that, and once it has become mute. */
   #sentMs: number | undefined;
+  #isDataBlocked = false;
+  #dataTimedOutMs = Number.NEGATIVE_INFINITY;
   #ticks = 0;
   #isStopped = false;
 
@@ -63,6 +67,7 @@ export class Peer implements LinkOwner {
       identity: this.#identity,
       reason: this.#reason,
       condition: this.condition,
+      isDataBlocked: this.#isDataBlocked,
     };
   }
 
@@ -137,6 +142,7 @@ export class Peer implements LinkOwner {
       this.#callsLink.ping(nowMs);
     }
     for (const link of this.#links()) link.check(nowMs, sinceMs);
+    this.#isDataBlocked = nowMs - this.#dataTimedOutMs < BLOCKED_TIMEOUTS * this.#context.limits.abandonAfterMs;
     if (this.silentAtMs(sinceMs) <= nowMs) {
       this.#setState('silent', this.#reason ?? `no data was received for ${this.#silentAfterMs} ms`);
     }
@@ -200,6 +206,7 @@ export class Peer implements LinkOwner {
       `A connection ended: ${reason}.`,
     );
     if (link === this.#callsLink && wasOpen) this.#calls.disconnected();
+    if (link === this.#data && code === 'ETIMEDOUT') this.#dataTimedOutMs = this.#context.nowMs();
     const wasSought = link === this.#control && !wasOpen;
     if (!wasSought || this.#addresses.isFirst) {
       if (!wasOpen && code === 'ECONNREFUSED') this.#setState('dead', `nothing listens at ${this.#addressText()}`);

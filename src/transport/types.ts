@@ -49,6 +49,11 @@ export interface PeerStatus {
   readonly reason: string | undefined;
   /** The peer's condition in its latest ping. Undefined for release 0.5. */
   readonly condition?: NodeCondition | undefined;
+  /**
+   * The data connection has lately timed out, because no bytes arrived at the peer. The peer can be `up` all the same:
+   * with a wrong MTU, each new connection opens, and hangs at its first large packet. A slow network does not set this.
+   */
+  readonly isDataBlocked?: boolean;
 }
 
 export interface PeerEvent {

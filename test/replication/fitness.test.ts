@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
+import type { LogId } from '../../src/log/index.ts';
 import { MessageType } from '../../src/raft/index.ts';
 import { Fitness } from '../../src/replication/fitness.ts';
-import { NONE, ORDERS, TestCluster } from './support/cluster.ts';
+import { batchOf, NONE, ORDERS, TestCluster } from './support/cluster.ts';
 
 const IDLE = { ...ORDERS, partition: 1 };
 
@@ -76,23 +77,61 @@ async function slowWrites(cluster: TestCluster, nodes: readonly number[], ms: nu
     assert.equal((await cluster.append(['a'], { timeoutMs: 50_000 })).errorCode, NONE);
 }
 
-test('a leader whose entries reach nobody gives way to the follower with the longest log', async (t) => {
+const LARGE = 'x'.repeat(2_000);
+
+test('a leader whose entries reach nobody gives way to the follower with the longest log', async () => {
   const cluster = await ledByNode1(3);
-  const { transport } = cluster.nodes.get(1)!;
-  const send = transport.send.bind(transport);
-  const unreached = [2];
-  t.mock.method(transport, 'send', (...[group, message, done]: Parameters<typeof send>) => {
-    if (message.type !== MessageType.Append || !unreached.includes(message.to)) return send(group, message, done);
-    done?.();
-    return true;
-  });
-  assert.equal((await cluster.append(['kept'])).errorCode, NONE);
-  unreached.push(3);
-  assert.notEqual((await cluster.append(['lost'], { timeoutMs: 3_000 })).errorCode, NONE);
+  cluster.world.network.dropLarge(1, 2, 1_400);
+  assert.equal((await cluster.append([LARGE])).errorCode, NONE);
+  await cluster.runFor(1_500);
+  cluster.world.network.dropLarge(1, 3, 1_400);
+  assert.notEqual((await cluster.append(['lost', LARGE], { timeoutMs: 3_000 })).errorCode, NONE);
   await cluster.until(() => hasLeft(cluster), 3_000);
+  assert.equal(cluster.leader(), 3);
   assert.equal((await cluster.append(['next'])).errorCode, NONE);
-  assert.deepEqual(await cluster.values(3), ['kept', 'next']);
+  assert.deepEqual(await cluster.values(3), [LARGE, 'next']);
 });
+
+/** Writes to a partition of node 1 with acks=1, without letting time pass. */
+function send(cluster: TestCluster, id: LogId, value: string, acknowledged: string[] = []): void {
+  const options = { acks: 1, origin: 'client', timeoutMs: 30_000, apiVersion: 12 } as const;
+  cluster.world.machine(1).run(async () => {
+    const { errorCode } = await cluster.partition(1, id)!.append(batchOf([value]), options);
+    if (errorCode === NONE) acknowledged.push(value);
+  });
+}
+
+test('it gives way although small entries of another partition get through each new connection', async () => {
+  const cluster = await ledByNode1(10);
+  for (const node of [2, 3]) cluster.world.network.dropLarge(1, node, 1_400);
+  send(cluster, ORDERS, LARGE);
+  for (let ms = 0; ms < 5_500; ms += 500) {
+    send(cluster, IDLE, 'small');
+    await cluster.runFor(500);
+  }
+  assert.notEqual(cluster.leader(), 1);
+});
+
+for (const [name, bytesPerMs, batches, batchBytes] of [
+  ['partitions wait 6 s for their turn', 500, 30, 100_000],
+  ['one batch takes 9 s', 100, 1, 900_000],
+] as const) {
+  test(`a full network on which ${name} moves no leader, and loses no record of acks=1`, async () => {
+    const cluster = await ledByNode1(11);
+    for (const node of [2, 3]) cluster.world.network.slowDown(1, node, bytesPerMs);
+    const opened = cluster.nodes.get(1)!.transport.metrics.connectionsOpened;
+    const acknowledged: string[] = [];
+    for (let count = 0; count < batches; count++) send(cluster, ORDERS, 'x'.repeat(batchBytes));
+    await cluster.runFor(100);
+    send(cluster, IDLE, 'waiting', acknowledged);
+    await cluster.runFor(5_000);
+    assert.deepEqual([acknowledged, await cluster.values(1, IDLE)], [['waiting'], []]);
+    await cluster.runFor(10_000);
+    const { replicas, transport } = cluster.nodes.get(1)!;
+    assert.deepEqual([replicas.metrics.leadershipTransfers, transport.metrics.connectionsOpened], [0, opened]);
+    assert.deepEqual(await cluster.values(2, IDLE), ['waiting']);
+  });
+}
 
 test('a node leads only while it serves clients', async () => {
   const cluster = await ledByNode1(4);

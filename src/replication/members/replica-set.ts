@@ -238,6 +238,12 @@ export class ReplicaSet implements StateListener {
     return this.#isr.every((id) => id === this.#context.nodeId || this.#conditionOf(id) !== undefined);
   }
 
+  /** Whether so many data connections are blocked that this leader's entries cannot reach a majority. */
+  get isCutOff(): boolean {
+    const { transport } = this.#context;
+    return this.#isr.filter((id) => transport?.peer(id).isDataBlocked !== true).length < this.quorum;
+  }
+
   /** Grows whenever a follower acknowledges entries. */
   get receivedTotal(): number {
     return this.#group.members.reduce((sum, { id, received }) => sum + (id === this.#context.nodeId ? 0 : received), 0);
