@@ -58,6 +58,37 @@ for (const [name, limits] of Object.entries({ bytes: { flushBytes: 200 }, messag
   });
 }
 
+for (const [name, nodes, hung] of [
+  ['the only disk', [1], [1]],
+  ["the followers' disks", NODES, [2, 3]],
+  ['all disks', NODES, NODES],
+] as const) {
+  test(`acknowledgements stop a second after flush.ms while writes to ${name} hang, and then resume`, async () => {
+    const cluster = await caching([...nodes]);
+    await cluster.runFor(LIMITS.flushMs + 10);
+    for (const node of hung) cluster.world.slowDisk(node, 3_000_000);
+    let acknowledgedMs = 0;
+    for (; (await cluster.append(['c'], { timeoutMs: 100 })).errorCode === NONE; acknowledgedMs += 100) {
+      assert.ok(acknowledgedMs <= LIMITS.flushMs + 1_000);
+      await cluster.runFor(100);
+    }
+    assert.ok(acknowledgedMs >= 1_000, 'a sync that is a little late delays no producer');
+    for (const node of hung) cluster.world.slowDisk(node, 0);
+    await write(cluster, 'd', 'e', 'f');
+    assert.ok(unwritten(cluster, 1) > 0, 'records are cached again');
+  });
+}
+
+test('caching goes on while the disk of one follower hangs', async () => {
+  const cluster = await caching();
+  cluster.world.slowDisk(3, Number.POSITIVE_INFINITY);
+  for (let count = 0; count < 30; count++) {
+    await write(cluster, 'c');
+    assert.ok(unwritten(cluster, 1) > 0);
+    await cluster.runFor(100);
+  }
+});
+
 test("a coordinator's batch is synced before its acknowledgement, with all before it", async () => {
   const cluster = await caching();
   const batch = buildBatch([{ value: Buffer.from('offset'), timestamp: -1 }], {});

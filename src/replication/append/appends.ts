@@ -13,6 +13,7 @@ import { FirstGaps } from './first-gaps.ts';
 import { isOwnMarker, linkVerdict, markerVerdict } from './link-checks.ts';
 import { isBelowCeiling } from './offset-ceiling.ts';
 import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
+import { SyncDeadline } from './sync-deadline.ts';
 import { TransactionGuards } from './transaction-guards.ts';
 import { UncommittedBytes } from './uncommitted-bytes.ts';
 
@@ -75,6 +76,8 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   readonly #uncommitted: UncommittedBytes;
   readonly #guards: TransactionGuards;
   #gaps: FirstGaps | undefined;
+  /** Created with the first cached batch of a term. */
+  #syncDeadline: SyncDeadline | undefined;
   #lostLeadershipMs = 0;
   #closedWith: WaitEnd | undefined;
 
@@ -143,15 +146,15 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     const baseOffset = options.baseOffset ?? log.logEndOffset;
     if (baseOffset < log.logEndOffset) return Promise.resolve(this.#refused(OFFSET_TAKEN));
     const lastOffset = stamp(batch, baseOffset, group.term);
-    const isCacheable =
-      settings.writeCaching !== undefined &&
-      options.origin === 'client' &&
-      !batchHeader.isTransactional(batch, 0) &&
-      isBelowCeiling(log, lastOffset);
+    const isCacheable = options.origin === 'client' && this.#isCacheable(batch, lastOffset);
     const placed = group.propose(batch, batch === records ? memory : undefined, isCacheable);
     // Leadership is being transferred or is already lost: the client sends the batch to the next leader.
     if (typeof placed === 'string') return Promise.resolve(this.#refused(NOT_LEADER));
     this.#uncommitted.add(placed, batch.length);
+    if (isCacheable) {
+      this.#syncDeadline ??= new SyncDeadline();
+      this.#syncDeadline.add(placed, this.#clock.monotonicMs());
+    }
     // A sole replica waits for `onCached`: until then, a failed write would take the batch.
     if (options.acks === 1 && group.isCaching && this.#isReplicated) this.#waits.written(placed);
     return this.#acknowledge(options, placed, baseOffset, lastOffset, verdict.appendTimeMs);
@@ -201,6 +204,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   onRole(hasLostLeadership: boolean): void {
     if (hasLostLeadership) this.#lostLeadershipMs = this.#clock.monotonicMs();
     this.#gaps = undefined;
+    this.#syncDeadline = undefined;
     this.#uncommitted.clear();
   }
 
@@ -248,6 +252,14 @@ export class Appends implements EntryListener, StateListener, IsrListener {
 
   get #isReplicated(): boolean {
     return this.#replicas.voters.length > 1;
+  }
+
+  #isCacheable(batch: Buffer, lastOffset: Offset): boolean {
+    const { writeCaching } = this.#partition.settings;
+    const { log, commitIndex } = this.#group;
+    if (writeCaching === undefined || batchHeader.isTransactional(batch, 0) || !isBelowCeiling(log, lastOffset))
+      return false;
+    return this.#syncDeadline?.isOverdue(commitIndex, writeCaching.flushMs, this.#clock.monotonicMs()) !== true;
   }
 
   /** Undefined if no other node can have led the partition. */
