@@ -33,6 +33,7 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
   ['protocol/logins', 'nine clients encrypt and log in, with every protocol and mechanism'],
   ['protocol/delegation-tokens', "Kafka's tool manages delegation tokens, and a Java client logs in with them"],
   ['protocol/record-acls', "records the decisions of Kafka's authorizer for test/security/acls.test.ts"],
+  ['protocol/record-compression', 'records which compressed forms Kafka accepts, and its consumer reads'],
 
   ['web/console', 'Chromium uses every page of the console on three nodes'],
   ['web/diagnosis', 'kafkajs, librdkafka and Java in nine states, such as slow or crashing, each get their finding'],

@@ -76,7 +76,7 @@ export function checkBatch(batch: Buffer, terms: CheckTerms): BatchCheck {
       return { summary: inspectRecords(batch, 0, terms), codec: ownCodec, sizeBytes: batch.length };
     }
     const { codec, sizeBytesMax } = terms.recompression;
-    return withDecompressed(ownCodec, recordsOf(batch), terms.uncompressedBytesMax, (records) => {
+    const recompress = (records: Buffer): CheckedBatch => {
       const summary = inspectDecompressed(batch, 0, terms, records);
       const stored = compress(codec, records);
       const sizeBytes = batchHeader.HEADER_BYTES + stored.length;
@@ -86,7 +86,8 @@ export function checkBatch(batch: Buffer, terms: CheckTerms): BatchCheck {
       stored.copy(bytes, batchHeader.HEADER_BYTES);
       batchHeader.setCompression(bytes, codec);
       return { summary, codec, sizeBytes, bytes };
-    });
+    };
+    return withDecompressed(ownCodec, recordsOf(batch), terms.uncompressedBytesMax, recompress, terms.isStrict);
   });
 }
 

@@ -109,8 +109,9 @@ test('some check runs each program of compat/ and bench/, and each long test', (
   const scripts = globSync('.ci/checks/*').map((file) => readFileSync(file, 'utf8'));
   const commands = [...CHECKS.flatMap((check) => check.commands), ...scripts].join('\n');
   const started = [...commands.matchAll(/compat\/run\.ts (\S+)/g)].map(([, name]) => name);
-  // Two programs record the answers of other servers for unit tests, and check nothing.
-  assert.deepEqual(new Set([...started, 'protocol/record-acls', 'web/record-opensearch']), new Set(PROGRAMS.keys()));
+  // These programs record the answers of other servers for unit tests, and check nothing.
+  const recorders = ['protocol/record-acls', 'protocol/record-compression', 'web/record-opensearch'];
+  assert.deepEqual(new Set([...started, ...recorders]), new Set(PROGRAMS.keys()));
   const run = new Set(globSync(commands.match(/(bench|test)\/[\w/*.!(|)-]+\.ts/g) ?? []));
   const sources = globSync('{compat,bench}/**/*.ts', { exclude: ['**/node_modules'] });
   const text = sources.map((file) => readFileSync(file, 'utf8')).join('\n');

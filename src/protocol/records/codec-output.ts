@@ -1,5 +1,5 @@
 import { freeMemory } from '../../base/index.ts';
-import { RecordsError } from './records-error.ts';
+import { RecordsError, type RecordsFault } from './records-error.ts';
 
 /** Short copies move this many bytes at a time, and so read and write up to as many behind their end. */
 const STRIDE_BYTES = 16;
@@ -8,6 +8,8 @@ const SHORT_COPY_BYTES = 256;
 const FIRST_BYTES = 32 << 10;
 /** The size of a piece of output, where the format leaves a choice. */
 export const PIECE_BYTES = 128 << 10;
+/** Java's readers of gzip and snappy recurse for each empty stream, and some thousands overflow their stack. */
+export const EMPTY_STREAMS_MAX = 1_000;
 
 /**
  * Writes to a CodecOutput and pauses after each piece. Yields how many of the last bytes later pieces may refer to.
@@ -22,9 +24,12 @@ export class CodecOutput {
   size = 0;
   /** Bytes that were discarded from the start. */
   dropped = 0;
+  /** Refuse forms that the decoders can read, but Kafka's Java consumer cannot. */
+  isStrict = false;
   #bytesMax = 0;
 
-  begin(bytesMax: number): this {
+  begin(bytesMax: number, isStrict = false): this {
+    this.isStrict = isStrict;
     this.size = 0;
     this.dropped = 0;
     this.#bytesMax = bytesMax;
@@ -61,6 +66,12 @@ export class CodecOutput {
     this.bytes.copyWithin(0, count, this.size);
     this.size = keptBytes;
     this.dropped += count;
+  }
+
+  /** Throws if the output is strict. `fault` gives the error code that Kafka returns for this form. */
+  unreadableInJava(what: string, fault: RecordsFault = 'undecodable'): void {
+    if (!this.isStrict) return;
+    throw new RecordsError(fault, `Java consumers cannot read ${what}: change the producer's compression.`);
   }
 
   tooLarge(): RecordsError {

@@ -1,5 +1,6 @@
 import { freeMemory } from '../../base/index.ts';
 import { CodecOutput, type Decoding } from './codec-output.ts';
+import { decodeGzip } from './gzip.ts';
 import { Compression } from './header.ts';
 import { compressLz4, decodeLz4 } from './lz4.ts';
 import { RecordsError } from './records-error.ts';
@@ -34,15 +35,19 @@ export function decompress(codec: number, bytes: Buffer, bytesMax: number): Buff
   return codec === Compression.None ? bytes : resultOf(decodeAll(codec, bytes, bytesMax));
 }
 
-/** Like {@link decompress}, without allocating: `records` is valid only until `use` returns. */
+/**
+ * Like {@link decompress}, without allocating: `records` is valid only until `use` returns. For `isStrict`, see
+ * InspectOptions.
+ */
 export function withDecompressed<Result>(
   codec: number,
   bytes: Buffer,
   bytesMax: number,
   use: (records: Buffer) => Result,
+  isStrict = false,
 ): Result {
   if (codec === Compression.None) return use(bytes);
-  const output = decodeAll(codec, bytes, bytesMax);
+  const output = decodeAll(codec, bytes, bytesMax, isStrict);
   try {
     return use(output.bytes.subarray(0, output.size));
   } finally {
@@ -72,7 +77,7 @@ export function* decompressChunks(codec: number, bytes: Buffer, bytesMax: number
 function decode(codec: number, bytes: Buffer, output: CodecOutput): Decoding {
   switch (codec) {
     case Compression.Gzip:
-      return ZlibContext.take('gunzip').decompress(bytes, output);
+      return decodeGzip(bytes, output);
     case Compression.Snappy:
       return decodeSnappy(bytes, output);
     case Compression.Lz4:
@@ -84,8 +89,8 @@ function decode(codec: number, bytes: Buffer, output: CodecOutput): Decoding {
   }
 }
 
-function decodeAll(codec: number, bytes: Buffer, bytesMax: number): CodecOutput {
-  const output = takeOutput(bytesMax);
+function decodeAll(codec: number, bytes: Buffer, bytesMax: number, isStrict = false): CodecOutput {
+  const output = takeOutput(bytesMax, isStrict);
   try {
     for (const _ of decode(codec, bytes, output));
     return output;
@@ -95,10 +100,10 @@ function decodeAll(codec: number, bytes: Buffer, bytesMax: number): CodecOutput 
   }
 }
 
-function takeOutput(bytesMax: number): CodecOutput {
+function takeOutput(bytesMax: number, isStrict = false): CodecOutput {
   const output = kept ?? new CodecOutput();
   kept = undefined;
-  return output.begin(bytesMax);
+  return output.begin(bytesMax, isStrict);
 }
 
 function release(output: CodecOutput): void {

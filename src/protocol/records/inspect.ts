@@ -33,6 +33,11 @@ export interface InspectOptions {
   readonly uncompressedBytesMax: number;
   /** Allows gaps between the offset deltas, as after compaction. Otherwise they must be 0, 1, 2 and so on. */
   readonly gapsAllowed?: boolean;
+  /**
+   * Refuses forms of compression that Kafka's Java consumer cannot read. Only for new batches: earlier releases have
+   * stored such forms.
+   */
+  readonly isStrict?: boolean;
 }
 
 /**
@@ -60,13 +65,13 @@ export function inspectDecompressed(
   const codec = header.compression(buffer, at);
   const from = at + header.HEADER_BYTES;
   const baseTimestamp = header.baseTimestamp(buffer, at);
-  const { uncompressedBytesMax, gapsAllowed = false } = options;
+  const { uncompressedBytesMax, gapsAllowed = false, isStrict } = options;
   const check = (bytes: Buffer, start = 0, to = bytes.length) =>
     walk(new VarintCursor(bytes, start, to), count, baseTimestamp, gapsAllowed);
   let summary: ReturnType<typeof walk>;
   if (codec === header.Compression.None) summary = check(buffer, from, end);
   else if (uncompressed !== undefined) summary = check(uncompressed);
-  else summary = withDecompressed(codec, buffer.subarray(from, end), uncompressedBytesMax, check);
+  else summary = withDecompressed(codec, buffer.subarray(from, end), uncompressedBytesMax, check, isStrict);
   if (summary.lastDelta > lastOffsetDelta || (!gapsAllowed && summary.lastDelta !== lastOffsetDelta)) {
     throw new RecordsError(
       'invalid',

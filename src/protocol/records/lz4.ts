@@ -1,7 +1,7 @@
 /**
- * Reads and writes LZ4 frames, in all forms that Kafka's clients write: with or without content size and checksums, one
- * or many blocks, independent or linked blocks, several frames in a row, and skippable frames. The decoder is our own
- * because the native one cannot write to a given buffer, which makes it slower, and does not read all of these.
+ * Reads and writes LZ4 frames: with or without content size and checksums, one or many blocks, independent or linked
+ * blocks, several frames in a row, and skippable frames. The decoder is our own because the native one cannot write to a
+ * given buffer, which makes it slower, and does not read all of these. Java reads one frame with independent blocks.
  */
 import { type CodecOutput, copyLiterals, copyMatch, type Decoding, viewOf } from './codec-output.ts';
 import { native } from './native.ts';
@@ -11,6 +11,9 @@ import { xxhash32 } from './xxhash32.ts';
 const MAGIC = 0x184d2204;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const MATCH_MIN = 4;
+/** The format's rules for the end of a block: literals behind the last match, and bytes from its start to the block size. */
+const LAST_LITERALS_MIN = 5;
+const LAST_MATCH_MARGIN = 12;
 /** A byte of a block adds at most this much to a length. */
 const GROWTH_MAX = 255;
 /** Largest distance of a match. */
@@ -41,6 +44,8 @@ class FrameDecoder {
   readonly #in: Buffer;
   readonly #out: CodecOutput;
   #at = 0;
+  /** Java ignores all that follows the first end mark or empty block. This is the size of the content up to there. */
+  #javaEnd: number | undefined;
 
   constructor(input: Buffer, output: CodecOutput) {
     this.#in = input;
@@ -48,12 +53,16 @@ class FrameDecoder {
   }
 
   *frames(): Decoding {
+    const out = this.#out;
     while (this.#at < this.#in.length) {
       const magic = this.#uint32();
       if (magic === MAGIC) yield* this.#frame();
       else if ((magic & 0xfffffff0) === (SKIPPABLE_MAGIC | 0)) this.#skip(this.#uint32());
       else throw corrupt(`magic ${magic.toString(16)} at ${this.#at - 4}`);
+      if (this.#javaEnd === undefined) out.unreadableInJava('LZ4 data that begins with a skippable frame');
     }
+    if (out.size > (this.#javaEnd ?? 0))
+      out.unreadableInJava('LZ4 data with records in a second frame, or behind an empty block', 'invalid');
   }
 
   *#frame(): Decoding {
@@ -65,6 +74,10 @@ class FrameDecoder {
     const blockBytesMax = 1 << (8 + 2 * ((blockDescriptor >> 4) & 7));
     if (blockBytesMax < WINDOW_BYTES) throw corrupt(`block size code ${blockDescriptor >> 4}`);
     const independent = (flags & 0x20) !== 0;
+    if (this.#javaEnd === undefined) {
+      if (!independent) out.unreadableInJava('LZ4 data with linked blocks instead of independent ones');
+      if ((blockDescriptor & 0x8f) !== 0) out.unreadableInJava('LZ4 data with reserved bits in its header');
+    }
     const contentBytes = (flags & 0x08) !== 0 ? this.#uint32() + this.#uint32() * 0x100000000 : -1;
     if (contentBytes > out.room) throw out.tooLarge();
     if ((flags & 0x01) !== 0) throw corrupt('a dictionary');
@@ -81,12 +94,15 @@ class FrameDecoder {
       if ((flags & 0x10) !== 0 && this.#uint32() !== xxhash32(this.#in, blockAt, blockAt + length)) {
         throw corrupt('wrong checksum of a block');
       }
-      const floor = independent ? out.size : Math.max(0, from - out.dropped);
+      const start = out.size;
+      const floor = independent ? start : Math.max(0, from - out.dropped);
       const block = this.#in.subarray(blockAt, blockAt + length);
       if (sizeField > 0x7fffffff) out.append(block);
       else decodeBlock(block, out, floor, blockBytesMax);
+      if (out.size === start) this.#javaEnd ??= start;
       yield WINDOW_BYTES;
     }
+    this.#javaEnd ??= out.size;
     if ((flags & 0x04) !== 0) {
       const checksum = this.#uint32();
       if (out.dropped === 0 && checksum !== xxhash32(out.bytes, from, out.size))
@@ -118,15 +134,24 @@ class FrameDecoder {
 function decodeBlock(block: Buffer, output: CodecOutput, floor: number, blockBytesMax: number): void {
   const room = Math.min(output.room, blockBytesMax, block.length * GROWTH_MAX);
   output.reserve(room);
-  const size = decodeSequences(viewOf(block), output.view, output.size, floor, output.size + room);
+  const size = decodeSequences(viewOf(block), output, floor, output.size + room, blockBytesMax);
   if (size === -1) throw room === output.room ? output.tooLarge() : corrupt('a block of more than the stated size');
   output.size = size;
 }
 
-/** Writes from `start` on. Returns the end of the output, or -1 if it would be behind `limit`. */
-function decodeSequences(input: DataView, out: DataView, start: number, floor: number, limit: number): number {
+/** Writes behind the output's content. Returns the new size, or -1 if it would exceed `limit`. */
+function decodeSequences(
+  input: DataView,
+  output: CodecOutput,
+  floor: number,
+  limit: number,
+  blockBytesMax: number,
+): number {
+  const { view: out, size: start } = output;
   const end = input.byteLength;
   let size = start;
+  let matchAt = -1;
+  let matchEnd = -1;
   for (let at = 0; at < end; ) {
     const token = input.getUint8(at++);
     let literals = token >> 4;
@@ -160,8 +185,12 @@ function decodeSequences(input: DataView, out: DataView, start: number, floor: n
     if (distance === 0 || distance > size - floor) throw corrupt('a match before the start of the output');
     if (match > limit - size) return -1;
     copyMatch(out, size, distance, match);
+    matchAt = size;
     size += match;
+    matchEnd = size;
   }
+  if (matchAt !== -1 && (size - matchEnd < LAST_LITERALS_MIN || matchAt - start > blockBytesMax - LAST_MATCH_MARGIN))
+    output.unreadableInJava('LZ4 data with a match too close to the end of its block');
   return size;
 }
 

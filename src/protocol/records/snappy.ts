@@ -3,7 +3,7 @@
  * Java's consumer requires: a header of 16 bytes, then blocks, each with its compressed length as int32.
  */
 import { freeOwnMemory } from '../../base/index.ts';
-import type { CodecOutput, Decoding } from './codec-output.ts';
+import { type CodecOutput, type Decoding, EMPTY_STREAMS_MAX } from './codec-output.ts';
 import { native } from './native.ts';
 import { RecordsError } from './records-error.ts';
 
@@ -31,7 +31,7 @@ export function compressSnappy(bytes: Buffer): Buffer {
 /** Decodes either format. A block that would exceed the limit is rejected before memory is allocated for it. */
 export function* decodeSnappy(bytes: Buffer, output: CodecOutput): Decoding {
   const isFramed = bytes.length >= XERIAL_MAGIC.length && XERIAL_MAGIC.compare(bytes, 0, XERIAL_MAGIC.length) === 0;
-  for (const { from, to } of isFramed ? xerialBlocks(bytes) : [{ from: 0, to: bytes.length }]) {
+  for (const { from, to } of isFramed ? xerialBlocks(bytes, output) : [{ from: 0, to: bytes.length }]) {
     if (uncompressedBytes(bytes, from, to) > output.room) throw output.tooLarge();
     const block = uncompress(bytes.subarray(from, to));
     output.append(block);
@@ -40,18 +40,23 @@ export function* decodeSnappy(bytes: Buffer, output: CodecOutput): Decoding {
   }
 }
 
-function xerialBlocks(bytes: Buffer): { from: number; to: number }[] {
+function xerialBlocks(bytes: Buffer, output: CodecOutput): { from: number; to: number }[] {
   if (bytes.length < XERIAL_HEADER.length) throw corrupt('a header that is cut off');
   const blocks: { from: number; to: number }[] = [];
   let at = XERIAL_HEADER.length;
+  let emptyStreams = 0;
   while (at < bytes.length) {
     if (bytes.length - at < 4) throw corrupt('a length that is cut off');
     const length = bytes.readInt32BE(at);
     if (length === XERIAL_MAGIC_INT32) {
       if (bytes.length - at < XERIAL_HEADER.length) throw corrupt('a header that is cut off');
+      // Java checks the version in all headers but the first.
+      if (bytes.readInt32BE(at + XERIAL_MAGIC.length) < 1) output.unreadableInJava('snappy data of a version below 1');
+      if (++emptyStreams > EMPTY_STREAMS_MAX) output.unreadableInJava('snappy data with so many empty streams');
       at += XERIAL_HEADER.length;
       continue;
     }
+    emptyStreams = 0;
     at += 4;
     if (length <= 0 || length > bytes.length - at) throw corrupt(`a block of ${length} bytes`);
     blocks.push({ from: at, to: at + length });

@@ -13,6 +13,8 @@ const BLOCK_HEADER_BYTES = 3;
 const RUN_LENGTH_BLOCK = 1;
 /** Clients write one frame. Each can make the decoder allocate a window, so a megabyte of empty ones must be rejected. */
 const FRAMES_MAX = 64;
+/** The default limit of the zstd library. */
+const WINDOW_BYTES_MAX = 2 ** 27;
 
 export function* decodeZstd(input: Buffer, output: CodecOutput): Decoding {
   for (let at = 0, frames = 0; at < input.length || frames === 0; frames++) {
@@ -21,23 +23,30 @@ export function* decodeZstd(input: Buffer, output: CodecOutput): Decoding {
     const magic = input.readUInt32LE(at);
     const isSkippable = magic >>> 4 === SKIPPABLE_MAGIC >>> 4;
     if (magic !== MAGIC && !isSkippable) throw corrupt(`magic ${magic.toString(16)} at ${at}`);
-    const end = isSkippable ? at + 8 + input.readUInt32LE(at + 4) : frameEnd(input, at + 4);
+    const end = isSkippable ? at + 8 + input.readUInt32LE(at + 4) : frameEnd(input, at + 4, output);
     if (end > input.length) throw corrupt('an end in the middle of a frame');
     if (!isSkippable) yield* ZlibContext.take('zstdDecompress').decompress(input.subarray(at, end), output);
     at = end;
   }
 }
 
-/** Behind the input if the frame is cut off. */
-function frameEnd(input: Buffer, descriptorAt: number): number {
+/**
+ * Behind the input if the frame is cut off. Checks the window, which the library ignores if a frame states its size and
+ * fits into the output. Java's output is smaller than ours.
+ */
+function frameEnd(input: Buffer, descriptorAt: number, output: CodecOutput): number {
   const descriptor = input[descriptorAt]!;
   const windowBytes = (descriptor & 0x20) === 0 ? 1 : 0;
   const dictionaryIdBytes = (1 << (descriptor & 3)) >> 1;
   const contentSizeBytes = descriptor >> 6 === 0 ? 1 - windowBytes : 1 << (descriptor >> 6);
   const checksumBytes = (descriptor & 0x04) === 0 ? 0 : 4;
+  const windowCode = input[descriptorAt + 1]!;
+  const window = windowBytes === 0 ? WINDOW_BYTES_MAX : 2 ** (7 + (windowCode >> 3)) * (8 + (windowCode & 7));
+  if (window > WINDOW_BYTES_MAX) output.unreadableInJava('zstd data with a window above 128 MiB');
   let at = descriptorAt + 1 + windowBytes + dictionaryIdBytes + contentSizeBytes;
   while (at + BLOCK_HEADER_BYTES <= input.length) {
     const block = input.readUIntLE(at, BLOCK_HEADER_BYTES);
+    if (block >> 3 > window) output.unreadableInJava('zstd data with a block larger than its window');
     at += BLOCK_HEADER_BYTES + (((block >> 1) & 3) === RUN_LENGTH_BLOCK ? 1 : block >> 3);
     if ((block & 1) !== 0) return at + checksumBytes;
   }

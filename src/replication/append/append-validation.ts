@@ -17,7 +17,7 @@ import { checkClientProducer, checkCoordinatorProducer } from './producer-checks
 import { faultyRecords, hasFaultyRecord } from './record-faults.ts';
 import type { TransactionGuards } from './transaction-guards.ts';
 
-const decompression = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX };
+const decompression = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX, isStrict: true };
 /** The first Produce version that supports zstd (KIP-110). */
 const ZSTD_VERSION_MIN = 7;
 
