@@ -1,10 +1,11 @@
-import { invalidTopicConfigs, type LiveConfig } from '../config/index.ts';
+import { invalidTopicConfigs, type LiveConfig, ResourceType } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import { countNodes, ownerOf } from './event-loops.ts';
 import { coordinatorTopics } from './internal-topics.ts';
 import type { Member } from './members.ts';
 import { placeReplicas } from './placement.ts';
+import { withoutRepeats } from './repeated-settings.ts';
 import type { MetadataState } from './state.ts';
 import { invalidTopicName, METADATA_TOPIC, SHARE_GROUP_STATE, TRANSACTION_STATE } from './topic-names.ts';
 import { ApiError, type NewTopic, type TopicImage } from './types.ts';
@@ -40,7 +41,7 @@ export function planTopic(
 ): TopicPlan {
   const coordinatorTopic = coordinatorTopics.get(topic.name);
   checkNewName(topic.name, internal && coordinatorTopic !== undefined, state);
-  const configs = checkConfigs(topic, config);
+  const configs = checkConfigs(topic, config, state.featureLevel);
   const partitionsDefault = config.number(coordinatorTopic?.partitions ?? 'num.partitions');
   const defaults = { partitions: partitionsDefault, replicationFactor: defaultFactor(topic, config) };
   const replicas =
@@ -123,9 +124,18 @@ function checkNewName(name: string, mayBeReserved: boolean, state: MetadataState
   }
 }
 
-function checkConfigs({ configs: given, isRestored }: NewTopic, config: LiveConfig): Readonly<Record<string, string>> {
+function checkConfigs(
+  { configs: given, isRestored }: NewTopic,
+  config: LiveConfig,
+  featureLevel: number,
+): Readonly<Record<string, string>> {
   const configs = new Map<string, string>();
-  for (const [name, value] of given) {
+  for (const [name, value] of withoutRepeats(given, {
+    resourceType: ResourceType.Topic,
+    present: new Map(),
+    config,
+    featureLevel,
+  })) {
     if (value === null)
       throw new ApiError(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${name}.`);
     configs.set(name, value);

@@ -8,7 +8,7 @@ import {
   isSettingOfCluster,
   ResourceType,
 } from '../../config/index.ts';
-import { ApiError, invalidTopicName, LINK_SOURCE, METADATA_TOPIC } from '../../metadata/index.ts';
+import { ApiError, invalidTopicName, LINK_SOURCE, METADATA_TOPIC, withoutRepeats } from '../../metadata/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { asRefusal, type Refusal, refusalOf } from '../requests/api-errors.ts';
 import { duplicatesOf } from '../requests/duplicates.ts';
@@ -127,8 +127,14 @@ async function alter<Resource extends AlteredResource>(
   { target, buildsOn }: Alteration<Resource>,
 ): Promise<boolean> {
   const { resourceType, resourceName } = resource;
-  const present = services.metadata.dynamicConfigs(resourceType, resourceName);
-  const wanted = target(resource, present);
+  const { config, metadata } = services;
+  const present = metadata.dynamicConfigs(resourceType, resourceName);
+  const asked = target(resource, present);
+  // The defaults of the cluster are described with their stored values only.
+  const wanted =
+    resourceName === ''
+      ? asked
+      : withoutRepeats(asked, { resourceType, present, config, featureLevel: metadata.featureLevel });
   requireAllowed(services, resource, wanted);
   requireExistence(services, resource);
   if (resourceType === ResourceType.ClientMetrics) await compileMatch(wanted.get('match') ?? '');

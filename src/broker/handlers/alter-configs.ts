@@ -1,5 +1,5 @@
 import type { ApiHandler } from '../../api/index.ts';
-import { ApiError } from '../../metadata/index.ts';
+import { ApiError, SOURCE_SETTINGS } from '../../metadata/index.ts';
 import { alterConfigsApi } from '../../protocol/generated/alter-configs.ts';
 import { type AlterConfigsRequest, type AlterConfigsResponseInput, ErrorCode } from '../../protocol/index.ts';
 import { alterResources } from '../cluster/config-resources.ts';
@@ -7,7 +7,7 @@ import type { BrokerServices } from '../types.ts';
 
 /**
  * AlterConfigs, versions 0 to 2: replaces all dynamic settings of a resource. Settings that are not in the request are
- * deleted.
+ * deleted, except for the source of a mirror or an attached topic.
  */
 export function alterConfigsHandler(
   services: BrokerServices,
@@ -19,8 +19,8 @@ export function alterConfigsHandler(
     access: 'each',
     async handle(context, request) {
       const responses = await alterResources(services, context, request.resources, request.validateOnly, {
-        target({ configs }) {
-          const wanted = new Map<string, string>();
+        target({ configs }, present) {
+          const wanted = new Map([...present].filter(([name]) => SOURCE_SETTINGS.includes(name)));
           for (const { name, value } of configs) {
             if (value === null) throw new ApiError(ErrorCode.INVALID_REQUEST, `Null value not supported for: ${name}.`);
             wanted.set(name, value);

@@ -1,6 +1,6 @@
 import { AclOperation, AclResource, type ApiHandler, CLUSTER_RESOURCE, type RequestContext } from '../../api/index.ts';
-import { describeTopic } from '../../config/index.ts';
-import { ApiError, LINK_SOURCE, type NewTopic, type TopicImage } from '../../metadata/index.ts';
+import { describeTopic, ResourceType } from '../../config/index.ts';
+import { ApiError, LINK_SOURCE, type NewTopic, type TopicImage, withoutRepeats } from '../../metadata/index.ts';
 import { createTopicsApi } from '../../protocol/generated/create-topics.ts';
 import {
   type CreateTopicsRequest,
@@ -49,11 +49,11 @@ async function create(
     return refusal(topic.name, ErrorCode.THROTTLING_QUOTA_EXCEEDED, QUOTA_EXCEEDED);
   try {
     const creation = async (): Promise<TopicImage> => {
-      const wanted = newTopic(topic);
+      const wanted = newTopic(services, topic);
       if (wanted.configs.has(LINK_SOURCE))
         throw new ApiError(
           ErrorCode.INVALID_CONFIG,
-          `${LINK_SOURCE} is set only by a link: see "chronik link create".`,
+          `${LINK_SOURCE} is set only by a link: see "chronik link create". A link creates a deleted mirror again by itself; for an ordinary topic, leave the setting out.`,
         );
       const complete = wanted.configs.has('remote.source') ? await attached(services, context, wanted) : wanted;
       return services.controller.createTopic(complete, { validateOnly: request.validateOnly });
@@ -88,7 +88,7 @@ async function attached(services: HandlerServices, context: RequestContext, topi
 }
 
 /** Throws ApiError if a partition is assigned twice. */
-function newTopic(topic: CreateTopicsRequestCreatableTopic): NewTopic {
+function newTopic({ config, metadata }: HandlerServices, topic: CreateTopicsRequestCreatableTopic): NewTopic {
   const { name, numPartitions, replicationFactor } = topic;
   const [duplicate] = duplicatesOf(topic.assignments.map(({ partitionIndex }) => partitionIndex));
   if (duplicate !== undefined) {
@@ -97,12 +97,18 @@ function newTopic(topic: CreateTopicsRequestCreatableTopic): NewTopic {
       `The manual assignment names partition ${duplicate} more than once.`,
     );
   }
+  const resource = {
+    resourceType: ResourceType.Topic,
+    present: new Map(),
+    config,
+    featureLevel: metadata.featureLevel,
+  };
   return {
     name,
     numPartitions,
     replicationFactor,
     assignments: new Map(topic.assignments.map(({ partitionIndex, brokerIds }) => [partitionIndex, brokerIds])),
-    configs: new Map(topic.configs.map((config) => [config.name, config.value])),
+    configs: withoutRepeats(new Map(topic.configs.map((each) => [each.name, each.value])), resource),
   };
 }
 
