@@ -1,3 +1,4 @@
+import { isMissingPath } from '../base/index.ts';
 import { isWildcard } from './addresses.ts';
 import type { Given } from './given.ts';
 import type { ReadFile } from './image-files.ts';
@@ -89,9 +90,14 @@ export function volumeWarnings(image: KafkaSettings, above: Given, readFile: Rea
     .map((path) => `The volume at ${path} gets no records. If it is meant for them, mount it at ${DATA} instead.`);
 }
 
-/** Whether a server has run in this data folder. */
+/** Whether a server may have run in this data folder. If it cannot be read, the start fails there and says why. */
 export function hasData(folder: string, readFile: ReadFile): boolean {
-  return textOf(`${folder}/format`, readFile) !== undefined;
+  try {
+    readFile(`${folder}/format`);
+    return true;
+  } catch (error) {
+    return !isMissingPath(error);
+  }
 }
 
 function volumeOfKafka({ assignments, zooKeeper }: KafkaSettings, readFile: ReadFile): string | undefined {

@@ -1,3 +1,4 @@
+import { isMissingPath } from '../base/index.ts';
 import { decodeText } from './file-text.ts';
 import type { KafkaProperty } from './kafka-properties.ts';
 import { ConfigError } from './names.ts';
@@ -15,8 +16,8 @@ export function mountedFile(path: string, readFile: ReadFile): Uint8Array | unde
   try {
     return Buffer.from(readFile(path));
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code !== 'EACCES' && code !== 'EISDIR') return undefined;
+    if (isMissingPath(error)) return undefined;
+    const { message } = error as Error;
     throw new ConfigError(`Cannot read ${path}: ${message}. Make it a file that the container's user may read.`, {
       cause: error,
     });

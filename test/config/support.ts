@@ -4,7 +4,7 @@ import { ConfigError, parseServerOptions, type ServerOptions } from '../../src/c
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
 export function noFile(path: string): string {
-  throw new Error(`no file ${path} in this test`);
+  throw Object.assign(new Error(`no file ${path} in this test`), { code: 'ENOENT' });
 }
 
 /** Returns the options that result from a command line, environment variables and files. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { parseServerOptions, type ServerOptions } from '../../src/config/index.ts';
+import { noFile } from '../config/support.ts';
 
 function optionsOf(
   environment: Record<string, unknown>,
@@ -13,7 +14,7 @@ function optionsOf(
     name,
     String(value),
   ]);
-  const readFile = (path: string) => files[path] ?? assert.fail(`no file ${path}`);
+  const readFile = (path: string) => files[path] ?? noFile(path);
   const parsed = parseServerOptions(args, Object.fromEntries(texts), readFile, 'box');
   return (parsed as { options: ServerOptions }).options;
 }
@@ -206,6 +207,16 @@ test('a volume that gets no data is reported', () => {
   assert.match(warned({ KAFKA_LOG_DIRS: '/bitnami2' }, mounts('/bitnami')), /bitnami2 is in no volume/);
   assert.equal(warned({ KAFKA_LOG_DIRS: '/bitnami/logs' }, mounts('/bitnami')), '');
   assert.equal(optionsOf({}, mounts('/tmp/kafka-logs')).dataDir, '/tmp/kafka-logs');
+});
+
+test('a file that cannot be read is not taken for absent', () => {
+  const parse = (unreadable: string) =>
+    parseServerOptions(['standalone'], { CHRONIK_CONTAINER: 'true', KAFKA_LOG_DIRS: '/logs' }, (path) => {
+      if (path === unreadable) throw Object.assign(new Error('i/o error'), { code: 'EIO' });
+      return noFile(path);
+    }) as { options: ServerOptions };
+  assert.deepEqual([parse('').options.dataDir, parse('/data/format').options.dataDir], ['/logs', '/data']);
+  assert.throws(() => parse('/mnt/shared/config/server.properties'), /Cannot read .*server.properties: i.o error/);
 });
 
 test('the volumes of wurstmeister, Debezium and Redpanda are used, and an unknown one is reported', () => {
