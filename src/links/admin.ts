@@ -13,6 +13,7 @@ import { recordedMoves } from './sync/move.ts';
 import { ACTIONS, chosenTopics, invalid, transition } from './transitions.ts';
 import type { Link, LinkedTopic, LinkServices } from './types.ts';
 import { refuseTakenNames, refuseUncopied } from './uncopied.ts';
+import { recordedReturns, valuesOfReturns } from './way-back/recorded-returns.ts';
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 const ADDRESS = /^([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\]):(\d{1,5})$/;
@@ -77,6 +78,7 @@ export class LinkAdmin {
         options: Object.entries(link.options).map(([name, value]) => ({ name, value })),
         topics: status.topics.map((topic) => ({ ...topic, promotedMs: topic.promotion?.promotedMs ?? -1 })),
         moves: includePartitions ? recordedMoves(store.values(link.name), status.topics) : [],
+        returns: includePartitions ? recordedReturns(store.values(link.name)) : [],
       };
     });
     return { links: await Promise.all(described) };
@@ -114,7 +116,8 @@ export class LinkAdmin {
       // A promotion that is asked for again keeps its checks.
       const actions = (link.actions ?? 0) + (action === 'promote' && isUnderWay ? 0 : 1);
       const next = validate({ ...withGaps(changed(link, request), request, chosen), quietMs, actions });
-      return transition(action, next, chosen, request.topics === null);
+      const values = valuesOfReturns(request.returns, topics);
+      return { ...transition(action, next, chosen, request.topics === null), values };
     });
     this.#services.logger.info({ link: name, action, topics: request.topics?.join(',') }, `changed the link ${name}`);
     return { topics: chosen.map((topic) => topic.name) };

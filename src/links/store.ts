@@ -23,6 +23,8 @@ interface TopicRecord {
 export interface LinkUpdate {
   readonly link?: Link;
   readonly topics?: readonly LinkedTopic[];
+  /** Other values of the link, by key. */
+  readonly values?: Values;
 }
 
 export interface NewMirror {
@@ -116,8 +118,9 @@ export class LinkStore {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const current = this.existing(name);
       const values = this.values(name);
-      const { link, topics = [] } = plan(current, this.topics(current));
+      const { link, topics = [], values: others = [] } = plan(current, this.topics(current));
       const changes = new Map(topics.map((topic) => [TOPIC_PREFIX + topic.name, recordText(topic)]));
+      for (const [key, value] of others) changes.set(key, value);
       if (link !== undefined) changes.set(LINK_KEY, JSON.stringify(link));
       const basis = new Map([LINK_KEY, ...changes.keys()].map((key) => [key, values.get(key) ?? null]));
       if (await this.#store.swap(name, basis, changes)) return;

@@ -4,7 +4,7 @@ import { ErrorCode } from '../protocol/index.ts';
 import type { LinkUpdate } from './store.ts';
 import type { Link, LinkedTopic, TopicState } from './types.ts';
 
-export const ACTIONS = ['pause', 'resume', 'promote', 'failover', 'cancel', 'update'] as const;
+export const ACTIONS = ['pause', 'resume', 'promote', 'failover', 'cancel', 'update', 'return'] as const;
 export type Action = (typeof ACTIONS)[number];
 
 /** The topics that these names or patterns stand for; all with null. Throws ApiError for one that matches none. */
@@ -67,6 +67,7 @@ export function transition(action: Action, link: Link, topics: readonly LinkedTo
       }
       return { link: { ...link, ending: 'none' }, topics: move(inState('promoting'), 'copying') };
     case 'update':
+    case 'return':
       return { link };
   }
 }

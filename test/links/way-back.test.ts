@@ -8,7 +8,7 @@ import {
   ResourceType,
   sendRecords,
 } from '../../src/client/index.ts';
-import type { ListOffsetsResponse } from '../../src/protocol/index.ts';
+import { ErrorCode, type ListOffsetsResponse } from '../../src/protocol/index.ts';
 import { eventually } from '../support/patience.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
 import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
@@ -18,6 +18,23 @@ const values = async (side: Side): Promise<string> => (await side.done('consume 
 async function write({ client }: Side, texts: string, topic = 'orders'): Promise<void> {
   const records = [...texts].map((text) => ({ key: null, value: Buffer.from(text), timestamp: Date.now() }));
   await sendRecords(client, { topic, partition: 0 }, records);
+}
+
+const put = ({ client }: Side, key: string, value: string | null) =>
+  sendRecords(client, { topic: 'orders', partition: 0 }, [
+    { key: Buffer.from(key), value: value === null ? null : Buffer.from(value), timestamp: Date.now() },
+  ]);
+
+async function state(side: Side): Promise<Record<string, string | null>> {
+  const lines = (await side.done('consume orders --format json')).stdout.trim().split('\n');
+  return Object.fromEntries(lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value]));
+}
+
+const CLEANING = { settings: { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 } };
+
+async function compactEagerly({ client }: Side): Promise<void> {
+  const eager = { 'delete.retention.ms': '1', 'segment.ms': '20', 'min.cleanable.dirty.ratio': '0' };
+  await changeSettings(client, { resourceType: ResourceType.Topic, resourceName: 'orders' }, Object.entries(eager), []);
 }
 
 /** Both sides have the records a and b, and the group has read the first. */
@@ -133,28 +150,13 @@ test('a reset during a pause fails the way back', async () => {
 });
 
 test('a deleted key goes back after compaction has removed its tombstone, and no other key is deleted', async () => {
-  const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
-  await using pair = await linkedPair({}, { settings });
+  await using pair = await linkedPair({}, CLEANING);
   const { source, here } = pair;
-  const put = ({ client }: Side, key: string, value: string | null) =>
-    sendRecords(client, { topic: 'orders', partition: 0 }, [
-      { key: Buffer.from(key), value: value === null ? null : Buffer.from(value), timestamp: Date.now() },
-    ]);
-  const state = async (side: Side): Promise<Record<string, string | null>> => {
-    const lines = (await side.done('consume orders --format json')).stdout.trim().split('\n');
-    return Object.fromEntries(lines.map((line) => JSON.parse(line)).map(({ key, value }) => [key, value]));
-  };
   await source.topic('orders', 0, { 'cleanup.policy': 'compact' });
   for (const key of ['kept', 'deleted', 'changed', 'late', 'kept']) await put(source, key, 'old');
   await pair.create();
   await here.done('link promote move --quiet-seconds 0');
-  const eager = { 'delete.retention.ms': '1', 'segment.ms': '20', 'min.cleanable.dirty.ratio': '0' };
-  await changeSettings(
-    here.client,
-    { resourceType: ResourceType.Topic, resourceName: 'orders' },
-    Object.entries(eager),
-    [],
-  );
+  await compactEagerly(here);
   for (const key of ['late', 'deleted']) await put(here, key, null);
   await put(source, 'late', 'new');
   await eventually(async () => {
@@ -165,6 +167,92 @@ test('a deleted key goes back after compaction has removed its tombstone, and no
   assert.doesNotMatch((await here.done('link return move --yes')).stdout, /tombstone/);
   assert.deepEqual(await state(source), { kept: 'old', deleted: null, changed: 'new', late: 'new' });
 });
+
+test('a second return neither overwrites nor brings back keys that the source has changed and compacted', async () => {
+  await using pair = await linkedPair(CLEANING);
+  const { source, here } = pair;
+  await source.topic('orders', 0, { 'cleanup.policy': 'compact' });
+  await put(source, 'changed', 'mirrored');
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  for (const key of ['changed', 'deleted', 'kept']) await put(here, key, 'returned');
+  await here.done('link return move --yes');
+  await compactEagerly(source);
+  await put(source, 'changed', 'newer');
+  await put(source, 'deleted', null);
+  await eventually(async () => {
+    await put(source, 'other', 'newer');
+    return !('deleted' in (await state(source)));
+  }, 'the removal of the tombstone');
+  await put(here, 'added', 'returned');
+  assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +1 +5 +4 +1 /);
+  assert.deepEqual(await state(source), { changed: 'newer', kept: 'returned', other: 'newer', added: 'returned' });
+});
+
+test('records that the source has deleted since their return stay deleted, and no group skips the others', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  // Separate batches, since a fetch returns the deleted part of a batch too.
+  for (const texts of ['c', 'de']) {
+    await write(here, texts);
+    await here.done('link return move --yes');
+  }
+  await source.done('topic delete-records orders --partitions 0 --before-offset 3 --yes');
+  await write(here, 'f');
+  await source.commit('lagging', 'orders', 2);
+  await here.reaches('lagging', 2);
+  await here.commit('lagging', 'orders', 4);
+  assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +2 +6 +4 +1 /);
+  assert.deepEqual([await values(source), await source.offset('lagging')], ['d,e,f,', 2]);
+});
+
+test('a source that ends before the returned records gets them again', async (t) => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'c');
+  await here.done('link return move --yes');
+  let isLost = true;
+  changeResponses(t, source, (api, _, response) => {
+    isLost &&= api !== 'Produce';
+    if (isLost && api === 'ListOffsets')
+      Object.assign((response as ListOffsetsResponse).topics[0]!.partitions[0]!, { offset: 2 });
+  });
+  assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +2 +3 +1 +1 /);
+});
+
+test('the record of a return does not apply to a topic that was created again', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'c');
+  await here.done('link return move --yes');
+  await here.done('topic delete orders');
+  await here.topic('orders');
+  await write(here, 'xyz');
+  await here.done('link return move --yes');
+  assert.match(await values(source), /z,$/);
+});
+
+for (const [name, accepted, message, atSource] of [
+  ['nothing is sent if the link refuses to record returns', 0, /nothing was sent.*not allowed/, 'a,b,'],
+  ['a return that the link has not recorded fails', 1, /could not record that orders has gone back/, 'a,b,c,'],
+] as const) {
+  test(name, async (t) => {
+    await using pair = await promoted();
+    const { source, here } = pair;
+    await write(here, 'c');
+    let count = 0;
+    changeResponses(t, here, (api, _, response) => {
+      if (api === 'AlterLink' && count++ >= accepted)
+        Object.assign(response as object, {
+          errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
+          errorMessage: 'not allowed',
+        });
+    });
+    const { code, stderr } = await here.run('link return move --yes');
+    assert.match(stderr, message);
+    assert.deepEqual([code, await values(source)], [1, atSource]);
+  });
+}
 
 test('the way back fails, and leaves the groups alone, if the source does not return what it has taken', async (t) => {
   await using pair = await promoted();

@@ -23,8 +23,8 @@ export interface LinkSettings {
   readonly options?: Readonly<Record<string, string>> | undefined;
 }
 
-/** `cancel` ends a promotion that still waits; `update` only changes settings. */
-export type LinkAction = 'pause' | 'resume' | 'promote' | 'failover' | 'cancel' | 'update';
+/** `cancel` ends a promotion that still waits; `update` only changes settings; `return` records `returns`. */
+export type LinkAction = 'pause' | 'resume' | 'promote' | 'failover' | 'cancel' | 'update' | 'return';
 
 /** Given settings are changed with any action, for the whole link; only `acceptsGaps` is limited to `topics`. */
 export interface LinkChange extends Partial<Omit<LinkSettings, 'options'>> {
@@ -34,6 +34,8 @@ export interface LinkChange extends Partial<Omit<LinkSettings, 'options'>> {
   readonly quietMs?: number | undefined;
   /** Null removes an option. */
   readonly options?: Readonly<Record<string, string | null>> | undefined;
+  /** How far these topics have gone back to the source. Replaces what the link has recorded for them. */
+  readonly returns?: DescribedLink['returns'];
 }
 
 /**

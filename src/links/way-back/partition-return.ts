@@ -16,6 +16,8 @@ export interface ReturnedPartition extends TopicPartition {
   readonly from: number;
   /** The end offset in this cluster. */
   readonly to: number;
+  /** What the link has recorded of earlier returns. */
+  readonly earlier: Progress | undefined;
   /** False if the source gives each record the time of its arrival. */
   readonly keepsTimestamps: boolean;
   /** Whether the source compacts the topic. */
@@ -25,12 +27,21 @@ export interface ReturnedPartition extends TopicPartition {
   readonly signal: AbortSignal | undefined;
 }
 
+/** How far a partition has gone back. */
+export interface Progress {
+  /** The offsets after the last returned record, in this cluster and at the source. */
+  readonly endOffset: number;
+  readonly sourceEndOffset: number;
+  /** Number of returned records. */
+  readonly records: number;
+}
+
 /** Where the source has the records that were written here. */
 export interface Matching {
-  readonly found: number;
+  readonly progress: Progress;
   /** The local offset of the first record that the source lacks. */
   readonly lacking: number | undefined;
-  /** Number of records that only the source has. */
+  /** Number of records that only the source has, after those of earlier returns. */
   readonly others: number;
   /** Translates one of the requested local offsets to the source's offset. */
   offsetAtSource(offset: number): number;
@@ -39,33 +50,46 @@ export interface Matching {
 }
 
 /**
- * Searches the source for this cluster's records, in order; so a return stores no state, and can be repeated at any
+ * Searches the source for this cluster's records, in order, so that a return can be interrupted and repeated at any
  * point. `asked`: local offsets to translate.
  */
 export async function match(task: ReturnedPartition, sourceEnd: number, asked: readonly number[]): Promise<Matching> {
-  const ours = recordsBetween(task, 'copy', task.from, task.to);
   const pending = asked.filter((offset) => offset > task.from).sort((a, b) => b - a);
   const translated = new Map<number, number>();
+  const translateUpTo = (offset: number, atSource: number): void => {
+    while (pending.length > 0 && pending.at(-1)! <= offset) translated.set(pending.pop()!, atSource);
+  };
   const otherRanges: [from: number, to: number][] = [];
-  let [found, others, foundTo] = [0, 0, task.from];
-  let wanted = await ours.next();
-  for await (const record of recordsBetween(task, 'source', task.from, sourceEnd)) {
-    const { offset } = record;
-    if (!wanted.done && isSame(record, wanted.value, task.keepsTimestamps)) {
-      while (pending.length > 0 && pending.at(-1)! <= wanted.value.offset) translated.set(pending.pop()!, offset);
-      [found, foundTo, wanted] = [found + 1, offset + 1, await ours.next()];
-      continue;
+  const search = async (start: Progress, to: number, sourceTo: number) => {
+    const ours = recordsBetween(task, 'copy', start.endOffset, to);
+    let [progress, others, wanted] = [start, 0, await ours.next()];
+    for await (const record of recordsBetween(task, 'source', start.sourceEndOffset, sourceTo)) {
+      const { offset } = record;
+      if (!wanted.done && isSame(record, wanted.value, task.keepsTimestamps)) {
+        translateUpTo(wanted.value.offset, offset);
+        progress = { endOffset: wanted.value.offset + 1, sourceEndOffset: offset + 1, records: progress.records + 1 };
+        wanted = await ours.next();
+        continue;
+      }
+      others++;
+      const last = otherRanges.at(-1);
+      if (last !== undefined && last[1] >= progress.sourceEndOffset) last[1] = offset + 1;
+      else otherRanges.push([offset, offset + 1]);
     }
-    others++;
-    const last = otherRanges.at(-1);
-    if (last !== undefined && last[1] >= foundTo) last[1] = offset + 1;
-    else otherRanges.push([offset, offset + 1]);
-  }
+    return { progress, others, lacking: wanted.done ? undefined : wanted.value.offset };
+  };
+
+  const nothing = { endOffset: task.from, sourceEndOffset: task.from, records: 0 };
+  const { earlier = nothing } = task;
+  // Records of earlier returns never count as lacking, and are searched only to translate offsets. If the source has
+  // removed one of them, later offsets in this range translate to its place, so that no group skips a record.
+  const kept = await search(nothing, earlier.endOffset, earlier.sourceEndOffset);
+  translateUpTo(earlier.endOffset - 1, kept.progress.sourceEndOffset);
+  const found = await search(earlier, task.to, sourceEnd);
   return {
-    found,
-    lacking: wanted.done ? undefined : wanted.value.offset,
-    others,
-    offsetAtSource: (offset) => (offset <= task.from ? offset : (translated.get(offset) ?? foundTo)),
+    ...found,
+    offsetAtSource: (offset) =>
+      offset <= task.from ? offset : (translated.get(offset) ?? found.progress.sourceEndOffset),
     otherFrom(offset) {
       const range = otherRanges.find(([, to]) => to > offset);
       return range && Math.max(offset, range[0]);

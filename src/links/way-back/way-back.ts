@@ -1,5 +1,6 @@
 import { Limiter, sleep } from '../../base/index.ts';
 import {
+  alterLink,
   type CommittedOffset,
   EARLIEST,
   existingTopics,
@@ -50,7 +51,7 @@ export interface ReturnedRecords extends TopicPartition {
   /** The range of offsets that were written here. */
   readonly from: number;
   readonly to: number;
-  /** Number of these records that the source has in the end. */
+  /** Number of these records that have gone back, also by earlier calls. */
   readonly records: number;
   /** Number of records that this call sent. */
   readonly sent: number;
@@ -87,20 +88,21 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     throw new Error(
       `both registries have new schemas, so an id can name different ones: register those of this cluster at the source, encode their records again, and leave out ${scope.schemasTopic} with --topics`,
     );
+  if (planned.some(({ before }) => before.lacking !== undefined)) await checkRecording(options);
   const returned = new Map<string, Returned>();
   const isWritten = async (task: ReturnedPartition): Promise<boolean> =>
     hasLaterRecords(task, await stableEnd(options, 'copy', task, deadlineMs));
   const returnOne = async ({ task, before }: (typeof planned)[number]): Promise<ReturnedRecords> => {
     const { topic, partition, from, to } = task;
-    const row = { topic, partition, from, to, records: before.found, sent: 0 };
+    const row = { topic, partition, from, to, records: before.progress.records, sent: 0 };
     try {
       if (before.lacking !== undefined) row.sent = await send(task, recordsBetween(task, 'copy', before.lacking, to));
       const after = before.lacking === undefined ? before : await matchAt(task);
-      row.records = after.found;
+      row.records = after.progress.records;
       if (after.lacking !== undefined) throw new Error(`the source lacks the record of offset ${after.lacking}`);
       returned.set(partitionKey(task), { task, matching: after });
       const start = await offsetAt(clients.copy, task, EARLIEST);
-      const tombstones = await deletedKeys(task, after.found, () => stableEnd(options, 'source', task, deadlineMs));
+      const tombstones = await deletedKeys(task, row.records, () => stableEnd(options, 'source', task, deadlineMs));
       // A record that has arrived meanwhile, and not a tombstone, may have replaced a key.
       if (tombstones.length > 0 && (await isWritten(task))) throw new Error(WRITTEN);
       const deleted = await send(task, tombstones);
@@ -125,12 +127,43 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
         returnOne,
       )),
     );
+  await each([...Map.groupBy(tasks, ({ topic }) => topic).values()], (same) => recordReturn(options, same, returned));
   const partitions = await each(rows, async (row): Promise<ReturnedRecords> => {
     const task = tasks.find(({ topic, partition }) => topic === row.topic && partition === row.partition)!;
     return (await isWritten(task)) ? { ...row, result: 'failed', message: WRITTEN } : row;
   });
   if (partitions.some(({ result }) => result === 'failed')) return { partitions, groups: [] };
   return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, returned))).flat() };
+}
+
+/** Rejects if the login lacks the permission to record a return, or the server's release cannot do so. */
+async function checkRecording({ clients, link }: WayBackOptions): Promise<void> {
+  await alterLink(clients.copy, link.name, 'return', { topics: [] }).catch((error: unknown) => {
+    const isOlder = error instanceof KafkaError && error.is(ErrorCode.INVALID_REQUEST);
+    const reason = isOlder ? 'upgrade all nodes to 0.7.0 or later' : reasonOf(error);
+    throw new Error(`nothing was sent, because the link cannot record the return: ${reason}`);
+  });
+}
+
+/** Records in the link how far the partitions of one topic have gone back. */
+async function recordReturn(
+  { clients, link }: WayBackOptions,
+  tasks: readonly ReturnedPartition[],
+  returned: ReadonlyMap<string, Returned>,
+): Promise<void> {
+  const progressOf = (task: ReturnedPartition) => returned.get(partitionKey(task))?.matching.progress ?? task.earlier;
+  if (tasks.every((task) => (progressOf(task)?.records ?? 0) === (task.earlier?.records ?? 0))) return;
+  const { topic, topicIds } = tasks[0]!;
+  const partitions = tasks.flatMap((task) => {
+    const progress = progressOf(task);
+    return progress === undefined ? [] : [{ ...progress, partition: task.partition }];
+  });
+  const returns = [{ topic, topicId: topicIds.copy, partitions }];
+  await alterLink(clients.copy, link.name, 'return', { topics: [topic], returns }).catch((error: unknown) => {
+    throw new Error(
+      `the link could not record that ${topic} has gone back (${reasonOf(error)}): start no clients at the source, and repeat the command`,
+    );
+  });
 }
 
 async function groupsHere(options: WayBackOptions, deadlineMs: number): Promise<GroupHere[]> {
@@ -172,7 +205,7 @@ async function planTopic(
   { name: topic, sourceTopicId, endOffsets }: VerifiedTopic,
   deadlineMs: number,
 ): Promise<ReturnedPartition[]> {
-  const { clients, scope, signal } = options;
+  const { clients, link, scope, signal } = options;
   const [[theirs], [ours]] = [
     await existingTopics(clients.source, [topic]),
     await existingTopics(clients.copy, [topic]),
@@ -191,6 +224,8 @@ async function planTopic(
     counts: ({ key }: KafkaRecord) => topic !== scope.schemasTopic || key?.includes('"keytype":"NOOP"') !== true,
     signal,
   };
+  const recorded = link.returns.find((each) => each.topic === topic && each.topicId === ours!.topicId);
+  const progresses = new Map(recorded?.partitions.map((each) => [each.partition, each]));
   const tasks: ReturnedPartition[] = [];
   for (const partition of ours!.partitions.keys()) {
     const [from, to] = [endOffsets[partition] ?? 0, await stableEnd(options, 'copy', { topic, partition }, deadlineMs)];
@@ -198,9 +233,13 @@ async function planTopic(
       if (to === 0) continue;
       throw new Error(`${topic} has ${ours!.partitions.length} partitions here: add those that the source lacks`);
     }
-    if ((await offsetAt(clients.source, { topic, partition }, LATEST)) < from)
+    const sourceEnd = await offsetAt(clients.source, { topic, partition }, LATEST);
+    if (sourceEnd < from)
       throw new Error(`the source has lost records of ${topic}-${partition}: it ends before offset ${from}`);
-    tasks.push({ ...common, partition, from, to });
+    const progress = progresses.get(partition);
+    // A source that ends before the returned records has lost some, and needs them again.
+    const earlier = progress !== undefined && progress.sourceEndOffset <= sourceEnd ? progress : undefined;
+    tasks.push({ ...common, partition, from, to, earlier });
   }
   return tasks;
 }

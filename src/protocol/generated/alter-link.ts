@@ -14,6 +14,32 @@ export interface AlterLinkRequestOptionInput {
   readonly value: string | null;
 }
 
+export interface AlterLinkRequestReturnedPartition {
+  readonly partition: number;
+  readonly endOffset: number;
+  readonly sourceEndOffset: number;
+  readonly records: number;
+}
+
+export interface AlterLinkRequestReturnedPartitionInput {
+  readonly partition: number;
+  readonly endOffset: number | bigint;
+  readonly sourceEndOffset: number | bigint;
+  readonly records: number | bigint;
+}
+
+export interface AlterLinkRequestReturn {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partitions: readonly AlterLinkRequestReturnedPartition[];
+}
+
+export interface AlterLinkRequestReturnInput {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partitions: readonly AlterLinkRequestReturnedPartitionInput[];
+}
+
 /** Versions 0 to 0. */
 export interface AlterLinkRequest {
   readonly name: string;
@@ -26,6 +52,7 @@ export interface AlterLinkRequest {
   readonly bytesPerSecond: number;
   readonly acceptsGaps: number;
   readonly options: readonly AlterLinkRequestOption[];
+  readonly returns: readonly AlterLinkRequestReturn[];
 }
 
 export interface AlterLinkRequestInput {
@@ -39,6 +66,7 @@ export interface AlterLinkRequestInput {
   readonly bytesPerSecond?: number | bigint | undefined;
   readonly acceptsGaps?: number | undefined;
   readonly options: readonly AlterLinkRequestOptionInput[];
+  readonly returns?: readonly AlterLinkRequestReturnInput[] | undefined;
 }
 
 function readAlterLinkRequestOption(reader: Reader, _version: number): AlterLinkRequestOption {
@@ -46,6 +74,25 @@ function readAlterLinkRequestOption(reader: Reader, _version: number): AlterLink
   const valueField = reader.compactNullableString();
   reader.skipTags();
   return { name, value: valueField };
+}
+
+function readAlterLinkRequestReturnedPartition(reader: Reader, _version: number): AlterLinkRequestReturnedPartition {
+  const partition = reader.int32();
+  const endOffset = reader.int64();
+  const sourceEndOffset = reader.int64();
+  const records = reader.int64();
+  reader.skipTags();
+  return { partition, endOffset, sourceEndOffset, records };
+}
+
+function readAlterLinkRequestReturn(reader: Reader, version: number): AlterLinkRequestReturn {
+  const topic = reader.compactString();
+  const topicId = reader.uuid();
+  const partitionsLength = reader.compactArrayLength(29);
+  const partitions: AlterLinkRequestReturnedPartition[] = [];
+  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterLinkRequestReturnedPartition(reader, version));
+  reader.skipTags();
+  return { topic, topicId, partitions };
 }
 
 export function readAlterLinkRequest(reader: Reader, version: number): AlterLinkRequest {
@@ -67,13 +114,45 @@ export function readAlterLinkRequest(reader: Reader, version: number): AlterLink
   const optionsLength = reader.compactArrayLength(3);
   const options: AlterLinkRequestOption[] = [];
   for (let i = 0; i < optionsLength; i++) options.push(readAlterLinkRequestOption(reader, version));
-  reader.skipTags();
-  return { name, action, topics, quietMs, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options };
+  let returns: AlterLinkRequestReturn[] = [];
+  for (let tags = reader.tagCount(); tags > 0; tags--) {
+    const tag = reader.uvarint();
+    const end = reader.tagEnd();
+    switch (tag) {
+      case 0: {
+        const returnsLength = reader.compactArrayLength(19);
+        returns = [];
+        for (let i = 0; i < returnsLength; i++) returns.push(readAlterLinkRequestReturn(reader, version));
+        break;
+      }
+      default:
+        reader.skipTo(end);
+    }
+    reader.expectTagEnd(end);
+  }
+  return { name, action, topics, quietMs, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options, returns };
 }
 
 function writeAlterLinkRequestOption(writer: Writer, value: AlterLinkRequestOptionInput, _version: number): void {
   writer.compactString(value.name);
   writer.compactNullableString(value.value);
+  writer.uvarint(0);
+}
+
+function writeAlterLinkRequestReturnedPartition(writer: Writer, value: AlterLinkRequestReturnedPartitionInput, _version: number): void {
+  writer.int32(value.partition);
+  writer.int64(value.endOffset);
+  writer.int64(value.sourceEndOffset);
+  writer.int64(value.records);
+  writer.uvarint(0);
+}
+
+function writeAlterLinkRequestReturn(writer: Writer, value: AlterLinkRequestReturnInput, version: number): void {
+  writer.compactString(value.topic);
+  writer.uuid(value.topicId);
+  const partitions = value.partitions;
+  writer.compactArrayLength(partitions.length);
+  for (const element of partitions) writeAlterLinkRequestReturnedPartition(writer, element, version);
   writer.uvarint(0);
 }
 
@@ -96,7 +175,15 @@ export function writeAlterLinkRequest(writer: Writer, value: AlterLinkRequestInp
   const options = value.options;
   writer.compactArrayLength(options.length);
   for (const element of options) writeAlterLinkRequestOption(writer, element, version);
-  writer.uvarint(0);
+  const returnsSet = value.returns !== undefined && value.returns.length > 0;
+  writer.uvarint(returnsSet ? 1 : 0);
+  if (returnsSet) {
+    const mark = writer.beginTag(0);
+    const returns = value.returns ?? [];
+    writer.compactArrayLength(returns.length);
+    for (const element of returns) writeAlterLinkRequestReturn(writer, element, version);
+    writer.endTag(mark);
+  }
 }
 
 /** Versions 0 to 0. */

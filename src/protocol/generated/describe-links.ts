@@ -114,6 +114,32 @@ export interface DescribeLinksResponseMoveInput {
   readonly sourceOffsets: readonly (number | bigint)[];
 }
 
+export interface DescribeLinksResponseReturnedPartition {
+  readonly partition: number;
+  readonly endOffset: number;
+  readonly sourceEndOffset: number;
+  readonly records: number;
+}
+
+export interface DescribeLinksResponseReturnedPartitionInput {
+  readonly partition: number;
+  readonly endOffset: number | bigint;
+  readonly sourceEndOffset: number | bigint;
+  readonly records: number | bigint;
+}
+
+export interface DescribeLinksResponseReturn {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partitions: readonly DescribeLinksResponseReturnedPartition[];
+}
+
+export interface DescribeLinksResponseReturnInput {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly partitions: readonly DescribeLinksResponseReturnedPartitionInput[];
+}
+
 export interface DescribeLinksResponseLink {
   readonly name: string;
   readonly state: string;
@@ -129,6 +155,7 @@ export interface DescribeLinksResponseLink {
   readonly problems: readonly DescribeLinksResponseProblem[];
   readonly topics: readonly DescribeLinksResponseTopic[];
   readonly moves: readonly DescribeLinksResponseMove[];
+  readonly returns: readonly DescribeLinksResponseReturn[];
 }
 
 export interface DescribeLinksResponseLinkInput {
@@ -146,6 +173,7 @@ export interface DescribeLinksResponseLinkInput {
   readonly problems: readonly DescribeLinksResponseProblemInput[];
   readonly topics: readonly DescribeLinksResponseTopicInput[];
   readonly moves?: readonly DescribeLinksResponseMoveInput[] | undefined;
+  readonly returns?: readonly DescribeLinksResponseReturnInput[] | undefined;
 }
 
 /** Versions 0 to 0. */
@@ -220,6 +248,25 @@ function readDescribeLinksResponseMove(reader: Reader, _version: number): Descri
   return { group, topic, sourceOffsets };
 }
 
+function readDescribeLinksResponseReturnedPartition(reader: Reader, _version: number): DescribeLinksResponseReturnedPartition {
+  const partition = reader.int32();
+  const endOffset = reader.int64();
+  const sourceEndOffset = reader.int64();
+  const records = reader.int64();
+  reader.skipTags();
+  return { partition, endOffset, sourceEndOffset, records };
+}
+
+function readDescribeLinksResponseReturn(reader: Reader, version: number): DescribeLinksResponseReturn {
+  const topic = reader.compactString();
+  const topicId = reader.uuid();
+  const partitionsLength = reader.compactArrayLength(29);
+  const partitions: DescribeLinksResponseReturnedPartition[] = [];
+  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeLinksResponseReturnedPartition(reader, version));
+  reader.skipTags();
+  return { topic, topicId, partitions };
+}
+
 function readDescribeLinksResponseLink(reader: Reader, version: number): DescribeLinksResponseLink {
   const name = reader.compactString();
   const state = reader.compactString();
@@ -245,6 +292,7 @@ function readDescribeLinksResponseLink(reader: Reader, version: number): Describ
   const topics: DescribeLinksResponseTopic[] = [];
   for (let i = 0; i < topicsLength; i++) topics.push(readDescribeLinksResponseTopic(reader, version));
   let moves: DescribeLinksResponseMove[] = [];
+  let returns: DescribeLinksResponseReturn[] = [];
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
     const end = reader.tagEnd();
@@ -255,12 +303,18 @@ function readDescribeLinksResponseLink(reader: Reader, version: number): Describ
         for (let i = 0; i < movesLength; i++) moves.push(readDescribeLinksResponseMove(reader, version));
         break;
       }
+      case 1: {
+        const returnsLength = reader.compactArrayLength(19);
+        returns = [];
+        for (let i = 0; i < returnsLength; i++) returns.push(readDescribeLinksResponseReturn(reader, version));
+        break;
+      }
       default:
         reader.skipTo(end);
     }
     reader.expectTagEnd(end);
   }
-  return { name, state, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options, sourceClusterId, createdMs, waitingFor, problems, topics, moves };
+  return { name, state, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options, sourceClusterId, createdMs, waitingFor, problems, topics, moves, returns };
 }
 
 export function readDescribeLinksResponse(reader: Reader, version: number): DescribeLinksResponse {
@@ -326,6 +380,23 @@ function writeDescribeLinksResponseMove(writer: Writer, value: DescribeLinksResp
   writer.uvarint(0);
 }
 
+function writeDescribeLinksResponseReturnedPartition(writer: Writer, value: DescribeLinksResponseReturnedPartitionInput, _version: number): void {
+  writer.int32(value.partition);
+  writer.int64(value.endOffset);
+  writer.int64(value.sourceEndOffset);
+  writer.int64(value.records);
+  writer.uvarint(0);
+}
+
+function writeDescribeLinksResponseReturn(writer: Writer, value: DescribeLinksResponseReturnInput, version: number): void {
+  writer.compactString(value.topic);
+  writer.uuid(value.topicId);
+  const partitions = value.partitions;
+  writer.compactArrayLength(partitions.length);
+  for (const element of partitions) writeDescribeLinksResponseReturnedPartition(writer, element, version);
+  writer.uvarint(0);
+}
+
 function writeDescribeLinksResponseLink(writer: Writer, value: DescribeLinksResponseLinkInput, version: number): void {
   writer.compactString(value.name);
   writer.compactString(value.state);
@@ -351,12 +422,20 @@ function writeDescribeLinksResponseLink(writer: Writer, value: DescribeLinksResp
   writer.compactArrayLength(topics.length);
   for (const element of topics) writeDescribeLinksResponseTopic(writer, element, version);
   const movesSet = value.moves !== undefined && value.moves.length > 0;
-  writer.uvarint(movesSet ? 1 : 0);
+  const returnsSet = value.returns !== undefined && value.returns.length > 0;
+  writer.uvarint((movesSet ? 1 : 0) + (returnsSet ? 1 : 0));
   if (movesSet) {
     const mark = writer.beginTag(0);
     const moves = value.moves ?? [];
     writer.compactArrayLength(moves.length);
     for (const element of moves) writeDescribeLinksResponseMove(writer, element, version);
+    writer.endTag(mark);
+  }
+  if (returnsSet) {
+    const mark = writer.beginTag(1);
+    const returns = value.returns ?? [];
+    writer.compactArrayLength(returns.length);
+    for (const element of returns) writeDescribeLinksResponseReturn(writer, element, version);
     writer.endTag(mark);
   }
 }

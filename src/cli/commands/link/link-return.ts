@@ -10,7 +10,7 @@ import { confirm } from './link-options.ts';
 import { chosenTopics, type FileOption, settingsOfLink, withSourceOf } from './link-source.ts';
 import { describeLink, movedGroups } from './link-status.ts';
 
-const REPEAT = 'repeat the command, which sends only what the source lacks';
+const REPEAT = 'repeat the command, which sends only what has not gone back yet';
 
 interface ReturnOptions extends GlobalOptions, FileOption {
   readonly topics?: readonly string[];

@@ -52,7 +52,8 @@ Examples:
 
 Stop the producers and consumers here, run this command, and start them at the source. It sends the committed records that promoted topics
 have got here to the same partitions of the source, reads them there again, and sets each group there to the record that it would read next.
-It can be repeated, and then sends only what the source lacks. The login at the source also needs Write on the topics and Read on the groups.`;
+It can be repeated, and then sends only what has not gone back yet. The link records that, so your login needs Alter on the cluster.
+The login at the source also needs Write on the topics and Read on the groups.`;
 
 const PROMOTE_HELP = `
 Examples:
