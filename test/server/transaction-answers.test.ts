@@ -174,6 +174,7 @@ test('transactional requests in valid and invalid orders get the answers of Apac
   const old = session.epoch;
   assert.deepEqual(await session.end(5, true), [ErrorCode.NONE, 1]);
   assert.deepEqual(await session.end(5, true, old), [ErrorCode.NONE, 1], 'a repeated commit');
+  await session.ended(6);
   assert.deepEqual(await session.produce(12, 1, { epoch: old }), refused(ErrorCode.INVALID_PRODUCER_EPOCH));
   assert.deepEqual(await session.produce(12, 0), PRODUCED(6));
   assert.deepEqual(await session.end(5, false), [ErrorCode.NONE, 1]);
