@@ -17,8 +17,8 @@ import { FrameType, frameType, WireError } from './wire.ts';
 /** Data and call connections are pinged only in every n-th tick, which is enough to notice that they broke. */
 const SLOW_PING_TICKS = 5;
 const SILENT_HEARTBEATS = 2;
-/** Duration of `isDataBlocked`, in multiples of `abandonAfterMs`; long enough for the next connection to time out too. */
-const BLOCKED_TIMEOUTS = 2;
+/** Time for the two breaks of `isDataBlocked`, in multiples of `abandonAfterMs`; a third follows within it. */
+const BLOCKED_WINDOW = 3;
 
 /** Another node: the three connections to it, and its state. */
 export class Peer implements LinkOwner {
@@ -41,7 +41,8 @@ export class Peer implements LinkOwner {
   /** When the peer last sent on one of its own connections. Undefined before that, and once it has become mute. */
   #sentMs: number | undefined;
   #isDataBlocked = false;
-  #dataTimedOutMs = Number.NEGATIVE_INFINITY;
+  /** When the last two data connections broke, the earlier one first. */
+  #dataLostMs: readonly [number, number] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
   #ticks = 0;
   #isStopped = false;
 
@@ -142,7 +143,7 @@ export class Peer implements LinkOwner {
       this.#callsLink.ping(nowMs);
     }
     for (const link of this.#links()) link.check(nowMs, sinceMs);
-    this.#isDataBlocked = nowMs - this.#dataTimedOutMs < BLOCKED_TIMEOUTS * this.#context.limits.abandonAfterMs;
+    this.#isDataBlocked = nowMs - this.#dataLostMs[0] < BLOCKED_WINDOW * this.#context.limits.abandonAfterMs;
     if (this.silentAtMs(sinceMs) <= nowMs) {
       this.#setState('silent', this.#reason ?? `no data was received for ${this.#silentAfterMs} ms`);
     }
@@ -206,7 +207,7 @@ export class Peer implements LinkOwner {
       `A connection ended: ${reason}.`,
     );
     if (link === this.#callsLink && wasOpen) this.#calls.disconnected();
-    if (link === this.#data && code === 'ETIMEDOUT') this.#dataTimedOutMs = this.#context.nowMs();
+    if (link === this.#data && wasOpen) this.#dataLostMs = [this.#dataLostMs[1], this.#context.nowMs()];
     const wasSought = link === this.#control && !wasOpen;
     if (!wasSought || this.#addresses.isFirst) {
       if (!wasOpen && code === 'ECONNREFUSED') this.#setState('dead', `nothing listens at ${this.#addressText()}`);

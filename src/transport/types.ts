@@ -50,8 +50,8 @@ export interface PeerStatus {
   /** The peer's condition in its latest ping. Undefined for release 0.5. */
   readonly condition?: NodeCondition | undefined;
   /**
-   * The data connection has lately timed out, because no bytes arrived at the peer. The peer can be `up` all the same:
-   * with a wrong MTU, each new connection opens, and hangs at its first large packet. A slow network does not set this.
+   * Two data connections in a row have lately broken or timed out. The peer can be `up` all the same: with a wrong MTU,
+   * each new connection opens, and hangs at its first large packet. Neither a slow network nor one stall sets this.
    */
   readonly isDataBlocked?: boolean;
 }

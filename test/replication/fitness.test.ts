@@ -86,7 +86,7 @@ test('a leader whose entries reach nobody gives way to the follower with the lon
   await cluster.runFor(1_500);
   cluster.world.network.dropLarge(1, 3, 1_400);
   assert.notEqual((await cluster.append(['lost', LARGE], { timeoutMs: 3_000 })).errorCode, NONE);
-  await cluster.until(() => hasLeft(cluster), 3_000);
+  await cluster.until(() => hasLeft(cluster), 4_500);
   assert.equal(cluster.leader(), 3);
   assert.equal((await cluster.append(['next'])).errorCode, NONE);
   assert.deepEqual(await cluster.values(3), [LARGE, 'next']);
@@ -105,7 +105,7 @@ test('it gives way although small entries of another partition get through each 
   const cluster = await ledByNode1(10);
   for (const node of [2, 3]) cluster.world.network.dropLarge(1, node, 1_400);
   send(cluster, ORDERS, LARGE);
-  for (let ms = 0; ms < 5_500; ms += 500) {
+  for (let ms = 0; ms < 7_500; ms += 500) {
     send(cluster, IDLE, 'small');
     await cluster.runFor(500);
   }
@@ -132,6 +132,19 @@ for (const [name, bytesPerMs, batches, batchBytes] of [
     assert.deepEqual(await cluster.values(2, IDLE), ['waiting']);
   });
 }
+
+test('one stall of a full network loses no record of acks=1, although the data connections time out', async () => {
+  const cluster = await ledByNode1(12);
+  const { network } = cluster.world;
+  for (const node of [2, 3]) network.slowDown(1, node, 200);
+  const acknowledged: string[] = [];
+  for (let count = 0; count < 3; count++) send(cluster, ORDERS, 'x'.repeat(900_000), acknowledged);
+  const releases = [2, 3].map((node) => network.dropLarge(1, node, 1_400));
+  await cluster.runFor(3_300);
+  for (const release of releases) release();
+  await cluster.runFor(20_000);
+  assert.deepEqual([acknowledged.length, cluster.leader(), cluster.log(2).logEndOffset], [3, 1, 3]);
+});
 
 test('a node leads only while it serves clients', async () => {
   const cluster = await ledByNode1(4);
