@@ -12,6 +12,11 @@ export function systemErrorCode(error: unknown): string | undefined {
   return errno === -constants.errno.EDQUOT ? 'EDQUOT' : code;
 }
 
+/** Whether a call of the operating system has failed, so that the error says nothing about the data being processed. */
+export function isSystemError(error: unknown): boolean {
+  return error instanceof Error && 'syscall' in error;
+}
+
 /** Whether an error of the file system says that a path does not exist, as opposed to that it cannot be read. */
 export function isMissingPath(error: unknown): boolean {
   const code = systemErrorCode(error);

@@ -22,7 +22,7 @@ export {
 } from './disk-status.ts';
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
-export { isMissingPath, syncHandle, systemErrorCode, volumeSize } from './file-system.ts';
+export { isMissingPath, isSystemError, syncHandle, systemErrorCode, volumeSize } from './file-system.ts';
 export { FlushQueue } from './flush-queue.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
 export { forwardedFor } from './forwarded-for.ts';

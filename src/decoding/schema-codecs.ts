@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { InvalidSchemaError, type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
+import { isSystemError } from '../base/index.ts';
+import { type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
 import { createCodec, type SchemaCodec } from './schema-codec.ts';
 
 /** Maximum number of cached codecs. */
@@ -83,10 +84,8 @@ export class SchemaCodecs {
       return { ...(await createCodec(schema)), fingerprint };
     } catch (error) {
       const reason = `schema ${key} cannot be used: ${(error as Error).message}`;
-      // With the schema's fingerprint, the result would be kept for as long as the schema is the same.
-      return error instanceof InvalidSchemaError
-        ? { reason, fingerprint }
-        : { reason, isUnavailable: true, fingerprint: '' };
+      // Only loading a parser can fail by chance. A result with the schema's fingerprint is kept while that is the same.
+      return isSystemError(error) ? { reason, isUnavailable: true, fingerprint: '' } : { reason, fingerprint };
     }
   }
 }

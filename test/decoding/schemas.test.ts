@@ -36,12 +36,18 @@ it('fails a query while a codec cannot be loaded, and loads it again later', asy
   const record = Buffer.concat([MARK, Buffer.from([0, 8, 1])]);
   const parsed = await parseSchema(stored.type, stored.schema, []);
   const failing = t.mock.method(Object.getPrototypeOf(parsed), 'inFormat', () => {
-    throw new Error('too many open files');
+    throw Object.assign(new Error('too many open files'), { code: 'EMFILE', syscall: 'open' });
   });
   await assert.rejects(async () => decoder.decode(record), /too many open files/);
   failing.mock.restore();
   decoder.expireSchemas();
   assert.equal(toJson((await decoder.decode(record)).value), '{"a":1}');
+});
+
+it('decodes records of a Protobuf schema whose options have no descriptor', async () => {
+  const schema = 'syntax = "proto3"; option constructor = "x"; message M { int32 a = 1; }';
+  const decoder = new Decoder(schemas('PROTOBUF', schema), { needsRegistry: true });
+  assert.equal(toJson((await decoder.decode(Buffer.concat([MARK, Buffer.from([0, 8, 1])]))).value), '{"a":1}');
 });
 
 it('shows a record as binary with the reason if its schema is invalid, also in a query', async () => {

@@ -1,12 +1,7 @@
 // Constraints on messages other than field types, read from the schema's file descriptors.
+import { isSystemError } from '../../base/index.ts';
 import type { StoredSchema } from '../../schemas/index.ts';
-import {
-  InvalidSchemaError,
-  type MessageType,
-  type ProtobufTypes,
-  parseSchema,
-  protobufTypes,
-} from '../../schemas/index.ts';
+import { type MessageType, type ProtobufTypes, parseSchema, protobufTypes } from '../../schemas/index.ts';
 import { ByteReader } from '../values/byte-reader.ts';
 import { type FieldRules, type ProtobufSchema, readMessage } from './read.ts';
 
@@ -56,12 +51,12 @@ export async function protobufSchema(stored: StoredSchema, types: ProtobufTypes)
   const rules = new Rules();
   const texts = [...stored.references.map(({ schema }) => schema), stored.schema];
   for (const [index, text] of texts.entries()) {
-    // A file whose imports are missing has no descriptor; its fields can still be read.
+    // A file with missing imports or odd options has no descriptor; its fields can still be read.
     const bytes = await parseSchema('PROTOBUF', text, stored.references.slice(0, index))
       .then((parsed) => Buffer.from(parsed.inFormat?.('serialized') ?? '', 'base64'))
       .catch((error: unknown) => {
-        if (error instanceof InvalidSchemaError) return Buffer.alloc(0);
-        throw error;
+        if (isSystemError(error)) throw error;
+        return Buffer.alloc(0);
       });
     const plain = { find: () => undefined, rulesOf: () => new Map() };
     rules.addFile(readMessage(plain, descriptor.find('File')!, new ByteReader(bytes)) as File);
