@@ -39,11 +39,13 @@ async function opened(t: TestContext) {
   const folder = await mkdtemp(join(tmpdir(), 'chronik-index-'));
   t.after(() => rm(folder, { recursive: true, force: true }));
   const log = new Log();
+  const damaged: string[] = [];
   const tools = {
     network: {} as ReadNetwork,
     fetcher: log.fetcher,
     decoder: new Decoder(schemas),
     fileRecords: 1_000,
+    onDamage: (path: string) => void damaged.push(path),
   };
   const partition = (from: number, to: number) => ({
     topic: 'orders',
@@ -61,7 +63,7 @@ async function opened(t: TestContext) {
     t.after(() => index.release());
     return index;
   };
-  return { folder, log, open, partition };
+  return { folder, log, open, partition, damaged };
 }
 
 test('an index goes on where it was when its process was killed', async (t) => {
@@ -75,14 +77,14 @@ test('an index goes on where it was when its process was killed', async (t) => {
 });
 
 test('a damaged file is made again from the log', async (t) => {
-  const { folder, open } = await opened(t);
+  const { folder, open, damaged } = await opened(t);
   const first = open(0, 50);
   await first.follow(signal);
   first.release();
   const [file] = readdirSync(folder).filter((name) => name.endsWith('.db'));
   truncateSync(join(folder, file!), 100);
   const next = open(0, 50);
-  assert.equal(next.state().lag, 50);
+  assert.deepEqual([next.state().lag, damaged], [50, [join(folder, file!)]]);
   await next.follow(signal);
   assert.deepEqual([next.state().records, next.state().lag], [50, 0]);
 });

@@ -35,7 +35,14 @@ const network =
   facts.login === undefined
     ? new KafkaClient([facts.kafka], 'chronik-search')
     : nodeNetwork(facts.nodeId, (request) => channel.call('relay', request));
-const tools = { network, fetcher: new Fetcher(network), decoder: new Decoder(remoteSchemas(channel)), fileRecords };
+const tools = {
+  network,
+  fetcher: new Fetcher(network),
+  decoder: new Decoder(remoteSchemas(channel)),
+  fileRecords,
+  onDamage: (path: string) =>
+    tell({ kind: 'problem', message: `the search index file ${path} is damaged or outdated, and is built again` }),
+};
 const followed = new Map<string, Followed>();
 lowerThreadPriority();
 const signal = new AbortController().signal;

@@ -27,6 +27,8 @@ export interface IndexTools {
   readonly decoder: Decoder;
   /** An index file ends with about this many records. */
   readonly fileRecords: number;
+  /** Called for each file that is deleted because of damage. */
+  readonly onDamage?: (path: string) => void;
 }
 
 /** The state of an index file while it is closed. */
@@ -39,6 +41,7 @@ export class PartitionIndex {
   readonly #fetcher: IndexTools['fetcher'];
   readonly #fileRecords: number;
   readonly #decoder: Decoder;
+  readonly #onDamage: IndexTools['onDamage'];
   /** The index files in offset order, without overlap. At most one is open, as a writer. */
   #files: IndexFile[];
   #open: IndexFileWriter | undefined;
@@ -47,7 +50,9 @@ export class PartitionIndex {
   #startedMs = performance.now();
   #isMerging = false;
 
-  constructor(folder: string, partition: SearchablePartition, { network, fetcher, decoder, fileRecords }: IndexTools) {
+  constructor(folder: string, partition: SearchablePartition, tools: IndexTools) {
+    const { network, fetcher, decoder, fileRecords, onDamage } = tools;
+    this.#onDamage = onDamage;
     this.#fileRecords = fileRecords;
     this.#folder = folder;
     this.#partition = partition;
@@ -58,6 +63,7 @@ export class PartitionIndex {
     this.#files = [];
     for (const path of indexFiles(folder)) {
       const file = inspect(path);
+      if (file === undefined) onDamage?.(path);
       const before = this.#files.at(-1);
       if (file === undefined || (before !== undefined && file.first < before.next)) deleteIndexFile(path);
       else this.#files.push(file);
@@ -165,7 +171,9 @@ export class PartitionIndex {
   /** A damaged file is made again from the log. */
   dropPath(path: string): void {
     const file = this.#files.find((each) => each.path === path);
-    if (file !== undefined) this.#drop(file);
+    if (file === undefined) return;
+    this.#onDamage?.(path);
+    this.#drop(file);
   }
 
   /** Closes the file that is open; the next record opens it again. */
