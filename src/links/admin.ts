@@ -1,3 +1,4 @@
+import { ZERO_UUID } from '../base/index.ts';
 import { ApiError } from '../metadata/index.ts';
 import type { AlterLinkRequest } from '../protocol/generated/alter-link.ts';
 import type { CreateLinkRequest } from '../protocol/generated/create-link.ts';
@@ -76,7 +77,11 @@ export class LinkAdmin {
         ...status,
         state: stateOf(link, status.topics),
         options: Object.entries(link.options).map(([name, value]) => ({ name, value })),
-        topics: status.topics.map((topic) => ({ ...topic, promotedMs: topic.promotion?.promotedMs ?? -1 })),
+        topics: status.topics.map((topic) => ({
+          ...topic,
+          topicId: topic.image?.id ?? ZERO_UUID,
+          promotedMs: topic.promotion?.promotedMs ?? -1,
+        })),
         moves: includePartitions ? recordedMoves(store.values(link.name), status.topics) : [],
         returns: includePartitions ? recordedReturns(store.values(link.name)) : [],
       };

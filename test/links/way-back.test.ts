@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  alterLink,
   BrokerConnection,
   changeSettings,
   commitOffsets,
@@ -120,8 +121,19 @@ test('a reset goes back, and a group that has read on at the source stays there'
   await source.commit('unmoved', 'orders', 2);
   await here.done('link return move --yes');
   assert.deepEqual([await source.offset('billing'), await source.offset('unmoved')], [0, 2]);
-  await source.commit('billing', 'orders', 2);
-  assert.deepEqual([(await here.run('link return move --yes')).code, await source.offset('billing')], [1, 2]);
+});
+
+test('a later return leaves a group alone that has gone back, wherever it is at the source by then', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await write(here, 'cde');
+  await here.commit('billing', 'orders', 3);
+  await here.done('link return move --yes');
+  for (const offset of [5, 0]) {
+    await source.commit('billing', 'orders', offset);
+    assert.match((await here.done('link return move --yes')).stdout, /billing .* unchanged .* gone back before/);
+    assert.equal(await source.offset('billing'), offset);
+  }
 });
 
 test('a reset that follows an earlier return fails the next one', async () => {
@@ -202,7 +214,10 @@ test('records that the source has deleted since their return stay deleted, and n
   await source.commit('lagging', 'orders', 2);
   await here.reaches('lagging', 2);
   await here.commit('lagging', 'orders', 4);
-  assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +2 +6 +4 +1 /);
+  assert.match(
+    (await here.done('link return move --yes')).stdout,
+    /orders +0 +returned +2 +6 +4 +1 +the source no longer has all/,
+  );
   assert.deepEqual([await values(source), await source.offset('lagging')], ['d,e,f,', 2]);
 });
 
@@ -220,16 +235,25 @@ test('a source that ends before the returned records gets them again', async (t)
   assert.match((await here.done('link return move --yes')).stdout, /orders +0 +returned +2 +3 +1 +1 /);
 });
 
-test('the record of a return does not apply to a topic that was created again', async () => {
+test('a source that has other records in place of the returned ones gets them again', async () => {
   await using pair = await promoted();
   const { source, here } = pair;
+  await write(source, 'x');
   await write(here, 'c');
+  const partitions = [{ partition: 0, endOffset: 3, sourceEndOffset: 3, records: 1 }];
+  await alterLink(here.client, 'move', 'return', { returns: [{ topic: 'orders', partitions, offsets: [] }] });
   await here.done('link return move --yes');
+  assert.equal(await values(source), 'a,b,x,c,');
+});
+
+test('a topic that was created again after its promotion fails the way back', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
   await here.done('topic delete orders');
   await here.topic('orders');
   await write(here, 'xyz');
-  await here.done('link return move --yes');
-  assert.match(await values(source), /z,$/);
+  assert.match((await here.run('link return move --yes')).stderr, /orders was created again here/);
+  assert.equal(await values(source), 'a,b,');
 });
 
 for (const [name, accepted, message, atSource] of [

@@ -17,6 +17,7 @@ import type { Side } from '../inspect/compare.ts';
 import { reasonOf } from '../reason.ts';
 import { type GroupName, hasMembers, offsetsOf } from '../source/source-group.ts';
 import type { Matching, ReturnedPartition } from './partition-return.ts';
+import type { ReturnJournal } from './return-journal.ts';
 
 const POLL_MS = 200;
 const DIVERGED = 'its offsets here do not continue those of the source: delete the group here, or reset it there';
@@ -53,12 +54,13 @@ export interface Returned {
 
 /**
  * Moves a group's offsets to the source, never past a record that only the source has. They go back only for a group
- * that was reset after its move.
+ * that was reset after its move. An offset that has gone back before is left alone: the group may have run there since.
  */
 export async function returnGroup(
   options: GroupReturnOptions,
   name: GroupHere,
   returned: ReadonlyMap<string, Returned>,
+  journal: Pick<ReturnJournal, 'hasReturned'>,
 ): Promise<ReturnedOffset[]> {
   const { clients, link } = options;
   const { source } = clients;
@@ -72,8 +74,11 @@ export async function returnGroup(
   };
   try {
     before = await read();
-    const resets = await resetsOf(options, name, before);
-    const targets = name.offsets.map((each) => {
+    const isBack = (each: CommittedOffset): boolean =>
+      before.has(partitionKey(each)) && journal.hasReturned(group, each);
+    const offsets = name.offsets.filter((each) => !isBack(each));
+    const resets = await resetsOf(options, { ...name, offsets }, before);
+    const targets = offsets.map((each) => {
       const { task, matching } = returned.get(partitionKey(each)) ?? {};
       const same = matching?.offsetAtSource(each.committed) ?? each.committed;
       const { committed: known, metadata: knownMetadata } = before.get(partitionKey(each)) ?? {};
@@ -94,7 +99,7 @@ export async function returnGroup(
       else await writeShareOffsets(source, group, topic, [...rows, ...(await addedStarts(clients, group, topic))]);
     }
     const stored = changed.length === 0 ? before : await read();
-    return targets.map((each) => {
+    const rows = targets.map((each): ReturnedOffset => {
       const row = { ...rowOf(each), after: stored.get(partitionKey(each))?.committed ?? null };
       const isFurther = (row.after ?? -1) > each.after;
       if ((row.after ?? -1) < each.after || (isFurther && each.after < (row.before ?? -1) && each.isSet))
@@ -112,6 +117,11 @@ export async function returnGroup(
         message: each.isHeldBack ? 'it repeats records, to read those that only the source has' : null,
       };
     });
+    const message = 'it has gone back before';
+    return [
+      ...rows,
+      ...name.offsets.filter(isBack).map((each) => ({ ...rowOf(each), result: 'unchanged' as const, message })),
+    ];
   } catch (error) {
     return name.offsets.map((each) => ({ ...rowOf(each), result: 'failed', message: reasonOf(error) }));
   }

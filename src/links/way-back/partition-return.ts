@@ -16,8 +16,6 @@ export interface ReturnedPartition extends TopicPartition {
   readonly from: number;
   /** The end offset in this cluster. */
   readonly to: number;
-  /** What the link has recorded of earlier returns. */
-  readonly earlier: Progress | undefined;
   /** False if the source gives each record the time of its arrival. */
   readonly keepsTimestamps: boolean;
   /** Whether the source compacts the topic. */
@@ -43,6 +41,8 @@ export interface Matching {
   readonly lacking: number | undefined;
   /** Number of records that only the source has, after those of earlier returns. */
   readonly others: number;
+  /** Compaction or retention at the source has removed records of an earlier return. */
+  readonly isPartlyRemoved: boolean;
   /** Translates one of the requested local offsets to the source's offset. */
   offsetAtSource(offset: number): number;
   /** The first record at or after an offset of the source that only the source has. */
@@ -51,9 +51,14 @@ export interface Matching {
 
 /**
  * Searches the source for this cluster's records, in order, so that a return can be interrupted and repeated at any
- * point. `asked`: local offsets to translate.
+ * point. `asked`: local offsets to translate. `recorded`: what the link knows of earlier returns.
  */
-export async function match(task: ReturnedPartition, sourceEnd: number, asked: readonly number[]): Promise<Matching> {
+export async function match(
+  task: ReturnedPartition,
+  sourceEnd: number,
+  asked: readonly number[],
+  recorded?: Progress,
+): Promise<Matching> {
   const pending = asked.filter((offset) => offset > task.from).sort((a, b) => b - a);
   const translated = new Map<number, number>();
   const translateUpTo = (offset: number, atSource: number): void => {
@@ -80,14 +85,19 @@ export async function match(task: ReturnedPartition, sourceEnd: number, asked: r
   };
 
   const nothing = { endOffset: task.from, sourceEndOffset: task.from, records: 0 };
-  const { earlier = nothing } = task;
-  // Records of earlier returns never count as lacking, and are searched only to translate offsets. If the source has
-  // removed one of them, later offsets in this range translate to its place, so that no group skips a record.
-  const kept = await search(nothing, earlier.endOffset, earlier.sourceEndOffset);
+  const earlier = recorded ?? nothing;
+  const keptEnd = Math.min(earlier.sourceEndOffset, sourceEnd);
+  const kept = await search(nothing, earlier.endOffset, keptEnd);
+  // Compaction and retention leave offsets without a record. A source without such offsets has lost what it lacks.
+  const hasGaps = kept.progress.records + kept.others < keptEnd - task.from;
+  const hasLost = keptEnd < earlier.sourceEndOffset || (kept.lacking !== undefined && !hasGaps);
+  if (recorded !== undefined && hasLost) return match(task, sourceEnd, asked);
+  // Offsets after a removed record translate to its place, so that no group skips a record.
   translateUpTo(earlier.endOffset - 1, kept.progress.sourceEndOffset);
   const found = await search(earlier, task.to, sourceEnd);
   return {
     ...found,
+    isPartlyRemoved: kept.lacking !== undefined,
     offsetAtSource: (offset) =>
       offset <= task.from ? offset : (translated.get(offset) ?? found.progress.sourceEndOffset),
     otherFrom(offset) {

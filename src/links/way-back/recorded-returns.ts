@@ -2,26 +2,28 @@ import type { AlterLinkRequestReturn } from '../../protocol/generated/alter-link
 import { invalid } from '../transitions.ts';
 import type { LinkedTopic } from '../types.ts';
 
-// A link records how far each partition has gone back, in one value for each topic. The source itself cannot tell:
-// compaction and retention remove returned records there.
+// A link records what has gone back, in one value for each topic. The source itself cannot tell: compaction and
+// retention remove returned records there, and groups read on.
 
 const KEY_PREFIX = 'return:';
 
 type StoredPartition = [partition: number, endOffset: number, sourceEndOffset: number, records: number];
-type Stored = [topicId: string, partitions: StoredPartition[]];
+type StoredOffset = [group: string, partition: number, offset: number];
+type Stored = [StoredPartition[], StoredOffset[]];
 
 export function recordedReturns(values: ReadonlyMap<string, string>): AlterLinkRequestReturn[] {
   return [...values]
     .filter(([key]) => key.startsWith(KEY_PREFIX))
     .map(([key, text]) => {
-      const [topicId, stored] = JSON.parse(text) as Stored;
-      const partitions = stored.map(([partition, endOffset, sourceEndOffset, records]) => ({
+      const stored = JSON.parse(text) as Stored;
+      const partitions = stored[0].map(([partition, endOffset, sourceEndOffset, records]) => ({
         partition,
         endOffset,
         sourceEndOffset,
         records,
       }));
-      return { topic: key.slice(KEY_PREFIX.length), topicId, partitions };
+      const offsets = stored[1].map(([group, partition, offset]) => ({ group, partition, offset }));
+      return { topic: key.slice(KEY_PREFIX.length), partitions, offsets };
     });
 }
 
@@ -32,12 +34,13 @@ export function valuesOfReturns(
 ): Map<string, string> {
   const promoted = new Set(topics.filter(({ state }) => state === 'promoted').map(({ name }) => name));
   return new Map(
-    returns.map(({ topic, topicId, partitions }) => {
+    returns.map(({ topic, partitions, offsets }) => {
       if (!promoted.has(topic)) throw invalid(`Cannot record a return of ${topic}: the link has not promoted it.`);
-      const stored = partitions.map(
-        (each): StoredPartition => [each.partition, each.endOffset, each.sourceEndOffset, each.records],
-      );
-      return [KEY_PREFIX + topic, JSON.stringify([topicId, stored] satisfies Stored)];
+      const stored: Stored = [
+        partitions.map((each) => [each.partition, each.endOffset, each.sourceEndOffset, each.records]),
+        offsets.map((each) => [each.group, each.partition, each.offset]),
+      ];
+      return [KEY_PREFIX + topic, JSON.stringify(stored)];
     }),
   );
 }

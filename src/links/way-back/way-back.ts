@@ -1,7 +1,7 @@
 import { Limiter, sleep } from '../../base/index.ts';
 import {
-  alterLink,
   type CommittedOffset,
+  type DescribedLink,
   EARLIEST,
   existingTopics,
   findOffsets,
@@ -36,6 +36,7 @@ import {
   recordsBetween,
   send,
 } from './partition-return.ts';
+import { checkRecording, ReturnJournal } from './return-journal.ts';
 
 const AT_ONCE = 4;
 const POLL_MS = 200;
@@ -76,11 +77,16 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     Promise.all(items.map((item) => limiter.run(() => work(item))));
   const deadlineMs = clients.copy.clock.monotonicMs() + options.waitMs;
   const groups = await groupsHere(options, deadlineMs);
-  const tasks = (await each(options.topics, (topic) => planTopic(options, topic, deadlineMs))).flat();
+  if (options.topics.some(({ endOffsets }) => endOffsets !== undefined))
+    await checkRecording(clients.copy, options.link.name);
+  // Another return may have run while this one waited for its confirmation.
+  const link = await options.describe();
+  const journal = new ReturnJournal(clients.copy, link);
+  const tasks = (await each(options.topics, (topic) => planTopic(options, link, topic, deadlineMs))).flat();
   const matchAt = async (task: ReturnedPartition): Promise<Matching> => {
     const offsets = groups.flatMap((group) => group.offsets.filter((at) => partitionKey(at) === partitionKey(task)));
     const asked = offsets.map(({ committed }) => committed);
-    return match(task, await stableEnd(options, 'source', task, deadlineMs), asked);
+    return match(task, await stableEnd(options, 'source', task, deadlineMs), asked, journal.progress(task));
   };
   const planned = await each(tasks, async (task) => ({ task, before: await matchAt(task) }));
   const schemas = planned.filter(({ task }) => task.topic === scope.schemasTopic);
@@ -88,7 +94,6 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     throw new Error(
       `both registries have new schemas, so an id can name different ones: register those of this cluster at the source, encode their records again, and leave out ${scope.schemasTopic} with --topics`,
     );
-  if (planned.some(({ before }) => before.lacking !== undefined)) await checkRecording(options);
   const returned = new Map<string, Returned>();
   const isWritten = async (task: ReturnedPartition): Promise<boolean> =>
     hasLaterRecords(task, await stableEnd(options, 'copy', task, deadlineMs));
@@ -101,6 +106,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       row.records = after.progress.records;
       if (after.lacking !== undefined) throw new Error(`the source lacks the record of offset ${after.lacking}`);
       returned.set(partitionKey(task), { task, matching: after });
+      if (row.records > 0) journal.noteProgress(task, after.progress);
       const start = await offsetAt(clients.copy, task, EARLIEST);
       const tombstones = await deletedKeys(task, row.records, () => stableEnd(options, 'source', task, deadlineMs));
       // A record that has arrived meanwhile, and not a tombstone, may have replaced a key.
@@ -109,6 +115,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       const remarks = [
         deleted > 0 && `sent ${deleted} ${deleted === 1 ? 'tombstone' : 'tombstones'} that compaction had removed here`,
         start > from && `offsets ${from} to ${start - 1} were deleted here before`,
+        after.isPartlyRemoved && 'the source no longer has all records of an earlier return',
         after.others > 0 &&
           `the source also has ${after.others} other new ${after.others === 1 ? 'record' : 'records'}`,
       ];
@@ -127,43 +134,17 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
         returnOne,
       )),
     );
-  await each([...Map.groupBy(tasks, ({ topic }) => topic).values()], (same) => recordReturn(options, same, returned));
+  await journal.save();
   const partitions = await each(rows, async (row): Promise<ReturnedRecords> => {
     const task = tasks.find(({ topic, partition }) => topic === row.topic && partition === row.partition)!;
     return (await isWritten(task)) ? { ...row, result: 'failed', message: WRITTEN } : row;
   });
   if (partitions.some(({ result }) => result === 'failed')) return { partitions, groups: [] };
-  return { partitions, groups: (await each(groups, (group) => returnGroup(options, group, returned))).flat() };
-}
-
-/** Rejects if the login lacks the permission to record a return, or the server's release cannot do so. */
-async function checkRecording({ clients, link }: WayBackOptions): Promise<void> {
-  await alterLink(clients.copy, link.name, 'return', { topics: [] }).catch((error: unknown) => {
-    const isOlder = error instanceof KafkaError && error.is(ErrorCode.INVALID_REQUEST);
-    const reason = isOlder ? 'upgrade all nodes to 0.7.0 or later' : reasonOf(error);
-    throw new Error(`nothing was sent, because the link cannot record the return: ${reason}`);
-  });
-}
-
-/** Records in the link how far the partitions of one topic have gone back. */
-async function recordReturn(
-  { clients, link }: WayBackOptions,
-  tasks: readonly ReturnedPartition[],
-  returned: ReadonlyMap<string, Returned>,
-): Promise<void> {
-  const progressOf = (task: ReturnedPartition) => returned.get(partitionKey(task))?.matching.progress ?? task.earlier;
-  if (tasks.every((task) => (progressOf(task)?.records ?? 0) === (task.earlier?.records ?? 0))) return;
-  const { topic, topicIds } = tasks[0]!;
-  const partitions = tasks.flatMap((task) => {
-    const progress = progressOf(task);
-    return progress === undefined ? [] : [{ ...progress, partition: task.partition }];
-  });
-  const returns = [{ topic, topicId: topicIds.copy, partitions }];
-  await alterLink(clients.copy, link.name, 'return', { topics: [topic], returns }).catch((error: unknown) => {
-    throw new Error(
-      `the link could not record that ${topic} has gone back (${reasonOf(error)}): start no clients at the source, and repeat the command`,
-    );
-  });
+  const offsets = (await each(groups, (group) => returnGroup(options, group, returned, journal))).flat();
+  for (const row of offsets)
+    if (row.result !== 'failed' && returned.has(partitionKey(row))) journal.noteOffset(row.group, row, row.here);
+  await journal.save();
+  return { partitions, groups: offsets };
 }
 
 async function groupsHere(options: WayBackOptions, deadlineMs: number): Promise<GroupHere[]> {
@@ -202,16 +183,21 @@ async function stableOffsets(
 /** The partitions that were promoted, or were added since and have records. */
 async function planTopic(
   options: WayBackOptions,
+  link: DescribedLink,
   { name: topic, sourceTopicId, endOffsets }: VerifiedTopic,
   deadlineMs: number,
 ): Promise<ReturnedPartition[]> {
-  const { clients, link, scope, signal } = options;
+  const { clients, scope, signal } = options;
   const [[theirs], [ours]] = [
     await existingTopics(clients.source, [topic]),
     await existingTopics(clients.copy, [topic]),
   ];
   if (isOtherTopic(sourceTopicId, theirs!.topicId)) throw new Error(`the source has created ${topic} again`);
   if (endOffsets === undefined) return [];
+  if (link.topics.find(({ name }) => name === topic)?.topicId !== ours!.topicId)
+    throw new Error(
+      `${topic} was created again here after its promotion, so it does not go back: leave it out with --topics, and copy its records with "chronik consume" and "chronik produce"`,
+    );
   const settings = (await settingsOf(clients.source, ResourceType.Topic, [topic])).get(topic)!;
   if (settings instanceof KafkaError) throw settings;
   const common = {
@@ -224,8 +210,6 @@ async function planTopic(
     counts: ({ key }: KafkaRecord) => topic !== scope.schemasTopic || key?.includes('"keytype":"NOOP"') !== true,
     signal,
   };
-  const recorded = link.returns.find((each) => each.topic === topic && each.topicId === ours!.topicId);
-  const progresses = new Map(recorded?.partitions.map((each) => [each.partition, each]));
   const tasks: ReturnedPartition[] = [];
   for (const partition of ours!.partitions.keys()) {
     const [from, to] = [endOffsets[partition] ?? 0, await stableEnd(options, 'copy', { topic, partition }, deadlineMs)];
@@ -233,13 +217,9 @@ async function planTopic(
       if (to === 0) continue;
       throw new Error(`${topic} has ${ours!.partitions.length} partitions here: add those that the source lacks`);
     }
-    const sourceEnd = await offsetAt(clients.source, { topic, partition }, LATEST);
-    if (sourceEnd < from)
+    if ((await offsetAt(clients.source, { topic, partition }, LATEST)) < from)
       throw new Error(`the source has lost records of ${topic}-${partition}: it ends before offset ${from}`);
-    const progress = progresses.get(partition);
-    // A source that ends before the returned records has lost some, and needs them again.
-    const earlier = progress !== undefined && progress.sourceEndOffset <= sourceEnd ? progress : undefined;
-    tasks.push({ ...common, partition, from, to, earlier });
+    tasks.push({ ...common, partition, from, to });
   }
   return tasks;
 }

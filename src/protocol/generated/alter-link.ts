@@ -14,6 +14,18 @@ export interface AlterLinkRequestOptionInput {
   readonly value: string | null;
 }
 
+export interface AlterLinkRequestReturnedOffset {
+  readonly group: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export interface AlterLinkRequestReturnedOffsetInput {
+  readonly group: string;
+  readonly partition: number;
+  readonly offset: number | bigint;
+}
+
 export interface AlterLinkRequestReturnedPartition {
   readonly partition: number;
   readonly endOffset: number;
@@ -30,13 +42,13 @@ export interface AlterLinkRequestReturnedPartitionInput {
 
 export interface AlterLinkRequestReturn {
   readonly topic: string;
-  readonly topicId: string;
+  readonly offsets: readonly AlterLinkRequestReturnedOffset[];
   readonly partitions: readonly AlterLinkRequestReturnedPartition[];
 }
 
 export interface AlterLinkRequestReturnInput {
   readonly topic: string;
-  readonly topicId: string;
+  readonly offsets: readonly AlterLinkRequestReturnedOffsetInput[];
   readonly partitions: readonly AlterLinkRequestReturnedPartitionInput[];
 }
 
@@ -76,6 +88,14 @@ function readAlterLinkRequestOption(reader: Reader, _version: number): AlterLink
   return { name, value: valueField };
 }
 
+function readAlterLinkRequestReturnedOffset(reader: Reader, _version: number): AlterLinkRequestReturnedOffset {
+  const group = reader.compactString();
+  const partition = reader.int32();
+  const offset = reader.int64();
+  reader.skipTags();
+  return { group, partition, offset };
+}
+
 function readAlterLinkRequestReturnedPartition(reader: Reader, _version: number): AlterLinkRequestReturnedPartition {
   const partition = reader.int32();
   const endOffset = reader.int64();
@@ -87,12 +107,14 @@ function readAlterLinkRequestReturnedPartition(reader: Reader, _version: number)
 
 function readAlterLinkRequestReturn(reader: Reader, version: number): AlterLinkRequestReturn {
   const topic = reader.compactString();
-  const topicId = reader.uuid();
+  const offsetsLength = reader.compactArrayLength(14);
+  const offsets: AlterLinkRequestReturnedOffset[] = [];
+  for (let i = 0; i < offsetsLength; i++) offsets.push(readAlterLinkRequestReturnedOffset(reader, version));
   const partitionsLength = reader.compactArrayLength(29);
   const partitions: AlterLinkRequestReturnedPartition[] = [];
   for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterLinkRequestReturnedPartition(reader, version));
   reader.skipTags();
-  return { topic, topicId, partitions };
+  return { topic, offsets, partitions };
 }
 
 export function readAlterLinkRequest(reader: Reader, version: number): AlterLinkRequest {
@@ -120,7 +142,7 @@ export function readAlterLinkRequest(reader: Reader, version: number): AlterLink
     const end = reader.tagEnd();
     switch (tag) {
       case 0: {
-        const returnsLength = reader.compactArrayLength(19);
+        const returnsLength = reader.compactArrayLength(4);
         returns = [];
         for (let i = 0; i < returnsLength; i++) returns.push(readAlterLinkRequestReturn(reader, version));
         break;
@@ -139,6 +161,13 @@ function writeAlterLinkRequestOption(writer: Writer, value: AlterLinkRequestOpti
   writer.uvarint(0);
 }
 
+function writeAlterLinkRequestReturnedOffset(writer: Writer, value: AlterLinkRequestReturnedOffsetInput, _version: number): void {
+  writer.compactString(value.group);
+  writer.int32(value.partition);
+  writer.int64(value.offset);
+  writer.uvarint(0);
+}
+
 function writeAlterLinkRequestReturnedPartition(writer: Writer, value: AlterLinkRequestReturnedPartitionInput, _version: number): void {
   writer.int32(value.partition);
   writer.int64(value.endOffset);
@@ -149,7 +178,9 @@ function writeAlterLinkRequestReturnedPartition(writer: Writer, value: AlterLink
 
 function writeAlterLinkRequestReturn(writer: Writer, value: AlterLinkRequestReturnInput, version: number): void {
   writer.compactString(value.topic);
-  writer.uuid(value.topicId);
+  const offsets = value.offsets;
+  writer.compactArrayLength(offsets.length);
+  for (const element of offsets) writeAlterLinkRequestReturnedOffset(writer, element, version);
   const partitions = value.partitions;
   writer.compactArrayLength(partitions.length);
   for (const element of partitions) writeAlterLinkRequestReturnedPartition(writer, element, version);

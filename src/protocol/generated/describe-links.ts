@@ -1,5 +1,6 @@
 // Generated from the schema by `npm run generate`. Do not edit.
 
+import { ZERO_UUID } from '../../base/index.ts';
 import { type Api, defineApi } from '../api.ts';
 import type { Reader } from '../reader.ts';
 import type { Writer } from '../writer.ts';
@@ -90,6 +91,7 @@ export interface DescribeLinksResponseTopic {
   readonly sourceTopicId: string;
   readonly promotedMs: number;
   readonly isFailover: boolean;
+  readonly topicId: string;
   readonly partitions: readonly DescribeLinksResponsePartition[];
 }
 
@@ -99,6 +101,7 @@ export interface DescribeLinksResponseTopicInput {
   readonly sourceTopicId: string;
   readonly promotedMs?: number | bigint | undefined;
   readonly isFailover?: boolean | undefined;
+  readonly topicId?: string | undefined;
   readonly partitions: readonly DescribeLinksResponsePartitionInput[];
 }
 
@@ -112,6 +115,18 @@ export interface DescribeLinksResponseMoveInput {
   readonly group: string;
   readonly topic: string;
   readonly sourceOffsets: readonly (number | bigint)[];
+}
+
+export interface DescribeLinksResponseReturnedOffset {
+  readonly group: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export interface DescribeLinksResponseReturnedOffsetInput {
+  readonly group: string;
+  readonly partition: number;
+  readonly offset: number | bigint;
 }
 
 export interface DescribeLinksResponseReturnedPartition {
@@ -130,13 +145,13 @@ export interface DescribeLinksResponseReturnedPartitionInput {
 
 export interface DescribeLinksResponseReturn {
   readonly topic: string;
-  readonly topicId: string;
+  readonly offsets: readonly DescribeLinksResponseReturnedOffset[];
   readonly partitions: readonly DescribeLinksResponseReturnedPartition[];
 }
 
 export interface DescribeLinksResponseReturnInput {
   readonly topic: string;
-  readonly topicId: string;
+  readonly offsets: readonly DescribeLinksResponseReturnedOffsetInput[];
   readonly partitions: readonly DescribeLinksResponseReturnedPartitionInput[];
 }
 
@@ -234,8 +249,21 @@ function readDescribeLinksResponseTopic(reader: Reader, version: number): Descri
   const partitionsLength = reader.compactArrayLength(61);
   const partitions: DescribeLinksResponsePartition[] = [];
   for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeLinksResponsePartition(reader, version));
-  reader.skipTags();
-  return { name, state, sourceTopicId, promotedMs, isFailover, partitions };
+  let topicId: string = ZERO_UUID;
+  for (let tags = reader.tagCount(); tags > 0; tags--) {
+    const tag = reader.uvarint();
+    const end = reader.tagEnd();
+    switch (tag) {
+      case 0: {
+        topicId = reader.uuid();
+        break;
+      }
+      default:
+        reader.skipTo(end);
+    }
+    reader.expectTagEnd(end);
+  }
+  return { name, state, sourceTopicId, promotedMs, isFailover, topicId, partitions };
 }
 
 function readDescribeLinksResponseMove(reader: Reader, _version: number): DescribeLinksResponseMove {
@@ -246,6 +274,14 @@ function readDescribeLinksResponseMove(reader: Reader, _version: number): Descri
   for (let i = 0; i < sourceOffsetsLength; i++) sourceOffsets.push(reader.int64());
   reader.skipTags();
   return { group, topic, sourceOffsets };
+}
+
+function readDescribeLinksResponseReturnedOffset(reader: Reader, _version: number): DescribeLinksResponseReturnedOffset {
+  const group = reader.compactString();
+  const partition = reader.int32();
+  const offset = reader.int64();
+  reader.skipTags();
+  return { group, partition, offset };
 }
 
 function readDescribeLinksResponseReturnedPartition(reader: Reader, _version: number): DescribeLinksResponseReturnedPartition {
@@ -259,12 +295,14 @@ function readDescribeLinksResponseReturnedPartition(reader: Reader, _version: nu
 
 function readDescribeLinksResponseReturn(reader: Reader, version: number): DescribeLinksResponseReturn {
   const topic = reader.compactString();
-  const topicId = reader.uuid();
+  const offsetsLength = reader.compactArrayLength(14);
+  const offsets: DescribeLinksResponseReturnedOffset[] = [];
+  for (let i = 0; i < offsetsLength; i++) offsets.push(readDescribeLinksResponseReturnedOffset(reader, version));
   const partitionsLength = reader.compactArrayLength(29);
   const partitions: DescribeLinksResponseReturnedPartition[] = [];
   for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeLinksResponseReturnedPartition(reader, version));
   reader.skipTags();
-  return { topic, topicId, partitions };
+  return { topic, offsets, partitions };
 }
 
 function readDescribeLinksResponseLink(reader: Reader, version: number): DescribeLinksResponseLink {
@@ -304,7 +342,7 @@ function readDescribeLinksResponseLink(reader: Reader, version: number): Describ
         break;
       }
       case 1: {
-        const returnsLength = reader.compactArrayLength(19);
+        const returnsLength = reader.compactArrayLength(4);
         returns = [];
         for (let i = 0; i < returnsLength; i++) returns.push(readDescribeLinksResponseReturn(reader, version));
         break;
@@ -368,7 +406,13 @@ function writeDescribeLinksResponseTopic(writer: Writer, value: DescribeLinksRes
   const partitions = value.partitions;
   writer.compactArrayLength(partitions.length);
   for (const element of partitions) writeDescribeLinksResponsePartition(writer, element, version);
-  writer.uvarint(0);
+  const topicIdSet = value.topicId !== undefined && value.topicId !== ZERO_UUID;
+  writer.uvarint(topicIdSet ? 1 : 0);
+  if (topicIdSet) {
+    const mark = writer.beginTag(0);
+    writer.uuid(value.topicId ?? ZERO_UUID);
+    writer.endTag(mark);
+  }
 }
 
 function writeDescribeLinksResponseMove(writer: Writer, value: DescribeLinksResponseMoveInput, _version: number): void {
@@ -377,6 +421,13 @@ function writeDescribeLinksResponseMove(writer: Writer, value: DescribeLinksResp
   const sourceOffsets = value.sourceOffsets;
   writer.compactArrayLength(sourceOffsets.length);
   for (const element of sourceOffsets) writer.int64(element);
+  writer.uvarint(0);
+}
+
+function writeDescribeLinksResponseReturnedOffset(writer: Writer, value: DescribeLinksResponseReturnedOffsetInput, _version: number): void {
+  writer.compactString(value.group);
+  writer.int32(value.partition);
+  writer.int64(value.offset);
   writer.uvarint(0);
 }
 
@@ -390,7 +441,9 @@ function writeDescribeLinksResponseReturnedPartition(writer: Writer, value: Desc
 
 function writeDescribeLinksResponseReturn(writer: Writer, value: DescribeLinksResponseReturnInput, version: number): void {
   writer.compactString(value.topic);
-  writer.uuid(value.topicId);
+  const offsets = value.offsets;
+  writer.compactArrayLength(offsets.length);
+  for (const element of offsets) writeDescribeLinksResponseReturnedOffset(writer, element, version);
   const partitions = value.partitions;
   writer.compactArrayLength(partitions.length);
   for (const element of partitions) writeDescribeLinksResponseReturnedPartition(writer, element, version);
