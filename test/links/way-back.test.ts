@@ -6,10 +6,11 @@ import {
   changeSettings,
   commitOffsets,
   committedOffsets,
+  describeLinks,
   ResourceType,
   sendRecords,
 } from '../../src/client/index.ts';
-import { ErrorCode, type ListOffsetsResponse } from '../../src/protocol/index.ts';
+import { ErrorCode, type ListOffsetsResponse, type ProduceRequest } from '../../src/protocol/index.ts';
 import { eventually } from '../support/patience.ts';
 import { TransactionalClient } from '../support/transactional-client.ts';
 import { changeResponses, linkedPair, type Side } from './linked-pair.ts';
@@ -219,6 +220,9 @@ test('records that the source has deleted since their return stay deleted, and n
     /orders +0 +returned +2 +6 +4 +1 +the source no longer has all/,
   );
   assert.deepEqual([await values(source), await source.offset('lagging')], ['d,e,f,', 2]);
+  await here.commit('lagging', 'orders', 6);
+  await here.done('link return move --yes');
+  assert.equal(await source.offset('lagging'), 6);
 });
 
 test('a source that ends before the returned records gets them again', async (t) => {
@@ -238,12 +242,16 @@ test('a source that ends before the returned records gets them again', async (t)
 test('a source that has other records in place of the returned ones gets them again', async () => {
   await using pair = await promoted();
   const { source, here } = pair;
-  await write(source, 'x');
-  await write(here, 'c');
-  const partitions = [{ partition: 0, endOffset: 3, sourceEndOffset: 3, records: 1 }];
+  // The marker is an offset without a record, as compaction would leave it.
+  const producer = await TransactionalClient.start(pair.sourceServer.port, 'tx', 2);
+  await producer.produce('orders', 0, 'x');
+  await producer.end(true);
+  producer.close();
+  await write(here, 'cd');
+  const partitions = [{ partition: 0, endOffset: 4, sourceEndOffset: 4, records: 2 }];
   await alterLink(here.client, 'move', 'return', { returns: [{ topic: 'orders', partitions, offsets: [] }] });
   await here.done('link return move --yes');
-  assert.equal(await values(source), 'a,b,x,c,');
+  assert.equal(await values(source), 'a,b,x,c,d,');
 });
 
 test('a topic that was created again after its promotion fails the way back', async () => {
@@ -254,6 +262,21 @@ test('a topic that was created again after its promotion fails the way back', as
   await write(here, 'xyz');
   assert.match((await here.run('link return move --yes')).stderr, /orders was created again here/);
   assert.equal(await values(source), 'a,b,');
+});
+
+test('a topic is recorded as returned while another is still being sent', async (t) => {
+  await using pair = await promoted('slow');
+  const { source, here } = pair;
+  for (const topic of ['orders', 'slow']) await write(here, 'c', topic);
+  const isRecorded = async () => (await describeLinks(here.client, null))[0]!.returns.length > 0;
+  const { ask } = BrokerConnection.prototype;
+  const delayed = async function (this: BrokerConnection, ...[api, request, version]: Parameters<typeof ask>) {
+    const isSlow = api.name === 'Produce' && (request as ProduceRequest).topicData[0]!.name === 'slow';
+    if (isSlow && this.address === source.bootstrap) await eventually(isRecorded, 'the record of the return');
+    return ask.call(this, api, request, version);
+  };
+  t.mock.method(BrokerConnection.prototype, 'ask', delayed as typeof ask);
+  assert.match((await here.done('link return move --yes')).stdout, /slow +0 +returned/);
 });
 
 for (const [name, accepted, message, atSource] of [

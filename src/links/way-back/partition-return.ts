@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type KafkaClient, sendRecords, type TopicPartition } from '../../client/index.ts';
+import { EARLIEST, findOffsets, type KafkaClient, sendRecords, type TopicPartition } from '../../client/index.ts';
 import { batchHeader, type KafkaRecord } from '../../protocol/index.ts';
 import { BatchCursor, recordsOf } from '../inspect/batch-cursor.ts';
 import type { Side } from '../inspect/compare.ts';
@@ -88,10 +88,12 @@ export async function match(
   const earlier = recorded ?? nothing;
   const keptEnd = Math.min(earlier.sourceEndOffset, sourceEnd);
   const kept = await search(nothing, earlier.endOffset, keptEnd);
-  // Compaction and retention leave offsets without a record. A source without such offsets has lost what it lacks.
   const hasGaps = kept.progress.records + kept.others < keptEnd - task.from;
-  const hasLost = keptEnd < earlier.sourceEndOffset || (kept.lacking !== undefined && !hasGaps);
+  const hasLost =
+    keptEnd < earlier.sourceEndOffset || (kept.lacking !== undefined && !(await mayHaveRemoved(task, hasGaps)));
   if (recorded !== undefined && hasLost) return match(task, sourceEnd, asked);
+  // If the returned records took up all of these offsets, none of them is a record that only the source has.
+  if (earlier.records === earlier.sourceEndOffset - task.from) otherRanges.length = 0;
   // Offsets after a removed record translate to its place, so that no group skips a record.
   translateUpTo(earlier.endOffset - 1, kept.progress.sourceEndOffset);
   const found = await search(earlier, task.to, sourceEnd);
@@ -105,6 +107,13 @@ export async function match(
       return range && Math.max(offset, range[0]);
     },
   };
+}
+
+/** Whether compaction or retention at the source explains a missing record. `hasGaps`: some offsets have no record. */
+async function mayHaveRemoved(task: ReturnedPartition, hasGaps: boolean): Promise<boolean> {
+  const { clients, topic, partition, from } = task;
+  if (task.isCompacted && hasGaps) return true;
+  return (await findOffsets(clients.source, topic, [partition], EARLIEST, true)).get(partition)!.offset > from;
 }
 
 export type SentRecord = Pick<KafkaRecord, 'key' | 'value' | 'headers' | 'timestamp'>;

@@ -55,18 +55,16 @@ export class ReturnJournal {
     this.#set(topic, this.#entryOf(topic).offsets, keyOf(group, partition), { group, partition, offset });
   }
 
-  /** Stores the changed topics in the link, one request for each. */
-  async save(): Promise<void> {
-    for (const topic of this.#unsaved) {
-      const { partitions, offsets } = this.#entryOf(topic);
-      const returns = [{ topic, partitions: [...partitions.values()], offsets: [...offsets.values()] }];
-      await alterLink(this.#client, this.#linkName, 'return', { topics: [topic], returns }).catch((error: unknown) => {
-        throw new Error(
-          `the link could not record that ${topic} has gone back (${reasonOf(error)}): start no clients at the source, and repeat the command`,
-        );
-      });
-      this.#unsaved.delete(topic);
-    }
+  /** Stores what was noted of a topic in the link, if it has changed. */
+  async save(topic: string): Promise<void> {
+    if (!this.#unsaved.delete(topic)) return;
+    const { partitions, offsets } = this.#entryOf(topic);
+    const returns = [{ topic, partitions: [...partitions.values()], offsets: [...offsets.values()] }];
+    await alterLink(this.#client, this.#linkName, 'return', { topics: [topic], returns }).catch((error: unknown) => {
+      throw new Error(
+        `the link could not record that ${topic} has gone back (${reasonOf(error)}): start no clients at the source, and repeat the command`,
+      );
+    });
   }
 
   #entryOf(topic: string): Entry {

@@ -125,16 +125,22 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
       return { ...row, result: 'failed', message: reasonOf(error) };
     }
   };
-  // Send the schemas first, because a source that validates records needs them.
-  const rows = await each(schemas, returnOne);
-  if (rows.every(({ result }) => result === 'returned'))
-    rows.push(
-      ...(await each(
-        planned.filter((one) => !schemas.includes(one)),
-        returnOne,
-      )),
+  // Each topic is recorded when it is complete, so that an interruption affects only those that are under way.
+  const returnAll = async (some: typeof planned): Promise<ReturnedRecords[]> => {
+    const topics = Array.from(
+      Map.groupBy(some, ({ task }) => task.topic),
+      async ([topic, same]) => {
+        const rows = await each(same, returnOne);
+        await journal.save(topic);
+        return rows;
+      },
     );
-  await journal.save();
+    return (await Promise.all(topics)).flat();
+  };
+  // Send the schemas first, because a source that validates records needs them.
+  let rows = await returnAll(schemas);
+  if (rows.every(({ result }) => result === 'returned'))
+    rows = rows.concat(await returnAll(planned.filter((one) => !schemas.includes(one))));
   const partitions = await each(rows, async (row): Promise<ReturnedRecords> => {
     const task = tasks.find(({ topic, partition }) => topic === row.topic && partition === row.partition)!;
     return (await isWritten(task)) ? { ...row, result: 'failed', message: WRITTEN } : row;
@@ -143,7 +149,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
   const offsets = (await each(groups, (group) => returnGroup(options, group, returned, journal))).flat();
   for (const row of offsets)
     if (row.result !== 'failed' && returned.has(partitionKey(row))) journal.noteOffset(row.group, row, row.here);
-  await journal.save();
+  await each(options.topics, ({ name }) => journal.save(name));
   return { partitions, groups: offsets };
 }
 

@@ -58,7 +58,7 @@ export async function returnToSource(name: string, options: ReturnOptions): Prom
   const sent =
     records === 0
       ? 'No records had to go back, and the source has'
-      : `The source has the ${counted(records, 'record')} of this cluster, and`;
+      : `The source has received the ${counted(records, 'record')} of this cluster, and`;
   note(`${sent} new offsets for ${counted(moved, 'group')}. Start the clients there.`);
   if (partitions.length > 0)
     note(
