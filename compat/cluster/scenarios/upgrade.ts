@@ -134,6 +134,12 @@ function succeeding(cluster: Cluster): (line: string, input?: string) => Promise
   };
 }
 
+function otherValue(value: string | null): string {
+  if (value === 'true' || value === 'false') return String(value === 'false');
+  if (!/^-?\d+$/.test(value ?? '')) return 'x';
+  return String(Number(value) > 1 ? BigInt(value!) - 1n : 2);
+}
+
 /** An older release could not change any setting of a broker or topic that has one which it does not know. */
 async function expectNewSettingsRefused(cluster: Cluster, olderSettings: string): Promise<void> {
   const known = new Set(olderSettings.split(/\s+/));
@@ -143,8 +149,13 @@ async function expectNewSettingsRefused(cluster: Cluster, olderSettings: string)
   ] as const;
   for (const [resource, settings] of resources) {
     for (const { name, defaultValue } of settings.filter(({ name, works }) => works && !known.has(name))) {
-      const { output } = await chronik(cluster, ['config', 'set', resource, `${name}=${defaultValue || 'x'}`]);
+      const set = (value: string): Promise<Run> => chronik(cluster, ['config', 'set', resource, `${name}=${value}`]);
+      const { output } = await set(otherValue(defaultValue));
       expect(output.includes('finalize the upgrade'), `${name} needs a feature level in NEWER_SETTINGS: ${output}`);
+      // A value that repeats the description is accepted, but must not be stored.
+      if (defaultValue) await set(defaultValue);
+      const own = await succeeding(cluster)(`config get ${resource}`);
+      expect(!own.includes(name), `${name} is stored before the upgrade is finalized: ${own}`);
     }
   }
 }
