@@ -1,5 +1,20 @@
-import { EARLIEST, existingTopics, findOffsets, type KafkaClient, LATEST } from '../../client/index.ts';
+import {
+  EARLIEST,
+  existingTopics,
+  isRetriable,
+  type KafkaClient,
+  KafkaError,
+  LATEST,
+  offsetsAt,
+  partitionKey,
+} from '../../client/index.ts';
+import type { MetadataResponsePartition } from '../../protocol/generated/metadata.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { type Gap, gapError, gapOf } from './gaps.ts';
 import type { ScanRange } from './types.ts';
+
+/** Long enough for several rounds of an election. */
+const ELECTION_MS = 5_000;
 
 /**
  * A position in each partition: its start or end, an offset, the first record at or after a time, or a number of
@@ -18,24 +33,41 @@ export interface RangeOptions {
   /** Exclusive. Default: latest. */
   readonly to?: RangePoint | undefined;
   /** Default: all. */
-  readonly partitions?: readonly number[] | undefined;
+  readonly partitions?: readonly number[] | ((partition: number) => boolean) | undefined;
   readonly readUncommitted?: boolean | undefined;
+  /** Gets each partition that cannot be read, which then has no range. Without it, such a partition is an error. */
+  readonly onGap?: ((gap: Gap) => void) | undefined;
+  /** How long to wait for a partition that may elect a leader. Default: 5 s. */
+  readonly patienceMs?: number | undefined;
 }
+
+/** For samples and shortcuts, which need not have every partition. */
+export const READABLE_ONLY: RangeOptions = { onGap: () => {}, patienceMs: 500 };
 
 /**
  * Resolves two positions to an offset range for each partition, in partition order. Ranges are clamped to the log and
  * may be empty. Throws KafkaError, for example for an unknown topic.
  */
 export async function resolveRange(kafka: KafkaClient, topic: string, options: RangeOptions): Promise<ScanRange[]> {
-  const { from = 'earliest', to = 'latest', readUncommitted = false } = options;
+  const { from = 'earliest', to = 'latest', partitions, readUncommitted = false, patienceMs = ELECTION_MS } = options;
   const [description] = await existingTopics(kafka, [topic]);
-  const known = description!.partitions.map(({ partitionIndex }) => partitionIndex).sort((a, b) => a - b);
-  const partitions =
-    options.partitions === undefined ? known : known.filter((each) => options.partitions!.includes(each));
-  if (partitions.length === 0) return [];
+  const isChosen = typeof partitions === 'function' ? partitions : (each: number) => partitions?.includes(each) ?? true;
+  const chosen = description!.partitions
+    .filter(({ partitionIndex }) => isChosen(partitionIndex))
+    .sort((a, b) => a.partitionIndex - b.partitionIndex);
+  const gaps = new Map(chosen.filter(cannotElect).map((each) => [each.partitionIndex, gapOf(each)]));
+  const open = () => chosen.filter(({ partitionIndex }) => !gaps.has(partitionIndex));
   const find = async (timestamp: number): Promise<Map<number, number>> => {
-    const found = await findOffsets(kafka, topic, partitions, timestamp, readUncommitted);
-    return new Map([...found].map(([partition, { offset }]) => [partition, offset]));
+    const asked = open().map((state) => ({ topic, partition: state.partitionIndex, state }));
+    const found = await offsetsAt(kafka, asked, timestamp, { patienceMs, isStable: !readUncommitted });
+    const offsets = new Map<number, number>();
+    for (const each of asked) {
+      const answer = found.get(partitionKey(each)) ?? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
+      if (typeof answer === 'number') offsets.set(each.partition, answer);
+      else if (isRetriable(answer.code)) gaps.set(each.partition, gapOf(each.state, answer));
+      else throw new KafkaError(answer.code, undefined, `${topic}-${each.partition}`);
+    }
+    return offsets;
   };
   const [starts, ends] = await Promise.all([find(EARLIEST), find(LATEST)]);
   const resolve = async (point: RangePoint): Promise<(partition: number) => number> => {
@@ -50,11 +82,18 @@ export async function resolveRange(kafka: KafkaClient, topic: string, options: R
     };
   };
   const [fromOf, toOf] = await Promise.all([resolve(from), resolve(to)]);
-  return partitions.map((partition) => {
+  if (gaps.size > 0 && options.onGap === undefined) throw gapError(topic, [...gaps.values()]);
+  for (const gap of [...gaps.values()].sort((a, b) => a.partition - b.partition)) options.onGap?.(gap);
+  return open().map(({ partitionIndex: partition }) => {
     const start = starts.get(partition)!;
     const end = Math.max(start, ends.get(partition)!);
     const clamp = (offset: number): number => Math.min(Math.max(offset, start), end);
     const first = clamp(fromOf(partition));
     return { partition, from: first, to: Math.max(first, clamp(toOf(partition))) };
   });
+}
+
+/** A leader needs a majority of the replicas, so waiting for one would not help. */
+function cannotElect({ leaderId, replicaNodes, offlineReplicas }: MetadataResponsePartition): boolean {
+  return leaderId < 0 && 2 * offlineReplicas.length >= replicaNodes.length;
 }

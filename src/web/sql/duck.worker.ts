@@ -41,9 +41,9 @@ await connection.run(functionsSql);
 // Keep the buffer of unsent rows small: the engine does not count their strings, which can be far larger.
 await connection.run("set streaming_buffer_size='64KB'");
 // From here on, queries cannot access files or the network, or change these settings. The only exception is one folder,
-// to which our own statement writes.
+// to which our own statement writes. The time zone is set for each query.
 await connection.run(`set allowed_directories=['${start.outputFolder.replaceAll("'", "''")}/']`);
-for (const setting of ["TimeZone='UTC'", 'enable_external_access=false', 'lock_configuration=true'])
+for (const setting of ["allowed_configs=['TimeZone']", 'enable_external_access=false', 'lock_configuration=true'])
   await connection.run(`set ${setting}`);
 
 const rows = new DuckRows(connection, tell, start.memoryBytes);

@@ -23,6 +23,10 @@ export interface EngineQuery {
   readonly rowsMax: number | null;
   /** Maximum size of the formatted rows; a larger result fails the query. */
   readonly bytesMax: number;
+  /** Partitions that cannot be read cause a warning instead of a failure. */
+  readonly allowsPartial?: boolean;
+  /** A name such as Europe/Berlin; undefined for UTC. */
+  readonly timeZone?: string | undefined;
 }
 
 export interface EngineLimits {

@@ -12,6 +12,7 @@ import { type AnswerFormat, describe, explain, type QueryInput, queryByGet, quer
 import { SqlError } from './sql-error.ts';
 import { bareStatement } from './statement-text.ts';
 import { quoted, tableEntries } from './table-names.ts';
+import { readTimeZone } from './time-zone.ts';
 
 interface TablesQuery {
   readonly filter?: string;
@@ -102,12 +103,13 @@ class QueryRoutes {
   }
 
   #run(input: QueryInput, format: RowFormat, reply: FastifyReply): AsyncGenerator<EngineEvent, void> {
-    const { query: sql, parameters = [], limit = null } = input;
+    const { query: sql, parameters = [], limit = null, allow_partial: allowsPartial = false } = input;
+    const timeZone = readTimeZone(input.time_zone);
     const { config } = this.#host;
     const isKept = format === 'json' || format === 'cells';
     const keptBytes = Math.floor(KEPT_BYTES_MAX * memoryPlan(config).scale);
     const bytesMax = isKept ? keptBytes : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
-    const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax };
+    const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax, allowsPartial, timeZone };
     const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000;
     return this.#engines.run(reply.request.services, query, timeoutMs, disconnectSignal(reply));
   }

@@ -13,6 +13,15 @@ const common = {
   },
   timeout_secs: { type: 'number', exclusiveMinimum: 0, maximum: 86_400, description: 'Default: query.timeout.secs' },
   format: { type: 'string', enum: FORMATS, description: 'Default: as the header Accept says, else json' },
+  allow_partial: {
+    type: 'boolean',
+    description: 'Leaves out partitions that cannot be read, with a warning. Default: such a query fails',
+  },
+  time_zone: {
+    type: 'string',
+    maxLength: 64,
+    description: 'Such as Europe/Berlin: the zone of times without an offset, and of days. Default: UTC',
+  },
 };
 
 const parameters = {
@@ -133,5 +142,7 @@ export interface QueryInput {
   readonly limit?: number;
   readonly timeout_secs?: number;
   readonly format?: AnswerFormat;
+  readonly allow_partial?: boolean;
+  readonly time_zone?: string;
   readonly parameters?: Parameters;
 }

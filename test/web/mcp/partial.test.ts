@@ -23,7 +23,11 @@ const stubs: MakeWebModule = () => ({
       async ({ params, body }) => {
         const many = { total: { value: 10_000, relation: 'gte' }, hits: Array(body.size).fill({}) };
         if (params.topic.startsWith('many')) return { timed_out: false, _shards: { failed: 0 }, hits: many };
-        return { timed_out: true, _shards: { failed: 1 }, hits: { total: { value: 0, relation: 'gte' }, hits: [] } };
+        return {
+          timed_out: true,
+          warnings: ['partition 1 of orders cannot be read'],
+          hits: { total: { value: 0, relation: 'gte' }, hits: [] },
+        };
       },
     );
     app.get('/_cat/indices/:topic', async () => [{ index: 'orders' }]);

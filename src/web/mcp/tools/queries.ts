@@ -9,7 +9,7 @@ const WINDOW = 10_000;
 
 interface SearchAnswer {
   readonly timed_out: boolean;
-  readonly _shards: { readonly failed: number };
+  readonly warnings?: readonly string[];
   readonly hits: { readonly total: { readonly value: number; readonly relation: string }; readonly hits: unknown[] };
   readonly aggregations?: object;
 }
@@ -38,7 +38,7 @@ export const queryTools = [
     async ({ query, topics, size, from, fields, aggregations }, routes) => {
       const held = await heldGaps(routes, await searchedTopics(routes, topics));
       // The comma keeps a topic with the name of another route, such as subjects, from reaching that route.
-      const answer = await routes.post<SearchAnswer>(path`/${topics},/_search`, {
+      const { warnings = [], ...answer } = await routes.post<SearchAnswer>(path`/${topics},/_search`, {
         query: { chronik_query: { query } },
         size,
         from,
@@ -52,7 +52,7 @@ export const queryTools = [
         answer,
         gaps: [
           answer.timed_out && 'The time ran out: hits, total and aggregations cover only a part of the records.',
-          answer._shards.failed > 0 && 'Some records cannot be read: see _shards.failures.',
+          ...warnings,
           !isExact && `The total is a lower bound: at least ${total.value} records match. For exact counts use sql.`,
           size > 0 &&
             end < total.value + (isExact || hits.length < size ? 0 : 1) &&
@@ -67,7 +67,11 @@ export const queryTools = [
   tool(
     'sql',
     'Run a read-only query in the SQL of DuckDB. Every topic is a table with a column for each field of its values, and _key, _value, _headers, _partition, _offset and _timestamp. "describe TOPIC" lists the columns. The cluster is in chronik.topics, chronik.partitions, chronik.nodes, chronik.groups, chronik.members, chronik.lag and chronik.settings.',
-    { query: name, limit: z.int().min(1).max(100_000).default(100).describe('Rows to return') },
+    {
+      query: name,
+      limit: z.int().min(1).max(100_000).default(100).describe('Rows to return'),
+      allow_partial: z.boolean().optional().describe('Leave out partitions that cannot be read, instead of failing'),
+    },
     async (input, routes) => {
       const held = await heldGaps(routes, await queriedTopics(routes, input.query));
       const { warnings = [], ...answer } = await routes.post<SqlAnswer>('/_sql', { ...input, format: 'json' });

@@ -12,6 +12,7 @@ interface Page {
   readonly records: readonly { readonly keyTruncated?: boolean; readonly valueTruncated?: boolean }[];
   readonly older?: string | null;
   readonly newer?: string;
+  readonly warnings?: readonly string[];
 }
 
 interface FindLine extends Page {
@@ -60,7 +61,12 @@ export const recordTools = [
         (await routes.get<Page>(address, { ...query, cursor, limit: 1, maxLength: 1 })).records.length > 0;
       return {
         answer: { records: page.records, next: hasMore ? `${query.order}:${cursor}` : null },
-        gaps: [hasMore && 'More records follow: pass "next" as cursor.', cutGap(page.records), held],
+        gaps: [
+          ...(page.warnings ?? []),
+          hasMore && 'More records follow: pass "next" as cursor.',
+          cutGap(page.records),
+          held,
+        ],
       };
     },
   ),
@@ -96,6 +102,7 @@ export const recordTools = [
       return {
         answer: { records, scannedRecords, totalRecords, next },
         gaps: [
+          ...(last.warnings ?? []),
           isFull && 'The limit is reached, and more records may match: pass "next" as cursor.',
           records.length === 0 &&
             text !== undefined &&

@@ -46,13 +46,12 @@ export async function readPage(
 
 /** The cursors for what comes before and after the records that were taken from a place; `isEnd`: there are no others in it. */
 export function cursorsAround(
-  { order, topicId, ranges }: Place,
+  { order, topicId, ranges, resumes }: Place,
   records: readonly { readonly partition: number; readonly record: { readonly offset: number } }[],
   isEnd: boolean,
 ): Pick<Page, 'older' | 'newer'> {
-  const [oldest, newest] = [edges(ranges, 'from'), edges(ranges, 'to')];
   // Where the page has stopped: everything beyond the last record of each partition is still to come.
-  const reached = order === 'newest' ? newest : oldest;
+  const reached = new Map([...resumes, ...edges(ranges, order === 'newest' ? 'to' : 'from')]);
   const start = new Map(reached);
   for (const { partition, record } of records) reached.set(partition, record.offset + (order === 'newest' ? 0 : 1));
   if (order === 'newest') {

@@ -1,6 +1,6 @@
 import { HttpError } from '../../../base/index.ts';
 import { existingTopics, type KafkaClient } from '../../../client/index.ts';
-import { type RangePoint, resolveRange, type ScanRange } from '../../scan/index.ts';
+import { type Gap, gapError, type RangePoint, resolveRange, type ScanRange } from '../../scan/index.ts';
 import { beyond, type Order, parseCursor } from './cursor.ts';
 
 export type Isolation = 'read_committed' | 'read_uncommitted';
@@ -52,12 +52,16 @@ export interface Place {
   readonly order: Order;
   readonly topicId: string;
   readonly ranges: readonly ScanRange[];
+  /** Partitions that cannot be read now. They have no range. */
+  readonly gaps: readonly Gap[];
+  /** The offsets that the request's cursor has for the gaps, where later pages continue. */
+  readonly resumes: ReadonlyMap<number, number>;
   readonly readUncommitted: boolean;
 }
 
 const PARTITIONS_MAX = 100_000;
 
-/** Finds the offsets in each partition. Throws HttpError and KafkaError. */
+/** Finds the offsets in each partition. Throws HttpError, and KafkaError, also if no partition can be read. */
 export async function resolvePlace(kafka: KafkaClient, topic: string, query: PlaceQuery): Promise<Place> {
   const partitions = query.partitions === undefined ? undefined : parsePartitions(query.partitions);
   const { topicId, partitions: all } = (await existingTopics(kafka, [topic]))[0]!;
@@ -67,25 +71,23 @@ export async function resolvePlace(kafka: KafkaClient, topic: string, query: Pla
       `${topic} has no partition ${query.partitions}: it has ${all.length}, and they count from 0`,
     );
   const readUncommitted = query.isolation === 'read_uncommitted';
-  if (query.cursor !== undefined) {
-    const cursor = parseCursor(query.cursor, topicId);
-    const bounds = await resolveRange(kafka, topic, { partitions, readUncommitted });
-    return { order: cursor.order, topicId, ranges: beyond(cursor, bounds), readUncommitted };
-  }
-  const start = startOf(query);
-  const order = query.order ?? (start === undefined || query.from === 'latest' ? 'newest' : 'oldest');
+  const cursor = query.cursor === undefined ? undefined : parseCursor(query.cursor, topicId);
+  const start = cursor === undefined ? startOf(query) : undefined;
+  const order = cursor?.order ?? query.order ?? (start === undefined || query.from === 'latest' ? 'newest' : 'oldest');
   // Towards older records the place is where they end.
   const isEnd = order === 'newest' && query.from !== 'earliest';
-  return {
-    order,
-    topicId,
-    ranges: await resolveRange(kafka, topic, {
-      partitions,
-      readUncommitted,
-      ...(isEnd ? { to: start } : { from: start }),
-    }),
+  const gaps: Gap[] = [];
+  const bounds = await resolveRange(kafka, topic, {
+    partitions,
     readUncommitted,
-  };
+    onGap: (gap) => gaps.push(gap),
+    ...(isEnd ? { to: start } : { from: start }),
+  });
+  if (bounds.length === 0 && gaps.length > 0) throw gapError(topic, gaps);
+  const missing = new Set(gaps.map(({ partition }) => partition));
+  const resumes = new Map([...(cursor?.offsets ?? [])].filter(([partition]) => missing.has(partition)));
+  const ranges = cursor === undefined ? bounds : beyond(cursor, bounds);
+  return { order, topicId, ranges, gaps, resumes, readUncommitted };
 }
 
 function startOf({ from, offset, timestamp }: PlaceQuery): RangePoint | undefined {

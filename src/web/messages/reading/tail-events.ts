@@ -1,5 +1,6 @@
 import type { Decoder } from '../../../decoding/index.ts';
 import type { FilterMatcher } from '../filter/make-filter.ts';
+import { caveatsOf } from './caveats.ts';
 import type { FoundRecord } from './found-record.ts';
 import { decodeRecord, type Formats } from './preview.ts';
 import { recordJson } from './record-json.ts';
@@ -28,12 +29,16 @@ export async function* tailEvents(options: TailOptions): AsyncGenerator<string, 
   const json = { topic, form, lengthMax: query.maxLength } as const;
   const rate = new Rate(query.rate);
   let spokenMs = performance.now();
+  let told = '{}';
   // Tells the browser at once that the connection stands.
   yield `retry: 1000\nid: ${mark()}\n\n`;
   while (!signal.aborted) {
     let text = '';
     try {
       const { records, skipped } = await reader.next();
+      const caveats = JSON.stringify(caveatsOf(topic, reader));
+      if (caveats !== told) text += `event: caveats\ndata: ${caveats}\n\n`;
+      told = caveats;
       const matching = matcher === undefined ? records : await filtered(matcher, records);
       const taken = rate.take(matching);
       for (const found of taken)

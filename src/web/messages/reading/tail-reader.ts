@@ -8,6 +8,7 @@ import {
   visibleRecords,
 } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
+import { type Gap, gapOf, resolveRange } from '../../scan/index.ts';
 import { type FoundRecord, memoryBytes } from './found-record.ts';
 
 const FETCH_LIMITS = { maxBytes: 2 * 1024 * 1024, partitionMaxBytes: 512 * 1024 };
@@ -17,7 +18,7 @@ const READ_BYTES_MAX = 4 * 1024 * 1024;
 const BEHIND_OFFSETS_MAX = 10_000;
 const BEHIND_MS_MAX = 1_000;
 const CONTINUE_BEFORE_END = 100;
-/** How often to look for new partitions. */
+/** How often to look for new and offline partitions. */
 const METADATA_MS = 10_000;
 
 export interface TailRead {
@@ -41,6 +42,10 @@ export class TailReader {
   readonly #fetcher: Fetcher;
   /** Since when a partition is too far ahead. */
   readonly #behindSince = new Map<number, number>();
+  readonly #startedMs = Date.now();
+  /** Partitions that have been offline since the start, and so have no position. */
+  #unplaced: readonly Gap[];
+  #leaderless: readonly Gap[] = [];
   #topicId: string | undefined;
   #describedMs = Number.NEGATIVE_INFINITY;
 
@@ -50,8 +55,9 @@ export class TailReader {
     topic: string,
     positions: Map<number, number>,
     partitions?: readonly number[],
-    { behindMsMax = BEHIND_MS_MAX, readUncommitted = false } = {},
+    { behindMsMax = BEHIND_MS_MAX, readUncommitted = false, unplaced = [] as readonly Gap[] } = {},
   ) {
+    this.#unplaced = unplaced;
     this.#behindMsMax = behindMsMax;
     this.#readUncommitted = readUncommitted;
     this.#kafka = kafka;
@@ -69,6 +75,11 @@ export class TailReader {
 
   get positions(): ReadonlyMap<number, number> {
     return this.#positions;
+  }
+
+  /** The partitions that could not be read at the last look. */
+  get gaps(): readonly Gap[] {
+    return [...this.#unplaced, ...this.#leaderless];
   }
 
   /** Waits a moment for records. Throws KafkaError if the topic cannot be read any longer. */
@@ -109,10 +120,29 @@ export class TailReader {
   async #describe(): Promise<void> {
     const { topicId, partitions } = (await existingTopics(this.#kafka, [this.#topic]))[0]!;
     if (this.#topicId !== undefined && this.#topicId !== topicId) this.#positions.clear();
+    if (this.#unplaced.length > 0) await this.#place();
+    const unplaced = new Set(this.#unplaced.map(({ partition }) => partition));
     for (const partition of this.#partitions ?? partitions.keys())
-      if (!this.#positions.has(partition)) this.#positions.set(partition, 0);
+      if (!this.#positions.has(partition) && !unplaced.has(partition)) this.#positions.set(partition, 0);
+    this.#leaderless = partitions
+      .filter(({ partitionIndex, leaderId }) => leaderId < 0 && this.#positions.has(partitionIndex))
+      .map((each) => gapOf(each));
     this.#topicId = topicId;
     this.#describedMs = performance.now();
+  }
+
+  /** A partition that has come back is read from the time at which the tail began. */
+  async #place(): Promise<void> {
+    const unplaced: Gap[] = [];
+    const ranges = await resolveRange(this.#kafka, this.#topic, {
+      partitions: this.#unplaced.map(({ partition }) => partition),
+      from: { timestampMs: this.#startedMs },
+      readUncommitted: this.#readUncommitted,
+      onGap: (gap) => unplaced.push(gap),
+      patienceMs: 0,
+    });
+    for (const { partition, from } of ranges) this.#positions.set(partition, from);
+    this.#unplaced = unplaced;
   }
 
   /** Returns how many offsets are skipped to catch up. */

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import type { RecordSides } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
-import { scanSource } from '../../scan/index.ts';
+import { gapError, scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { CSV_HEADING, recordCsv } from '../reading/csv.ts';
 import type { FoundRecord } from '../reading/found-record.ts';
@@ -66,6 +66,8 @@ export function exportRoutes(app: FastifyInstance, context: MessagesContext): vo
       const { limit } = query;
       const filter = await readFilter(topic, query, context);
       const place = await resolvePlace(services.kafka, topic, query);
+      // A file could not say what it lacks.
+      if (place.gaps.length > 0) throw gapError(topic, place.gaps, 'To export the others, name them with partitions=');
       const isNewestFirst = place.order === 'newest';
       const expected = Math.min(limit, EXPECTED_MAX);
       const found = async function* (): AsyncGenerator<FoundRecord, void> {

@@ -71,5 +71,15 @@ export const pageSchema = {
     records: { type: 'array', items: foundRecordSchema },
     older: { type: ['string', 'null'], description: 'cursor of the older records; null if there are none' },
     newer: { type: 'string', description: 'cursor of the newer records, also of those to come' },
+    gaps: {
+      type: 'array',
+      description: 'partitions that cannot be read now and are left out; absent if there are none',
+      items: { type: 'object', properties: { partition: { type: 'integer' }, reason: { type: 'string' } } },
+    },
+    warnings: {
+      type: 'array',
+      description: 'what the answer lacks, and what the query probably does not mean; absent if there is nothing',
+      items: { type: 'string' },
+    },
   },
 } as const;

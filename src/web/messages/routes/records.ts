@@ -4,6 +4,7 @@ import type { Format } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
+import { caveatsOf } from '../reading/caveats.ts';
 import { type FoundRecord, memoryBytes } from '../reading/found-record.ts';
 import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround, PAGE_BYTES, type Page, readPage } from '../reading/page.ts';
@@ -50,8 +51,8 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
         records.push(
           recordJson(await decodeRecord(context.sides.forTopic(topic).decoder, found, query, true), options),
         );
-      const cursors = `"older":${JSON.stringify(page.older)},"newer":${JSON.stringify(page.newer)}`;
-      return reply.type('application/json; charset=utf-8').send(`{"records":[${records.join(',')}],${cursors}}`);
+      const rest = JSON.stringify({ older: page.older, newer: page.newer, ...caveatsOf(topic, place) });
+      return reply.type('application/json; charset=utf-8').send(`{"records":[${records.join(',')}],${rest.slice(1)}`);
     },
   );
 

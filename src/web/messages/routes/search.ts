@@ -5,6 +5,7 @@ import { disconnectSignal } from '../../api/index.ts';
 import type { ScanProgress } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import type { FilterFaults } from '../filter/script-matcher.ts';
+import { caveatsOf } from '../reading/caveats.ts';
 import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround } from '../reading/page.ts';
 import { resolvePlace } from '../reading/place.ts';
@@ -23,7 +24,7 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
         tags: ['records'],
         summary: 'Looks for records until there are `limit` matches, and returns them as they are found',
         description:
-          'The answer is one JSON object a line: {"records":[…],"progress":{…}}. `progress` has scannedRecords, totalRecords, hits and place. `faults` counts the records for which the filter throws an error, and has the first of them. `older` and `newer` are the cursors to go on. The last line has "isComplete":true. Closing the connection ends the search.',
+          'The answer is one JSON object a line: {"records":[…],"progress":{…}}. `progress` has scannedRecords, totalRecords, hits and place. `faults` counts the records for which the filter throws an error, and has the first of them. `older` and `newer` are the cursors to go on. `gaps` and `warnings` are those of …/records. The last line has "isComplete":true. Closing the connection ends the search.',
         produces: ['application/x-ndjson'],
         params: topicParams,
         querystring: {
@@ -57,6 +58,7 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
             const rest = {
               progress: event.progress satisfies ScanProgress,
               faults: addFaults(event.summaries),
+              ...caveatsOf(topic, place),
               ...(event.isComplete ? { isComplete: true } : {}),
               // In every line, so that a search that was stopped can go on.
               ...cursorsAround(place, found, isEnd),

@@ -26,7 +26,7 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         tags: ['records'],
         summary: 'New records as server-sent events',
         description:
-          'Each event is a record. An event of the type `skipped` has the number of records that were left out, because the reader or `rate` is slower than the topic. A browser that reconnects goes on where it was.',
+          'Each event is a record. An event of the type `skipped` has the number of records that were left out, because the reader or `rate` is slower than the topic. One of the type `caveats` has `gaps` and `warnings` as in …/records, whenever they change. A browser that reconnects goes on where it was.',
         produces: ['text/event-stream'],
         params: topicParams,
         querystring: {
@@ -51,13 +51,18 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         typeof last === 'string' && last !== ''
           ? { cursor: last }
           : { from: 'latest' as const, order: 'oldest' as const };
-      const { ranges, topicId, readUncommitted } = await resolvePlace(kafka, topic, { ...query, ...start });
-      const positions = new Map(ranges.map(({ partition, from }) => [partition, from]));
+      const { ranges, gaps, resumes, topicId, readUncommitted } = await resolvePlace(kafka, topic, {
+        ...query,
+        ...start,
+      });
+      const positions = new Map([...resumes, ...ranges.map(({ partition, from }) => [partition, from] as const)]);
+      const unplaced = gaps.filter(({ partition }) => !positions.has(partition));
       // Nothing is opened before the first event is asked for: of a client that has left, nobody would close it.
       const events = async function* (): AsyncGenerator<string, void> {
         const client = new KafkaClient([services.node.facts.kafka], 'chronik-console-tail');
-        const chosen = query.partitions === undefined ? undefined : [...positions.keys()];
-        const reader = new TailReader(client, topic, positions, chosen, { readUncommitted });
+        const chosen =
+          query.partitions === undefined ? undefined : [...ranges, ...gaps].map(({ partition }) => partition);
+        const reader = new TailReader(client, topic, positions, chosen, { readUncommitted, unplaced });
         const matcher = filter && (await localMatcher(filter, context.sides.decoder));
         try {
           const mark = (): string => formatCursor('oldest', reader.topicId ?? topicId, reader.positions);

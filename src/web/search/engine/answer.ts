@@ -30,6 +30,8 @@ export function answerOf(
     const finished = withTypes(aggregations.finish(findings.aggregations), request.typedAggregations);
     parts.push(`"aggregations":${toJson(finished)}`);
   }
+  const warnings = search.warnings();
+  if (warnings.length > 0) parts.push(`"warnings":${JSON.stringify(warnings)}`);
   for (const [name, value] of Object.entries(more)) parts.push(`${JSON.stringify(name)}:${JSON.stringify(value)}`);
   return `{${parts.join(',')}}`;
 }
@@ -68,14 +70,14 @@ export function shardsOf(partitions: number, failures: RunningSearch['failures']
   const failed = failures.length;
   return {
     total: partitions,
-    successful: Math.max(0, partitions - failed),
+    successful: partitions - failed,
     skipped: 0,
     failed,
     ...(failed === 0
       ? {}
       : {
-          failures: failures.map(({ topic, error }) => ({
-            shard: 0,
+          failures: failures.map(({ topic, partition, error }) => ({
+            shard: partition,
             index: topic,
             reason: { type: 'no_shard_available_action_exception', reason: error.message },
           })),

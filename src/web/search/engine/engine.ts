@@ -42,7 +42,7 @@ export class SearchEngine {
       services,
       index: this.index,
       topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
-      partitions: chosen.reduce((sum, { partitions }) => sum + partitions.length, 0),
+      partitionCounts: new Map(chosen.map(({ name, partitions }) => [name!, partitions.length])),
       request,
       task: { body: toJson(body ?? {}), nowMs, aggregationBytesMax },
     });

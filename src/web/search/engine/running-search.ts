@@ -1,8 +1,18 @@
 import { workerFile } from '../../../base/index.ts';
-import { type KafkaClient, KafkaError } from '../../../client/index.ts';
+import { type KafkaClient, KafkaError, partitionKey } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { resolveRange, Scanner, type ScanProgress, type ScanRange } from '../../scan/index.ts';
+import {
+  type Gap,
+  gapError,
+  gapWarnings,
+  type RangeOptions,
+  READABLE_ONLY,
+  resolveRange,
+  Scanner,
+  type ScanProgress,
+  type ScanRange,
+} from '../../scan/index.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
@@ -26,9 +36,13 @@ export interface SearchProgress {
   totalRecords: number;
 }
 
+/** A partition that was not searched completely. */
 export interface Failure {
   readonly topic: string;
+  readonly partition: number;
   readonly error: Error;
+  /** Present if the partition was unavailable from the start. */
+  readonly gap?: Gap;
 }
 
 interface TopicState {
@@ -47,7 +61,6 @@ interface Starts {
 export class RunningSearch {
   readonly request: SearchRequest;
   readonly partitions: number;
-  readonly failures: Failure[] = [];
   isComplete = false;
   isTimedOut = false;
   readonly #services: WebServices;
@@ -55,6 +68,8 @@ export class RunningSearch {
   readonly #index: SearchIndex | undefined;
   /** Topic ids by name. */
   readonly #topics: ReadonlyMap<string, string>;
+  readonly #partitionCounts: ReadonlyMap<string, number>;
+  readonly #failures = new Map<string, Failure>();
   readonly #task: Omit<SearchTask, 'topic'>;
   readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
   readonly #states = new Map<string, TopicState>();
@@ -68,8 +83,8 @@ export class RunningSearch {
     readonly services: WebServices;
     readonly index: SearchIndex | undefined;
     readonly topics: ReadonlyMap<string, string>;
-    /** Total partitions of the requested topics. */
-    readonly partitions: number;
+    /** The number of partitions of each requested topic. */
+    readonly partitionCounts: ReadonlyMap<string, number>;
     readonly request: SearchRequest;
     readonly task: Omit<SearchTask, 'topic'>;
     /** By topic: what to search, instead of all current records. */
@@ -82,7 +97,25 @@ export class RunningSearch {
     this.#topics = options.topics;
     this.#task = options.task;
     this.#ranges = options.ranges;
-    this.partitions = options.partitions;
+    this.#partitionCounts = options.partitionCounts;
+    this.partitions = [...options.partitionCounts.values()].reduce((sum, count) => sum + count, 0);
+  }
+
+  get failures(): readonly Failure[] {
+    return [...this.#failures.values()];
+  }
+
+  /** What the answer lacks, as sentences for people. */
+  warnings(): string[] {
+    const byTopic = Map.groupBy(this.#failures.values(), ({ topic }) => topic);
+    return [...byTopic].flatMap(([topic, failures]) => {
+      const gaps = failures.flatMap(({ gap }) => gap ?? []);
+      const others = new Set(failures.flatMap(({ gap, error }) => (gap === undefined ? error.message : [])));
+      return [
+        ...gapWarnings(topic, gaps),
+        ...[...others].map((text) => `the result for ${topic} is incomplete: ${text}`),
+      ];
+    });
   }
 
   /** Resolves when everything was searched, enough was found, the time is up, or `signal` is aborted. */
@@ -102,9 +135,16 @@ export class RunningSearch {
     } finally {
       clearTimeout(timer);
     }
-    this.isComplete = !either.aborted && !this.#isCut && this.failures.length === 0;
+    this.isComplete = !either.aborted && !this.#isCut && this.#failures.size === 0;
     const refused = this.failures.filter(({ error }) => error instanceof KafkaError);
-    if (refused.length > 0 && refused.length === this.#topics.size) throw refused[0]!.error;
+    if (refused.length === 0 || refused.length < this.partitions) return;
+    const [{ topic, gap, error }] = refused as [Failure];
+    throw gap === undefined
+      ? error
+      : gapError(
+          topic,
+          refused.flatMap((each) => (each.topic === topic && each.gap) || []),
+        );
   }
 
   /** The results so far. */
@@ -128,7 +168,8 @@ export class RunningSearch {
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof KafkaError)) throw error;
-      this.failures.push({ topic, error });
+      for (let partition = 0; partition < this.#partitionCounts.get(topic)!; partition++)
+        this.#fail({ topic, partition, error });
     }
     const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
     for (const { hits } of [...indexed, ...scanned]) for (const hit of hits) this.#keptLength += textLength(hit);
@@ -139,7 +180,7 @@ export class RunningSearch {
   }
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
-    const ranges = this.#ranges?.get(topic) ?? (await possibleRanges(this.#services.kafka, this.request, topic));
+    const ranges = this.#ranges?.get(topic) ?? (await this.#readableRanges(topic));
     const countOf = (all: readonly ScanRange[]): number => all.reduce((sum, { from, to }) => sum + to - from, 0);
     const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
     if (progress.totalRecords === 0) return;
@@ -186,6 +227,20 @@ export class RunningSearch {
     if (state.scanned.some(({ isCut }) => isCut)) this.#isCut = true;
   }
 
+  #readableRanges(topic: string): Promise<readonly ScanRange[]> {
+    return possibleRanges(this.#services.kafka, this.request, topic, {
+      onGap: (gap) => this.#fail({ topic, partition: gap.partition, error: gapError(topic, [gap]), gap }),
+      // Wait once for elections, not again for each topic.
+      patienceMs: this.#failures.size > 0 ? 0 : undefined,
+    });
+  }
+
+  /** Keeps the first failure of each partition. */
+  #fail(failure: Failure): void {
+    const key = partitionKey(failure);
+    if (!this.#failures.has(key)) this.#failures.set(key, failure);
+  }
+
   /** The aggregations of all threads and topics stay in this thread's heap until the end, so they share one limit. */
   #keep(topic: string, state: TopicState): void {
     this.#aggregationBytes += aggregationBytesOf(state) - aggregationBytesOf(this.#states.get(topic));
@@ -197,8 +252,7 @@ export class RunningSearch {
   /** Records a failure: the other records are still searched, but the response must not look complete. */
   #noteUnreadable(topic: string, { partition, offset, reason }: NonNullable<ScanProgress['unreadable']>): void {
     const message = `the batch at offset ${offset} of partition ${partition} cannot be read and was left out: ${reason}`;
-    if (!this.failures.some((failure) => failure.topic === topic))
-      this.failures.push({ topic, error: new Error(message) });
+    this.#fail({ topic, partition, error: new Error(message) });
   }
 
   async #taskOf(topic: string, signal: AbortSignal): Promise<SearchTask> {
@@ -227,7 +281,10 @@ export class RunningSearch {
     const worstMs = this.findings().hits[from + size - 1]?.sort[0] as number | undefined;
     if (worstMs === undefined || worstMs <= starts.timestampMs) return;
     starts.timestampMs = worstMs;
-    for (const range of await resolveRange(this.#services.kafka, topic, { from: { timestampMs: worstMs } }))
+    for (const range of await resolveRange(this.#services.kafka, topic, {
+      ...READABLE_ONLY,
+      from: { timestampMs: worstMs },
+    }))
       starts.offsets.set(range.partition, range.from);
   }
 }
@@ -237,6 +294,7 @@ export async function possibleRanges(
   kafka: KafkaClient,
   request: SearchRequest,
   topic: string,
+  options: Pick<RangeOptions, 'onGap' | 'patienceMs'> = {},
 ): Promise<readonly ScanRange[]> {
   const { prefilter } = request.clause;
   const time = boundsOf(prefilter, 'timestamp');
@@ -245,10 +303,11 @@ export async function possibleRanges(
   if (!mayMatchIn(prefilter, topic) || time.min > time.max) return [];
   // The end of a time range does not bound the offsets: a record of any age can follow a newer one.
   const ranges = await resolveRange(kafka, topic, {
+    ...options,
+    partitions: (each) => each >= partition.min && each <= partition.max,
     from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
   });
   return ranges
-    .filter((range) => range.partition >= partition.min && range.partition <= partition.max)
     .map((range) => ({ ...range, from: Math.max(range.from, offset.min), to: Math.min(range.to, offset.max + 1) }))
     .filter(({ from, to }) => from < to);
 }

@@ -110,7 +110,8 @@ export class Scroll {
       // Use the index only to count: it drops hits whose records were just deleted, so a step would look exhausted.
       index: request.size === 0 ? this.#engine.index : undefined,
       topics: new Map(ranges.map(({ topic, topicId }) => [topic, topicId])),
-      partitions: ranges.length,
+      // Any failure fails the page, so the partitions need not be counted.
+      partitionCounts: new Map(ranges.map(({ topic }) => [topic, 1])),
       request,
       task: { body, nowMs },
       ranges: new Map([...Map.groupBy(ranges, ({ topic }) => topic)].map(([topic, own]) => [topic, own.map(plain)])),

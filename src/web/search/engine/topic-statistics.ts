@@ -1,6 +1,6 @@
 import { workerFile } from '../../../base/index.ts';
 import type { KafkaClient } from '../../../client/index.ts';
-import { resolveRange, type Scanner } from '../../scan/index.ts';
+import { READABLE_ONLY, resolveRange, type Scanner } from '../../scan/index.ts';
 import type { SearchTask } from '../request/task.ts';
 import { sampleOf } from '../score/sample.ts';
 import { mergeStatistics, type Statistics } from '../score/statistics.ts';
@@ -16,7 +16,7 @@ export async function topicStatistics(
   signal: AbortSignal,
 ): Promise<Statistics> {
   const { topic } = task;
-  const ranges = sampleOf(await resolveRange(kafka, topic, { from: 'earliest' }));
+  const ranges = sampleOf(await resolveRange(kafka, topic, READABLE_ONLY));
   const matcher = { program: workerFile('web/search/statistics'), parameter: task };
   let summaries: readonly unknown[] = [];
   for await (const event of scanner.scan({ topic, ranges, order: 'oldest', matcher, hitsMax: Infinity }, signal))

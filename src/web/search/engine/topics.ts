@@ -136,7 +136,8 @@ export async function withRecords(
   const partitionsOf = ({ name, partitions }: MetadataResponseTopic): TopicPartition[] =>
     partitions.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex }));
   const all = topics.flatMap(partitionsOf);
-  const [starts, ends] = await Promise.all([offsetsAt(kafka, all, EARLIEST), offsetsAt(kafka, all, LATEST)]);
+  const find = (timestamp: number) => offsetsAt(kafka, all, timestamp, { patienceMs: 0 });
+  const [starts, ends] = await Promise.all([find(EARLIEST), find(LATEST)]);
   // A partition without a leader may have records, and is reported by the search.
   const isEmpty = (partition: TopicPartition): boolean => {
     const [start, end] = [starts.get(partitionKey(partition)), ends.get(partitionKey(partition))];

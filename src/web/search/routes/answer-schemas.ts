@@ -63,8 +63,9 @@ const found = {
     type: 'object',
     description: 'As in Elasticsearch: value, or buckets with key and doc_count',
   }),
+  warnings: { ...listOf(text), description: 'What the answer lacks, and what the query probably does not mean' },
 };
-const FOUND_OPTIONAL = ['_scroll_id', 'terminated_early', 'aggregations'];
+const FOUND_OPTIONAL = ['warnings', '_scroll_id', 'terminated_early', 'aggregations'];
 const streamed = {
   progress: object({ scanned_records: count, scanned_bytes: count, indexed_records: count, total_records: count }),
   is_running: { ...flag, description: 'With stream=true: further lines follow' },

@@ -81,7 +81,7 @@ export class DuckRows {
     // The last column only marks the end of the rows.
     const names = result.columnNames().slice(0, isPlan ? undefined : -1);
     const types = result.columnTypes().slice(0, names.length);
-    const writer = rowWriter(format, names, types);
+    const writer = rowWriter(format, names, types, run.isZoned);
     this.#tell({ kind: 'columns', columns: names.map((name, index) => ({ name, type: typeName(types[index]!) })) });
     let text = writer.head;
     let position = 0;

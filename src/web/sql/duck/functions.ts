@@ -1,4 +1,5 @@
 import { timePattern } from '../types/times.ts';
+import { INSTANT_MACRO, UTC_SQL } from './zone.ts';
 
 /**
  * SQL functions in addition to the engine's: those of the original Chronik Stream, and those with which topic views
@@ -18,7 +19,7 @@ const exact = (type: string): string => `when try_cast(t as ${type})::varchar = 
 /** Binary formats have non-finite numbers, which JSON represents as strings. */
 const NOT_FINITE = `when t in ('"NaN"', '"Infinity"', '"-Infinity"') then (t ->> '$')::double`;
 const time = (fraction: string, type: string, value: string): string =>
-  `when regexp_full_match(t, '${timePattern(fraction)}') and try_cast(t as ${type}) is not null then ${value}`;
+  `when regexp_full_match(t, '${timePattern(fraction)}') and try_cast(t as ${type}) is not null then ${INSTANT_MACRO}(${value})`;
 /** A cast to TIMESTAMP would drop the UTC offset, and a cast to TIMESTAMPTZ is slower. */
 const micros = (fraction: string): string =>
   time(
@@ -32,6 +33,7 @@ const NANOS = `case when ends_with(t, 'Z') then t::timestamp_ns
 
 export const functionsSql = `
 create schema chronik;
+${UTC_SQL}
 create macro ${WIDEN_MACRO}(c, p, o) as error('${WIDEN} ' || c || ' ' || p || ' ' || o);
 ${macro('null', 'when false then t')}
 ${macro('bigint', exact('bigint'))}

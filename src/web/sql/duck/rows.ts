@@ -10,13 +10,20 @@ export interface RowWriter {
   write(chunk: DuckDBDataChunk, columns: number, from: number, to: number, isFirst: boolean): string;
 }
 
-export function rowWriter(format: RowFormat, names: readonly string[], types: readonly DuckDBType[]): RowWriter {
+export function rowWriter(
+  format: RowFormat,
+  names: readonly string[],
+  types: readonly DuckDBType[],
+  isZoned: boolean,
+): RowWriter {
   if (format === 'csv') {
     return {
       head: `${names.map((name) => csvCell(name, false)).join(',')}\r\n`,
       write: (chunk, columns, from, to) =>
         lines(chunk, columns, from, to, '\r\n', (row) =>
-          row.map((value, index) => csvCell(textOf(value, types[index]!), isNumber(value, types[index]!))).join(','),
+          row
+            .map((value, index) => csvCell(textOf(value, types[index]!, isZoned), isNumber(value, types[index]!)))
+            .join(','),
         ),
     };
   }
@@ -25,13 +32,13 @@ export function rowWriter(format: RowFormat, names: readonly string[], types: re
       head: '',
       write: (chunk, columns, from, to) =>
         lines(chunk, columns, from, to, '\n', (row) =>
-          JSON.stringify(row.map((value, index) => textOf(value, types[index]!))),
+          JSON.stringify(row.map((value, index) => textOf(value, types[index]!, isZoned))),
         ),
     };
   }
   const keys = names.map((name) => `${JSON.stringify(name)}:`);
   const toObject = (row: readonly DuckDBValue[]): string =>
-    `{${row.map((value, index) => keys[index]! + jsonOf(value, types[index]!)).join(',')}}`;
+    `{${row.map((value, index) => keys[index]! + jsonOf(value, types[index]!, isZoned)).join(',')}}`;
   if (format === 'ndjson')
     return { head: '', write: (chunk, columns, from, to) => lines(chunk, columns, from, to, '\n', toObject) };
   return {

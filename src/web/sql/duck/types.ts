@@ -73,6 +73,8 @@ export interface DuckRun {
   readonly parameters: Parameters;
   /** `none`: the rows are only computed. */
   readonly format: RowFormat | 'none';
+  /** The query has a time zone other than UTC. */
+  readonly isZoned: boolean;
   readonly rowsMax: number;
   readonly file: string;
 }

@@ -22,7 +22,7 @@ const TIMESTAMPS: ReadonlySet<unknown> = new Set(
 );
 
 /** A value as JSON text: numbers with all their digits, times in ISO 8601, bytes in Base64. */
-export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
+export function jsonOf(value: DuckDBValue, type: DuckDBType, isZoned: boolean): string {
   if (value === null) return 'null';
   switch (typeof value) {
     case 'boolean':
@@ -36,34 +36,34 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType): string {
   if (value instanceof DuckDBDecimalValue) return value.toString();
   if (value instanceof DuckDBListValue || value instanceof DuckDBArrayValue) {
     const { valueType } = type as DuckDBType & { readonly valueType: DuckDBType };
-    return `[${value.items.map((item) => jsonOf(item, valueType)).join(',')}]`;
+    return `[${value.items.map((item) => jsonOf(item, valueType, isZoned)).join(',')}]`;
   }
   if (value instanceof DuckDBStructValue) {
     const { entryNames, entryTypes } = type as DuckDBStructType;
     const entry = (name: string, index: number): string =>
-      `${JSON.stringify(name)}:${jsonOf(Object.hasOwn(value.entries, name) ? value.entries[name]! : null, entryTypes[index]!)}`;
+      `${JSON.stringify(name)}:${jsonOf(Object.hasOwn(value.entries, name) ? value.entries[name]! : null, entryTypes[index]!, isZoned)}`;
     return `{${entryNames.map(entry).join(',')}}`;
   }
   if (type.typeId === DuckDBTypeId.STRUCT) {
     // A tuple of DuckDB 2.0, such as (1, 'a').
     const { items } = value as unknown as DuckDBListValue;
-    return `[${items.map((item, index) => jsonOf(item, type.entryTypes[index]!)).join(',')}]`;
+    return `[${items.map((item, index) => jsonOf(item, type.entryTypes[index]!, isZoned)).join(',')}]`;
   }
   if (value instanceof DuckDBMapValue) {
     const { keyType, valueType } = type as DuckDBType & {
       readonly keyType: DuckDBType;
       readonly valueType: DuckDBType;
     };
-    return `{${value.entries.map((each) => `${JSON.stringify(textOf(each.key, keyType) ?? 'null')}:${jsonOf(each.value, valueType)}`).join(',')}}`;
+    return `{${value.entries.map((each) => `${JSON.stringify(textOf(each.key, keyType, isZoned) ?? 'null')}:${jsonOf(each.value, valueType, isZoned)}`).join(',')}}`;
   }
   if (value instanceof DuckDBUnionValue) {
     const { memberTags, memberTypes } = type as DuckDBType & {
       readonly memberTags: readonly string[];
       readonly memberTypes: readonly DuckDBType[];
     };
-    return jsonOf(value.value, memberTypes[memberTags.indexOf(value.tag)]!);
+    return jsonOf(value.value, memberTypes[memberTags.indexOf(value.tag)]!, isZoned);
   }
-  return JSON.stringify(textOf(value, type));
+  return JSON.stringify(textOf(value, type, isZoned));
 }
 
 /** Returns the engine's JSON on one line. Text that only the engine accepts as JSON, such as NaN, becomes a string. */
@@ -77,11 +77,11 @@ function oneLineOfJson(text: string): string {
 }
 
 /** Formats a value for display and CSV; nested values as JSON. */
-export function textOf(value: DuckDBValue, type: DuckDBType): string | null {
+export function textOf(value: DuckDBValue, type: DuckDBType, isZoned: boolean): string | null {
   if (value === null) return null;
   if (typeof value !== 'object') return String(value);
   if (value instanceof DuckDBBlobValue) return Buffer.from(value.bytes).toString('base64');
-  if (TIMESTAMPS.has(type.typeId)) return isoTime(value.toString());
+  if (TIMESTAMPS.has(type.typeId)) return isoTime(value.toString(), isZoned);
   if (
     value instanceof DuckDBListValue ||
     value instanceof DuckDBArrayValue ||
@@ -90,12 +90,15 @@ export function textOf(value: DuckDBValue, type: DuckDBType): string | null {
     value instanceof DuckDBMapValue ||
     value instanceof DuckDBUnionValue
   )
-    return jsonOf(value, type);
+    return jsonOf(value, type, isZoned);
   return value.toString();
 }
 
-/** `2026-01-31 12:00:00.5+00` is 2026-01-31T12:00:00.5Z. Infinity and years before Christ stay as they are. */
-function isoTime(text: string): string {
-  const match = /^(\d{4,}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d+)?)(?:\+00)?$/.exec(text);
-  return match === null ? text : `${match[1]}T${match[2]}Z`;
+/**
+ * `2026-01-31 12:00:00.5+00` is 2026-01-31T12:00:00.5Z. Infinity and years before Christ stay as they are. In a query
+ * with a time zone (`isZoned`), a plain timestamp is not in UTC and gets no Z.
+ */
+function isoTime(text: string, isZoned: boolean): string {
+  const match = /^(\d{4,}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d+)?)(\+00)?$/.exec(text);
+  return match === null ? text : `${match[1]}T${match[2]}${isZoned && match[3] === undefined ? '' : 'Z'}`;
 }

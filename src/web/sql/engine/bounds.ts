@@ -4,7 +4,7 @@ import { isFilled, serialized, type TableReference, visit } from './syntax.ts';
 
 /** Bounds of the records that a query can need from a topic. */
 export interface Bounds {
-  readonly partitions?: ReadonlySet<number> | undefined;
+  readonly partitions?: ((partition: number) => boolean) | undefined;
   /** `toOffset` is exclusive. */
   readonly fromOffset: number;
   readonly toOffset: number;
@@ -17,6 +17,7 @@ export const NO_BOUNDS: Bounds = {
   fromMs: Number.NEGATIVE_INFINITY,
 };
 
+type PartitionTest = (partition: number) => boolean;
 type Comparison = '=' | '<' | '<=' | '>' | '>=';
 interface Condition {
   readonly column: string;
@@ -49,7 +50,7 @@ const CONSTANT_FUNCTIONS = new Set(
  */
 export async function boundsOf(statement: SyntaxNode, table: TableReference, duck: DuckThread): Promise<Bounds> {
   let conditions: Condition[] = [];
-  let partitions: ReadonlySet<number> | undefined;
+  const partitionTests: PartitionTest[] = [];
   visit(statement, (node) => {
     if (node.type !== 'SELECT_NODE') return;
     const leaves = fromLeaves(node['from_table'] as SyntaxNode);
@@ -59,10 +60,11 @@ export async function boundsOf(statement: SyntaxNode, table: TableReference, duc
     const isMine = (expression: SyntaxNode): string | undefined => columnOf(expression, table, leaves.length === 1);
     for (const each of conjunction(node['where_clause'] as SyntaxNode | null)) {
       conditions = [...conditions, ...comparisonsOf(each, isMine)];
-      partitions ??= partitionsOf(each, isMine);
+      const test = partitionTest(each, isMine);
+      if (test !== undefined) partitionTests.push(test);
     }
   });
-  const bounds = { ...NO_BOUNDS, partitions };
+  const bounds = { ...NO_BOUNDS, partitions: (partition: number) => partitionTests.every((test) => test(partition)) };
   for (const { column, comparison, value } of conditions) {
     if (column === '_timestamp') {
       if (comparison === '<' || comparison === '<=') continue;
@@ -71,11 +73,7 @@ export async function boundsOf(statement: SyntaxNode, table: TableReference, duc
       continue;
     }
     const number = constantOf(value);
-    if (number === undefined) continue;
-    if (column === '_partition') {
-      if (comparison === '=') bounds.partitions = new Set([number]);
-      continue;
-    }
+    if (number === undefined || column === '_partition') continue;
     const from = comparison === '>' ? number + 1 : number;
     const to = comparison === '<' ? number : number + 1;
     if (comparison !== '<' && comparison !== '<=') bounds.fromOffset = Math.max(bounds.fromOffset, from);
@@ -132,16 +130,36 @@ function comparisonsOf(node: SyntaxNode, columnOf: (expression: SyntaxNode) => s
   return mirrored === undefined ? [] : [{ column: mirrored, comparison: MIRRORED[comparison], value: left }];
 }
 
-/** Extracts the partitions from a condition such as `_partition in (1, 2)`. */
-function partitionsOf(
+/** Evaluates a condition that compares only `_partition` with constants; undefined for any other. */
+function partitionTest(
   node: SyntaxNode,
   columnOf: (expression: SyntaxNode) => string | undefined,
-): ReadonlySet<number> | undefined {
-  if (node.type !== 'COMPARE_IN') return undefined;
-  const [column, ...values] = node['children'] as readonly SyntaxNode[];
-  const numbers = values.map(constantOf);
-  const isKnown = columnOf(column!) === '_partition' && numbers.every((number) => number !== undefined);
-  return isKnown ? new Set(numbers as number[]) : undefined;
+): PartitionTest | undefined {
+  const children = (node['children'] ?? []) as readonly SyntaxNode[];
+  const not = (test: PartitionTest | undefined): PartitionTest | undefined => test && ((partition) => !test(partition));
+  if (node.type === 'OPERATOR_NOT') return not(partitionTest(children[0]!, columnOf));
+  if (node.type === 'COMPARE_NOTEQUAL') return not(partitionTest({ ...node, type: 'COMPARE_EQUAL' }, columnOf));
+  if (node.type === 'COMPARE_NOT_IN') return not(partitionTest({ ...node, type: 'COMPARE_IN' }, columnOf));
+  if (node.type === 'CONJUNCTION_OR' || node.type === 'CONJUNCTION_AND') {
+    const tests = children.map((each) => partitionTest(each, columnOf));
+    const method = node.type === 'CONJUNCTION_OR' ? 'some' : 'every';
+    return tests.includes(undefined) ? undefined : (partition) => tests[method]((test) => test!(partition));
+  }
+  if (node.type === 'COMPARE_IN') {
+    const numbers = children.slice(1).map(constantOf);
+    const isKnown = columnOf(children[0]!) === '_partition' && !numbers.includes(undefined);
+    return isKnown ? (partition) => numbers.includes(partition) : undefined;
+  }
+  const conditions = comparisonsOf(node, columnOf).map((each) => ({ ...each, number: constantOf(each.value) }));
+  if (
+    conditions.length === 0 ||
+    conditions.some(({ column, number }) => column !== '_partition' || number === undefined)
+  )
+    return undefined;
+  return (partition) =>
+    conditions.every(({ comparison, number }) =>
+      comparison.includes(partition < number! ? '<' : partition > number! ? '>' : '='),
+    );
 }
 
 /** Lets the engine evaluate a constant time expression; undefined if the expression is not constant. */
@@ -169,7 +187,7 @@ async function milliseconds(expression: SyntaxNode, duck: DuckThread): Promise<n
   };
   try {
     const [[sql] = []] = await duck.ask('select json_deserialize_sql($1::json)', [serialized(select)]);
-    const [[ms] = []] = await duck.ask(`select epoch_ms(time::timestamp) from (${sql}) as t(time)`);
+    const [[ms] = []] = await duck.ask(`select epoch_ms(time::${duck.timeType}) from (${sql}) as t(time)`);
     return ms == null ? undefined : Number(ms);
   } catch {
     // The query itself will report the error.

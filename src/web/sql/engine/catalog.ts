@@ -2,7 +2,14 @@ import { batchRecords, eachRecord, type KafkaClient } from '../../../client/inde
 import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
-import { readBatches, resolveRange, type ScanRange, type ScanSource } from '../../scan/index.ts';
+import {
+  type Gap,
+  READABLE_ONLY,
+  readBatches,
+  resolveRange,
+  type ScanRange,
+  type ScanSource,
+} from '../../scan/index.ts';
 import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';
 import { TopicTable } from './topic-table.ts';
@@ -104,7 +111,7 @@ export class Catalog {
       this.#tables.set(key, table);
     }
     if (!isFresh && performance.now() - table.sampledMs < SAMPLE_MS) return table;
-    const all = (await resolveRange(this.#kafka, name, {})).filter(({ from, to }) => from < to);
+    const all = (await resolveRange(this.#kafka, name, READABLE_ONLY)).filter(({ from, to }) => from < to);
     const first = all.slice(0, SAMPLED_PARTITIONS_MAX);
     const isNew = table.sampledMs < 0;
     const oldest = first.map((range) => ({ ...range, to: Math.min(range.to, range.from + OLDEST_RECORDS) }));
@@ -143,7 +150,7 @@ export class Catalog {
 
   /** Searches the newest `count` records for fields that the sample lacks. Returns true if that covered the topic. */
   async search(table: TopicTable, count: number, wanted: ReadonlySet<string>, signal: AbortSignal): Promise<boolean> {
-    const all = await resolveRange(this.#kafka, table.topic, {});
+    const all = await resolveRange(this.#kafka, table.topic, READABLE_ONLY);
     const isAll = offsetsIn(all) <= count;
     const share = isAll ? count : Math.ceil(count / all.filter(({ from, to }) => from < to).length);
     const ranges = all.map((range) => ({ ...range, from: Math.max(range.from, range.to - share) }));
@@ -151,10 +158,14 @@ export class Catalog {
     return isAll;
   }
 
-  /** Returns the topic's current offset ranges within the bounds. */
-  async ranges(topic: string, { partitions, fromOffset, toOffset, fromMs }: Bounds): Promise<ScanRange[]> {
+  /** Returns the topic's current offset ranges within the bounds. See resolveRange for `onGap`. */
+  async ranges(
+    topic: string,
+    { partitions, fromOffset, toOffset, fromMs }: Bounds,
+    onGap?: (gap: Gap) => void,
+  ): Promise<ScanRange[]> {
     const from = fromMs > 0 ? { timestampMs: fromMs } : 'earliest';
-    const ranges = await resolveRange(this.#kafka, topic, { from, partitions: partitions && [...partitions] });
+    const ranges = await resolveRange(this.#kafka, topic, { from, partitions, onGap });
     return ranges
       .map(({ partition, from, to }) => ({ partition, from: Math.max(from, fromOffset), to: Math.min(to, toOffset) }))
       .filter(({ from, to }) => from < to);

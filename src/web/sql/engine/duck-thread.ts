@@ -1,6 +1,8 @@
 import { type MessagePort, Worker } from 'node:worker_threads';
 import { workerFile } from '../../../base/index.ts';
 import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
+import { UTC_SQL, zoneSql } from '../duck/zone.ts';
+import { unknownZone } from '../time-zone.ts';
 
 /** An error with the engine's original message. */
 class DuckError extends Error {}
@@ -12,6 +14,7 @@ export class DuckThread {
   readonly #answers = new Map<number, PromiseWithResolvers<readonly (readonly (string | null)[])[]>>();
   readonly #ready = Promise.withResolvers<void>();
   #lastId = 0;
+  #timeZone: string | undefined;
   /** Receives the messages of the running query. */
   onMessage: (message: FromDuck) => void = () => {};
 
@@ -55,6 +58,20 @@ export class DuckThread {
     } finally {
       this.#answers.delete(id);
     }
+  }
+
+  /** The type of the timestamp columns of topics. */
+  get timeType(): 'timestamp' | 'timestamptz' {
+    return this.#timeZone === undefined ? 'timestamp' : 'timestamptz';
+  }
+
+  /** Sets the zone of the next queries; undefined for UTC. Throws SqlError. */
+  async setTimeZone(zone: string | undefined): Promise<void> {
+    if (zone === this.#timeZone) return;
+    await this.ask(zone === undefined ? UTC_SQL : zoneSql(zone)).catch((error: Error) => {
+      throw error.message.includes('Unknown TimeZone') ? unknownZone(zone!) : error;
+    });
+    this.#timeZone = zone;
   }
 
   /** The tables of the next query. */

@@ -38,12 +38,13 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
       const { topics } = await kafka.metadata(null);
       const records = new Map<string, number>();
       for (const { topic, records: count } of partitions) records.set(topic, (records.get(topic) ?? 0) + (count ?? 0));
+      for (const { topic, records: count } of partitions) if (count === null) records.delete(topic);
       return topics.map(({ name, isInternal, partitions }) => ({
         topic: name,
         partitions: partitions.length,
         replicas: partitions[0]?.replicaNodes.length ?? 0,
         internal: isInternal,
-        records: records.get(name ?? '') ?? 0,
+        records: records.get(name ?? '') ?? null,
       }));
     },
   },

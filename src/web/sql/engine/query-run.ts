@@ -7,6 +7,7 @@ import { Adaptation } from './adaptation.ts';
 import { attempt, type Result, type RowTarget, tooLarge } from './attempt.ts';
 import { type EngineFailure, explainFailure, readMismatch } from './failures.ts';
 import { fillTable } from './metadata-tables.ts';
+import { MissingPartitions } from './missing-partitions.ts';
 import type { EngineParts } from './parts.ts';
 import type { RowOutbox } from './row-outbox.ts';
 import { type Lengthened, withFullName } from './short-names.ts';
@@ -28,6 +29,7 @@ const ATTEMPTS_MAX = 100;
 /** A larger export is computed twice: first without its rows, to find the types. */
 const HELD_BYTES_MAX = 8 * 1024 * 1024;
 const EXPLAIN = /^\s*explain\s+(?:analyze\s+)?/i;
+const READS_NO_RECORDS = /^\s*(?:describe\b|desc\b|show\b|explain\s+(?!\s|analyze\b))/i;
 const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables$/i;
 
 /**
@@ -45,6 +47,7 @@ export class QueryRun {
   #topics!: ReadonlyMap<string, NamedTopic>;
   /** Offset ranges of each table, fixed in the first attempt, so that the query sees the data as of its start. */
   readonly #ranges = new Map<string, readonly ScanRange[]>();
+  readonly #missing = new MissingPartitions();
   /** Insertions into the query text, the latest first. */
   readonly #insertions: Lengthened[] = [];
 
@@ -60,6 +63,8 @@ export class QueryRun {
     this.#file = file;
     this.#signal = signal;
     this.#adaptation = new Adaptation(parts, signal);
+    // The engine's times with a zone have only microseconds.
+    this.#adaptation.concessions.hasNoNanos = query.timeZone !== undefined;
   }
 
   /**
@@ -71,6 +76,7 @@ export class QueryRun {
     const { format, bytesMax } = this.#query;
     // Signals that the engine has started, which takes longer than most queries.
     send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
+    await this.#parts.duck.setTimeZone(this.#query.timeZone);
     this.#syntax = await this.#parse();
     await this.#fillMetadataTables();
     this.#topics = await findTopics(this.#syntax, this.#parts, this.#signal);
@@ -79,7 +85,8 @@ export class QueryRun {
     const held = await this.#settle(format, { heldBytesMax: isExport ? HELD_BYTES_MAX : bytesMax });
     if (held === 'too large' && !isExport) throw tooLarge(bytesMax);
     const result = held === 'too large' ? ((await this.#settle('none', { heldBytesMax: 0 })) as Result) : held;
-    if (result.warnings.length > 0) send({ kind: 'warnings', warnings: result.warnings });
+    const warnings = [...this.#missing.warnings, ...result.warnings];
+    if (warnings.length > 0) send({ kind: 'warnings', warnings });
     if (held === 'too large') return this.#stream();
     if (format !== 'parquet') send({ kind: 'columns', columns: held.columns });
     await this.#outbox.sendAll(held.pieces);
@@ -99,10 +106,12 @@ export class QueryRun {
       const { sql, parameters } = this.#withTimesInUtc(uses);
       const syntax = sql === this.#query.sql ? this.#syntax : await this.#parse(sql);
       const topics = syntax === this.#syntax ? this.#topics : await findTopics(syntax, this.#parts, this.#signal);
-      const views = new Views(this.#parts, this.#ranges);
+      const views = new Views(this.#parts, this.#ranges, (topic, gap) => this.#missing.add(topic, gap));
       try {
         await views.create(topics, syntax, uses, this.#adaptation.concessions);
-        const run = { sql, parameters, format, rowsMax: this.#rowsMax(), file: this.#file };
+        if (!this.#query.allowsPartial && !READS_NO_RECORDS.test(sql)) this.#missing.assertNone();
+        const isZoned = this.#query.timeZone !== undefined;
+        const run = { sql, parameters, format, isZoned, rowsMax: this.#rowsMax(), file: this.#file };
         const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);
         if (outcome === 'too large' || !('type' in outcome)) return outcome;
         const lengthened = 'outbox' in target ? undefined : withFullName(this.#query.sql, syntax.statement, outcome);
@@ -130,6 +139,7 @@ export class QueryRun {
    * Rewrites the query for one attempt. The original text is kept, since a timestamp column may turn out to be text.
    */
   #withTimesInUtc(uses: Uses): Pick<EngineQuery, 'sql' | 'parameters'> {
+    if (this.#query.timeZone !== undefined) return this.#query;
     const names = [...this.#topics.values()].flatMap(({ table }) =>
       timestampNames(new ColumnChoice(table, this.#syntax, uses, this.#adaptation.concessions)),
     );

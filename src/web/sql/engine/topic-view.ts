@@ -1,3 +1,4 @@
+import { INSTANT_MACRO } from '../duck/zone.ts';
 import type { FieldType } from '../types/field-type.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
 import { identifier, literal, type TypedValues } from './typed-values.ts';
@@ -34,7 +35,7 @@ export function topicView(
   // Value fields come before the record's metadata.
   const selected = [
     ...[...fields.keys()].map((field, index) => `${values[index]} as ${identifier(names.get(field)!)}`),
-    'partition as _partition, "offset" as _offset, "timestamp" as _timestamp, key as _key, value as _value',
+    `partition as _partition, "offset" as _offset, ${INSTANT_MACRO}("timestamp") as _timestamp, key as _key, value as _value`,
     `from_json(headers, '"MAP(VARCHAR,VARCHAR)"') as _headers, timestampType as _timestamp_type`,
     // Inside a column expression, the check runs only for rows that pass the conditions.
     `${newFields === 'in results' ? known(topic) : topic} as _topic`,

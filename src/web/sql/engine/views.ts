@@ -1,4 +1,4 @@
-import type { ScanRange } from '../../scan/index.ts';
+import type { Gap, ScanRange } from '../../scan/index.ts';
 import type { ScanTable } from '../duck/types.ts';
 import { queryError } from '../sql-error.ts';
 import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
@@ -70,10 +70,12 @@ export class Views {
   readonly byId = new Map<number, TopicView>();
   readonly #parts: EngineParts;
   readonly #ranges: Map<string, readonly ScanRange[]>;
+  readonly #onGap: (topic: string, gap: Gap) => void;
   readonly #names: string[] = [];
 
   /** `ranges` stores each table's offset ranges for the next attempt. */
-  constructor(parts: EngineParts, ranges: Map<string, readonly ScanRange[]>) {
+  constructor(parts: EngineParts, ranges: Map<string, readonly ScanRange[]>, onGap: (topic: string, gap: Gap) => void) {
+    this.#onGap = onGap;
     this.#parts = parts;
     this.#ranges = ranges;
   }
@@ -90,7 +92,7 @@ export class Views {
     for (const [key, { table, references }] of topics) {
       const { topic, keyType, valueType } = table;
       const bounds = references.length === 1 ? await boundsOf(syntax.statement, references[0]!, duck) : NO_BOUNDS;
-      const ranges = this.#ranges.get(key) ?? (await catalog.ranges(topic, bounds));
+      const ranges = this.#ranges.get(key) ?? (await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap)));
       this.#ranges.set(key, ranges);
       const id = this.byId.size + 1;
       const value: FieldType = table.fields.size > 0 ? { kind: 'struct', fields: new Map(table.fields) } : table.value;
