@@ -1,16 +1,20 @@
-import type { SchemaSource } from '../schemas/index.ts';
+import type { AvroType, MessageType, SchemaSource } from '../schemas/index.ts';
 import { ByTopic } from './by-topic.ts';
 import { ConnectValues } from './connect/connect-values.ts';
 import type { KeepsField } from './connect/reading.ts';
+import { Projection } from './projection.ts';
 import { readJson, type SchemaCodec } from './schema-codec.ts';
-import { SchemaCodecs } from './schema-codecs.ts';
+import { type Found, SchemaCodecs } from './schema-codecs.ts';
 import { type Headers, markBefore, markInHeader, type SchemaMark, schemaHeader } from './schema-mark.ts';
 import { isNumberFormat, readNumber, recognizeInteger } from './schemaless/kafka-numbers.ts';
 import { decodeAll, recognize } from './schemaless/plain.ts';
 import type { Decoded, Format, Side } from './types.ts';
+import { projectJson } from './values/projected-json.ts';
 
 const NULL: Decoded = { format: 'null', schemaId: null, value: null };
 const EMPTY: Decoded = { format: 'empty', schemaId: null, value: '' };
+/** Marks the schemas of keys for `onSchema`, since they are resolved with another subject than values. */
+const OF_KEY = 'key:';
 
 export interface RecordLike {
   readonly key: Uint8Array | null;
@@ -21,6 +25,11 @@ export interface RecordLike {
 interface DecoderOptions {
   /** Fail while the registry is unavailable. Queries set it, since they would otherwise silently miss values. */
   readonly needsRegistry?: boolean;
+  /**
+   * Decodes as a consumer with the newest schema of the topic's subject: with its names, defaults and types. That schema
+   * is looked up again only after `expireSchemas`. Fields that it lacks stay, and those whose default is null are absent.
+   */
+  readonly followsCurrentSchema?: boolean;
   readonly topic?: string;
   /** For the format `connect`. If it keeps `payload`, JSON is not unwrapped at all. */
   readonly keeps?: KeepsField;
@@ -28,19 +37,24 @@ interface DecoderOptions {
 
 /** Turns the bytes of keys and values into JavaScript values. */
 export class Decoder {
-  readonly #codecs: SchemaCodecs;
+  readonly #codecs: Readonly<Record<Side, SchemaCodecs>>;
   readonly #connect: ConnectValues;
   readonly #needsRegistry: boolean;
   readonly #byTopic: ByTopic<Decoder>;
-  /** Called for each key or value that names a schema, with the `schemaFingerprint` of the schema that decoded it. */
+  /**
+   * Called for each key or value that names a schema. The fingerprint changes when the decoded values of that schema do.
+   * `key` is its id or GUID; with `followsCurrentSchema`, it has a meaning only for `fingerprint` and `whyUnresolved`.
+   */
   onSchema: ((key: number | string, fingerprint: string) => void) | undefined;
 
-  constructor(schemas: SchemaSource, { needsRegistry = false, topic, keeps }: DecoderOptions = {}) {
+  constructor(schemas: SchemaSource, options: DecoderOptions = {}) {
+    const { needsRegistry = false, followsCurrentSchema = false, topic, keeps } = options;
     this.#connect = new ConnectValues(keeps);
     this.#needsRegistry = needsRegistry;
-    this.#codecs = new SchemaCodecs(schemas, topic);
+    const value = new SchemaCodecs(schemas, topic, followsCurrentSchema ? 'value' : undefined);
+    this.#codecs = { key: followsCurrentSchema ? new SchemaCodecs(schemas, topic, 'key') : value, value };
     this.#byTopic = new ByTopic((each) => {
-      const decoder = new Decoder(schemas, { needsRegistry, topic: each });
+      const decoder = new Decoder(schemas, { needsRegistry, followsCurrentSchema, topic: each });
       decoder.onSchema = (key, fingerprint) => this.onSchema?.(key, fingerprint);
       return decoder;
     });
@@ -53,14 +67,51 @@ export class Decoder {
 
   /** Each schema is looked up again at its next use. */
   expireSchemas(): void {
-    this.#codecs.expire();
+    this.#codecs.key.expire();
+    this.#codecs.value.expire();
     for (const decoder of this.#byTopic.values()) decoder.expireSchemas();
   }
 
+  /** What `onSchema` would now report for one of its keys. */
+  async fingerprint(key: number | string): Promise<string> {
+    return (await this.#find(key)).fingerprint;
+  }
+
+  /** `Decoded.unresolved` for the records of a key of `onSchema`. */
+  async whyUnresolved(key: number | string): Promise<string | undefined> {
+    const found = await this.#find(key);
+    return 'problem' in found ? found.problem : undefined;
+  }
+
+  async #find(key: number | string): Promise<Found> {
+    const own = typeof key === 'string' && key.startsWith(OF_KEY) ? key.slice(OF_KEY.length) : undefined;
+    const finding = own === undefined ? this.#codecs.value.find(key) : this.#codecs.key.find(Number(own) || own);
+    const found = await finding;
+    if (this.#needsRegistry && 'isUnavailable' in found) throw new Error(found.reason);
+    return found;
+  }
+
+  /** The Avro type or Protobuf message that describes a record's decoded key or value. `name`: see `Decoded.type`. */
+  async typeOf(record: RecordLike, side: Side, name?: string): Promise<AvroType | MessageType | undefined> {
+    const bytes = record[side];
+    const mark = bytes === null ? undefined : markOf(asBuffer(bytes), schemaHeader(record.headers, side));
+    const found = mark && (await this.#codecs[side].find(mark.schema));
+    return found !== undefined && 'typeOf' in found ? found.typeOf(name) : undefined;
+  }
+
+  /**
+   * A text with the words that keys or values get from this schema instead of their bytes, such as symbols and defaults.
+   * Undefined if they are unknown, also until the schema was used, and if it is unresolved.
+   */
+  ownText(side: Side, schemaId: number): string | undefined {
+    const codec = this.#codecs[side].known(schemaId);
+    return codec?.problem === undefined ? codec?.ownText() : undefined;
+  }
+
   /** Decodes a key. Unlike a value, an otherwise unrecognized key of 4 or 8 bytes is read as an integer. */
-  key(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
+  key(record: RecordLike, format?: Format, projection = Projection.WHOLE): Decoded | Promise<Decoded> {
     const { key } = record;
-    const decoded = this.decode(key, format, schemaHeader(record.headers, 'key'));
+    const decoded = this.#decode('key', key, format, schemaHeader(record.headers, 'key'), projection, false);
     if ((format !== undefined && format !== 'connect') || (key?.length !== 4 && key?.length !== 8)) return decoded;
     const orInteger = (found: Decoded): Decoded =>
       found.format === 'binary' ? (recognizeInteger(asBuffer(key)) ?? found) : found;
@@ -70,13 +121,14 @@ export class Decoder {
     return decoding;
   }
 
-  value(record: RecordLike, format?: Format): Decoded | Promise<Decoded> {
-    return this.decode(record.value, format, schemaHeader(record.headers, 'value'));
+  /** An empty projection only loads the schema, and gives null. */
+  value(record: RecordLike, format?: Format, projection = Projection.WHOLE): Decoded | Promise<Decoded> {
+    return this.#decode('value', record.value, format, schemaHeader(record.headers, 'value'), projection, false);
   }
 
   /** Decodes a key or value, wrapping ambiguous Avro union values in their member name: `{"shop.Deleted": {…}}`. */
   withMemberNames(record: RecordLike, side: Side): Decoded | Promise<Decoded> {
-    return this.decode(record[side], undefined, schemaHeader(record.headers, side), true);
+    return this.#decode(side, record[side], undefined, schemaHeader(record.headers, side), Projection.WHOLE, true);
   }
 
   /**
@@ -84,11 +136,17 @@ export class Decoder {
    * Undecodable values are returned as binary, with a reason; the promise rejects only with `needsRegistry`. `header`
    * is the record header that names the schema, if any.
    */
-  decode(
+  decode(bytes: Uint8Array | null, format?: Format, header?: Uint8Array | null): Decoded | Promise<Decoded> {
+    return this.#decode('value', bytes, format, header, Projection.WHOLE, false);
+  }
+
+  #decode(
+    side: Side,
     bytes: Uint8Array | null,
-    format?: Format,
-    header?: Uint8Array | null,
-    namesMembers = false,
+    format: Format | undefined,
+    header: Uint8Array | null | undefined,
+    projection: Projection,
+    namesMembers: boolean,
   ): Decoded | Promise<Decoded> {
     if (bytes === null) return NULL;
     // A message without fields is empty if its schema is named in a header.
@@ -115,27 +173,43 @@ export class Decoder {
       default:
         return isNumberFormat(format) ? readNumber(format, buffer) : binary(buffer);
     }
-    const mark = (header && markInHeader(asBuffer(header), buffer)) || markBefore(buffer);
+    const mark = markOf(buffer, header);
     if (mark === undefined) {
       if (buffer.length === 0) return EMPTY;
       if (format === 'connect') return this.#connectJson(buffer);
-      return format === undefined ? (recognize(buffer) ?? binary(buffer)) : binary(buffer, 'it names no schema');
+      if (format !== undefined) return binary(buffer, 'it names no schema');
+      if (projection.isEmpty) return NULL;
+      const value = projectJson(buffer, projection);
+      return value === undefined ? (recognize(buffer) ?? binary(buffer)) : { format: 'json', schemaId: null, value };
     }
-    const codec = this.#codecs.find(mark.schema);
-    const decode = (found: Awaited<typeof codec>): Decoded => {
-      if (this.#needsRegistry && 'isUnavailable' in found) throw new Error(found.reason);
-      this.onSchema?.(mark.schema, found.fingerprint);
-      if ('reason' in found) return { ...(recognize(buffer) ?? binary(buffer, found.reason)) };
-      const decoded = decodeBySchema(found, mark, buffer, namesMembers);
-      return format === 'connect' && decoded.format === 'avro'
-        ? this.#connect.ofAvro(decoded, found.avroType!)
-        : decoded;
-    };
-    if (!(codec instanceof Promise || 'isUnavailable' in codec)) return decode(codec);
-    const decoding = Promise.resolve(codec).then(decode);
+    const codec = this.#codecs[side].find(mark.schema);
+    if (!(codec instanceof Promise || 'isUnavailable' in codec))
+      return this.#bySchema(side, codec, mark, buffer, format, projection, namesMembers);
+    const decoding = Promise.resolve(codec).then((found) =>
+      this.#bySchema(side, found, mark, buffer, format, projection, namesMembers),
+    );
     // Avoid an unhandled rejection: callers await the key before the value, and both can fail.
     decoding.catch(() => {});
     return decoding;
+  }
+
+  #bySchema(
+    side: Side,
+    found: Found,
+    mark: SchemaMark,
+    bytes: Buffer,
+    format: Format | undefined,
+    projection: Projection,
+    namesMembers: boolean,
+  ): Decoded {
+    if (this.#needsRegistry && 'isUnavailable' in found) throw new Error(found.reason);
+    const isOwn = this.#codecs[side] !== this.#codecs.value;
+    this.onSchema?.(isOwn ? OF_KEY + mark.schema : mark.schema, found.fingerprint);
+    if ('reason' in found) return { ...(recognize(bytes) ?? binary(bytes, found.reason)) };
+    let decoded = projection.isEmpty ? NULL : decodeBySchema(found, mark, bytes, projection, namesMembers);
+    if (format === 'connect' && decoded.format === 'avro')
+      decoded = this.#connect.ofAvro(decoded, found.typeOf() as AvroType);
+    return found.problem === undefined ? decoded : { ...decoded, unresolved: found.problem };
   }
 
   #connectJson(bytes: Buffer): Decoded {
@@ -146,9 +220,19 @@ export class Decoder {
   }
 }
 
-function decodeBySchema(codec: SchemaCodec, mark: SchemaMark, bytes: Buffer, namesMembers: boolean): Decoded {
+function markOf(bytes: Buffer, header: Uint8Array | null | undefined): SchemaMark | undefined {
+  return (header && markInHeader(asBuffer(header), bytes)) || markBefore(bytes);
+}
+
+function decodeBySchema(
+  codec: SchemaCodec,
+  mark: SchemaMark,
+  bytes: Buffer,
+  projection: Projection,
+  namesMembers: boolean,
+): Decoded {
   try {
-    return { format: codec.format, schemaId: codec.id, ...codec.decode(mark.payload, mark.indexes, namesMembers) };
+    return codec.decode(mark, projection, namesMembers);
   } catch (error) {
     return { ...binary(bytes, `it does not fit schema ${codec.id}: ${(error as Error).message}`), schemaId: codec.id };
   }

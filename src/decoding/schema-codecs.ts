@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 import { isSystemError } from '../base/index.ts';
 import { type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
+import { type Current, currentCodec, findCurrent } from './current-schema.ts';
 import { createCodec, type SchemaCodec } from './schema-codec.ts';
+import type { Side } from './types.ts';
 
 /** Maximum number of cached codecs. */
 const COUNT_MAX = 1_000;
@@ -15,77 +17,95 @@ export interface NoCodec {
   readonly isUnavailable?: true;
 }
 
-/** `fingerprint`: see {@link schemaFingerprint}. */
-type Found = (SchemaCodec | NoCodec) & { readonly fingerprint: string };
+/** `fingerprint` is equal for codecs that decode alike: the {@link schemaFingerprint}, if values are as written. */
+export type Found = (SchemaCodec | NoCodec) & { readonly fingerprint: string };
 
 interface Entry {
   found: Found | Promise<Found>;
+  /** Identifies the schemas from which it was made. */
+  origin?: string;
   isStale: boolean;
 }
 
 /** Equal for schemas that decode alike; empty for a missing one. */
 export function schemaFingerprint(schema: StoredSchema | undefined): string {
-  if (schema === undefined) return '';
-  return createHash('sha256')
-    .update(JSON.stringify([schema.type, schema.schema, schema.references]))
-    .digest('base64')
-    .slice(0, 16);
+  return schema === undefined ? '' : digest(JSON.stringify([schema.type, schema.schema, schema.references]));
+}
+
+function digest(text: string): string {
+  return createHash('sha256').update(text).digest('base64').slice(0, 16);
 }
 
 /** A cache of the codecs of recently used schemas. */
 export class SchemaCodecs {
   readonly #source: SchemaSource;
   readonly #topic: string | undefined;
+  readonly #follows: Side | undefined;
   readonly #entries = new Map<number | string, Entry>();
   /** A timer avoids reading the clock for each record. */
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(source: SchemaSource, topic?: string) {
+  /** `follows`: decodes with the current schema of the topic's keys or values. */
+  constructor(source: SchemaSource, topic?: string, follows?: Side) {
     this.#topic = topic;
     this.#source = source;
+    this.#follows = topic === undefined ? undefined : follows;
   }
 
   /** Finds a codec by schema id or GUID. Returns synchronously if it is cached. */
   find(key: number | string): Found | Promise<Found> {
     const known = this.#entries.get(key);
     if (known?.isStale === false) return known.found;
-    const loading = this.#load(key, known?.found).then((found) => {
-      entry.found = found;
-      return found;
-    });
+    const loading = this.#load(key, known).then((loaded) => Object.assign(entry, loaded).found);
     const entry: Entry = { found: loading, isStale: false };
     if (known === undefined && this.#entries.size >= COUNT_MAX)
       this.#entries.delete(this.#entries.keys().next().value!);
     this.#entries.set(key, entry);
-    this.#timer ??= setTimeout(() => this.expire(), RECHECK_MS).unref();
+    // The names of fields must not change in the middle of a query.
+    this.#timer ??= setTimeout(() => this.expire(this.#follows !== undefined), RECHECK_MS).unref();
     return loading;
   }
 
-  /** Each schema is looked up again at its next use. */
-  expire(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    for (const entry of this.#entries.values()) entry.isStale = true;
+  /** The codec if it is cached. */
+  known(key: number | string): SchemaCodec | undefined {
+    const entry = this.#entries.get(key);
+    return entry?.isStale === false && 'decode' in entry.found ? entry.found : undefined;
   }
 
-  async #load(key: number | string, previous: Entry['found'] | undefined): Promise<Found> {
-    const before = await previous;
+  /** Each schema is looked up again at its next use. */
+  expire(onlyMissing = false): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    for (const entry of this.#entries.values()) if (!onlyMissing || !('decode' in entry.found)) entry.isStale = true;
+  }
+
+  async #load(key: number | string, previous: Entry | undefined): Promise<{ found: Found; origin?: string }> {
+    const found = await previous?.found;
+    const before = found && { found, origin: previous!.origin ?? '' };
     let schema: StoredSchema | undefined;
+    let current: Current | undefined;
     try {
       schema = await schemaMethods(this.#source).schema({ key, topic: this.#topic });
+      if (schema !== undefined && this.#follows !== undefined)
+        current = await findCurrent(this.#source, this.#topic!, this.#follows, schema);
     } catch (error) {
       const reason = `schema ${key} cannot be read from the registry: ${(error as Error).message}`;
-      return before ?? { reason, isUnavailable: true, fingerprint: '' };
+      return before ?? { found: { reason, isUnavailable: true, fingerprint: '' } };
     }
     const fingerprint = schemaFingerprint(schema);
-    if (schema === undefined) return { reason: `the registry has no schema ${key}`, fingerprint };
-    if (before?.fingerprint === fingerprint) return before;
+    if (schema === undefined) return { found: { reason: `the registry has no schema ${key}`, fingerprint } };
+    const origin = `${fingerprint} ${current?.subject} ${schemaFingerprint(current?.schema)}`;
+    if (before?.origin === origin) return before;
     try {
-      return { ...(await createCodec(schema)), fingerprint };
+      const isCurrent = current === undefined || schemaFingerprint(current.schema) === fingerprint;
+      const codec = await (isCurrent ? createCodec(schema) : currentCodec(schema, current!));
+      const own = codec.changes === '' ? fingerprint : digest(fingerprint + codec.changes);
+      return { found: { ...codec, fingerprint: own }, origin };
     } catch (error) {
       const reason = `schema ${key} cannot be used: ${(error as Error).message}`;
-      // Only loading a parser can fail by chance. A result with the schema's fingerprint is kept while that is the same.
-      return isSystemError(error) ? { reason, isUnavailable: true, fingerprint: '' } : { reason, fingerprint };
+      // Only loading a parser can fail by chance. Any other result is kept while the schemas are the same.
+      if (isSystemError(error)) return { found: { reason, isUnavailable: true, fingerprint: '' } };
+      return { found: { reason, fingerprint }, origin };
     }
   }
 }

@@ -44,4 +44,6 @@ export interface Decoded {
   readonly source?: string;
   /** Why decoding in the detected or requested format failed; the format is then `binary`. */
   readonly reason?: string;
+  /** With `followsCurrentSchema`: why the schema of this key or value cannot be resolved completely. */
+  readonly unresolved?: string;
 }

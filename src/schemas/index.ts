@@ -4,8 +4,14 @@ import type { ProtobufTypes } from './protobuf/message-types.ts';
 import type { SchemaType } from './source.ts';
 import type { NamedText, ParsedSchema } from './types.ts';
 
+export { fitsDefault as fitsAvroDefault } from './avro/defaults.ts';
 export type { Logical } from './avro/logical.ts';
-export { type AvroType, nameOf as avroName } from './avro/types.ts';
+export {
+  type AvroType,
+  isNameMatch as isAvroNameMatch,
+  isPromotion as isAvroPromotion,
+  nameOf as avroName,
+} from './avro/types.ts';
 export { InvalidSchemaError, RegistryError } from './errors.ts';
 export { compilePattern } from './json/pattern.ts';
 export type { MessageField, MessageType, ProtobufTypes } from './protobuf/message-types.ts';

@@ -22,11 +22,14 @@ export interface SchemaSource {
   byGuid?(guid: string): Promise<StoredSchema | undefined>;
   /** The latest version of a subject, such as `orders-value`; used to encode records written in the console. */
   latest?(subject: string): Promise<StoredSchema | undefined>;
+  /** For queries: up to `count` versions of a subject, from its latest one backward. May be a second out of date. */
+  newest?(subject: string, count: number): Promise<readonly StoredSchema[]>;
 }
 
 /** How worker threads and SQL engines reach the schema registry. */
 export interface SchemaMethods {
   readonly schema: (asked: SchemaAsked) => Promise<StoredSchema | undefined>;
+  readonly newestSchemas: (asked: { subject: string; count: number }) => Promise<readonly StoredSchema[]>;
 }
 
 interface SchemaAsked {
@@ -38,6 +41,7 @@ interface SchemaAsked {
 export function schemaMethods(schemas: SchemaSource): SchemaMethods {
   return {
     schema: async ({ key, topic }) => (typeof key === 'number' ? schemas.byId(key, topic) : schemas.byGuid?.(key)),
+    newestSchemas: async ({ subject, count }) => (await schemas.newest?.(subject, count)) ?? [],
   };
 }
 
@@ -45,5 +49,6 @@ export function remoteSchemas(channel: Pick<Channel<SchemaMethods>, 'call'>): Sc
   return {
     byId: (key, topic) => channel.call('schema', { key, topic }),
     byGuid: (key) => channel.call('schema', { key }),
+    newest: (subject, count) => channel.call('newestSchemas', { subject, count }),
   };
 }

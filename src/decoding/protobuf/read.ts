@@ -1,7 +1,8 @@
 import type { MessageField, MessageType } from '../../schemas/index.ts';
+import { Projection } from '../projection.ts';
 import { type ByteReader, DecodeError, setField } from '../values/byte-reader.ts';
 import { ANY, hasOwnForm, wellKnown } from './well-known.ts';
-import { readScalar, skip, Wire, wireType } from './wire.ts';
+import { type ReadScalar, readSize, scalarChecker, scalarReader, skip, Wire, wireType } from './wire.ts';
 
 export interface FieldRules {
   /** Field numbers of the other members of the same oneof. */
@@ -25,18 +26,35 @@ export interface ProtobufSchema {
 /** A field of a message type, with the precomputed data needed to read it. */
 interface Slot {
   readonly field: MessageField;
-  readonly rules: FieldRules | undefined;
+  readonly name: string;
+  readonly form: 'single' | 'list' | 'map';
+  readonly isMessage: boolean;
+  readonly hasPresence: boolean;
   readonly wire: number;
   /** Index of the field in `Found`; `rivals` has the indexes of the other members of its oneof. */
   readonly index: number;
   readonly rivals: readonly number[];
+  /** What is needed of the field; if nothing, it is only checked. */
+  readonly part: Projection;
+  readonly isWanted: boolean;
+  readonly read: ReadScalar;
+  readonly readKey: ReadScalar;
+  readonly makeDefault: () => unknown;
+  /** Of a message field; set at its first use, since a message may contain itself. */
+  layout: Layout | undefined;
 }
 
+/** How one message type is read for one projection. */
 interface Layout {
+  readonly name: string;
   readonly slots: readonly Slot[];
-  readonly byId: ReadonlyMap<number, Slot>;
+  /** The slots that give the value, or must be visited to check it. */
+  readonly finished: readonly Slot[];
+  /** Sparse. */
+  readonly byId: readonly (Slot | undefined)[];
   readonly required: readonly Slot[];
   readonly known: ReturnType<typeof wellKnown>;
+  readonly isAny: boolean;
 }
 
 /**
@@ -45,25 +63,60 @@ interface Layout {
  */
 type Found = unknown[];
 
-const layouts = new WeakMap<MessageType, Layout>();
+const layouts = new WeakMap<MessageType, WeakMap<Projection, Layout>>();
 
-function layoutOf(schema: ProtobufSchema, type: MessageType): Layout {
-  const made = layouts.get(type);
+function layoutOf(schema: ProtobufSchema, type: MessageType, asked: Projection): Layout {
+  const byProjection = layouts.get(type) ?? layouts.set(type, new WeakMap()).get(type)!;
+  const made = byProjection.get(asked);
   if (made !== undefined) return made;
+  const { name } = type;
+  const isAny = name === ANY;
+  // The paths of a projection are not those of the fields of a type with its own form.
+  const projection = isAny || (hasOwnForm(name) && !asked.isEmpty) ? Projection.WHOLE : asked;
   const indexes = new Map(type.fields.map(({ id }, index) => [id, index]));
   const slots = type.fields.map((field, index): Slot => {
     const rules = schema.rulesOf(type).get(field.id);
-    const wire = field.isDelimited ? Wire.Start : wireType(field.type);
-    return { field, rules, wire, index, rivals: rules?.rivals.map((id) => indexes.get(id)!) ?? [] };
+    const form = field.keyType !== undefined ? 'map' : field.isRepeated ? 'list' : 'single';
+    const isWanted = !projection.part(field.name).isEmpty;
+    const scalar = (kind: string): ReadScalar => (isWanted ? scalarReader : scalarChecker)(kind, rules?.allowsAnyBytes);
+    return {
+      field,
+      name: field.name,
+      form,
+      isMessage: field.type === 'message',
+      hasPresence: field.hasPresence,
+      wire: field.isDelimited ? Wire.Start : wireType(field.type),
+      index,
+      rivals: rules?.rivals.map((id) => indexes.get(id)!) ?? [],
+      part: form === 'map' && isWanted ? Projection.WHOLE : projection.part(field.name),
+      isWanted,
+      read: field.type === 'enum' && isWanted ? enumReader(field, rules) : scalar(field.type),
+      readKey: scalar(field.keyType ?? ''),
+      makeDefault: () => scalarDefault(field, rules),
+      layout: undefined,
+    };
   });
+  const byId: Slot[] = [];
+  for (const slot of slots) byId[slot.field.id] = slot;
   const layout = {
+    name,
     slots,
-    byId: new Map(slots.map((slot) => [slot.field.id, slot])),
-    required: slots.filter(({ rules }) => rules?.isRequired === true),
-    known: wellKnown(type.name),
+    finished: slots.filter(({ isWanted, isMessage, form }) => isWanted || (isMessage && form === 'single')),
+    byId,
+    required: slots.filter(({ field }) => schema.rulesOf(type).get(field.id)?.isRequired === true),
+    known: projection.isEmpty ? undefined : wellKnown(name),
+    isAny,
   };
-  layouts.set(type, layout);
+  byProjection.set(asked, layout);
   return layout;
+}
+
+function enumReader({ symbols }: MessageField, rules: FieldRules | undefined): ReadScalar {
+  const read = scalarReader('enum');
+  return (reader) => {
+    const value = read(reader);
+    return rules?.isNull === true ? null : (symbols.get(value as number) ?? value);
+  };
 }
 
 /**
@@ -74,9 +127,10 @@ export function readMessage(
   schema: ProtobufSchema,
   type: MessageType,
   reader: ByteReader,
+  projection: Projection,
   refuses?: 'unknown fields',
 ): unknown {
-  return new Reading(schema, reader, refuses).message(type);
+  return new Reading(schema, reader, refuses).message(layoutOf(schema, type, projection));
 }
 
 /**
@@ -84,7 +138,7 @@ export function readMessage(
  * look into an `Any`.
  */
 export function checkMessage(schema: ProtobufSchema, type: MessageType, reader: ByteReader): void {
-  new Reading(schema, reader, 'missing fields').message(type);
+  new Reading(schema, reader, 'missing fields').message(layoutOf(schema, type, Projection.NOTHING));
 }
 
 /** The error to check for: fields that the schema lacks, or required fields that the message lacks. */
@@ -101,60 +155,67 @@ class Reading {
     this.#refuses = refuses;
   }
 
-  message(type: MessageType): unknown {
-    return this.#finish(type, this.#fields(type, []));
+  message(layout: Layout): unknown {
+    return this.#finish(layout, this.#fields(layout));
+  }
+
+  #layoutIn(slot: Slot): Layout {
+    slot.layout ??= layoutOf(this.#schema, slot.field.message(), slot.part);
+    return slot.layout;
   }
 
   /** Reads fields up to the end of the reader, or to the end tag of `group`. */
-  #fields(type: MessageType, found: Found, group?: number): Found {
+  #fields(layout: Layout, before?: Found, group?: number): Found {
     const reader = this.#reader;
-    const { byId } = layoutOf(this.#schema, type);
+    const { byId } = layout;
+    const defaults = this.#defaultsOf(layout);
+    const found = before ?? new Array<unknown>(defaults);
     reader.enter();
-    reader.count(1 + this.#defaultsOf(type));
+    reader.count(1 + defaults);
     while (group !== undefined || reader.position < reader.end) {
-      const tag = Number(reader.varint());
-      const id = Math.floor(tag / 8);
-      const wire = tag % 8;
+      const tag = readSize(reader);
+      const id = tag < 2 ** 30 ? tag >> 3 : Math.floor(tag / 8);
+      const wire = tag - 8 * id;
       if (wire === Wire.End && id === group) break;
-      const slot = byId.get(id);
+      const slot = id < byId.length ? byId[id] : undefined;
       if (slot !== undefined && this.#field(slot, wire, found)) continue;
-      if (this.#refuses === 'unknown fields') throw new DecodeError(`${type.name} has no such field ${id}`);
+      if (this.#refuses === 'unknown fields') throw new DecodeError(`${layout.name} has no such field ${id}`);
       skip(reader, id, wire);
     }
     reader.leave();
     return found;
   }
 
-  #defaultsOf(type: MessageType): number {
-    return this.#refuses === 'missing fields' ? 0 : type.fields.length;
+  #defaultsOf({ slots }: Layout): number {
+    return this.#refuses === 'missing fields' ? 0 : slots.length;
   }
 
   /** Checks required fields. The cost depends on the fields that were read, not on all fields of the type. */
-  #checkRequired(type: MessageType, found: Found): void {
-    const { slots, required } = layoutOf(this.#schema, type);
+  #checkRequired({ name, slots, required }: Layout, found: Found): void {
     const missing = required.find(({ index }) => found[index] === undefined);
-    if (missing !== undefined)
-      throw new DecodeError(`the required field ${missing.field.name} of ${type.name} is missing`);
+    if (missing !== undefined) throw new DecodeError(`the required field ${missing.name} of ${name} is missing`);
     for (const index of Object.keys(found).map(Number)) {
-      const { field } = slots[index]!;
-      if (found[index] !== undefined && field.type === 'message' && field.hasPresence)
-        this.#checkRequired(field.message(), found[index] as Found);
+      const slot = slots[index]!;
+      if (found[index] !== undefined && slot.isMessage && slot.hasPresence)
+        this.#checkRequired(this.#layoutIn(slot), found[index] as Found);
     }
   }
 
-  #finish(type: MessageType, found: Found): unknown {
-    if (this.#refuses === 'missing fields') return this.#checkRequired(type, found);
-    const { slots, known } = layoutOf(this.#schema, type);
+  #finish(layout: Layout, found: Found): unknown {
+    if (this.#refuses === 'missing fields') return this.#checkRequired(layout, found);
+    const { finished, known } = layout;
     const fields: Record<string, unknown> = {};
     this.#reader.enter();
-    for (const { field, rules, index } of slots) {
-      const value = found[index];
-      if (value !== undefined && field.type === 'message' && field.hasPresence)
-        setField(fields, field.name, this.#finish(field.message(), value as Found));
-      else if (value !== undefined) setField(fields, field.name, value);
-      else if (!field.hasPresence) setField(fields, field.name, defaultOf(field, rules));
+    for (let at = 0; at < finished.length; at++) {
+      const slot = finished[at]!;
+      let value = found[slot.index];
+      if (value === undefined) {
+        if (slot.hasPresence) continue;
+        value = slot.form === 'single' ? slot.makeDefault() : slot.form === 'list' ? [] : {};
+      } else if (slot.isMessage && slot.hasPresence) value = this.#finish(this.#layoutIn(slot), value as Found);
+      if (slot.isWanted) setField(fields, slot.name, value);
     }
-    const value = type.name === ANY ? this.#any(fields) : known?.fromMessage(fields);
+    const value = layout.isAny ? this.#any(fields) : known?.fromMessage(fields);
     this.#reader.leave();
     return value === undefined ? fields : value;
   }
@@ -170,87 +231,81 @@ class Reading {
     const { position, end } = reader;
     reader.position = bytes.length === 0 ? position : bytes.byteOffset - reader.bytes.byteOffset;
     reader.end = reader.position + bytes.length;
-    const value = this.message(type);
+    const value = this.message(layoutOf(this.#schema, type, Projection.WHOLE));
     reader.position = position;
     reader.end = end;
     return hasOwnForm(type.name) ? { '@type': url, value } : { '@type': url, ...(value as object) };
   }
 
   /** Reads a field. Returns false if its wire type does not match its declared type. */
-  #field({ field, rules, wire: expected, index, rivals }: Slot, wire: number, found: Found): boolean {
+  #field(slot: Slot, wire: number, found: Found): boolean {
     const reader = this.#reader;
-    if (field.keyType !== undefined) {
+    const { form, wire: expected, index, rivals, read } = slot;
+    if (form === 'single') {
+      if (wire !== expected) return false;
+      for (let at = 0; at < rivals.length; at++) found[rivals[at]!] = undefined;
+      found[index] = slot.isMessage ? this.#part(slot, found[index] as Found | undefined) : read(reader);
+      return true;
+    }
+    if (form === 'map') {
       if (wire !== Wire.Length) return false;
       found[index] ??= {};
-      this.#entry(field, rules, found[index] as Record<string, unknown>);
+      this.#entry(slot, found[index] as Record<string, unknown>);
       return true;
     }
-    const isPacked = field.isRepeated && wire === Wire.Length && expected !== Wire.Length && expected !== Wire.Start;
+    const isPacked = wire === Wire.Length && expected !== Wire.Length && expected !== Wire.Start;
     if (wire !== expected && !isPacked) return false;
-    if (!field.isRepeated) {
-      for (const rival of rivals) found[rival] = undefined;
-      found[index] = field.type === 'message' ? this.#part(field, found[index]) : this.#scalar(field, rules);
-      return true;
-    }
     found[index] ??= [];
     const values = found[index] as unknown[];
-    if (field.type === 'message') values.push(this.#finish(field.message(), this.#part(field)));
-    else if (!isPacked) values.push(this.#scalar(field, rules));
-    else {
+    if (slot.isMessage) values.push(this.#finish(this.#layoutIn(slot), this.#part(slot)));
+    else if (!isPacked) {
+      reader.count();
+      values.push(read(reader));
+    } else {
       const end = this.#narrow();
-      while (reader.left > 0) values.push(this.#scalar(field, rules));
+      for (; reader.left > 0; reader.count()) values.push(read(reader));
       reader.end = end;
     }
     return true;
   }
 
-  #entry(field: MessageField, rules: FieldRules | undefined, entries: Record<string, unknown>): void {
+  #entry(slot: Slot, entries: Record<string, unknown>): void {
     const reader = this.#reader;
+    const { field, isMessage } = slot;
     const keyType = field.keyType!;
-    const isMessage = field.type === 'message';
     let key: unknown = keyType === 'string' ? '' : keyType === 'bool' ? false : 0;
-    let value = isMessage ? [] : scalarDefault(field, rules);
+    let value = isMessage ? [] : slot.makeDefault();
     const end = this.#narrow();
     while (reader.left > 0) {
-      const tag = Number(reader.varint());
-      if (tag === 8 + wireType(keyType)) key = readScalar(keyType, reader, rules?.allowsAnyBytes);
+      const tag = readSize(reader);
+      if (tag === 8 + wireType(keyType)) key = slot.readKey(reader);
       else if (tag !== 16 + wireType(field.type)) skip(reader, Math.floor(tag / 8), tag % 8);
-      else value = isMessage ? this.#part(field, value) : this.#scalar(field, rules);
+      else value = isMessage ? this.#part(slot, value as Found) : slot.read(reader);
     }
     reader.end = end;
-    if (isMessage) reader.count(this.#defaultsOf(field.message()));
-    setField(entries, String(key), isMessage ? this.#finish(field.message(), value as Found) : value);
+    reader.count(isMessage ? 1 + this.#defaultsOf(this.#layoutIn(slot)) : 2);
+    if (isMessage) value = this.#finish(this.#layoutIn(slot), value as Found);
+    if (slot.isWanted) setField(entries, String(key), value);
   }
 
   /** Reads a nested message and merges it into the parts read before. */
-  #part(field: MessageField, before: unknown = []): Found {
-    if (field.isDelimited) return this.#fields(field.message(), before as Found, field.id);
+  #part(slot: Slot, before?: Found): Found {
+    if (slot.wire === Wire.Start) return this.#fields(this.#layoutIn(slot), before, slot.field.id);
     const end = this.#narrow();
-    const found = this.#fields(field.message(), before as Found);
+    const found = this.#fields(this.#layoutIn(slot), before);
     this.#reader.end = end;
     return found;
-  }
-
-  #scalar(field: MessageField, rules: FieldRules | undefined): unknown {
-    const value = readScalar(field.type, this.#reader, rules?.allowsAnyBytes);
-    if (field.type !== 'enum') return value;
-    return rules?.isNull === true ? null : (field.symbols.get(value as number) ?? value);
   }
 
   /** Reads a length prefix and limits the reader to that length. Returns the previous end. */
   #narrow(): number {
     const reader = this.#reader;
     const { end } = reader;
-    const start = reader.skip(Number(reader.varint()));
+    const start = reader.skip(readSize(reader));
     reader.end = reader.position;
     reader.position = start;
     return end;
   }
-}
-
-function defaultOf(field: MessageField, rules: FieldRules | undefined): unknown {
-  if (field.keyType !== undefined) return {};
-  return field.isRepeated ? [] : scalarDefault(field, rules);
 }
 
 function scalarDefault({ type, symbols }: MessageField, rules: FieldRules | undefined): unknown {

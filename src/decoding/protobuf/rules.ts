@@ -2,6 +2,7 @@
 import { isSystemError } from '../../base/index.ts';
 import type { StoredSchema } from '../../schemas/index.ts';
 import { type MessageType, type ProtobufTypes, parseSchema, protobufTypes } from '../../schemas/index.ts';
+import { Projection } from '../projection.ts';
 import { ByteReader } from '../values/byte-reader.ts';
 import { type FieldRules, type ProtobufSchema, readMessage } from './read.ts';
 
@@ -59,7 +60,7 @@ export async function protobufSchema(stored: StoredSchema, types: ProtobufTypes)
         return Buffer.alloc(0);
       });
     const plain = { find: () => undefined, rulesOf: () => new Map() };
-    rules.addFile(readMessage(plain, descriptor.find('File')!, new ByteReader(bytes)) as File);
+    rules.addFile(readMessage(plain, descriptor.find('File')!, new ByteReader(bytes), Projection.WHOLE) as File);
   }
   const made = new Map<MessageType, ReadonlyMap<number, FieldRules>>();
   return {

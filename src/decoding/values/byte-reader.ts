@@ -61,11 +61,25 @@ export class ByteReader {
 
   text(length: number): string {
     const start = this.skip(length);
-    return this.bytes.toString('utf8', start, start + length);
+    return textOf(this.bytes, start, start + length);
   }
 
   /** An unsigned varint of up to 64 bits, as Avro and Protobuf have them. */
   varint(): number | bigint {
+    const { bytes, position } = this;
+    // Up to four bytes, the arithmetic stays within small integers.
+    const end = Math.min(this.end, position + 4);
+    for (let at = position, value = 0, shift = 0; at < end; shift += 7) {
+      const byte = bytes[at++]!;
+      value |= (byte & 0x7f) << shift;
+      if (byte >= 0x80) continue;
+      this.position = at;
+      return value;
+    }
+    return this.#longVarint();
+  }
+
+  #longVarint(): number | bigint {
     const start = this.position;
     let value = 0;
     // Seven bytes are 49 bits, which a double holds exactly.
@@ -86,6 +100,7 @@ export class ByteReader {
   /** A signed varint in zigzag encoding. */
   zigzag(): number | bigint {
     const value = this.varint();
+    if (typeof value === 'number' && value < 2 ** 30) return (value >> 1) ^ -(value & 1);
     if (typeof value === 'number' && value < 2 ** 52) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
     const large = BigInt(value);
     return exactInteger((large >> 1n) ^ -(large & 1n));
@@ -101,6 +116,22 @@ export class ByteReader {
   #short(): DecodeError {
     return new DecodeError(`it ends at byte ${this.end} in the middle of a value`);
   }
+}
+
+/** Scratch arrays by length, for texts so short that a call into native code would cost more than a loop. */
+const CODES = Array.from({ length: 21 }, (_, length) => Array.from({ length }, () => 0));
+
+/** Decodes UTF-8. */
+export function textOf(bytes: Buffer, from: number, to: number): string {
+  if (to - from >= CODES.length) return bytes.toString('utf8', from, to);
+  const codes = CODES[to - from]!;
+  let all = 0;
+  for (let at = 0; at < codes.length; at++) {
+    const code = bytes[from + at]!;
+    codes[at] = code;
+    all |= code;
+  }
+  return all < 0x80 ? String.fromCharCode.apply(null, codes) : bytes.toString('utf8', from, to);
 }
 
 /** Converts to a number if that loses no precision. */

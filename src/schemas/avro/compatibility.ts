@@ -1,15 +1,14 @@
 import { Assumptions, Numbering } from '../assumptions.ts';
 import type { Comparison } from '../types.ts';
-import { type AvroType, type EnumType, type FixedType, nameOf, type RecordType, shortName } from './types.ts';
-
-/** The other types that each type can be read as (Avro specification, schema resolution). */
-const PROMOTIONS: Readonly<Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>>> = {
-  int: ['long', 'float', 'double'],
-  long: ['float', 'double'],
-  float: ['double'],
-  string: ['bytes'],
-  bytes: ['string'],
-};
+import {
+  type AvroType,
+  type EnumType,
+  type FixedType,
+  isNameMatch,
+  isPromotion,
+  nameOf,
+  type RecordType,
+} from './types.ts';
 
 /**
  * Whether a reader with one schema understands what a writer with another one has written, by the rules of schema
@@ -38,7 +37,7 @@ export class AvroResolution {
       this.check(reader.items, writer.items, `${path}/items`, found);
     else if (reader.kind === 'map' && writer.kind === 'map')
       this.check(reader.values, writer.values, `${path}/values`, found);
-    else if (reader.kind !== writer.kind && PROMOTIONS[writer.kind]?.includes(reader.kind) !== true)
+    else if (reader.kind !== writer.kind && !isPromotion(writer.kind, reader.kind))
       found.add(
         'TYPE_MISMATCH',
         path,
@@ -102,15 +101,13 @@ export class AvroResolution {
     );
   }
 
-  /** The names without namespace must be equal, or the reader must have the writer's full name as an alias. */
   #checkName(
     reader: RecordType | EnumType | FixedType,
     writer: typeof reader,
     path: string,
     found: Comparison,
   ): boolean {
-    if (shortName(reader.fullName) === shortName(writer.fullName) || reader.aliases.includes(writer.fullName))
-      return true;
+    if (isNameMatch(reader, writer)) return true;
     found.add(
       'NAME_MISMATCH',
       `${path}/name`,

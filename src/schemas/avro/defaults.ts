@@ -8,12 +8,12 @@ const LONG_MAX = 2 ** 63;
  * Why a JSON value cannot be the default of a field of this type; undefined if it can. In a union, any branch may fit.
  */
 export function defaultProblem(type: AvroType, value: unknown): string | undefined {
-  return fits(type, value)
+  return fitsDefault(type, value)
     ? undefined
     : `${JSON.stringify(value)} is no ${'fullName' in type ? type.fullName : type.kind}`;
 }
 
-function fits(type: AvroType, value: unknown): boolean {
+export function fitsDefault(type: AvroType, value: unknown): boolean {
   switch (type.kind) {
     case 'null':
       return value === null;
@@ -33,16 +33,16 @@ function fits(type: AvroType, value: unknown): boolean {
     case 'enum':
       return type.symbols.includes(value as string);
     case 'array':
-      return Array.isArray(value) && value.every((each) => fits(type.items, each));
+      return Array.isArray(value) && value.every((each) => fitsDefault(type.items, each));
     case 'map':
-      return isObject(value) && Object.values(value).every((each) => fits(type.values, each));
+      return isObject(value) && Object.values(value).every((each) => fitsDefault(type.values, each));
     case 'union':
-      return type.branches.some((branch) => fits(branch, value));
+      return type.branches.some((branch) => fitsDefault(branch, value));
     case 'record':
       return (
         isObject(value) &&
         type.fields.every(({ name, type, defaultValue }) =>
-          Object.hasOwn(value, name) ? fits(type, value[name]) : defaultValue !== undefined,
+          Object.hasOwn(value, name) ? fitsDefault(type, value[name]) : defaultValue !== undefined,
         )
       );
   }

@@ -82,3 +82,21 @@ export function namespaceOf(fullName: string): string {
 export function nameOf(type: AvroType): string {
   return 'fullName' in type ? type.fullName : type.kind;
 }
+
+/** The other types that each type can be read as (Avro specification, schema resolution). */
+const PROMOTIONS: Readonly<Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>>> = {
+  int: ['long', 'float', 'double'],
+  long: ['float', 'double'],
+  float: ['double'],
+  string: ['bytes'],
+  bytes: ['string'],
+};
+
+export function isPromotion(writer: AvroType['kind'], reader: AvroType['kind']): boolean {
+  return PROMOTIONS[writer]?.includes(reader) === true;
+}
+
+/** The names without namespace must be equal, or the reader must have the writer's full name as an alias. */
+export function isNameMatch(reader: Named, writer: Named): boolean {
+  return shortName(reader.fullName) === shortName(writer.fullName) || reader.aliases.includes(writer.fullName);
+}

@@ -86,6 +86,16 @@ export class ProtobufTypes {
     return this.find(name);
   }
 
+  /** The messages of the schema's own file, nested ones included. */
+  own(): MessageType[] {
+    const within = (messages: readonly Message[], scope: string): MessageType[] =>
+      messages.flatMap(({ name, messages: nested }) => {
+        const full = qualified(scope, name);
+        return [this.find(full)!, ...within(nested, full)];
+      });
+    return within(this.#file.messages, this.#file.package);
+  }
+
   indexesOf(name: string): readonly number[] | undefined {
     const prefix = qualified(this.#file.package, '');
     if (!name.startsWith(prefix)) return undefined;

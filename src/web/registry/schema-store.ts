@@ -27,6 +27,8 @@ const MISS_PAUSE_MS = 20;
 const RECHECK_MS = 1_000;
 /** Timeout for that check, so that known schemas stay available while the topic has no leader. */
 const RECHECK_TIMEOUT_MS = 200;
+/** How long queries wait for the first read of the topic. Those of topics without schemas must work without it. */
+const FIRST_READ_TIMEOUT_MS = 3_000;
 
 export interface Decision<Result> {
   readonly changes: readonly Change[];
@@ -45,6 +47,7 @@ export class SchemaStore implements SchemaSource {
   readonly #digests = new WeakMap<SchemaVersion, string>();
   #recheck: { readonly sinceMs: number; readonly done: Promise<unknown> } | undefined;
   #miss: Promise<void> | undefined;
+  #firstRead: Promise<unknown> | undefined;
 
   constructor(network: ReadNetwork, config: LiveConfig) {
     this.#config = config;
@@ -167,6 +170,23 @@ export class SchemaStore implements SchemaSource {
       .map((each) => state.latest(each))
       .find(Boolean);
     return latest === undefined ? undefined : this.stored(latest);
+  }
+
+  async newest(subject: string, count: number): Promise<readonly StoredSchema[]> {
+    this.#firstRead ??= Promise.race([
+      this.#log.refresh().catch(() => {}),
+      sleep(FIRST_READ_TIMEOUT_MS, undefined, { ref: false }),
+    ]);
+    await this.#firstRead;
+    const state = await this.recent();
+    const name = inAnyContext(state, aliased(state, subject)).find((each) => state.latest(each) !== undefined);
+    const versions = name === undefined ? [] : state.versions(name);
+    // Records of deleted versions may still exist.
+    const end = versions.findLastIndex(({ isDeleted }) => !isDeleted) + 1;
+    return versions
+      .slice(Math.max(0, end - count), end)
+      .reverse()
+      .map((each) => this.stored(each));
   }
 
   /** Looks up a schema; on a cache miss, reads the topic again. */
