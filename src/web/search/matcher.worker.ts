@@ -8,14 +8,15 @@ import { Collector } from './collect/collector.ts';
 import { type Document, toDocument } from './document/document.ts';
 import { arePlain, isPlain } from './query/plain-batches.ts';
 import { rawFilter } from './query/raw-words.ts';
-import { compileRequest } from './request/search-request.ts';
-import { parseBody, type SearchTask } from './request/task.ts';
+import { compileTask } from './request/search-request.ts';
+import type { SearchTask } from './request/task.ts';
 
 const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
-  const { topic, body, nowMs, statistics, aggregationBytesMax } = parameter as SearchTask;
-  const request = compileRequest(parseBody(body), nowMs, statistics, aggregationBytesMax);
+  const task = parameter as SearchTask;
+  const { topic } = task;
+  const request = compileTask(task);
   const collector = new Collector(request);
-  const decoder = new Decoder(schemas, { needsRegistry: true });
+  const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
   const mayMatch = rawFilter(request.clause.prefilter);
 
   const isRelevant = ({ key, value, headers }: KafkaRecord): boolean => {

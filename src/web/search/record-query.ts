@@ -3,6 +3,7 @@ import type { Decoder } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
 import type { Matcher } from '../scan/index.ts';
 import { type Document, type DocumentFormats, toDocument } from './document/document.ts';
+import { RequestFields } from './document/request-fields.ts';
 import { NO_MATCH } from './query/clause.ts';
 import { compileQuery } from './query/compile.ts';
 import { arePlain } from './query/plain-batches.ts';
@@ -29,7 +30,7 @@ export function queryProgram(): URL {
 /** Matches the records that the console's Search finds with this query. Throws SearchError, whose status is 400. */
 export function queryMatcher(filter: QueryFilter, decoder: Decoder): QueryMatcher {
   const { topic, query, nowMs, keyFormat, valueFormat } = filter;
-  const context = { nowMs, dates: dateStyle(nowMs), scoring: undefined, named: new Map() };
+  const context = { nowMs, dates: dateStyle(nowMs), fields: new RequestFields(), scoring: undefined, named: new Map() };
   const clause = compileQuery({ chronik_query: { query } }, context);
   // With a named format, bytes that look like text may be decoded to something else.
   const mayMatch = keyFormat === undefined && valueFormat === undefined ? rawFilter(clause.prefilter) : undefined;

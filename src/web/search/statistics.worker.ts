@@ -4,14 +4,15 @@
 import { Decoder } from '../../decoding/index.ts';
 import type { MakeMatcher } from '../scan/index.ts';
 import { type Document, toDocument } from './document/document.ts';
-import { compileRequest } from './request/search-request.ts';
-import { parseBody, type SearchTask } from './request/task.ts';
+import { compileTask } from './request/search-request.ts';
+import type { SearchTask } from './request/task.ts';
 import type { Statistics } from './score/statistics.ts';
 
 const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
-  const { topic, body, nowMs } = parameter as SearchTask;
-  const { wanted } = compileRequest(parseBody(body), nowMs);
-  const decoder = new Decoder(schemas, { needsRegistry: true });
+  const task = parameter as SearchTask;
+  const { topic } = task;
+  const { wanted } = compileTask(task);
+  const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
   const statistics: Statistics = new Map();
   const count = (document: Document): false => {
     wanted.count(statistics, document);

@@ -56,7 +56,7 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results });
   const kafka = new KafkaClient([address], 'chronik-sql');
   const schemas = remoteSchemas(channel);
-  const decoder = new Decoder(schemas, { needsRegistry: true });
+  const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
   await duck.ready;
   // Lower the priority only now: on a busy machine, loading the engine would exceed the first query's timeout.
   lowerPriority(limits.niceness);

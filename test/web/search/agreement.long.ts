@@ -83,7 +83,7 @@ after(async () => {
 /** The answer as it follows from the definition: every document is looked at, and nothing is left out or merged. */
 function plainly(body: unknown): unknown {
   const statistics: Statistics = new Map();
-  const request = compileRequest(parseBody(toJson(body)), Date.now(), statistics);
+  const request = compileRequest(parseBody(toJson(body)), Date.now(), { statistics });
   for (const document of documents) request.wanted.count(statistics, document);
   const matches = documents
     .map((document) => ({ document, score: Math.fround(request.clause.score(document)) }))

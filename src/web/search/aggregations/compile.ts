@@ -86,7 +86,7 @@ function compileOne(name: string, type: string, given: unknown, within: Aggregat
   const compiled =
     type === 'filters'
       ? filters(options, buckets, (query) => compileQuery(query, context))
-      : OF_FIELD[type]!(options, valueSource(options, context.nowMs), buckets, context.entries);
+      : OF_FIELD[type]!(options, valueSource(options, context), buckets, context.entries);
   options.end();
   return compiled;
 }

@@ -1,6 +1,7 @@
 import type { Document } from '../document/document.ts';
-import { type Field, findField } from '../document/field.ts';
+import type { Field } from '../document/field.ts';
 import { dateOf, type Leaf, numberOf } from '../document/values.ts';
+import type { QueryContext } from '../query/context.ts';
 import { isObject, type Options } from '../request/json-object.ts';
 import { type DateStyle, dateStyleIn } from '../time/date-style.ts';
 
@@ -16,10 +17,10 @@ export interface ValueSource {
   readonly isTime: boolean;
 }
 
-export function valueSource(options: Options, nowMs: number): ValueSource {
+export function valueSource(options: Options, { nowMs, fields }: QueryContext): ValueSource {
   const asked = options.string('field');
   if (asked === undefined) throw options.wrong('field', 'a name');
-  const field = findField(asked);
+  const field = fields.need(asked);
   const missing = (options.any('missing') ?? undefined) as Leaf | undefined;
   if (isObject(missing) || Array.isArray(missing)) throw options.wrong('missing', 'a single value');
   const dates = dateStyleIn(options, nowMs);

@@ -47,7 +47,8 @@ const EVERYTHING = new Set(['', '*', '_all']);
 const EVENT_TIME = '@timestamp';
 const NO_LEAVES: readonly Leaf[] = [];
 
-export function findField(asked: string): Field {
+/** Requests find their fields through `RequestFields`. `current` replaces former names in a canonical name. */
+export function findField(asked: string, current = (name: string) => name): Field {
   const place = PLACES.get(asked);
   if (place !== undefined)
     return { ...recordField(asked, place, (document) => [document[place]]), place, isTime: place === 'timestamp' };
@@ -56,7 +57,7 @@ export function findField(asked: string): Field {
   // As in Elasticsearch's usual mapping, where a text field has a second form for whole values.
   const isKeyword = asked.length > KEYWORD.length && asked.endsWith(KEYWORD);
   const plain = isKeyword ? asked.slice(0, -KEYWORD.length) : asked;
-  const name = EVERYTHING.has(plain) ? '*' : ROOT.test(plain) ? plain.replace(/^_/, '') : `value.${plain}`;
+  const name = EVERYTHING.has(plain) ? '*' : current(ROOT.test(plain) ? plain.replace(/^_/, '') : `value.${plain}`);
   const covers = coverTest(name);
   const leaves = name === '*' ? allLeaves : name.includes('*') ? matchingLeaves(covers) : leavesBelow(name);
   return { ...CONTENT, asked, name, isKeyword, covers, leaves };

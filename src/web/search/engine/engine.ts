@@ -35,7 +35,7 @@ export class SearchEngine {
     const startMs = performance.now();
     const nowMs = Date.now();
     const { aggregationBytesMax } = memoryPlan(services.config);
-    const request = compileRequest(body, nowMs, undefined, aggregationBytesMax);
+    const request = compileRequest(body, nowMs, { aggregationBytesMax });
     const chosen = await chosenTopics(services.kafka, expression, { ...choice, needsRead: true });
     const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({

@@ -38,7 +38,7 @@ const network =
 const tools = {
   network,
   fetcher: new Fetcher(network),
-  decoder: new Decoder(remoteSchemas(channel)),
+  decoder: new Decoder(remoteSchemas(channel), { followsCurrentSchema: true }),
   fileRecords,
   onDamage: (path: string) =>
     tell({ kind: 'problem', message: `the search index file ${path} is damaged or outdated, and is built again` }),

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import { Channel, type ChannelMessage } from '../../../base/index.ts';
-import { Decoder, schemaFingerprint } from '../../../decoding/index.ts';
+import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { UserClients } from '../../scan/index.ts';
 import { IndexFileReader } from './index-file-reader.ts';
@@ -17,7 +17,7 @@ const TIDY_MS = 30_000;
 const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(message), {
   search,
 } satisfies LookUpMethods);
-const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true });
+const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, followsCurrentSchema: true });
 const clients = new UserClients('chronik-search');
 const readers = new Map<string, IndexFileReader>();
 
@@ -44,8 +44,7 @@ setInterval(() => {
 function search(lookUp: LookUp): Promise<LookUpResult> {
   // A scan starts with the current schemas too.
   decoder.expireSchemas();
-  const fingerprintOf = async (key: number | string) =>
-    schemaFingerprint(await channel.call('schema', { key, topic: lookUp.task.topic }));
+  const fingerprintOf = (key: number | string) => decoder.forTopic(lookUp.task.topic).fingerprint(key);
   return clients.use(lookUp.address, (kafka) =>
     searchIndexes(lookUp, { records: new RecordFetcher(kafka, lookUp.topicId, decoder), open, close, fingerprintOf }),
   );

@@ -1,4 +1,3 @@
-import { findField } from '../document/field.ts';
 import { SearchError } from '../request/search-error.ts';
 import { wordsOf } from '../text/words.ts';
 import { boosted, type Clause, everything, NOTHING } from './clause.ts';
@@ -152,7 +151,10 @@ class Parser {
     this.#space();
     if (this.#at >= this.#text.length) throw this.#wrong(`nothing after ${word}:`);
     if (++this.#depth > DEPTH_MAX) throw this.#wrong(`more than ${DEPTH_MAX} fields within each other`);
-    const clause = this.#unboosted({ ...options, fields: [{ field: findField(unescaped(word)), boost: 1 }] });
+    const clause = this.#unboosted({
+      ...options,
+      fields: [{ field: options.context.fields.find(unescaped(word)), boost: 1 }],
+    });
     this.#depth--;
     return clause;
   }
@@ -185,7 +187,7 @@ class Parser {
   }
 
   #match(text: string, options: QueryStringOptions): Clause | undefined {
-    if (namesFields(options)) return existsClause(findField(text));
+    if (namesFields(options)) return existsClause(options.context.fields.need(text));
     return multiMatch(options, options.makesPhrases ? 'phrase' : options.type, text, { isAnd: options.isAnd });
   }
 

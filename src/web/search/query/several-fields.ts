@@ -1,5 +1,5 @@
 import type { Document } from '../document/document.ts';
-import { type Field, findField, leavesByName, singleField } from '../document/field.ts';
+import { type Field, leavesByName, singleField } from '../document/field.ts';
 import { listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { boosted, type Clause, NO_MATCH } from './clause.ts';
@@ -15,12 +15,12 @@ export interface BoostedField {
 const FIELDS_MAX = 1_024;
 
 /** Names with an optional boost, as in `title^3`. Without any, all fields. */
-export function parseFields(given: unknown): readonly BoostedField[] {
+export function parseFields(given: unknown, context: QueryContext): readonly BoostedField[] {
   const names = listOf(given);
   if (names.length > FIELDS_MAX) throw new SearchError(`a query may have ${FIELDS_MAX} fields`, 'too_many_clauses');
   return (names.length === 0 ? ['*'] : names).map((name) => {
     const [, plain = '', boost = '1'] = /^(.*?)(?:\^(\d+(?:\.\d+)?))?$/s.exec(String(name)) ?? [];
-    return { field: findField(plain), boost: Number(boost) };
+    return { field: context.fields.find(plain), boost: Number(boost) };
   });
 }
 
@@ -41,6 +41,7 @@ export function inFields(
   needsOneField = false,
 ): Clause | undefined {
   const clauses = fields.flatMap(({ field, boost }) => {
+    context.fields.need(field);
     const isPattern = field.name.includes('*');
     // A text without words can still be a whole value.
     const together = make(field) ?? (isPattern ? make({ ...field, isKeyword: true }) : undefined);

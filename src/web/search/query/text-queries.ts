@@ -1,4 +1,3 @@
-import { findField } from '../document/field.ts';
 import { isObject, listOf, Options } from '../request/json-object.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { type Clause, everything, NOTHING, withMinimum } from './clause.ts';
@@ -19,7 +18,7 @@ export const TEXT_QUERIES: Readonly<Record<string, Compile>> = {
   match_bool_prefix: inOneField('match_bool_prefix', (options) => ({ ...wordOptions(options), isPrefix: true })),
   multi_match: (value, compiler) => {
     const options = new Options(value, 'multi_match');
-    const fields = parseFields(options.any('fields'));
+    const fields = parseFields(options.any('fields'), compiler.context);
     const text = compiler.counted(textIn(options, 'query'), fields.length);
     const { type, tieBreaker } = matchTypeIn(options);
     const own = wordOptions(options);
@@ -59,7 +58,10 @@ function inOneField(query: string, read: (options: Options) => TextOptions): Com
     const text = compiler.counted(textIn(options, 'query'));
     const own = read(options);
     const withoutWords = sharedOptions(options);
-    return compiler.finish(options, () => textClause(findField(name), text, own, compiler.context) ?? withoutWords);
+    return compiler.finish(
+      options,
+      () => textClause(compiler.context.fields.need(name), text, own, compiler.context) ?? withoutWords,
+    );
   };
 }
 
@@ -91,7 +93,7 @@ function typedOptions(
   compiler: Compiler,
 ): TypedOptions & { readonly text: string; readonly minimum: string | undefined } {
   const [names, name] = [listOf(options.any('fields')), options.string('default_field')];
-  const fields = parseFields(names.length > 0 ? names : name);
+  const fields = parseFields(names.length > 0 ? names : name, compiler.context);
   options.only('analyzer', 'standard');
   options.accept('lenient', 'auto_generate_synonyms_phrase_query');
   return {

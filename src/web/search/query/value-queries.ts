@@ -1,4 +1,3 @@
-import { findField } from '../document/field.ts';
 import { isObject, listOf, Options, onlyEntry } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { dateStyleIn } from '../time/date-style.ts';
@@ -17,7 +16,9 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     const [name, options] = fieldOptions(value, 'term', 'value');
     const term = String(scalar(options.any('value'), 'term'));
     const ignoresCase = options.boolean('case_insensitive') === true;
-    return compiler.finish(options, () => termClause(findField(name), term, compiler.context, ignoresCase));
+    return compiler.finish(options, () =>
+      termClause(compiler.context.fields.need(name), term, compiler.context, ignoresCase),
+    );
   },
   terms: (value, compiler) => {
     if (!isObject(value)) throw new SearchError('[terms] must be an object');
@@ -28,7 +29,7 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     if (terms.length > TERMS_MAX) throw tooLarge(`[terms] may have ${TERMS_MAX} values`);
     const texts = terms.map((term) => String(scalar(term, 'terms')));
     const options = new Options({ boost, _name }, 'terms');
-    return compiler.finish(options, () => termsClause(findField(name), texts, compiler.context));
+    return compiler.finish(options, () => termsClause(compiler.context.fields.need(name), texts, compiler.context));
   },
   ids: (value, compiler) => {
     const options = new Options(value, 'ids');
@@ -38,26 +39,28 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
   exists: (value, compiler) => {
     const options = new Options(value, 'exists');
     const field = textIn(options, 'field');
-    return compiler.finish(options, () => existsClause(findField(field)));
+    return compiler.finish(options, () => existsClause(compiler.context.fields.need(field)));
   },
   prefix: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'prefix', 'value');
     const prefix = textIn(options, 'value');
     const casing = casingIn(options);
-    return compiler.finish(options, () => prefixClause(findField(name), prefix, casing));
+    return compiler.finish(options, () => prefixClause(compiler.context.fields.need(name), prefix, casing));
   },
   fuzzy: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'fuzzy', 'value');
     const text = compiler.counted(textIn(options, 'value'));
     const fuzziness = fuzzinessIn(options);
     options.only('transpositions', true);
-    return compiler.finish(options, () => similarClause(findField(name), text, fuzziness, compiler.context));
+    return compiler.finish(options, () =>
+      similarClause(compiler.context.fields.need(name), text, fuzziness, compiler.context),
+    );
   },
   wildcard: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'wildcard', 'value');
     const pattern = compiler.counted(options.string('value') ?? textIn(options, 'wildcard'));
     const casing = casingIn(options);
-    return compiler.finish(options, () => wildcardClause(findField(name), pattern, casing));
+    return compiler.finish(options, () => wildcardClause(compiler.context.fields.need(name), pattern, casing));
   },
   range: (value, compiler) => {
     const [name, given] = onlyEntry(value, 'range');
@@ -67,7 +70,7 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     const dates = dateStyleIn(options, compiler.context.nowMs);
     // This option applies only to fields whose values are ranges.
     options.choice('relation', ['intersects', 'contains', 'within']);
-    return compiler.finish(options, () => rangeClause(findField(name), { min, max, dates }));
+    return compiler.finish(options, () => rangeClause(compiler.context.fields.need(name), { min, max, dates }));
   },
 };
 

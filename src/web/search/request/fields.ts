@@ -1,6 +1,7 @@
 import type { Document } from '../document/document.ts';
-import { findField, leavesByName } from '../document/field.ts';
+import { type Field, leavesByName } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
+import type { RequestFields } from '../document/request-fields.ts';
 import { compareScalars, dateOf, isText, type Leaf, type Scalar, scalarOf } from '../document/values.ts';
 import { type DateStyle, dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
@@ -15,7 +16,12 @@ const FIELDS_MAX = 100;
  * Parses `docvalue_fields` and `fields`: names, or objects with a name in `field`. `*` is a wildcard. Later entries
  * replace earlier ones.
  */
-export function parseFieldList(nowMs: number, sorted: unknown, plain: unknown): FieldReader | undefined {
+export function parseFieldList(
+  nowMs: number,
+  fields: RequestFields,
+  sorted: unknown,
+  plain: unknown,
+): FieldReader | undefined {
   const entries = [sorted, plain].flatMap(listOf);
   if (entries.length === 0) return undefined;
   if (entries.length > FIELDS_MAX) throw new SearchError(`[fields] may have ${FIELDS_MAX} names`);
@@ -27,7 +33,7 @@ export function parseFieldList(nowMs: number, sorted: unknown, plain: unknown): 
     options.accept('include_unmapped');
     options.end();
     if (name === undefined) throw options.wrong('field', 'a name');
-    return readerOf(name, dates, at < listOf(sorted).length);
+    return readerOf(fields.find(name), dates, at < listOf(sorted).length);
   });
   return (document) => {
     const found = readers.flatMap((read) => read(document)).filter(([, leaves]) => leaves.length > 0);
@@ -37,11 +43,11 @@ export function parseFieldList(nowMs: number, sorted: unknown, plain: unknown): 
 
 /** `isSorted`: returns the values sorted and without duplicate strings, as Elasticsearch's `docvalue_fields` does. */
 function readerOf(
-  name: string,
+  field: Field,
   dates: DateStyle,
   isSorted: boolean,
 ): (document: Document) => (readonly [string, readonly Leaf[]])[] {
-  const field = findField(name);
+  const name = field.asked;
   const shown = (leaf: Leaf): Leaf => {
     if (typeof leaf === 'number') return field.isTime || dates.hasFormat ? dates.print(leaf) : leaf;
     const ms = field.isKeyword || (isText(leaf) && !dates.hasFormat) ? undefined : dateOf(leaf);

@@ -1,5 +1,6 @@
 import type { Document } from '../document/document.ts';
-import { eachNamedLeaf, findField } from '../document/field.ts';
+import { eachNamedLeaf } from '../document/field.ts';
+import type { RequestFields } from '../document/request-fields.ts';
 import { isText, type Leaf, valueWord } from '../document/values.ts';
 import type { Mark } from '../query/clause.ts';
 import { type WordSpan, wordSpans } from '../text/words.ts';
@@ -38,20 +39,24 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '/': '&#x2F;',
 };
 
-export function parseHighlight(setting: unknown, marks: readonly Mark[]): Highlighter | undefined {
+export function parseHighlight(
+  setting: unknown,
+  marks: readonly Mark[],
+  names: RequestFields,
+): Highlighter | undefined {
   if (setting === undefined || setting === null) return undefined;
   const options = new Options(setting, 'highlight');
   const given = options.any('fields');
-  const names = isObject(given)
+  const entries = isObject(given)
     ? Object.entries(given)
     : listOf(given).flatMap((each) => Object.entries(each as object));
   const style = styleOf(options, undefined);
   options.end();
-  const fields = names.map(([name, own]) => {
+  const fields = entries.map(([name, own]) => {
     const ownOptions = new Options(own ?? {}, 'highlight');
     const ownStyle = styleOf(ownOptions, style);
     ownOptions.end();
-    return { field: findField(name), style: ownStyle };
+    return { field: names.find(name), style: ownStyle };
   });
   const hasKeywords = marks.some(({ field }) => field.isKeyword);
   return (document) => {

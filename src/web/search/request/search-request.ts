@@ -1,9 +1,11 @@
 import type { Aggregations } from '../aggregations/aggregation.ts';
 import { compileAggregations } from '../aggregations/compile.ts';
 import { placeOf } from '../document/document.ts';
+import type { Field } from '../document/field.ts';
+import { RequestFields } from '../document/request-fields.ts';
 import type { Clause } from '../query/clause.ts';
 import { compileQuery } from '../query/compile.ts';
-import { type Statistics, Wanted } from '../score/statistics.ts';
+import { Wanted } from '../score/statistics.ts';
 import { durationMs } from '../time/calendar.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { type FieldReader, parseFieldList } from './fields.ts';
@@ -12,6 +14,7 @@ import { Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 import { parseSort, type Sort, type SortValue } from './sort.ts';
 import { parseSource, type SourceFilter } from './source-filter.ts';
+import { parseBody, type SearchTask } from './task.ts';
 
 /** Elasticsearch's limit (index.max_result_window). Further hits come with search_after. */
 export const HITS_MAX = 10_000;
@@ -24,6 +27,11 @@ const TIMEOUT_MS_MAX = 3_600_000;
 /** A request for a search, compiled. Each thread compiles it for itself, with the same `nowMs`. */
 export interface SearchRequest {
   readonly clause: Clause;
+  /**
+   * The fields that matching, sorting and aggregating read, under their current names. A name covers the fields nested
+   * in it and may be a pattern; `@timestamp` reads `value.@timestamp`. Rendering a hit needs its whole record.
+   */
+  readonly needed: readonly Field[];
   /** The statistics that `clause` needs for scoring. */
   readonly wanted: Wanted;
   /** The queries that have a `_name`. */
@@ -52,20 +60,25 @@ export interface SearchRequest {
   readonly timeoutMs: number;
 }
 
+export function compileTask(task: SearchTask): SearchRequest {
+  return compileRequest(parseBody(task.body), task.nowMs, task);
+}
+
 export function compileRequest(
   body: unknown,
   nowMs: number,
-  statistics: Statistics = new Map(),
-  aggregationBytesMax = Number.POSITIVE_INFINITY,
+  { statistics = new Map(), aggregationBytesMax = Number.POSITIVE_INFINITY, formerNames }: Partial<SearchTask> = {},
 ): SearchRequest {
+  const names = new RequestFields(formerNames);
   const options = new Options(body ?? {}, 'search');
-  const sort = parseSort(options.any('sort'), nowMs);
+  const sort = parseSort(options.any('sort'), nowMs, names);
   const trackScores = options.boolean('track_scores') === true;
   const minScore = options.number('min_score') ?? 0;
   const hasScores = sort.usesScore || trackScores || minScore > 0;
   const wanted = new Wanted();
   const named = new Map<string, Clause>();
-  const context = { nowMs, dates: dateStyle(nowMs), scoring: hasScores ? { wanted, statistics } : undefined, named };
+  const scoring = hasScores ? { wanted, statistics } : undefined;
+  const context = { nowMs, dates: dateStyle(nowMs), fields: names, scoring, named };
   const clause = compileQuery(options.any('query'), context);
   const filtering = options.any('post_filter');
   if (filtering !== undefined)
@@ -81,12 +94,12 @@ export function compileRequest(
   if (after !== undefined && from > 0) throw new SearchError('[from] must be 0 with [search_after]');
   const total = parseTotal(options);
   const source = parseSource(options.any('_source'));
-  const fields = parseFieldList(nowMs, options.any('docvalue_fields'), options.any('fields'));
+  const fields = parseFieldList(nowMs, names, options.any('docvalue_fields'), options.any('fields'));
   // Some clients always send an empty `script_fields`.
   const scripts = options.any('script_fields');
   if (scripts !== undefined && Object.keys(scripts ?? {}).length > 0)
     throw new SearchError('[search] does not support [script_fields]');
-  const highlight = parseHighlight(options.any('highlight'), clause.marks);
+  const highlight = parseHighlight(options.any('highlight'), clause.marks, names);
   if (options.has('aggs') && options.has('aggregations'))
     throw new SearchError('[search] cannot have both [aggs] and [aggregations]');
   const aggs = options.any('aggs') ?? options.any('aggregations');
@@ -99,6 +112,7 @@ export function compileRequest(
   options.end();
   return {
     clause,
+    needed: names.needed,
     wanted,
     named,
     sort,

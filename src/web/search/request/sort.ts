@@ -1,5 +1,6 @@
 import type { Document, Place } from '../document/document.ts';
-import { type Field, findField } from '../document/field.ts';
+import type { Field } from '../document/field.ts';
+import type { RequestFields } from '../document/request-fields.ts';
 import { compareScalars, dateOf, isLeaf, type Leaf, numberOf, type Scalar } from '../document/values.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
@@ -36,11 +37,11 @@ const KEYS_MAX = 8;
 const MODES = ['min', 'max', 'sum', 'avg', 'median'] as const;
 
 /** Without a sort the newest records come first. */
-export function parseSort(sort: unknown, nowMs: number): Sort {
+export function parseSort(sort: unknown, nowMs: number, fields: RequestFields): Sort {
   const given = listOf(sort).flatMap(entriesOf);
   if (given.length > KEYS_MAX) throw new SearchError(`[sort] may have ${KEYS_MAX} fields`);
   const keys = (given.length === 0 ? entriesOf('timestamp:desc') : given).map(([name, options]) =>
-    sortKey(name, new Options(isObject(options) ? options : { order: options }, 'sort'), nowMs),
+    sortKey(name, new Options(isObject(options) ? options : { order: options }, 'sort'), nowMs, fields),
   );
   const [first] = keys;
   const time = keys.length > 1 || first!.name !== 'timestamp' ? undefined : first!.isDescending ? 'newest' : 'oldest';
@@ -54,10 +55,10 @@ function entriesOf(entry: unknown): [name: string, options: unknown][] {
   return [[name, order]];
 }
 
-function sortKey(asked: string, options: Options, nowMs: number): SortKey {
+function sortKey(asked: string, options: Options, nowMs: number, fields: RequestFields): SortKey {
   if (asked === '_script' || asked === '_geo_distance') throw new SearchError(`[sort] does not support [${asked}]`);
   const isScore = asked === '_score';
-  const field = findField(asked === '_doc' || asked === '_shard_doc' ? 'offset' : asked);
+  const field = fields.find(asked === '_doc' || asked === '_shard_doc' ? 'offset' : asked);
   const isDescending = (options.choice('order', ['asc', 'desc']) ?? (isScore ? 'desc' : 'asc')) === 'desc';
   const missing = options.any('missing') ?? '_last';
   const mode = options.choice('mode', MODES) ?? (isDescending ? 'max' : 'min');
@@ -76,7 +77,7 @@ function sortKey(asked: string, options: Options, nowMs: number): SortKey {
     dates.hasFormat && typeof value === 'number' ? dates.print(value) : value;
   const shared = { isDescending, isMissingFirst: missing === '_first', read, shown };
   if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score, isPlace: false };
-  const { place, name } = field;
+  const { place, name } = fields.need(field);
   if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], isPlace: true };
   const instead = missing === '_first' || missing === '_last' ? null : read(missing);
   return { ...shared, name, valueOf: (document) => chosen(field, document, mode) ?? instead, isPlace: false };

@@ -1,4 +1,5 @@
 import { parseJson } from '../../../decoding/index.ts';
+import type { FormerNames } from '../document/request-fields.ts';
 import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
 
@@ -10,6 +11,7 @@ export interface SearchTask {
   readonly nowMs: number;
   /** The topic's statistics, if the request has scores. */
   readonly statistics?: Statistics;
+  readonly formerNames?: FormerNames;
   /** Absent in scrolls, which have no aggregations. */
   readonly aggregationBytesMax?: number;
 }

@@ -1,0 +1,36 @@
+import { type Field, findField } from './field.ts';
+
+/** The current full name of each renamed field by a former one, such as `value.mail`. Its parent has its current name. */
+export type FormerNames = ReadonlyMap<string, string>;
+
+/** Finds the fields that one request names in one topic, and notes those that decide its result. */
+export class RequestFields {
+  readonly #formerNames: FormerNames;
+  readonly #needed = new Map<string, Field>();
+
+  constructor(formerNames: FormerNames = new Map()) {
+    this.#formerNames = formerNames;
+  }
+
+  /** One field for each canonical name. */
+  get needed(): readonly Field[] {
+    return [...this.#needed.values()];
+  }
+
+  /** For a field that is only shown, or may stay unused. */
+  find(asked: string): Field {
+    return findField(asked, (name) => this.#current(name));
+  }
+
+  /** For a field that is matched, sorted by or aggregated. */
+  need(asked: string | Field): Field {
+    const field = typeof asked === 'string' ? this.find(asked) : asked;
+    this.#needed.set(field.name, field);
+    return field;
+  }
+
+  #current(name: string): string {
+    if (this.#formerNames.size === 0) return name;
+    return name.split('.').reduce((parent, part) => this.#formerNames.get(`${parent}.${part}`) ?? `${parent}.${part}`);
+  }
+}
