@@ -64,15 +64,21 @@ export function describeTopic(
   overrides: Overrides,
   names: readonly string[] | null,
 ): readonly DescribedConfig[] {
-  return pick(topicSchema, names).map((setting) => {
-    const own = overrides.get(setting.name);
-    const synonym = topicSynonyms.get(setting.name);
-    const inherited = synonym === undefined ? [] : config.sources(synonym);
-    const fallback = inheritedValue(config, setting, synonym);
-    const ownLevel =
-      own === undefined ? [] : [{ name: setting.name, value: reportedValue(setting, own), source: ConfigSource.Topic }];
-    return describe(setting, [...ownLevel, ...inherited], false, own ?? fallback);
-  });
+  // Tools send back what is described, and release 0.6 cannot change a topic that has stored this name.
+  const isListed = ({ name }: Setting): boolean => name !== 'columnar.enabled' || names !== null || overrides.has(name);
+  return pick(topicSchema, names)
+    .filter(isListed)
+    .map((setting) => {
+      const own = overrides.get(setting.name);
+      const synonym = topicSynonyms.get(setting.name);
+      const inherited = synonym === undefined ? [] : config.sources(synonym);
+      const fallback = inheritedValue(config, setting, synonym);
+      const ownLevel =
+        own === undefined
+          ? []
+          : [{ name: setting.name, value: reportedValue(setting, own), source: ConfigSource.Topic }];
+      return describe(setting, [...ownLevel, ...inherited], false, own ?? fallback);
+    });
 }
 
 /** The value that a topic inherits from the broker settings, in the unit of the topic setting. */

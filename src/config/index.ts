@@ -21,6 +21,7 @@ export { type ParsedCommand, parseServerOptions, type ServerOptions } from './op
 export { readProperties } from './properties.ts';
 export { STORE_SETTINGS } from './schema/security.ts';
 export { schemaRulesOf } from './schema-rules.ts';
+export { isSearchable } from './searchable.ts';
 export { readSecret } from './secret-file.ts';
 export { type SettingFacts, settableSettings, settingFacts } from './setting-facts.ts';
 export { isSettingOfCluster } from './settings-of-cluster.ts';

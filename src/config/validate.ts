@@ -29,6 +29,8 @@ function schemaOf(resourceType: number): ReadonlyMap<string, Setting> | undefine
 /** Returns one sentence that says why `value` is invalid for a topic setting; undefined when it is valid. */
 export function invalidTopicConfig(name: string, value: string): string | undefined {
   const setting = topicSchema.get(name);
+  if (setting === undefined && name.startsWith('columnar.'))
+    return `Unsupported topic config: ${name}. The layout of the columns cannot be chosen: remove it, and keep columnar.enabled.`;
   return setting === undefined ? unknown('topic', name, topicSchema) : invalidValue(setting, value);
 }
 

@@ -170,6 +170,11 @@ export const topicSettings: readonly Setting[] = [
     false,
     'Whether the topic has a full-text index, on every node with a replica. Without it, searches scan the topic.',
   ),
+  boolean(
+    'columnar.enabled',
+    false,
+    'True has the effect of searchable=true, whatever that is set to. It is the name in the Rust server of the same name, whose other columnar.* settings are refused.',
+  ),
   int('segment.bytes', 1_073_741_824, 'Size at which a segment is closed and a new one is started.', {
     min: 1_048_576,
   }),

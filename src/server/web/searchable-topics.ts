@@ -1,4 +1,4 @@
-import { isTrue, type LiveConfig, ResourceType } from '../../config/index.ts';
+import { isSearchable, type LiveConfig, ResourceType } from '../../config/index.ts';
 import { type LogManager, logKey } from '../../log/index.ts';
 import { type Metadata, ownerOf, type TopicImage } from '../../metadata/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
@@ -84,8 +84,7 @@ export class SearchableTopics {
   }
 
   #isIndexed({ internal, configs, partitions }: TopicImage): boolean {
-    const setting = configs.get('searchable') ?? this.#config.string('default.searchable');
-    if (internal || !isTrue(setting)) return false;
+    if (internal || !isSearchable(configs, this.#config)) return false;
     const { members } = this.#metadata.state;
     const isOwn = (nodeId: number): boolean =>
       nodeId === this.#nodeId || ownerOf(members.get(nodeId) ?? { nodeId }) === this.#nodeId;
