@@ -14,7 +14,7 @@ const NONE: Overrides = new Map();
  * cluster, static values, built-in defaults. Reads are map look-ups; a number is parsed once.
  */
 export class ServerConfig implements LiveConfig {
-  readonly #static: Overrides;
+  #static: Overrides;
   #dynamicDefaults: Overrides = NONE;
   #dynamicBroker: Overrides = NONE;
   /** The overrides in `#dynamicBroker` that are for one listener, by their canonical names. */
@@ -40,6 +40,12 @@ export class ServerConfig implements LiveConfig {
     this.#numbers.clear();
     this.#topicDefaults = undefined;
     for (const listener of this.#listeners) listener();
+  }
+
+  /** Replaces a port of 0 by the one that the system has chosen, so that DescribeConfigs tells commands where it is. */
+  setChosenPort(name: string, port: number): void {
+    this.#static = new Map(this.#static).set(name, String(port));
+    this.#numbers.delete(name);
   }
 
   number(name: string): number {

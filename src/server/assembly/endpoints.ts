@@ -117,6 +117,8 @@ export async function serveWeb(
     dependencies.makeListener === undefined,
   );
   disposers.defer(() => web.close());
+  if (options.searchPort === 0 && web.port !== undefined) config.setChosenPort('search.port', web.port);
+  if (options.metricsPort === 0 && httpPort !== undefined) config.setChosenPort('metrics.port', httpPort);
   broker.readGroupProgressFrom((group) => groupProgress(web.answers, group));
   broker.readHealthFrom(async (includeLoads) => {
     const { clusterStatus, history, icebergTroubles } = web.answers;
