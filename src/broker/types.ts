@@ -54,7 +54,9 @@ export interface BrokerServices {
   readonly groupProgress?: (
     groupId: string,
   ) =>
-    | Promise<Pick<DescribeGroupProgressResponseInput, 'commitTimes' | 'lagSamples' | 'deliveries' | 'joins'>>
+    | Promise<
+        Pick<DescribeGroupProgressResponseInput, 'commitTimes' | 'lagSamples' | 'deliveries' | 'joins' | 'emptySinceMs'>
+      >
     | undefined;
   /** Set by `Broker.readHealthFrom`. Returns undefined while the node starts. */
   readonly health?: (includeLoads: boolean) => Promise<DiagnosisInput> | undefined;

@@ -24,6 +24,7 @@ export async function brokerSources(
     commitTimes: async () => progress?.commitTimes ?? [],
     lagSamples: async () => progress?.lagSamples ?? [],
     joins: async () => progress?.joins ?? [],
+    emptySinceMs: async () => (progress === undefined || progress.emptySinceMs < 0 ? undefined : progress.emptySinceMs),
     deliveries: async () => progress?.deliveries ?? [],
   };
 }

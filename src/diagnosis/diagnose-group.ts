@@ -30,6 +30,7 @@ export interface GroupSources<Delivered extends Deliveries> {
   deliveries(): Promise<readonly Delivered[]>;
   lagSamples(): Promise<readonly RecordedLag[]>;
   joins(): Promise<readonly Join[]>;
+  emptySinceMs(): Promise<number | undefined>;
 }
 
 /** State that is kept between diagnoses. */
@@ -38,7 +39,7 @@ interface Memory {
   readonly deadLetters: DeadLetterCounts;
 }
 
-type Reading = Omit<GroupReading, 'coordinator'> & Pick<Situation, 'membersSeenMs'>;
+type Reading = Omit<GroupReading, 'coordinator'>;
 
 /** Collects the evidence about a group and applies the rules, for the console's list and page, MCP and the commands. */
 export async function diagnoseGroup<Delivered extends Deliveries>(
@@ -48,12 +49,13 @@ export async function diagnoseGroup<Delivered extends Deliveries>(
   sources: GroupSources<Delivered>,
   { history, deadLetters }: Memory,
 ) {
-  const { takenMs: nowMs, description, membersSeenMs } = reading;
+  const { takenMs: nowMs, description } = reading;
   const isShare = description.type === 'share';
   await noteLag(history, group, reading, sources);
-  const [partitions, joins, ofShare] = await Promise.all([
+  const [partitions, joins, emptySinceMs, ofShare] = await Promise.all([
     withTimes(client, group, reading, sources, history),
     sources.joins(),
+    description.members.length === 0 ? sources.emptySinceMs() : undefined,
     isShare
       ? sources
           .deliveries()
@@ -74,7 +76,7 @@ export async function diagnoseGroup<Delivered extends Deliveries>(
     partitions,
     rates,
     joins,
-    membersSeenMs,
+    emptySinceMs,
     delayedRecords: delayedRecords(ofShare?.share?.deliveries ?? []),
     isBookkeeping: isBookkeeping(group, description.members.length),
     waitingSince,
@@ -92,14 +94,15 @@ export async function diagnoseGroup<Delivered extends Deliveries>(
 /** The findings that follow from state and offsets alone, without a request. */
 export function findingsAtAGlance(
   group: string,
-  { takenMs, description, partitions, membersSeenMs }: Reading,
+  { takenMs, description, partitions }: Reading,
+  emptySinceMs: number | undefined,
 ): Finding[] {
   return findingsOf({
     nowMs: takenMs,
     group: description,
     partitions: partitions.map((each) => ({ ...each, stableOffset: null, committedMs: null, stillMs: null })),
     rates: UNKNOWN_RATES,
-    membersSeenMs,
+    emptySinceMs,
     isBookkeeping: isBookkeeping(group, description.members.length),
   });
 }

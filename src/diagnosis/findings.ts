@@ -107,12 +107,12 @@ function withoutLeader(partitions: readonly GroupPartition[]): Finding[] {
 }
 
 function withoutMembers(situation: Situation, behind: readonly GroupPartition[]): Finding[] {
-  const { nowMs, partitions, rates, membersSeenMs } = situation;
+  const { nowMs, partitions, rates, emptySinceMs } = situation;
   if (behind.length === 0) return [];
   const commitMs = partitions.reduce((last, { committedMs }) => Math.max(last, committedMs ?? last), -Infinity);
-  // The group had a member at least until the last join, and probably until the last commit.
+  // Release 0.6 reports only joins. The group had a member until the last one, and probably until the last commit.
   const joinMs = lastJoinMs(situation);
-  const seenMs = membersSeenMs ?? (Number.isFinite(joinMs) ? Math.max(joinMs, commitMs) : undefined);
+  const seenMs = emptySinceMs ?? (Number.isFinite(joinMs) ? Math.max(joinMs, commitMs) : undefined);
   const hasLeft = seenMs !== undefined && nowMs - seenMs < LEFT_MS_MAX;
   if (!hasLeft && (rates.readPerSecond ?? 0) > 0) {
     const text = 'The group has no members, but its offsets advance: its consumers assign partitions themselves';

@@ -28,8 +28,8 @@ export interface Situation {
   readonly partitions: readonly GroupPartition[];
   readonly rates: LagRates;
   readonly joins?: readonly Join[];
-  /** When the group was last seen with members. */
-  readonly membersSeenMs?: number | undefined;
+  /** When the last member left, as the coordinator has stored it. */
+  readonly emptySinceMs?: number | undefined;
   /** Records of a share group that wait for the end of their retry delay. */
   readonly delayedRecords?: number;
   readonly isBookkeeping?: boolean;

@@ -177,10 +177,10 @@ test('a group without members is urgent if they left lately, and no problem if i
     return [first!.summary, first!.isUrgent];
   };
   assert.deepEqual(summary({}), ['no consumer runs', false]);
-  assert.deepEqual(summary({ membersSeenMs: NOW_MS - 180_000 }), ['consumers left 3 min ago', true]);
+  assert.deepEqual(summary({ emptySinceMs: NOW_MS - 180_000 }), ['consumers left 3 min ago', true]);
   assert.deepEqual(summary({ joins: joined('h', 9_000) }), ['consumers left 4 min ago', true]);
   assert.deepEqual(kindsOf([partition(0)], { group: EMPTY, rates: ratesOf(5, 5) }), ['self-assigned']);
-  assert.deepEqual(find([partition(0, { lag: 0 })], { group: EMPTY, membersSeenMs: NOW_MS }), []);
+  assert.deepEqual(find([partition(0, { lag: 0 })], { group: EMPTY, emptySinceMs: NOW_MS }), []);
 });
 
 test('partitions without a consumer, a leader or their records are named, the worst first', () => {

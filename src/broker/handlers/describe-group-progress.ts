@@ -7,7 +7,7 @@ import {
 import { ErrorCode } from '../../protocol/index.ts';
 import type { BrokerServices } from '../types.ts';
 
-const NOTHING = { commitTimes: [], lagSamples: [], deliveries: [], joins: [] };
+const NOTHING = { commitTimes: [], lagSamples: [], deliveries: [], joins: [], emptySinceMs: -1 };
 
 /**
  * DescribeGroupProgress, version 0, which only Chronik has: what the console knows about a group beyond Kafka's APIs, so that the
@@ -26,7 +26,13 @@ export function describeGroupProgressHandler({
       return errorCode === ErrorCode.NONE ? undefined : { ...NOTHING, errorCode };
     },
     async handle(context, { groupId }) {
-      const { commitTimes, lagSamples, deliveries, joins = [] } = (await groupProgress?.(groupId)) ?? NOTHING;
+      const {
+        commitTimes,
+        lagSamples,
+        deliveries,
+        joins = [],
+        emptySinceMs = -1,
+      } = (await groupProgress?.(groupId)) ?? NOTHING;
       const visible = <Item extends { readonly topic: string }>(items: readonly Item[]): Item[] =>
         items.filter(({ topic }) => context.permits(AclOperation.Describe, AclResource.Topic, topic));
       return {
@@ -36,6 +42,7 @@ export function describeGroupProgressHandler({
         lagSamples: visible(lagSamples),
         deliveries: visible(deliveries),
         joins,
+        emptySinceMs,
       };
     },
   };

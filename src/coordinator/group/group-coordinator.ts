@@ -13,6 +13,7 @@ import type { ShareStateClient } from '../share-state/client.ts';
 import {
   commitLinkedOffsets,
   dropLinkedOffsets,
+  emptySinceMs,
   type LinkedOffset,
   type LinkedResult,
   rebalanceOrCompleteJoin,
@@ -176,6 +177,17 @@ export class GroupCoordinator {
         return { topic, partition, committedMs: value.commitTimestampMs };
       }),
     );
+  }
+
+  /** This node's groups whose last member left after `afterMs`, with that time. `groupId` null: all of them. */
+  emptiedGroups(groupId: string | null, afterMs: number): [groupId: string, sinceMs: number][] {
+    const found: [string, number][] = [];
+    for (const { core } of this.runtime.serving())
+      for (const group of groupId === null ? core.groups.values() : [core.groups.get(groupId)]) {
+        const sinceMs = group && emptySinceMs(group);
+        if (sinceMs !== undefined && sinceMs > afterMs) found.push([group!.groupId, sinceMs]);
+      }
+    return found;
   }
 
   /** The number of these groups in each state, with Kafka's names for the states. States without groups are omitted. */

@@ -111,6 +111,7 @@ export interface DescribeGroupProgressResponse {
   readonly lagSamples: readonly DescribeGroupProgressResponseLagSample[];
   readonly deliveries: readonly DescribeGroupProgressResponsePartitionDeliveries[];
   readonly joins: readonly DescribeGroupProgressResponseMemberJoin[];
+  readonly emptySinceMs: number;
 }
 
 export interface DescribeGroupProgressResponseInput {
@@ -121,6 +122,7 @@ export interface DescribeGroupProgressResponseInput {
   readonly lagSamples: readonly DescribeGroupProgressResponseLagSampleInput[];
   readonly deliveries: readonly DescribeGroupProgressResponsePartitionDeliveriesInput[];
   readonly joins?: readonly DescribeGroupProgressResponseMemberJoinInput[] | undefined;
+  readonly emptySinceMs?: number | bigint | undefined;
 }
 
 function readDescribeGroupProgressResponseCommitTime(reader: Reader, _version: number): DescribeGroupProgressResponseCommitTime {
@@ -192,6 +194,7 @@ export function readDescribeGroupProgressResponse(reader: Reader, version: numbe
   const deliveries: DescribeGroupProgressResponsePartitionDeliveries[] = [];
   for (let i = 0; i < deliveriesLength; i++) deliveries.push(readDescribeGroupProgressResponsePartitionDeliveries(reader, version));
   let joins: DescribeGroupProgressResponseMemberJoin[] = [];
+  let emptySinceMs: number = -1;
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
     const end = reader.tagEnd();
@@ -202,12 +205,16 @@ export function readDescribeGroupProgressResponse(reader: Reader, version: numbe
         for (let i = 0; i < joinsLength; i++) joins.push(readDescribeGroupProgressResponseMemberJoin(reader, version));
         break;
       }
+      case 1: {
+        emptySinceMs = reader.int64();
+        break;
+      }
       default:
         reader.skipTo(end);
     }
     reader.expectTagEnd(end);
   }
-  return { throttleTimeMs, errorCode, timeMs, commitTimes, lagSamples, deliveries, joins };
+  return { throttleTimeMs, errorCode, timeMs, commitTimes, lagSamples, deliveries, joins, emptySinceMs };
 }
 
 function writeDescribeGroupProgressResponseCommitTime(writer: Writer, value: DescribeGroupProgressResponseCommitTimeInput, _version: number): void {
@@ -273,12 +280,18 @@ export function writeDescribeGroupProgressResponse(writer: Writer, value: Descri
   writer.compactArrayLength(deliveries.length);
   for (const element of deliveries) writeDescribeGroupProgressResponsePartitionDeliveries(writer, element, version);
   const joinsSet = value.joins !== undefined && value.joins.length > 0;
-  writer.uvarint(joinsSet ? 1 : 0);
+  const emptySinceMsSet = value.emptySinceMs !== undefined && Number(value.emptySinceMs) !== -1;
+  writer.uvarint((joinsSet ? 1 : 0) + (emptySinceMsSet ? 1 : 0));
   if (joinsSet) {
     const mark = writer.beginTag(0);
     const joins = value.joins ?? [];
     writer.compactArrayLength(joins.length);
     for (const element of joins) writeDescribeGroupProgressResponseMemberJoin(writer, element, version);
+    writer.endTag(mark);
+  }
+  if (emptySinceMsSet) {
+    const mark = writer.beginTag(1);
+    writer.int64(value.emptySinceMs ?? -1);
     writer.endTag(mark);
   }
 }

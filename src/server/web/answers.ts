@@ -2,6 +2,7 @@ import { clusterFacts } from '../../admin/index.ts';
 import type { NodeRequests } from '../../api/index.ts';
 import type { AuditLog } from '../../audit/index.ts';
 import type { ClusterAdmin } from '../../cluster/index.ts';
+import { isSearchable, type LiveConfig } from '../../config/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
@@ -20,6 +21,7 @@ export interface WebSources {
   readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops'>;
   readonly logs: Pick<LogManager, 'logs'>;
   readonly metadata: Pick<MetadataView, 'topic' | 'featureLevelsKnown'>;
+  readonly config: LiveConfig;
   readonly requests: NodeRequests;
   readonly audit: Pick<AuditLog, 'record' | 'stored'>;
   readonly iceberg: IcebergTables;
@@ -34,6 +36,7 @@ export function webAnswers({
   nodes,
   logs,
   metadata,
+  config,
   requests,
   audit,
   iceberg,
@@ -56,10 +59,16 @@ export function webAnswers({
     history: () => history()?.read() ?? [],
     commitTimes: async (group) => (await nodes.all('commitTimes', group)).flatMap(({ answer }) => answer),
     groupJoins: async (group) => (await nodes.all('groupJoins', group)).flatMap(({ answer }) => answer),
+    emptiedGroups: async (which) => (await nodes.all('emptiedGroups', which)).flatMap(({ answer }) => answer),
     lagSamples: async (group) => (await nodes.all('lagSamples', group)).flatMap(({ answer }) => answer),
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
     searchable: async () => (await nodes.ownLoops('searchable', null)).flatMap(({ answer }) => answer),
+    unsearchableTopics: (topics) =>
+      topics.filter((name) => {
+        const topic = metadata.topic(name);
+        return topic !== undefined && !topic.internal && !isSearchable(topic.configs, config);
+      }),
     async recordChanges({ actor, changes }) {
       for (const change of changes) audit.record(change, actor);
       await audit.stored();

@@ -4,7 +4,7 @@ import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { type Metadata, ownerOf } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import type { LagSample } from '../../web/api/index.ts';
+import type { LagSample, NodeQuestions } from '../../web/api/index.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
 import type { FlushRequest } from '../node/iceberg-flush.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
@@ -18,7 +18,7 @@ const CONNECTIONS_MAX = 5_000;
 
 export interface QuestionSources {
   readonly broker: Pick<Broker, 'connections' | 'shareDeliveries' | 'telemetry'>;
-  readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'joins'>;
+  readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'emptiedGroups' | 'joins'>;
   readonly lagSamples: (group: string) => readonly LagSample[];
   readonly searchable: Pick<SearchableTopics, 'list'>;
   readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
@@ -35,6 +35,8 @@ function nodeAnswers(sources: QuestionSources) {
   return {
     commitTimes: (group: string) => groups.commitTimes(group),
     groupJoins: (group: string) => groups.joins.of(group),
+    emptiedGroups: ({ group, afterMs }: NodeQuestions['emptiedGroups']['parameter']) =>
+      groups.emptiedGroups(group, afterMs),
     lagSamples,
     shareDeliveries: (group: string) => broker.shareDeliveries(group),
     connections: (_: null) => {

@@ -33,8 +33,10 @@ const PERMISSIONS: Permissions = {
   groupJoins: describeGroup,
   lagSamples: describeGroup,
   shareDeliveries: describeGroup,
-  // Only for the web process itself: its indexes, its schema registry, and topics that it has found as the user.
+  // Only for the web process itself: its indexes, its schema registry, and topics and groups that it has found as the user.
   linksOfTopics: () => 'none',
+  emptiedGroups: () => 'none',
+  unsearchableTopics: () => 'none',
   relay: () => 'none',
   searchable: () => 'none',
   icebergTables: () => 'none',

@@ -55,6 +55,13 @@ export interface NodeQuestions extends SessionQuestions, IcebergQuestions {
   readonly commitTimes: { readonly parameter: string; readonly answer: readonly CommitTime[] };
   /** The latest joins of new members, from all nodes that coordinated the group. */
   readonly groupJoins: { readonly parameter: string; readonly answer: readonly GroupJoin[] };
+  /** The groups whose last member left after `afterMs`, with that time. `group` null: all groups. */
+  readonly emptiedGroups: {
+    readonly parameter: { readonly group: string | null; readonly afterMs: number };
+    readonly answer: readonly (readonly [group: string, sinceMs: number])[];
+  };
+  /** Those of the topics that could be searchable, but are not. */
+  readonly unsearchableTopics: { readonly parameter: readonly string[]; readonly answer: readonly string[] };
   /** A group's lag in the last hour, from all nodes that coordinated it. Includes topics that the user may not see. */
   readonly lagSamples: { readonly parameter: string; readonly answer: readonly LagSample[] };
   /** In-flight records of a share group. Omits the partitions of nodes that do not respond. */

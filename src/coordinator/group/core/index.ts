@@ -24,6 +24,7 @@ export {
 export { JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer/member.ts';
 export { deleteGroup } from './delete-group.ts';
 export { CONSUMER_PROTOCOL_TYPE, readSubscription } from './embedded-protocol.ts';
+export { emptySinceMs } from './empty-since.ts';
 export type {
   Caller,
   Environment,

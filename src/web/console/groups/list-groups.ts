@@ -28,7 +28,7 @@ export class GroupList {
 
   constructor(services: WebServices) {
     this.#snapshots = snapshotsOf(services);
-    this.#problems = new ListProblems(services, (group) => this.#trends.membersSeenMs(group));
+    this.#problems = new ListProblems(services);
   }
 
   async page(query: GroupsQuery) {

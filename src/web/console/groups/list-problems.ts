@@ -1,5 +1,5 @@
 import { Limiter } from '../../../base/index.ts';
-import { diagnoseGroup, type Finding, findingsAtAGlance, LagHistory } from '../../../diagnosis/index.ts';
+import { diagnoseGroup, type Finding, findingsAtAGlance, LagHistory, LEFT_MS_MAX } from '../../../diagnosis/index.ts';
 import { totalLagOf } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import type { ClusterSnapshot, GroupSnapshot } from '../snapshot/index.ts';
@@ -36,22 +36,22 @@ interface Examined {
 /** Applies the rules of `diagnosis/` to all groups of a snapshot. */
 export class ListProblems {
   readonly #services: WebServices;
-  readonly #membersSeenMs: (group: string) => number | undefined;
   readonly #history = new LagHistory({ keptMs: HISTORY_MS });
   readonly #limiter = new Limiter(AT_ONCE);
   #examined = new Map<string, Examined>();
 
-  constructor(services: WebServices, membersSeenMs: (group: string) => number | undefined) {
+  constructor(services: WebServices) {
     this.#services = services;
-    this.#membersSeenMs = membersSeenMs;
   }
 
   /** In the order of the snapshot's groups. */
-  of({ groups, takenMs }: ClusterSnapshot): Promise<ListProblem[]> {
+  async of({ groups, takenMs }: ClusterSnapshot): Promise<ListProblem[]> {
+    const recently = { group: null, afterMs: takenMs - LEFT_MS_MAX };
+    const emptied = new Map(await this.#services.host.ownNode.ask('emptiedGroups', recently).catch(() => []));
     const suspects = [...groups.values()]
       .map((group) => ({
         group,
-        isActive: this.#isActive(group),
+        isActive: group.description.members.length > 0 || emptied.has(group.id),
         mayLag: group.partitions.some(({ lag }) => lag !== 0),
         lag: totalLagOf(group.partitions) ?? 0,
       }))
@@ -67,7 +67,7 @@ export class ListProblems {
     return Promise.all(
       [...groups.values()].map(async (group) => {
         const found = await examined.get(group.id)?.findings;
-        const findings = found ?? findingsAtAGlance(group.id, this.#reading(group, takenMs));
+        const findings = found ?? findingsAtAGlance(group.id, { ...group, takenMs }, emptied.get(group.id));
         const first =
           findings.find(({ isUrgent }) => isUrgent) ?? findings.find(({ summary }) => summary !== undefined);
         return {
@@ -81,10 +81,6 @@ export class ListProblems {
     );
   }
 
-  #isActive({ id, description }: GroupSnapshot): boolean {
-    return description.members.length > 0 || this.#membersSeenMs(id) !== undefined;
-  }
-
   #examine(group: GroupSnapshot, ms: number): Examined {
     const { id, description, partitions } = group;
     const state = `${description.state} ${description.members.length} ${totalLagOf(partitions) === 0}`;
@@ -93,12 +89,8 @@ export class ListProblems {
     const services = this.#services;
     const memory = { history: this.#history, deadLetters: deadLettersOf(services) };
     const diagnosis = this.#limiter.run(() =>
-      diagnoseGroup(services.kafka, id, this.#reading(group, ms), sourcesOf(services, id), memory),
+      diagnoseGroup(services.kafka, id, { takenMs: ms, description, partitions }, sourcesOf(services, id), memory),
     );
     return { ms, state, findings: diagnosis.then(({ findings }) => findings).catch(() => undefined) };
-  }
-
-  #reading({ id, description, partitions }: GroupSnapshot, takenMs: number) {
-    return { takenMs, description, partitions, membersSeenMs: this.#membersSeenMs(id) };
   }
 }

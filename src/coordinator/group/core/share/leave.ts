@@ -2,7 +2,7 @@ import { Changes } from '../consumer/changes.ts';
 import type { GroupCore } from '../group-core.ts';
 import { timerKey } from '../timer-key.ts';
 import type { ShareGroup } from './group.ts';
-import { bumpShareEpoch } from './target.ts';
+import { bumpShareEpoch, updateShareTargets } from './target.ts';
 
 /** Restarts the session timeout of a member. When it expires, the member is removed. */
 export function extendShareSession(core: GroupCore, groupId: string, memberId: string): void {
@@ -21,4 +21,6 @@ export function removeShareMember(core: GroupCore, changes: Changes, group: Shar
   core.env.timers.cancel(timerKey('session', group.groupId, memberId));
   changes.add(...group.memberTombstones(memberId));
   bumpShareEpoch(core, changes, group);
+  // The timestamp of this empty assignment shows since when the group is empty.
+  if (group.members.size === 0) updateShareTargets(core, changes, group);
 }
