@@ -37,7 +37,7 @@ async function recordName({ type, schema, references }: StoredSchema): Promise<s
   return parsing.catch(() => undefined);
 }
 
-/** The codec for records of another schema than the current one. Its `problem` is a whole sentence for a warning. */
+/** The codec for records of another schema than the current one. Its `problem` names both. */
 export async function currentCodec(
   written: StoredSchema,
   { subject, schema, isFollowed }: Current,
@@ -60,4 +60,9 @@ export async function currentCodec(
     await createCodec(written),
     'new names and defaults apply only in a subject that is named after its topic',
   );
+}
+
+/** `why`: see `Decoded.unresolved`. */
+export function unresolvedWarning(topic: string, why: string): string {
+  return `some records of ${topic} are read as they were written, and may lack fields or have other names: ${why}`;
 }

@@ -1,11 +1,14 @@
 export type { SchemaSource, StoredSchema } from '../schemas/index.ts';
 export { readAvro } from './avro/read.ts';
 export { writeAvro } from './avro/write.ts';
+export { unresolvedWarning } from './current-schema.ts';
 export { Decoder } from './decoder.ts';
 export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';
+export { type FormerNames, formerNames } from './former-names.ts';
 export { Projection } from './projection.ts';
 export { jsonOf, RecordSides, SIDE_FIELDS } from './record-sides.ts';
 export { type SchemaChecks, schemaChecks, trySchemaChecks } from './schema-checks.ts';
+export { schemaFingerprint } from './schema-codecs.ts';
 export { type SchemaMark, strictMark } from './schema-mark.ts';
 export { type Decoded, FORMATS, type Format, type Side } from './types.ts';
 export { signedBytes, unscaled } from './values/big-numbers.ts';

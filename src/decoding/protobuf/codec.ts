@@ -22,6 +22,7 @@ export async function protobufCodec(stored: StoredSchema, current: StoredSchema 
       resolution,
       types.own().map((type) => resolved.get(type) ?? type),
     );
+  let description: string | undefined;
   let changes = '';
   if (current !== undefined) {
     const asWritten = describe();
@@ -38,7 +39,7 @@ export async function protobufCodec(stored: StoredSchema, current: StoredSchema 
       else if (type === types.at(FIRST) || !used.has(type)) resolution.problem ??= `there is no message ${type.name}`;
     }
     // This resolves the nested types too.
-    const description = describe();
+    description = describe();
     if (description === asWritten) resolved.clear();
     else changes = description;
   }
@@ -65,8 +66,8 @@ export async function protobufCodec(stored: StoredSchema, current: StoredSchema 
       return type && (resolved.get(type) ?? type);
     },
     ownText: () => {
-      const text = describe();
-      return text.includes(ANY) ? undefined : text;
+      description ??= describe();
+      return description.includes(ANY) ? undefined : description;
     },
     decode: ({ payload, indexes }, only) => {
       const reader = new ByteReader(payload);

@@ -73,7 +73,19 @@ export function isDeep(text: string): boolean {
  * "NaN".
  */
 export function toJson(value: unknown, indent = 0): string {
+  if (indent === 0 && isOrdinary(value)) return JSON.stringify(value);
   return write(value, indent === 0 ? undefined : ' '.repeat(indent), '\n');
+}
+
+/** Whether JSON.stringify, which is several times faster, writes the same. */
+function isOrdinary(value: unknown): boolean {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
+  if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value !== 'object') return false;
+  if (Array.isArray(value)) return value.every(isOrdinary);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const name in value) if (!isOrdinary((value as Record<string, unknown>)[name])) return false;
+  return true;
 }
 
 function write(value: unknown, indent: string | undefined, line: string): string {
