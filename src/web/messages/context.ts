@@ -1,5 +1,5 @@
 import { Limiter } from '../../base/index.ts';
-import { RecordSides } from '../../decoding/index.ts';
+import { RecordSides, type SchemaSource } from '../../decoding/index.ts';
 import type { WebHost } from '../api/index.ts';
 
 /** Of searches at the same time; others wait. */
@@ -7,10 +7,11 @@ const SEARCHES_MAX = 4;
 
 /** What the routes for records share, for all users. */
 export interface MessagesContext {
+  readonly schemas: SchemaSource;
   readonly sides: RecordSides;
   readonly searches: Limiter;
 }
 
 export function createContext({ schemas }: WebHost): MessagesContext {
-  return { sides: new RecordSides(schemas), searches: new Limiter(SEARCHES_MAX) };
+  return { schemas, sides: new RecordSides(schemas), searches: new Limiter(SEARCHES_MAX) };
 }

@@ -2,12 +2,11 @@
 // as the scan's summary, so the scan itself has no hits.
 
 import { Decoder } from '../../decoding/index.ts';
-import type { KafkaRecord } from '../../protocol/index.ts';
 import type { MakeMatcher } from '../scan/index.ts';
 import { Collector } from './collect/collector.ts';
 import { type Document, toDocument } from './document/document.ts';
-import { arePlain, isPlain } from './query/plain-batches.ts';
-import { rawFilter } from './query/raw-words.ts';
+import { needsOf } from './document/needs.ts';
+import { RawCheck } from './query/raw-check.ts';
 import { compileTask } from './request/search-request.ts';
 import type { SearchTask } from './request/task.ts';
 
@@ -17,27 +16,25 @@ const makeMatcher: MakeMatcher = (parameter, { schemas }) => {
   const request = compileTask(task);
   const collector = new Collector(request);
   const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
-  const mayMatch = rawFilter(request.clause.prefilter);
+  const options = { needs: needsOf(request.needed) };
+  const raw = RawCheck.of(request.clause.prefilter, decoder.forTopic(topic));
+  // Reading a few fields costs no more than searching the bytes of a single record.
+  const rawForRecords = options.needs?.value.fields === undefined ? raw : undefined;
+  let unresolved: string | undefined;
 
-  const isRelevant = ({ key, value, headers }: KafkaRecord): boolean => {
-    if (mayMatch === undefined || !isPlain(key) || !isPlain(value)) return true;
-    const parts = [key, value, ...headers.map((header) => header.value)];
-    return (
-      mayMatch(parts.filter((part) => part !== null)) || headers.some((header) => header.key.endsWith('_schema_id'))
-    );
-  };
   const add = (document: Document): false => {
+    unresolved ??= document.unresolved;
     collector.add(document);
     return false;
   };
   return {
-    ...(mayMatch === undefined ? {} : { canSkip: (batches) => !mayMatch([batches]) && arePlain(batches) }),
+    ...(raw === undefined ? {} : { canSkip: (batches) => raw.canSkip(batches) }),
     match(record, partition) {
-      if (collector.skips(record.timestamp) || !isRelevant(record)) return false;
-      const document = toDocument(record, topic, partition, decoder);
+      if (collector.skips(record.timestamp) || rawForRecords?.canSkipRecord(record) === true) return false;
+      const document = toDocument(record, topic, partition, decoder, options);
       return document instanceof Promise ? document.then(add) : add(document);
     },
-    summary: () => collector.findings(),
+    summary: () => ({ ...collector.findings(), unresolved }),
   };
 };
 

@@ -1,13 +1,13 @@
 import { workerFile } from '../../base/index.ts';
-import type { Decoder } from '../../decoding/index.ts';
+import { Decoder, type FormerNames, type SchemaSource } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
 import type { Matcher } from '../scan/index.ts';
 import { type Document, type DocumentFormats, toDocument } from './document/document.ts';
+import { needsOf } from './document/needs.ts';
 import { RequestFields } from './document/request-fields.ts';
 import { NO_MATCH } from './query/clause.ts';
 import { compileQuery } from './query/compile.ts';
-import { arePlain } from './query/plain-batches.ts';
-import { rawFilter } from './query/raw-words.ts';
+import { RawCheck } from './query/raw-check.ts';
 import { dateStyle } from './time/date-style.ts';
 
 /** A `chronik_query` as a filter for the records of one topic. Plain data, for worker threads. */
@@ -16,6 +16,7 @@ export interface QueryFilter extends DocumentFormats {
   readonly query: string;
   /** The value of `now`, the same in all threads. */
   readonly nowMs: number;
+  readonly formerNames: FormerNames;
 }
 
 interface QueryMatcher extends Matcher {
@@ -28,17 +29,28 @@ export function queryProgram(): URL {
 }
 
 /** Matches the records that the console's Search finds with this query. Throws SearchError, whose status is 400. */
-export function queryMatcher(filter: QueryFilter, decoder: Decoder): QueryMatcher {
+export function queryMatcher(filter: QueryFilter, schemas: SchemaSource): QueryMatcher {
   const { topic, query, nowMs, keyFormat, valueFormat } = filter;
-  const context = { nowMs, dates: dateStyle(nowMs), fields: new RequestFields(), scoring: undefined, named: new Map() };
+  const context = {
+    nowMs,
+    dates: dateStyle(nowMs),
+    fields: new RequestFields(filter.formerNames),
+    scoring: undefined,
+    named: new Map(),
+  };
   const clause = compileQuery({ chronik_query: { query } }, context);
+  const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
+  const options = { keyFormat, valueFormat, needs: needsOf(context.fields.needed) };
   // With a named format, bytes that look like text may be decoded to something else.
-  const mayMatch = keyFormat === undefined && valueFormat === undefined ? rawFilter(clause.prefilter) : undefined;
+  const raw =
+    keyFormat === undefined && valueFormat === undefined
+      ? RawCheck.of(clause.prefilter, decoder.forTopic(topic))
+      : undefined;
   const isMatch = (document: Document): boolean => clause.score(document) !== NO_MATCH;
   return {
-    ...(mayMatch === undefined ? {} : { canSkip: (batches: Buffer) => !mayMatch([batches]) && arePlain(batches) }),
+    ...(raw === undefined ? {} : { canSkip: (batches: Buffer) => raw.canSkip(batches) }),
     match(record, partition) {
-      const document = toDocument(record, topic, partition, decoder, filter);
+      const document = toDocument(record, topic, partition, decoder, options);
       return document instanceof Promise ? document.then(isMatch) : isMatch(document);
     },
   };

@@ -1,5 +1,5 @@
 import { HttpError, workerFile } from '../../../base/index.ts';
-import type { Decoder } from '../../../decoding/index.ts';
+import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { type ScanEvent, type ScanHit, Scanner } from '../../scan/index.ts';
 import { type QueryFilter, queryMatcher, queryProgram } from '../../search/index.ts';
@@ -22,14 +22,21 @@ interface AskedFilter extends Formats {
 export async function readFilter(
   topic: string,
   { filter = '', search = '', query = '', keyFormat, valueFormat }: AskedFilter,
-  { sides }: MessagesContext,
+  { schemas, sides }: MessagesContext,
 ): Promise<RecordFilter | undefined> {
   if (query.trim() !== '') {
     if (filter.trim() !== '' || search !== '')
       throw new HttpError(400, 'query cannot be combined with filter or search: use one of them');
-    const asked = { topic, keyFormat, valueFormat, query, nowMs: Date.now() };
+    const asked = {
+      topic,
+      keyFormat,
+      valueFormat,
+      query,
+      nowMs: Date.now(),
+      formerNames: await formerNames(schemas, topic),
+    };
     try {
-      queryMatcher(asked, sides.decoder);
+      queryMatcher(asked, schemas);
     } catch (error) {
       throw new HttpError(400, `the query: ${(error as Error).message}`);
     }
@@ -47,8 +54,8 @@ export async function readFilter(
 }
 
 /** A matcher for this thread. */
-export async function localMatcher(filter: RecordFilter, decoder: Decoder): Promise<FilterMatcher> {
-  return 'query' in filter ? queryMatcher(filter, decoder) : makeFilter(filter, decoder);
+export async function localMatcher(filter: RecordFilter, { schemas, sides }: MessagesContext): Promise<FilterMatcher> {
+  return 'query' in filter ? queryMatcher(filter, schemas) : makeFilter(filter, sides.decoder);
 }
 
 /** Looks for matching records, in worker threads. Waits while others look. */

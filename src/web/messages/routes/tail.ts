@@ -63,7 +63,7 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         const chosen =
           query.partitions === undefined ? undefined : [...ranges, ...gaps].map(({ partition }) => partition);
         const reader = new TailReader(client, topic, positions, chosen, { readUncommitted, unplaced });
-        const matcher = filter && (await localMatcher(filter, context.sides.decoder));
+        const matcher = filter && (await localMatcher(filter, context));
         try {
           const mark = (): string => formatCursor('oldest', reader.topicId ?? topicId, reader.positions);
           yield* tailEvents({

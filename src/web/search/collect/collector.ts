@@ -25,6 +25,8 @@ export interface Findings {
   readonly isTooLarge?: boolean;
   /** Records were left out that cannot be among the best: the total is a lower bound. */
   readonly isCut?: boolean;
+  /** `Decoded.unresolved` of some record in the searched ranges. */
+  readonly unresolved?: string | undefined;
   readonly total: number;
   readonly scoreMax: number;
   /** The best hits, in order. */

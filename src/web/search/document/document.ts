@@ -1,5 +1,6 @@
 import { Decimal, type Decoded, type Decoder, type Format } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
+import type { DocumentNeeds } from './needs.ts';
 
 /** A record's location and timestamp, which the index knows without reading the record. */
 export interface Place {
@@ -18,6 +19,10 @@ export interface Document extends Place {
   readonly headers: Readonly<Record<string, unknown>>;
   /** Whether the document has bytes that are views of the read buffer, and change when it is reused. */
   readonly hasBytes: boolean;
+  /** See `Decoded.unresolved`. */
+  readonly unresolved?: string | undefined;
+  /** Set if the document has only the needed fields. Decodes all of them, as long as the record is the current one. */
+  readonly whole?: (() => Document) | undefined;
 }
 
 /** The formats of keys and values; detected if undefined. */
@@ -36,38 +41,49 @@ export function toDocument(
   topic: string,
   partition: number,
   decoder: Decoder,
-  formats?: DocumentFormats,
+  options?: DocumentFormats & { readonly needs?: DocumentNeeds | undefined },
 ): Document | Promise<Document> {
   const own = decoder.forTopic(topic);
-  const key = own.key(record, formats?.keyFormat);
-  const value = own.value(record, formats?.valueFormat);
+  const needs = options?.needs;
+  const key = own.key(record, options?.keyFormat, needs?.key);
+  const value = own.value(record, options?.valueFormat, needs?.value);
+  if (needs !== undefined) {
+    const whole = () => toDocument(record, topic, partition, decoder, { ...options, needs: undefined });
+    if (key instanceof Promise || value instanceof Promise) return whole();
+    // The schemas are loaded now, so the result of `whole` is no promise.
+    return document(record, topic, partition, key, value, needs.hasHeaders, whole as () => Document);
+  }
   if (key instanceof Promise || value instanceof Promise)
     return Promise.all([key, value]).then((decoded) => document(record, topic, partition, decoded[0], decoded[1]));
   return document(record, topic, partition, key, value);
 }
 
 function document(
-  { offset, timestamp, headers }: KafkaRecord,
+  record: KafkaRecord,
   topic: string,
   partition: number,
   key: Decoded,
   value: Decoded,
+  hasHeaders = true,
+  whole?: () => Document,
 ): Document {
-  const hasBytes = !WITHOUT_BYTES.has(key.format) || !WITHOUT_BYTES.has(value.format);
   return {
     topic,
     partition,
-    offset,
-    timestamp,
+    offset: record.offset,
+    timestamp: record.timestamp,
     key: key.value,
     value: value.value,
-    headers: headersOf(headers),
-    hasBytes,
+    headers: hasHeaders ? headersOf(record.headers) : NO_HEADERS,
+    hasBytes: whole !== undefined || !WITHOUT_BYTES.has(key.format) || !WITHOUT_BYTES.has(value.format),
+    unresolved: value.unresolved ?? key.unresolved,
+    whole,
   };
 }
 
-/** A document that may outlive the buffer it was read from. */
-export function kept(document: Document): Document {
+/** A complete document that may outlive the buffer it was read from. */
+export function kept(given: Document): Document {
+  const document = given.whole?.() ?? given;
   if (!document.hasBytes) return document;
   return { ...document, key: copied(document.key), value: copied(document.value), hasBytes: false };
 }

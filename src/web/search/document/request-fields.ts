@@ -1,7 +1,5 @@
+import type { FormerNames } from '../../../decoding/index.ts';
 import { type Field, findField } from './field.ts';
-
-/** The current full name of each renamed field by a former one, such as `value.mail`. Its parent has its current name. */
-export type FormerNames = ReadonlyMap<string, string>;
 
 /** Finds the fields that one request names in one topic, and notes those that decide its result. */
 export class RequestFields {

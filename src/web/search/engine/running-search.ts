@@ -1,6 +1,7 @@
 import { workerFile } from '../../../base/index.ts';
 import { type KafkaClient, KafkaError, partitionKey } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
+import { formerNames, unresolvedWarning } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import {
   type Gap,
@@ -108,7 +109,7 @@ export class RunningSearch {
   /** What the answer lacks, as sentences for people. */
   warnings(): string[] {
     const byTopic = Map.groupBy(this.#failures.values(), ({ topic }) => topic);
-    return [...byTopic].flatMap(([topic, failures]) => {
+    const missing = [...byTopic].flatMap(([topic, failures]) => {
       const gaps = failures.flatMap(({ gap }) => gap ?? []);
       const others = new Set(failures.flatMap(({ gap, error }) => (gap === undefined ? error.message : [])));
       return [
@@ -116,6 +117,11 @@ export class RunningSearch {
         ...[...others].map((text) => `the result for ${topic} is incomplete: ${text}`),
       ];
     });
+    const unresolved = [...this.#states].flatMap(([topic, { indexed, scanned }]) => {
+      const why = [...indexed, ...scanned].find((each) => each.unresolved !== undefined)?.unresolved;
+      return why === undefined ? [] : unresolvedWarning(topic, why);
+    });
+    return [...missing, ...unresolved];
   }
 
   /** Resolves when everything was searched, enough was found, the time is up, or `signal` is aborted. */
@@ -256,7 +262,7 @@ export class RunningSearch {
   }
 
   async #taskOf(topic: string, signal: AbortSignal): Promise<SearchTask> {
-    const task = { ...this.#task, topic };
+    const task = { ...this.#task, topic, formerNames: await formerNames(this.#services.schemas, topic) };
     if (this.request.wanted.isEmpty) return task;
     return { ...task, statistics: await topicStatistics(this.#services.kafka, this.#scanner, task, signal) };
   }

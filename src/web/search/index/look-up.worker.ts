@@ -41,13 +41,19 @@ setInterval(() => {
   for (const path of readers.keys()) if (!existsSync(path)) close(path);
 }, TIDY_MS).unref();
 
-function search(lookUp: LookUp): Promise<LookUpResult> {
+async function search(lookUp: LookUp): Promise<LookUpResult> {
   // A scan starts with the current schemas too.
   decoder.expireSchemas();
-  const fingerprintOf = (key: number | string) => decoder.forTopic(lookUp.task.topic).fingerprint(key);
-  return clients.use(lookUp.address, (kafka) =>
+  const own = decoder.forTopic(lookUp.task.topic);
+  let unresolved: string | undefined;
+  const fingerprintOf = async (key: number | string): Promise<string> => {
+    unresolved = (await own.whyUnresolved(key)) ?? unresolved;
+    return own.fingerprint(key);
+  };
+  const result = await clients.use(lookUp.address, (kafka) =>
     searchIndexes(lookUp, { records: new RecordFetcher(kafka, lookUp.topicId, decoder), open, close, fingerprintOf }),
   );
+  return { ...result, findings: { ...result.findings, unresolved } };
 }
 
 parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));

@@ -1,4 +1,4 @@
-import { DATE_MARK } from '../document/values.ts';
+import { DATE_MARK, VALUE_MARK } from '../document/values.ts';
 import type { Prefilter } from './prefilter.ts';
 
 /** Whether a match can be in these bytes. */
@@ -21,23 +21,27 @@ const HIDDEN = /\xe2\x84\xaa|\xc4\xb0|\\u(?:00[3-7]|212a|0130)/i;
 const HIDDEN_NUMBER = /\de[+-]?\d+(?:[\s,\]}]|$)|\.0{6}|0{15}\./i;
 /** Matches possible dates, whose indexed form differs from their text. */
 const DATE = /\d[-/]\d\d[-/]\d|\\[u/]/;
+/** Matches the possible words of times, durations and UUIDs, which Avro and Protobuf write in binary. */
+const COMPUTED = /^[a-f]+$|^(?=.*\d)[\da-f.stz]+$/;
 
 /**
  * Searches the bytes of text and JSON for the words that a match needs, ignoring case. Undefined if no word helps.
- * Bytes in which an escape or another notation could hide a word always pass.
+ * Bytes in which an escape or another notation could hide a word always pass. With `schemaTexts`, the bytes may also be
+ * Avro or Protobuf of schemas that have these words of their own.
  */
-export function rawFilter(prefilter: Prefilter): RawFilter | undefined {
+export function rawFilter(prefilter: Prefilter, schemaTexts?: readonly Buffer[]): RawFilter | undefined {
+  const filterOf = (part: Prefilter): RawFilter | undefined => rawFilter(part, schemaTexts);
   switch (prefilter.kind) {
     case 'none':
       return () => false;
     case 'maybe':
-      return rawFilter(prefilter.of);
+      return filterOf(prefilter.of);
     case 'words':
-      return everyFilter(prefilter.words.map(wordFilter));
+      return everyFilter(prefilter.words.map((word) => wordFilter(word, schemaTexts)));
     case 'and':
-      return everyFilter(prefilter.of.map(rawFilter));
+      return everyFilter(prefilter.of.map(filterOf));
     case 'or': {
-      const filters = prefilter.of.map(rawFilter);
+      const filters = prefilter.of.map(filterOf);
       if (filters.some((each) => each === undefined)) return undefined;
       return (parts) => filters.some((has) => has!(parts));
     }
@@ -52,13 +56,16 @@ function everyFilter(all: readonly (RawFilter | undefined)[]): RawFilter | undef
 }
 
 /** Only ASCII counts: other letters can be written in several ways. */
-function wordFilter(word: string): RawFilter | undefined {
+function wordFilter(word: string, schemaTexts: readonly Buffer[] | undefined): RawFilter | undefined {
+  if (schemaTexts !== undefined && (word.startsWith(DATE_MARK) || word.startsWith(VALUE_MARK))) return undefined;
   if (word.startsWith(DATE_MARK)) return (parts) => parts.some((bytes) => finds(DATE, bytes, 10));
   const pieces = word.match(/[a-z0-9_.]+/g) ?? [];
   const longest = pieces.reduce((before, piece) => (piece.length > before.length ? piece : before), '');
   if (longest === '') return undefined;
   const pattern = new RegExp(longest.replaceAll('.', '\\.'), 'i');
   const isNumber = /\d/.test(longest);
+  // A schema's text is written by JSON.stringify, and hides a word only behind a letter.
+  const contains = (text: Buffer): boolean => text.toString().toLowerCase().includes(longest);
   const canContain = (bytes: Buffer): boolean => {
     if (bytes.length <= SMALL_BYTES) {
       const text = bytes.toString('latin1');
@@ -71,6 +78,7 @@ function wordFilter(word: string): RawFilter | undefined {
       (isNumber && finds(HIDDEN_NUMBER, bytes, 32))
     );
   };
+  if (schemaTexts !== undefined && (COMPUTED.test(longest) || schemaTexts.some(contains))) return undefined;
   return (parts) => parts.some(canContain);
 }
 

@@ -1,5 +1,4 @@
-import { parseJson } from '../../../decoding/index.ts';
-import type { FormerNames } from '../document/request-fields.ts';
+import { type FormerNames, parseJson } from '../../../decoding/index.ts';
 import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
 
