@@ -174,6 +174,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/search/words.test.ts',
   'test/web/sql/as-written.test.ts',
   'test/web/sql/connect.test.ts',
+  'test/web/sql/current-schema.test.ts',
   'test/web/sql/dialect.test.ts',
   'test/web/sql/exact.test.ts',
   'test/web/sql/export.test.ts',

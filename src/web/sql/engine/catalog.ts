@@ -12,6 +12,7 @@ import {
 } from '../../scan/index.ts';
 import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';
+import { topicSchemas } from './topic-schemas.ts';
 import { TopicTable } from './topic-table.ts';
 
 /** Lifetime of the cached topic names. */
@@ -105,8 +106,10 @@ export class Catalog {
   async table({ name, id, format }: Topic, isFresh: boolean, signal: AbortSignal): Promise<TopicTable> {
     const key = `${name} ${format}`;
     let table = this.#tables.get(key);
-    if (table === undefined || table.topicId !== id) {
-      table = new TopicTable(name, id, this.#decoder, this.#schemas, format);
+    const schemas = await topicSchemas(this.#schemas, name, table?.schemas);
+    // The types that a schema has given to an empty table must not bind its first records.
+    if (table === undefined || table.topicId !== id || table.schemas !== schemas || table.isOnlyDeclared) {
+      table = new TopicTable(name, id, this.#decoder, schemas, format);
       if (this.#tables.size >= TABLES_MAX) this.#tables.delete(this.#tables.keys().next().value!);
       this.#tables.set(key, table);
     }
@@ -119,6 +122,7 @@ export class Catalog {
     const isSmall = (isNew || isFresh) && offsetsIn(all) <= SMALL_RECORDS;
     const ranges = isSmall ? all : [...(isNew ? oldest : []), ...newest];
     await this.learn(table, ranges, signal, { bytesMax: SAMPLE_BYTES });
+    if (isNew) await table.declareRest();
     table.sampledMs = performance.now();
     return table;
   }

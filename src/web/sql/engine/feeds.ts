@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { Decoder } from '../../../decoding/index.ts';
+import { type Decoder, unresolvedWarning } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import type { FeedMessage, Page, ScanColumn, TextType } from '../duck/types.ts';
@@ -20,6 +20,7 @@ export interface FeedSource {
   readonly valueType: TextType;
   readonly format: PageNeeds['format'];
   readonly exact: NonNullable<PageNeeds['exact']>;
+  readonly projection: PageNeeds['projection'];
 }
 
 /** Reads topics for the scans of one query. */
@@ -93,7 +94,7 @@ export class Feeds {
   }
 
   async *#pages(from: FeedSource, columns: readonly ScanColumn[]): AsyncGenerator<Page, void> {
-    const { topic, source, ranges, keyType, valueType, format, exact } = from;
+    const { topic, source, ranges, keyType, valueType, format, exact, projection } = from;
     const onUndecoded: PageNeeds['onUndecoded'] = (part, place, reason) => {
       const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
       if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
@@ -104,7 +105,9 @@ export class Feeds {
       valueType,
       format,
       exact,
+      projection,
       onUndecoded,
+      onUnresolved: (why: string) => void this.#warnings.set(why, unresolvedWarning(topic, why)),
       decoder: this.#decoder.forTopic(topic),
     };
     this.#totalRecords += ranges.reduce((sum, range) => sum + range.to - range.from, 0);

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { type Decoded, type Decoder, toJson } from '../../../decoding/index.ts';
+import { type Decoded, type Decoder, type Projection, toJson } from '../../../decoding/index.ts';
 import { batchHeader, decompress, VarintCursor } from '../../../protocol/index.ts';
 import type { Page, ScanColumn, TextColumn, TextType } from '../duck/types.ts';
 import { exactJson, MisfitError } from '../types/exact-json.ts';
@@ -41,6 +41,9 @@ export interface PageNeeds {
   readonly format?: 'connect' | undefined;
   /** The types of keys and values that have decimals. */
   readonly exact?: Readonly<Record<'key' | 'value', FieldType | undefined>>;
+  /** The fields that the column `json` needs. */
+  readonly projection?: Projection | undefined;
+  readonly onUnresolved?: (why: string) => void;
   readonly onUndecoded?: (part: 'key' | 'value', place: string, reason: string) => void;
 }
 
@@ -167,17 +170,22 @@ export class PageBuilder {
   }
 
   async #decoded(draft: Draft, part: 'key' | 'value'): Promise<TextColumn> {
-    const { decoder, exact, onUndecoded } = this.#needs;
+    const { decoder, exact, onUndecoded, onUnresolved } = this.#needs;
+    const projection = part === 'value' ? this.#needs.projection : undefined;
     const { bytes, starts, lengths } =
       part === 'key'
         ? draft.key.column()
         : { bytes: draft.valueBytes, starts: draft.valueStarts, lengths: draft.valueLengths };
     const type = exact?.[part];
     const json = new TextArena(draft.rowsMax);
+    const { buffer, byteOffset } = bytes;
+    let unresolved: string | undefined;
     for (let row = 0; row < draft.rowCount; row++) {
-      const own = lengths[row]! < 0 ? null : bytes.subarray(starts[row]!, starts[row]! + lengths[row]!);
-      const decoding = decoder[part]({ key: own, value: own, headers: draft.schemaHeaders[row]! }, this.#needs.format);
+      const own = lengths[row]! < 0 ? null : Buffer.from(buffer, byteOffset + starts[row]!, lengths[row]!);
+      const record = { key: own, value: own, headers: draft.schemaHeaders[row]! };
+      const decoding = decoder[part](record, this.#needs.format, projection);
       const decoded = decoding instanceof Promise ? await decoding : decoding;
+      unresolved ??= decoded.unresolved;
       const reason = whyUndecoded(decoded);
       if (reason !== undefined)
         onUndecoded?.(part, `partition ${this.#partition}, offset ${draft.offsets[row]}`, reason);
@@ -189,6 +197,7 @@ export class PageBuilder {
         throw error instanceof MisfitError ? new NoDecimalError(this.#partition, draft.offsets[row]!) : error;
       }
     }
+    if (unresolved !== undefined) onUnresolved?.(unresolved);
     return json.column();
   }
 }

@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import type { Decoded, Decoder } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import type { AvroType, SchemaSource } from '../../../schemas/index.ts';
+import type { AvroType } from '../../../schemas/index.ts';
 import type { TextType } from '../duck/types.ts';
-import { avroFieldType, declaredType } from '../types/declared.ts';
+import { declaredType, fieldTypeOf } from '../types/declared.ts';
 import {
   commonType,
   DOUBLE,
@@ -17,6 +17,7 @@ import {
   withPart,
 } from '../types/field-type.ts';
 import { fitValue, isObject } from '../types/fit-value.ts';
+import type { TopicSchemas } from './topic-schemas.ts';
 import { type Check, sqlNames } from './typed-values.ts';
 
 /** Maximum number of type nodes of a topic, nested ones included. More would slow down query planning. */
@@ -37,10 +38,11 @@ export const RECORD_COLUMNS = [
   '_topic',
 ] as const;
 
-/** The inferred types of a topic. They are only ever widened. */
+/** The inferred types of a topic. They are only ever widened; a new schema needs a new table. */
 export class TopicTable {
   readonly topic: string;
   readonly topicId: string;
+  readonly schemas: TopicSchemas;
   /** In which keys and values are decoded. */
   readonly format: 'connect' | undefined;
   keyType: TextType = 'VARCHAR';
@@ -61,17 +63,20 @@ export class TopicTable {
   version = 0;
   sampledMs = Number.NEGATIVE_INFINITY;
   readonly #decoder: Decoder;
-  readonly #schemas: SchemaSource;
+  /** The sample had no values, so the columns come from the schema alone. */
+  isOnlyDeclared = false;
   readonly #declared = new Set<string>();
+  #hasValues = false;
+  #hasJsonSchema = false;
   readonly #connectTypes = { key: new WeakSet<AvroType>(), value: new WeakSet<AvroType>() };
 
-  constructor(topic: string, topicId: string, decoder: Decoder, schemas: SchemaSource, format?: 'connect') {
+  constructor(topic: string, topicId: string, decoder: Decoder, schemas: TopicSchemas, format?: 'connect') {
     this.format = format;
     this.isDecoded = format !== undefined;
     this.topic = topic;
     this.topicId = topicId;
     this.#decoder = decoder.forTopic(topic);
-    this.#schemas = schemas;
+    this.schemas = schemas;
   }
 
   /** Maps field names to column names. */
@@ -88,7 +93,10 @@ export class TopicTable {
       if (record.key !== null) await this.#learnKey(record);
       if (record.value !== null && record.value.length > 0) await this.#learnValue(record, wanted);
     }
-    if (this.version === version) return;
+    if (this.version !== version) this.#limitParts();
+  }
+
+  #limitParts(): void {
     const sizes = [...this.fields].map(([name, type]) => ({ name, size: [...partsOf(type)].length }));
     let total = sizes.reduce((sum, { size }) => sum + size, 0);
     for (const { name, size } of sizes.sort((a, b) => b.size - a.size)) {
@@ -98,6 +106,29 @@ export class TopicTable {
     }
     for (const root of ['key', 'value'] as const)
       if ([...partsOf(this[root])].length > PARTS_MAX) this[root] = JSON_TEXT;
+  }
+
+  /**
+   * After the first sample: adds the columns that the current schema has, and no value has shown. A JSON Schema gives
+   * types only to these, since it rarely says as much as the values.
+   */
+  async declareRest(): Promise<void> {
+    const { key, value } = this.schemas;
+    if (this.#hasValues && !this.#hasJsonSchema) return;
+    if (!this.#hasValues && key !== undefined && this.key === NULL) {
+      this.isOnlyDeclared = this.hasEncodedKeys = true;
+      this.key = await declaredType(key);
+    }
+    if (value === undefined) return;
+    const declared = await declaredType(value);
+    if (!this.#hasValues) this.isOnlyDeclared = this.isDecoded = true;
+    if (declared.kind === 'struct') {
+      for (const [name, type] of declared.fields) this.#change(name, (old) => (old === NULL ? type : old), undefined);
+    } else if (!this.#hasValues) {
+      this.hasEncodedScalars = true;
+      this.value = declared;
+    }
+    this.#limitParts();
   }
 
   /** Widens the type of a value that fits it in JavaScript but not in the engine, such as the integer 1.0. */
@@ -128,7 +159,7 @@ export class TopicTable {
     const decoded = await this.#decoder.key(record, this.format);
     if (!hasValue(decoded)) return;
     if (isEncoded(decoded)) this.#set('hasEncodedKeys', true);
-    const declared = await this.#newDeclaration('key', decoded);
+    const declared = await this.#newDeclaration('key', record, decoded);
     this.#set('key', fitValue(commonType(this.key, declared), decoded.value));
   }
 
@@ -137,8 +168,10 @@ export class TopicTable {
     const decoded = await this.#decoder.value(record, this.format);
     if (decoded.format !== 'json') this.#set('isDecoded', true);
     if (!hasValue(decoded)) return;
+    this.#hasValues = true;
+    this.#hasJsonSchema ||= decoded.format === 'json-schema';
     const { value } = decoded;
-    const declared = await this.#newDeclaration('value', decoded);
+    const declared = await this.#newDeclaration('value', record, decoded);
     if (declared.kind === 'struct')
       for (const [name, type] of declared.fields) this.#change(name, (old) => commonType(old, type), wanted);
     if (isObject(value)) {
@@ -150,18 +183,29 @@ export class TopicTable {
     }
   }
 
-  /** The type that the schema of a key or value declares, the first time that schema is seen. */
-  async #newDeclaration(root: Check['root'], { schemaId, type, declared }: Decoded): Promise<FieldType> {
+  /** The type that the current schema and that of a key or value declare, the first time that one is seen. */
+  async #newDeclaration(root: Check['root'], record: KafkaRecord, decoded: Decoded): Promise<FieldType> {
+    const { format, schemaId, type, declared } = decoded;
     if (declared !== undefined) {
       if (this.#connectTypes[root].has(declared)) return NULL;
       this.#connectTypes[root].add(declared);
-      return avroFieldType(declared);
+      return fieldTypeOf(declared);
     }
     const name = `${root} ${schemaId} ${type}`;
-    if (schemaId === null || this.#declared.has(name)) return NULL;
-    const schema = await this.#schemas.byId(schemaId, this.topic);
+    if (schemaId === null || format === 'json-schema' || this.#declared.has(name)) return NULL;
+    const own = await this.#decoder.typeOf(record, root, type);
+    const current = this.schemas[root];
+    // In Connect's format, the types that the schema declares may have other meanings.
+    const isFollowed = this.format === undefined && current?.type.toLowerCase() === format;
+    const newest = isFollowed ? await declaredType(current, type) : NULL;
     this.#declared.add(name);
-    return schema === undefined ? NULL : declaredType(schema, type);
+    const written = own === undefined ? NULL : fieldTypeOf(own);
+    // The columns of a table are in the order of the current schema, and more than a struct may have.
+    if (newest.kind !== 'struct' || written.kind !== 'struct' || root === 'key')
+      return newest.kind === written.kind ? commonType(newest, written) : written;
+    const fields = new Map(newest.fields);
+    for (const [field, each] of written.fields) fields.set(field, commonType(fields.get(field) ?? NULL, each));
+    return { kind: 'struct', fields };
   }
 
   #change(name: string, change: (old: FieldType) => FieldType, wanted: ReadonlySet<string> | undefined): void {

@@ -1,7 +1,8 @@
 import { INSTANT_MACRO } from '../duck/zone.ts';
 import type { FieldType } from '../types/field-type.ts';
+import type { Synonyms } from './renamed-fields.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
-import { identifier, literal, type TypedValues } from './typed-values.ts';
+import { literal, namedValues, type TypedValues } from './typed-values.ts';
 
 /** The columns that one query gets of a topic. */
 export interface ViewColumns {
@@ -9,6 +10,7 @@ export interface ViewColumns {
   readonly fields: ReadonlyMap<string, FieldType>;
   /** Column names by field name. */
   readonly names: ReadonlyMap<string, string>;
+  readonly synonyms?: Synonyms | undefined;
   readonly decodedKey: FieldType | undefined;
   readonly decodedValue: FieldType | undefined;
   /** When a record with an unknown field restarts the query: never, if it is in the result, or if it is read at all. */
@@ -34,7 +36,7 @@ export function topicView(
   const topic = literal(table.topic);
   // Value fields come before the record's metadata.
   const selected = [
-    ...[...fields.keys()].map((field, index) => `${values[index]} as ${identifier(names.get(field)!)}`),
+    ...namedValues(fields, names, values, columns.synonyms).map(([column, value]) => `${value} as ${column}`),
     `partition as _partition, "offset" as _offset, ${INSTANT_MACRO}("timestamp") as _timestamp, key as _key, value as _value`,
     `from_json(headers, '"MAP(VARCHAR,VARCHAR)"') as _headers, timestampType as _timestamp_type`,
     // Inside a column expression, the check runs only for rows that pass the conditions.

@@ -1,5 +1,6 @@
 import { COLUMNS_MAX, WIDEN_MACRO } from '../duck/functions.ts';
 import type { FieldPath, FieldType, StructType } from '../types/field-type.ts';
+import type { Synonyms } from './renamed-fields.ts';
 
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
@@ -14,6 +15,7 @@ export interface UsedStruct extends StructType {
   /** Existing fields that the query does not need. If absent, new fields are ignored too. */
   readonly otherNames?: readonly string[];
   readonly isPart?: boolean;
+  readonly synonyms?: Synonyms | undefined;
 }
 
 /** A path in the key or value at which the engine checks that values fit their type. */
@@ -33,6 +35,18 @@ export function sqlNames(fields: Iterable<string>, taken: readonly string[] = []
     names.set(field, name);
   }
   return names;
+}
+
+/** Pairs of a quoted name and an expression. `values` are those of `fields`, in their order. */
+export function namedValues(
+  fields: ReadonlyMap<string, unknown>,
+  names: ReadonlyMap<string, string>,
+  values: readonly string[],
+  synonyms: Synonyms = new Map(),
+): (readonly [string, string])[] {
+  const byField = new Map([...fields.keys()].map((field, index) => [field, values[index]!]));
+  const all = [...[...fields.keys()].map((field) => [names.get(field)!, field] as const), ...synonyms];
+  return all.flatMap(([name, field]) => (byField.has(field) ? [[identifier(name), byField.get(field)!] as const] : []));
 }
 
 /**
@@ -114,11 +128,13 @@ export class TypedValues {
     return `case when ${text} is null then null when starts_with(${text}, '${character}') then ${value} else ${misfit} end`;
   }
 
-  #struct({ fields, otherNames, isPart }: UsedStruct, text: string, at: Check): string {
+  #struct({ fields, otherNames, isPart, synonyms }: UsedStruct, text: string, at: Check): string {
     const parsed = `chronik_${at.path.length}`;
     const { shape, values } = this.fields(fields, text, parsed, at);
     const names = sqlNames([...fields.keys()]);
-    const packed = [...names.values()].map((name, index) => `${identifier(name)} := ${values[index]}`).join(', ');
+    const packed = namedValues(fields, names, values, synonyms)
+      .map(([name, value]) => `${name} := ${value}`)
+      .join(', ');
     // The engine has no struct without fields, and only a lambda can name a value.
     const value =
       fields.size === 0

@@ -96,6 +96,12 @@ export class Uses {
       this.#fields.set(each, (this.#fields.get(each) ?? new Set<string>()).add(field));
   }
 
+  /** Counts the uses of a field's former name for its current one. */
+  share(former: string, current: string): void {
+    this.#use(current, ...(this.#uses.get(former) ?? []));
+    for (const field of [...this.fieldsOf(former)]) this.#take(current, field);
+  }
+
   /** Whether the query makes one of these uses of the name. */
   has(name: string, ...uses: Use[]): boolean {
     return uses.some((each) => this.#uses.get(name)?.has(each));

@@ -1,3 +1,4 @@
+import { Projection } from '../../../decoding/index.ts';
 import {
   FIELDS_MAX,
   type FieldPath,
@@ -10,6 +11,7 @@ import {
   partsOf,
   TEXT,
 } from '../types/field-type.ts';
+import { RenamedFields, type Synonyms } from './renamed-fields.ts';
 import type { Syntax } from './syntax.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
 import type { ViewColumns } from './topic-view.ts';
@@ -35,6 +37,7 @@ const LIST_OF_JSON: FieldType = { kind: 'list', item: MIXED };
 export class ColumnChoice implements ViewColumns {
   readonly fields = new Map<string, FieldType>();
   readonly names: ReadonlyMap<string, string>;
+  readonly synonyms: Synonyms | undefined;
   readonly decodedKey: FieldType | undefined;
   readonly decodedValue: FieldType | undefined;
   readonly newFields: ViewColumns['newFields'];
@@ -44,6 +47,7 @@ export class ColumnChoice implements ViewColumns {
   hasUnknownTypes = false;
   readonly #topic: string;
   readonly #syntax: Syntax;
+  readonly #renamed: RenamedFields;
   readonly #uses: Uses;
   readonly #concessions: Concessions;
 
@@ -52,8 +56,11 @@ export class ColumnChoice implements ViewColumns {
     this.#syntax = syntax;
     this.#uses = uses;
     this.#concessions = concessions;
-    const { words, hasStar } = syntax;
+    this.#renamed = new RenamedFields(table.topic, table.schemas.formerNames, syntax, uses);
+    const { hasStar } = syntax;
+    const { words } = this.#renamed;
     this.names = table.columnNames();
+    this.synonyms = this.#renamed.within([], this.names.values());
     for (const [field, name] of this.names) {
       if (hasStar || concessions.hasAllColumns || words.has(name.toLowerCase()))
         this.fields.set(field, this.#used([name], table.fields.get(field)!));
@@ -70,6 +77,19 @@ export class ColumnChoice implements ViewColumns {
       this.warnings.add(
         `* leaves out fields of ${table.topic}, which has more than ${FIELDS_MAX}: name them, or select ${DECODED_VALUE}`,
       );
+    for (const warning of this.#renamed.warnings) this.warnings.add(warning);
+  }
+
+  /** The fields of a value that must be decoded. */
+  projection(): Projection {
+    if (this.decodedValue !== undefined || this.newFields !== 'ignored') return Projection.WHOLE;
+    const pathsIn = (fields: ReadonlyMap<string, FieldType>): string[][] =>
+      [...fields].flatMap(([name, type]) =>
+        type.kind === 'struct' && (type as UsedStruct).isPart === true
+          ? pathsIn(type.fields).map((path) => [name, ...path])
+          : [[name]],
+      );
+    return new Projection(pathsIn(this.fields), { needsSource: true });
   }
 
   /** The text or JSON type for a column or field that the query uses verbatim; undefined if it needs its own type. */
@@ -101,7 +121,8 @@ export class ColumnChoice implements ViewColumns {
     const written = this.#asWritten(path, name, type, isInWhole);
     if (written !== undefined) return written;
     if ('item' in type) return { kind: type.kind, item: this.#used([...path, null], type.item, true) };
-    const absent = this.#absentFields(name, type);
+    const synonyms = type.kind === 'struct' ? this.#renamed.within(path, type.fields.keys()) : undefined;
+    const absent = this.#absentFields(name, type, synonyms);
     if (type.kind !== 'struct' && absent.length === 0) return this.#scalar(path, name, type);
     const known = type.kind === 'struct' ? type.fields : new Map<string, FieldType>();
     const names = sqlNames(known.keys());
@@ -109,7 +130,7 @@ export class ColumnChoice implements ViewColumns {
     const isPart = !isWhole && [...names].every(([field, its]) => field === its);
     const fields = new Map<string, FieldType>();
     for (const [field, its] of names) {
-      if (isPart && !this.#syntax.words.has(its.toLowerCase())) continue;
+      if (isPart && !this.#renamed.words.has(its.toLowerCase())) continue;
       const own = known.get(field)!;
       const isOnlyInJson = this.#uses.has(name, 'json') && !this.#uses.has(its.toLowerCase(), 'whole', 'entered');
       fields.set(field, isOnlyInJson && changesInJson(own) ? JSON_TEXT : this.#used([...path, its], own, !isPart));
@@ -129,22 +150,23 @@ export class ColumnChoice implements ViewColumns {
       fields,
       otherNames: [...known.keys()].filter((field) => !fields.has(field)),
       isPart: isPart && absent.length === 0,
+      synonyms,
     };
     return struct;
   }
 
   /** The fields that the query accesses under this name, but that the type lacks. */
-  #absentFields(name: string, type: FieldType): string[] {
+  #absentFields(name: string, type: FieldType, synonyms: Synonyms | undefined): string[] {
     if (!this.#concessions.hasAbsentFields || (type.kind !== 'struct' && type.kind !== 'null')) return [];
     const known = type.kind === 'struct' ? [...sqlNames(type.fields.keys()).values()] : [];
     const found = new Map<string, string>();
     for (const each of this.#uses.fieldsOf(name)) if (each.toLowerCase() !== name) found.set(each.toLowerCase(), each);
-    for (const each of known) found.delete(each.toLowerCase());
+    for (const each of [...known, ...(synonyms?.keys() ?? [])]) found.delete(each.toLowerCase());
     return [...found.values()];
   }
 
   #scalar(path: FieldPath, name: string, type: FieldType): FieldType {
-    const isNamed = this.#syntax.words.has(name);
+    const isNamed = this.#renamed.words.has(name);
     const warn = (text: string): void => void this.warnings.add(`${pathText(path)} in ${this.#topic} ${text}`);
     if (type.kind === 'null' && isNamed) this.hasUnknownTypes = true;
     if (type.kind === 'double' && type.isRounded === true)
@@ -169,10 +191,17 @@ function pathText(path: FieldPath): string {
 }
 
 /** Lower-case names of all columns and fields that are timestamps in a query. */
-export function timestampNames({ fields, names, decodedKey = NULL, decodedValue = NULL }: ViewColumns): string[] {
+export function timestampNames(view: ViewColumns): string[] {
+  const { fields, names, synonyms = [], decodedKey = NULL, decodedValue = NULL } = view;
   const columns = new Map([...fields].map(([field, type]) => [names.get(field)!, type]));
   columns.set(DECODED_KEY, decodedKey).set(DECODED_VALUE, decodedValue);
-  return [...partsOf({ kind: 'struct', fields: columns })].flatMap(([path, { kind }]) =>
+  const parts = [...partsOf({ kind: 'struct', fields: columns })];
+  const found = parts.flatMap(([path, { kind }]) =>
     kind === 'timestamp' ? path.findLast((each) => each !== null)!.toLowerCase() : [],
   );
+  const former = [...synonyms, ...parts.flatMap(([, type]) => [...((type as UsedStruct).synonyms ?? [])])];
+  return [
+    ...found,
+    ...former.flatMap(([name, field]) => (found.includes(field.toLowerCase()) ? name.toLowerCase() : [])),
+  ];
 }

@@ -119,6 +119,7 @@ export class Views {
         valueType,
         format: table.format,
         exact,
+        projection: columns.projection(),
         table,
         columns,
         checks: typed.checks,

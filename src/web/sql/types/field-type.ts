@@ -30,6 +30,7 @@ export const INTEGER: FieldType = { kind: 'integer', bits: 53 };
 export const DOUBLE: FieldType = { kind: 'double' };
 export const ROUNDED: FieldType = { kind: 'double', isRounded: true };
 export const DATE: FieldType = { kind: 'date' };
+export const TIMESTAMP: FieldType = { kind: 'timestamp', hasNanos: false, isFar: false };
 export const TEXT: FieldType = { kind: 'text' };
 export const MIXED: FieldType = { kind: 'text', isMixed: true };
 export const JSON_TEXT: FieldType = { kind: 'json' };
