@@ -46,6 +46,7 @@ export class ZlibContext {
   readonly #handle: Handle | undefined;
   /** Without a handle: the pieces to compress. */
   readonly #pieces: Buffer[] = [];
+  #hasInput = false;
   #error: string | undefined;
 
   /** The context belongs to the caller until its stream or frame ends. */
@@ -67,8 +68,10 @@ export class ZlibContext {
   }
 
   compress(piece: Buffer, output: CodecOutput, isLast: boolean): void {
-    if (this.#handle === undefined) {
-      this.#pieces.push(piece);
+    this.#hasInput ||= piece.length > 0;
+    // In Node.js 26, a zstd context that has ended a frame writes nothing for an empty one.
+    if (this.#handle === undefined || !this.#hasInput) {
+      if (piece.length > 0) this.#pieces.push(piece);
       if (isLast) output.append(zlib[`${this.#mode}Sync`](Buffer.concat(this.#pieces.splice(0))));
     } else {
       // Enough for any input. A second call could not tell whether the frame has ended, and would begin another.
@@ -121,6 +124,7 @@ export class ZlibContext {
   #release(isReusable: boolean): void {
     if (isReusable && idle[this.#mode] === undefined) {
       if (MODES[this.#mode].resets) this.#stream.reset!();
+      this.#hasInput = false;
       idle[this.#mode] = this;
     } else this.#stream.close();
   }

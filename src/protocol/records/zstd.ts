@@ -9,6 +9,7 @@ import { ZlibContext } from './zlib-context.ts';
 const MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;
 const FRAME_BYTES_MIN = 8;
+const WINDOW_AT = 5;
 const BLOCK_HEADER_BYTES = 3;
 const RUN_LENGTH_BLOCK = 1;
 /** Clients write one frame. Each can make the decoder allocate a window, so a megabyte of empty ones must be rejected. */
@@ -23,18 +24,28 @@ export function* decodeZstd(input: Buffer, output: CodecOutput): Decoding {
     const magic = input.readUInt32LE(at);
     const isSkippable = magic >>> 4 === SKIPPABLE_MAGIC >>> 4;
     if (magic !== MAGIC && !isSkippable) throw corrupt(`magic ${magic.toString(16)} at ${at}`);
-    const end = isSkippable ? at + 8 + input.readUInt32LE(at + 4) : frameEnd(input, at + 4, output);
+    const { end, needsLargerWindow } = isSkippable
+      ? { end: at + 8 + input.readUInt32LE(at + 4), needsLargerWindow: false }
+      : measureFrame(input, at + 4, output);
     if (end > input.length) throw corrupt('an end in the middle of a frame');
-    if (!isSkippable) yield* ZlibContext.take('zstdDecompress').decompress(input.subarray(at, end), output);
+    const frame = needsLargerWindow ? withLargestWindow(input.subarray(at, end)) : input.subarray(at, end);
+    if (!isSkippable) yield* ZlibContext.take('zstdDecompress').decompress(frame, output);
     at = end;
   }
 }
 
+interface Frame {
+  /** Behind the input if the frame is cut off. */
+  readonly end: number;
+  /** It states its size and has a block larger than its window. Node.js 24 reads it, so it may be stored; 26 does not. */
+  readonly needsLargerWindow: boolean;
+}
+
 /**
- * Behind the input if the frame is cut off. Checks the window, which the library ignores if a frame states its size and
- * fits into the output. Java's output is smaller than ours.
+ * Checks the window, which the library may ignore if a frame states its size and fits into the output. Java's output is
+ * smaller than ours.
  */
-function frameEnd(input: Buffer, descriptorAt: number, output: CodecOutput): number {
+function measureFrame(input: Buffer, descriptorAt: number, output: CodecOutput): Frame {
   const descriptor = input[descriptorAt]!;
   const windowBytes = (descriptor & 0x20) === 0 ? 1 : 0;
   const dictionaryIdBytes = (1 << (descriptor & 3)) >> 1;
@@ -44,13 +55,24 @@ function frameEnd(input: Buffer, descriptorAt: number, output: CodecOutput): num
   const window = windowBytes === 0 ? WINDOW_BYTES_MAX : 2 ** (7 + (windowCode >> 3)) * (8 + (windowCode & 7));
   if (window > WINDOW_BYTES_MAX) output.unreadableInJava('zstd data with a window above 128 MiB');
   let at = descriptorAt + 1 + windowBytes + dictionaryIdBytes + contentSizeBytes;
+  let needsLargerWindow = false;
   while (at + BLOCK_HEADER_BYTES <= input.length) {
     const block = input.readUIntLE(at, BLOCK_HEADER_BYTES);
-    if (block >> 3 > window) output.unreadableInJava('zstd data with a block larger than its window');
+    if (block >> 3 > window) {
+      output.unreadableInJava('zstd data with a block larger than its window');
+      needsLargerWindow = contentSizeBytes > 0;
+    }
     at += BLOCK_HEADER_BYTES + (((block >> 1) & 3) === RUN_LENGTH_BLOCK ? 1 : block >> 3);
-    if ((block & 1) !== 0) return at + checksumBytes;
+    if ((block & 1) !== 0) return { end: at + checksumBytes, needsLargerWindow };
   }
-  return input.length + 1;
+  return { end: input.length + 1, needsLargerWindow };
+}
+
+/** The decoder allocates no more than the stated size of the content. */
+function withLargestWindow(frame: Buffer): Buffer {
+  const copy = Buffer.from(frame);
+  copy[WINDOW_AT] = (Math.log2(WINDOW_BYTES_MAX) - 10) << 3;
+  return copy;
 }
 
 function corrupt(what: string): RecordsError {
