@@ -1,7 +1,10 @@
 // Builds all release artifacts: the npm package, and for each platform a Python wheel and the jars of the JUnit
 // extension. Needs a JDK 17 and Maven for the jars, and Helm for the chart, which is built only if named. Publishes nothing.
 //
-//   npm run release -- [--platform linux-x64]... [--only npm|python|java|chart]... [--out FOLDER]
+//   npm run release -- [--platform linux-x64]... [--only npm|python|java|chart]... [--out FOLDER] [--unchecked]
+//
+// Artifacts that can be published need a pass of every check. --unchecked is for the checks and workflows that test them.
+import { spawnSync } from 'node:child_process';
 import { globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -19,6 +22,7 @@ const { values } = parseArgs({
     platform: { type: 'string', multiple: true, default: Object.keys(PLATFORMS) },
     only: { type: 'string', multiple: true, default: ['npm', 'python', 'java'] },
     out: { type: 'string', default: join(ROOT, 'release') },
+    unchecked: { type: 'boolean', default: false },
   },
 });
 for (const [given, known] of [
@@ -31,6 +35,13 @@ for (const [given, known] of [
   process.exit(2);
 }
 requireValidNames();
+if (IS_PUBLISHABLE && !values.unchecked) {
+  const { status } = spawnSync('bash', [join(ROOT, '.ci/run'), '--release'], { stdio: 'inherit' });
+  if (status !== 0) {
+    console.error('release: not every check has passed for these files; run .ci/run --all');
+    process.exit(1);
+  }
+}
 
 const out = resolve(values.out);
 const [hasPython, hasJava] = [values.only.includes('python'), values.only.includes('java')];

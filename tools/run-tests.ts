@@ -1,9 +1,9 @@
-// npm run test:unit [-- [--slow] FILE...]: runs tests on every core. Default: all but the slow ones. Otherwise those of
-// the given files and patterns, and with --slow those in slow-tests.ts.
+// npm run test:unit [-- [--slow[=PATTERN]] FILE...]: runs tests on every core. Default: all but the slow ones. Otherwise those of
+// the given files and patterns, and with --slow those in slow-tests.ts that match the pattern.
 import { execFileSync, spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, constants, setPriority, tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join, matchesGlob, resolve } from 'node:path';
 import { SLOW_TESTS } from './slow-tests.ts';
 import { V8_FLAGS } from './v8-flags.ts';
 
@@ -39,8 +39,10 @@ function programsFor(tests: readonly string[], directory: string): string[] {
   return [...programs, ...alone];
 }
 
-const withSlow = process.argv.includes('--slow');
-const given = process.argv.slice(2).filter((argument) => argument !== '--slow');
+const slowFlag = process.argv.find((argument) => /^--slow(=|$)/.test(argument));
+const withSlow = slowFlag !== undefined;
+const slow = SLOW_TESTS.filter((file) => matchesGlob(file, slowFlag?.split('=')[1] ?? '**'));
+const given = process.argv.slice(2).filter((argument) => argument !== slowFlag);
 const isDefault = given.length === 0 && !withSlow;
 const isSimulator = given.length > 0 && given.every((file) => file.startsWith('test/sim/'));
 // Not below node_modules, where the runner finds no tests.
@@ -53,7 +55,7 @@ const parameters = [
   `--test-timeout=${isSimulator ? SIMULATOR_TEST_MS_MAX : TEST_MS_MAX}`,
   `--test-concurrency=${CONCURRENCY}`,
   ...(isDefault ? programsFor(globSync('test/**/*.test.ts', { exclude: SLOW_TESTS }), directory) : []),
-  ...(withSlow ? programsFor(SLOW_TESTS, directory) : []),
+  ...(withSlow ? programsFor(slow, directory) : []),
   ...given,
 ];
 // Without the variable, each worker thread and child process would strip the types of the sources again.

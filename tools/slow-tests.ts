@@ -1,5 +1,5 @@
 /**
- * Test files that take more than about 3 s. `npm test` leaves them to `npm run test:long` and `basics/long-tests`.
+ * Test files that take more than about 3 s. `npm test` leaves them to `npm run test:long` and `.ci/run`.
  * Unlike `*.long.ts`, they share processes, and run with the other tests of their folder.
  */
 export const SLOW_TESTS: readonly string[] = [

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Five minutes of faults that follow from a seed, on a cluster in its own network. Arguments go to compat/cluster/chaos.ts.
+# Random faults on a cluster in its own network. Arguments go to compat/cluster/chaos.ts.
 set -euo pipefail
 out=$(mktemp -d)
 code=0
-node compat/run.ts cluster/chaos --minutes 5 --seed "$SEED" --out "$out/chaos" --lines "$@" || code=$?
+node compat/run.ts cluster/chaos --out "$out/chaos" --lines "$@" || code=$?
 if [ "$code" != 0 ]; then
   for log in "$out"/chaos/node-*.log; do
     echo "--- $log"

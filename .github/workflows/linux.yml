@@ -1,4 +1,4 @@
-# One job for each suite of .ci/run: the checks that a change concerns, and all checks every night.
+# One job for each suite of .ci/run: the checks that fit into 20 minutes, and all checks every night.
 name: linux
 on:
   push:
@@ -37,21 +37,28 @@ jobs:
           go-version: stable
           cache-dependency-path: compat/clients/go/go.sum
       - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/cache@v5
+        with:
+          # Without the notes of what is installed, since each job has a new machine.
+          path: |
+            /tmp/chronik-ci/*.json
+            !/tmp/chronik-ci/setup-*
+          key: records-${{ matrix.suite }}-${{ github.run_id }}
+          restore-keys: records-${{ matrix.suite }}-
       - name: .ci/run
         shell: bash
         env:
           SUITE: ${{ matrix.suite }}
-          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          CI_RECORDS: /tmp/chronik-ci
           ALL: ${{ inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
         run: |
           git config --global --add safe.directory "$PWD"
-          # The kubelet of that check needs cgroups v1, which these runners do not have.
-          options=(--without deployment/kubernetes)
+          # These checks need cgroups v1, which these runners do not have.
+          options=(--without deployment/kubernetes --without benchmarks/large-node)
           if [[ $ALL == true ]]; then
             # The seed changes every night, also if the commit does not.
-            options+=(--seed "$((GITHUB_RUN_NUMBER * 10000))")
+            options+=(--fresh --seed "$((GITHUB_RUN_NUMBER * 10000))")
           else
-            options+=(--changed)
-            if git cat-file -e "$BASE"; then options+=(--base "$BASE"); fi
+            options+=(--fit)
           fi
           .ci/run "$SUITE" "${options[@]}"

@@ -26,7 +26,7 @@ jobs:
           distribution: temurin
           java-version: 17
       - run: npm ci
-      - run: npm run release
+      - run: npm run release -- --unchecked
       - uses: actions/upload-artifact@v6
         with:
           name: packages

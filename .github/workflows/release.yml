@@ -82,7 +82,8 @@ jobs:
         with:
           node-version: 24
       - uses: azure/setup-helm@v5
-      - run: node tools/release.ts --only chart
+      # The job `linux` runs the checks, and nothing is published without it.
+      - run: node tools/release.ts --unchecked --only chart
       - run: helm lint --strict --set security.secret=own release/chart/*.tgz
       - uses: actions/upload-artifact@v6
         with:

@@ -11,7 +11,7 @@ tools=${COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat}/$platform
 prepare() { # what to build, then npm's options for the platform
   local release=${RELEASE:-$work/release} duckdb
   # shellcheck disable=SC2086
-  [ -n "${RELEASE:-}" ] || node "$checkout/tools/release.ts" --out "$release" $1
+  [ -n "${RELEASE:-}" ] || node "$checkout/tools/release.ts" --unchecked --out "$release" $1
   duckdb=@duckdb/node-api@$(node -p "require('$checkout/package-lock.json').packages['node_modules/@duckdb/node-api'].version")
   local packages=("$duckdb")
   case $platform in

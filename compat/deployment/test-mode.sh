@@ -10,7 +10,7 @@ cache=${COMPAT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/chronik-compat}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 release=${RELEASE:-$work/release}
-[ -n "${RELEASE:-}" ] || node "$root/tools/release.ts" --platform "$(node -p 'process.platform + "-" + process.arch')" --out "$release"
+[ -n "${RELEASE:-}" ] || node "$root/tools/release.ts" --unchecked --platform "$(node -p 'process.platform + "-" + process.arch')" --out "$release"
 cp -r "$root/examples/." "$root/compat/deployment/test-mode" "$work"
 
 mkdir "$work/no-node"

@@ -21,6 +21,7 @@ const { values, positionals } = readFlags(
     '--bootstrap H:P': 'use a running broker instead',
     '--only NAME...': 'only these clients, checks, or client/check pairs',
     '--skip NAME...': 'all but these',
+    '--sample': 'each check with only one of its clients',
     '--jobs N': ['checks at the same time', '2'],
     '--timeout SECONDS': ['for one check', '240'],
     '--output FORMAT': ['of the results: text or json', 'text'],
@@ -45,7 +46,8 @@ if (values.list) {
 }
 
 async function main(): Promise<number> {
-  const tasks = allClients.flatMap((client) => client.checks.map((check) => ({ client, check }))).filter(isWanted);
+  const wanted = allClients.flatMap((client) => client.checks.map((check) => ({ client, check }))).filter(isWanted);
+  const tasks = values.sample ? sampleOf(wanted) : wanted;
   if (tasks.length === 0) {
     console.error(`no check is called ${[...only].join(' ')}; see --list`);
     return 1;
@@ -93,6 +95,15 @@ function isWanted({ client, check }: Task): boolean {
   if (client.chronikOnly && values.start === 'kafka') return false;
   const names = [client.name, check, `${client.name}/${check}`];
   return (only.size === 0 || names.some((name) => only.has(name))) && !names.some((name) => skip.has(name));
+}
+
+/** Gives each check to the client that has the fewest so far, so that all clients take part. */
+function sampleOf(tasks: readonly Task[]): Task[] {
+  const sample: Task[] = [];
+  const countOf = ({ client }: Task): number => sample.filter((task) => task.client === client).length;
+  for (const alike of Map.groupBy(tasks, ({ check }) => check).values())
+    sample.push(alike.reduce((least, task) => (countOf(task) < countOf(least) ? task : least)));
+  return sample;
 }
 
 async function runAll(tasks: readonly Task[], bootstrap: string, directory: string): Promise<Result[]> {

@@ -21,9 +21,12 @@ const SNAPSHOT = join(import.meta.dirname, '../promise/interface.txt');
 const CORRECTIONS = join(import.meta.dirname, '../promise/corrections.txt');
 /** After a start, leaders, coordinators and the web process take a moment. */
 const SETTLE_MS = 120_000;
+/** Only these show the fields of users, ACLs, quotas, schema rules, tables and some topic settings. */
+const WITH_MORE_FIELDS = ['1-standalone-clean', '3-node-killed', '4-cluster-killed'];
 
 const { values } = readFlags({
   '--only ARCHIVE,ARCHIVE': 'only these archives, and not the interface',
+  '--newest': 'only the interface, with the archives that it needs, and those of the newest format',
   '--record CHECKOUT': 'add the interface of that release, and let it write and read missing archives',
   '--inside': 'set by the program when it starts itself in namespaces',
 });
@@ -34,12 +37,17 @@ const found = new Set<string>();
 const sampled = new Set<string>();
 const counts = { passed: 0, failed: 0 };
 execFileSync('ip', ['link', 'set', 'lo', 'up']);
-for (const archive of ARCHIVES.filter(({ name }) => values.only?.split(',').includes(name) ?? true))
-  await check(archive.name, () => checkArchive(archive));
+for (const archive of ARCHIVES.filter(isWanted)) await check(archive.name, () => checkArchive(archive));
 // The fields of answers are collected from all archives.
 if (values.only === undefined) await check('interface', checkInterface);
 printTotals(counts.passed, counts.failed);
 process.exit();
+
+function isWanted({ name }: Archive): boolean {
+  const isNewest = Number.parseInt(name, 10) === Number.parseInt(ARCHIVES.at(-1)!.name, 10);
+  if (values.newest) return isNewest || WITH_MORE_FIELDS.includes(name);
+  return values.only?.split(',').includes(name) ?? true;
+}
 
 /** The archives name the addresses and the folder that they were written with. In namespaces, neither is anybody else's. */
 function runInNamespaces(): number {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -29,6 +29,8 @@ async function checkout(t: TestContext, names: object) {
   const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const scripts = { ...manifest.scripts, prepare: 'exit 0', build: 'exit 0' };
   writeFileSync(join(cwd, 'package.json'), JSON.stringify({ ...manifest, scripts, files: ['src'] }));
+  mkdirSync(join(cwd, '.ci'));
+  writeFileSync(join(cwd, '.ci/run'), '[ "$1" != --release ]');
   writeFileSync(join(cwd, 'publishing.json'), JSON.stringify(names));
 
   const uploads: string[] = [];
@@ -49,7 +51,7 @@ async function checkout(t: TestContext, names: object) {
   };
   const run = async (program: string, ...args: string[]): Promise<string> =>
     (await promisify(execFile)(program, args, { cwd, env })).stdout.trim();
-  const build = (): Promise<string> => run('node', 'tools/release.ts', '--only', 'npm');
+  const build = (...flags: string[]): Promise<string> => run('node', 'tools/release.ts', '--only', 'npm', ...flags);
   const pythonMetadata = async (stem: string): Promise<string> => {
     await run('node', '-e', "require('./tools/release/wheel.ts').writeSourcePackage('.', '.')");
     return readFileSync(join(cwd, `${stem}-${VERSION}/PKG-INFO`), 'utf8');
@@ -80,7 +82,8 @@ test('packages are published under the entered names, and still know their versi
   const { run, build, pythonMetadata, uploads } = await checkout(t, OWN);
   await run('node', 'tools/check-publishing.ts');
   await assert.rejects(run('npm', 'publish'), /run npm run release/);
-  const tarball = await build();
+  await assert.rejects(build(), /not every check has passed/);
+  const tarball = await build('--unchecked');
   await run('npm', 'publish', tarball);
   assert.deepEqual(uploads, [`/${OWN.npm}`]);
   await run('tar', '-xzf', tarball);

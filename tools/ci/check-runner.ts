@@ -1,64 +1,71 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Check } from './check.ts';
+import { secondsOf } from './durations.ts';
 
 /** The exit code of `timeout` when the time has passed. */
 const TIMED_OUT = 124;
 
 export interface Result {
   readonly check: Check;
-  readonly hasPassed: boolean;
+  readonly outcome: 'passed' | 'failed' | 'interrupted';
   readonly seconds: number;
   readonly lines: readonly string[];
+  /** Has the whole output, unless the check has passed. */
+  readonly logFile: string;
 }
 
-/** The time limit only ends a check that hangs; it is long enough for a busy machine. */
-function limitSeconds({ seconds, lane }: Check): number {
-  return 300 + seconds * (lane === 'background' ? 12 : 4);
+/** The time limit only ends a check that hangs; it is long enough for a busy machine, and for a first installation. */
+function limitSeconds({ name, lane }: Check): number {
+  return name === 'setup' ? 3600 : 600 + secondsOf(name) * (lane === 'background' ? 12 : 4);
 }
 
-/** Runs checks as process groups, and keeps their output in files. */
+/** Runs checks as process groups, and keeps the output of those that do not pass. */
 export class CheckRunner {
-  readonly folder = mkdtempSync(join(tmpdir(), 'chronik-ci-'));
-  readonly #seed: number;
+  readonly seed: number;
+  readonly #folder: string;
   readonly #running = new Set<ChildProcess>();
   #isStopped = false;
 
-  constructor(seed: number) {
-    this.#seed = seed;
+  constructor(seed: number, logFolder: string) {
+    this.seed = seed;
+    this.#folder = logFolder;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
   }
 
   async run(check: Check): Promise<Result> {
-    if (this.#isStopped) return { check, hasPassed: false, seconds: 0, lines: ['the run was interrupted'] };
     const startMs = performance.now();
-    const file = join(this.folder, `${check.name.replace('/', '-')}.log`);
-    const log = openSync(file, 'w');
+    const time = new Date().toISOString().replaceAll(':', '');
+    const logFile = join(this.#folder, `${time}-${check.name.replace('/', '-')}.log`);
+    mkdirSync(this.#folder, { recursive: true });
+    const log = openSync(logFile, 'w');
     const script = ['set -euo pipefail', ...check.commands].join('\n');
     const command = [...(check.lane === 'background' ? ['nice'] : []), 'bash', '-c', script];
     // `timeout` makes the process group, and passes signals on to it.
     const child = spawn('timeout', ['--kill-after=20', `${limitSeconds(check)}`, ...command], {
       stdio: ['ignore', log, log],
-      env: { ...process.env, SEED: `${this.#seed}`, AWS_EC2_METADATA_DISABLED: 'true' },
+      env: { ...process.env, SEED: `${this.seed}`, AWS_EC2_METADATA_DISABLED: 'true' },
     });
     closeSync(log);
     this.#running.add(child);
     const [code] = (await once(child, 'exit')) as [number | null];
     this.#running.delete(child);
-    const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
-    if (code === TIMED_OUT) lines.push(`${check.name} was ended after ${limitSeconds(check)} s`);
-    return { check, hasPassed: code === 0, seconds: (performance.now() - startMs) / 1000, lines };
+    if (code === TIMED_OUT) appendFileSync(logFile, `${check.name} was ended after ${limitSeconds(check)} s\n`);
+    const lines = readFileSync(logFile, 'utf8').trimEnd().split('\n');
+    // A program may answer the signal with 0, although it has not finished.
+    const outcome = this.#isStopped ? 'interrupted' : code === 0 ? 'passed' : 'failed';
+    if (outcome === 'passed') rmSync(logFile);
+    return { check, outcome, seconds: (performance.now() - startMs) / 1000, lines, logFile };
   }
 
-  /** Ends the checks that run. Those that follow fail without starting. */
+  /** Ends the checks that run. */
   stop(): void {
     this.#isStopped = true;
     for (const child of this.#running) child.kill('SIGTERM');
-  }
-
-  removeLogs(): void {
-    rmSync(this.folder, { recursive: true });
   }
 }

@@ -5,14 +5,14 @@ export interface Check {
   /** What it checks, for the table of `--help`. */
   readonly shows: string;
   /**
-   * `quick`: in every run. `always`: in every run except --quick. `all`: only with --all, or by name. A list of paths:
-   * when a file below one of them has changed and the check fits into the run.
+   * `quick`: every run needs a pass. `always`: every run except --quick. `all`: only with --all, or by name. A list of
+   * paths: when it fits into a default run, and sooner if a file below one of the paths has changed since it passed.
    */
   readonly when: 'quick' | 'always' | 'all' | readonly string[];
-  /** With a list of paths: the check is never deferred. All such checks together must fit into a run. */
+  /** With a list of paths: after a change of these, the check is never deferred. */
   readonly isRequired?: true;
-  /** Usual duration on two cores. The runner prints the actual one. */
-  readonly seconds: number;
+  /** Paths of the pages and test files that it reads. All other files count as inputs of every check. */
+  readonly reads?: readonly string[];
   /** Bash commands, run until one fails. `$SEED` is the seed of the run. */
   readonly commands: readonly string[];
   /** Steps of compat/setup.sh. A `quick` check has none, so that it needs neither Java, Go nor root. */
@@ -29,6 +29,9 @@ export interface Suite {
   readonly shows: string;
   readonly checks: readonly Check[];
 }
+
+/** The check with the README's test command. It runs first, and its passes are never reused. */
+export const UNIT_TESTS = 'basics/test';
 
 /** Makes a suite, and puts its name before those of its checks. */
 export function suite(name: string, shows: string, checks: readonly Check[]): Suite {

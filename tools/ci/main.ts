@@ -1,19 +1,24 @@
 // The program behind .ci/run.
+import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { commitSeed } from '../commit-seed.ts';
-import { changesSince } from './changes.ts';
 import type { Check } from './check.ts';
-import { CheckRunner, type Result } from './check-runner.ts';
-import { durationOf, lanesOf, type Plan, planFor } from './plan.ts';
-import { describePlan, describeResult, describeSuites, describeSummary, namesOf } from './report.ts';
+import { CheckRunner } from './check-runner.ts';
+import { saveDurations } from './durations.ts';
+import { Inputs } from './inputs.ts';
+import { perform } from './perform.ts';
+import { BUDGET_SECONDS, durationOf, LIMIT_SECONDS, needsOf, type Plan, planAll, planWithin } from './plan.ts';
+import { Records } from './records.ts';
+import { describePlan, describeSuites, describeSummary, failuresOf, namesOf } from './report.ts';
 import { CHECKS, SUITES } from './suites/index.ts';
 
 interface Options {
   readonly quick?: true;
   readonly all?: true;
-  readonly changed?: true;
+  readonly fit?: true;
+  readonly fresh?: true;
   readonly plan?: true;
-  readonly base?: string;
+  readonly release?: true;
+  readonly saveDurations?: true;
   readonly seed?: number;
   readonly without?: readonly Check[];
 }
@@ -21,15 +26,13 @@ interface Options {
 /** First seed of every run without --all or --seed, so that a failure comes from the change. */
 const FIXED_SEED = 1;
 
-/** Runs before every other check, so that they test the current sources. */
-const BUILD: Check = {
-  name: 'build',
-  shows: 'the bundle',
-  when: 'quick',
-  seconds: 20,
-  commands: ['npm run --silent build'],
-};
-const SETUP: Check = { name: 'setup', shows: 'installs clients and tools', when: 'always', seconds: 400, commands: [] };
+const BUILD: Check = { name: 'build', shows: 'the bundle', when: 'quick', commands: ['npm run --silent build'] };
+const SETUP: Check = { name: 'setup', shows: 'installs clients and tools', when: 'always', commands: [] };
+
+/** Clients are installed while the unit tests run, and at their priority. */
+function setup(steps: readonly string[]): Check {
+  return { ...SETUP, commands: [`nice -n 19 compat/setup.sh ${steps.join(' ')}`] };
+}
 
 /** Adds the checks that a name stands for: a whole suite, or one check. */
 function addChecks(name: string, earlier: readonly Check[] = []): readonly Check[] {
@@ -55,51 +58,59 @@ function elapsedSeconds(): number {
   return Number(process.env['CI_SECONDS_BEFORE'] ?? 0) + performance.now() / 1000;
 }
 
-function choose(named: readonly Check[], options: Options): Plan {
+function choose(): Plan {
   const checks = CHECKS.filter(
     (check) => (named.length === 0 || named.includes(check)) && !options.without?.includes(check),
   );
-  const only = (some: readonly Check[]): Plan => ({ checks: some, deferred: [] });
-  if (options.all || (named.length > 0 && !options.changed)) return only(checks);
-  if (options.quick) return only(checks.filter(({ when }) => when === 'quick'));
-  const changes = changesSince(options.base);
-  console.log(
-    changes === undefined
-      ? 'the history does not show what has changed, so every file counts as changed'
-      : `${changes.files.length} files have changed since ${changes.base.slice(0, 8)}`,
-  );
-  return planFor(checks, changes?.files);
-}
-
-async function perform(plan: Plan, needs: ReadonlySet<string>, runner: CheckRunner): Promise<Result[]> {
-  const results: Result[] = [];
-  const lanes = lanesOf(plan.checks);
-
-  const run = async (check: Check): Promise<boolean> => {
-    const result = await runner.run(check);
-    results.push(result);
-    console.log(describeResult(result));
-    return result.hasPassed;
-  };
-  const runEach = async (checks: readonly Check[]): Promise<void> => {
-    for (const check of checks) await run(check);
-  };
-
-  if (await run(BUILD)) {
-    // Clients are installed while the unit tests run, and at their priority.
-    const setup = needs.size > 0 && run({ ...SETUP, commands: [`nice -n 19 compat/setup.sh ${[...needs].join(' ')}`] });
-    await Promise.all([setup, runEach(lanes.first.filter(({ lane }) => lane !== 'alone'))]);
-    await runEach(lanes.first.filter(({ lane }) => lane === 'alone'));
-    await Promise.all([runEach(lanes.foreground), runEach(lanes.background)]);
+  const situation = { inputs, records, isFresh: options.fresh === true, seed: wantedSeed };
+  if (options.quick) {
+    const quick = checks.filter(({ when }) => when === 'quick');
+    return planAll(quick, situation);
   }
-  return results;
+  if (!options.all && (named.length === 0 || options.fit))
+    return planWithin(BUDGET_SECONDS - Number(process.env['CI_SECONDS_BEFORE'] ?? 0), checks, situation);
+  return planAll(checks, situation);
 }
 
+async function run(): Promise<void> {
+  const seed = wantedSeed ?? FIXED_SEED;
+  const plan = choose();
+  console.log(`seed ${seed}; about ${Math.ceil(durationOf([...plan.required, ...plan.optional], records) / 60)} min`);
+  console.log(describePlan(SUITES, plan));
+  if (options.plan) return;
+  const runner = new CheckRunner(seed, join(records.folder, 'logs'));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => runner.stop());
+  const outcome = await perform(plan, {
+    runner,
+    records,
+    inputs,
+    currentInputs: () => new Inputs(),
+    build: BUILD,
+    needs: needsOf(named.includes(SETUP) ? CHECKS : [...plan.required, ...plan.optional]),
+    setup,
+    secondsLeft: () => LIMIT_SECONDS - elapsedSeconds(),
+    print: console.log,
+  });
+  console.log(describeSummary({ ...outcome, excluded: options.without ?? [], seed, seconds: elapsedSeconds() }));
+  if (failuresOf(outcome).length > 0) process.exitCode = 1;
+}
+
+function verifyRelease(): void {
+  const lacking = CHECKS.filter((check) => records.passFor(check, inputs.of(check)) === undefined);
+  for (const { name } of lacking) {
+    const { failure } = records.of(name);
+    console.log(`${name} has no pass for these files${failure === undefined ? '' : `; it last failed: ${failure}`}`);
+  }
+  if (lacking.length > 0) console.log('not ready for a release; run the missing checks with: .ci/run --all');
+  console.log(`${CHECKS.length - lacking.length} passed, ${lacking.length} failed`);
+  if (lacking.length > 0) process.exitCode = 1;
+}
+
+const RUN_OPTIONS = ['quick', 'all', 'fit', 'fresh', 'plan', 'seed', 'without'];
 const command = new Command('.ci/run')
   .description(
-    'Runs `npm test`, the checks of the package, the manual, earlier releases and real clients, and then the wider ' +
-      'checks that the change concerns, as many as fit into 35 minutes on two cores. The same change gets the ' +
-      'same checks and seeds. Installs what they need.',
+    'Runs `npm test`, the checks that every change needs, and as many others as fit into 20 minutes on two cores. ' +
+      'Installs what they need. Except for `npm test`, a check that has passed with the same inputs does not run again.',
   )
   .argument(
     '[names...]',
@@ -107,42 +118,36 @@ const command = new Command('.ci/run')
     addChecks,
   )
   .addOption(new Option('--quick', 'a verdict in 10 minutes, without Java, Go or root').conflicts('all'))
-  .option('--all', 'run every check, with new seeds')
-  .option('--changed', 'of the named checks, run only those that a default run would choose if it had no others')
+  .option('--all', 'run every check, with new seeds; the same command continues an interrupted run')
+  .option('--fit', 'of the named checks, run only those that a default run would choose if it had no others')
+  .option('--fresh', 'ignore all recorded passes')
   .option('--plan', 'print the checks that would run, and end')
-  .option('--base <commit>', 'compare with this commit (default: the upstream branch, else 12 hours before HEAD)')
   .option(
     '--seed <number>',
-    `first seed of simulators and faults (default: ${FIXED_SEED}; with --all, from the hash of HEAD)`,
+    `first seed of simulators and faults (default: ${FIXED_SEED}; with --all, from the hash of the code)`,
     parseSeed,
   )
   .option('--without <name>', 'leave out a suite or check that cannot run on this machine; can be repeated', addChecks)
+  .addOption(new Option('--release', 'run nothing, and fail if any check lacks a pass').conflicts(RUN_OPTIONS))
+  .addOption(
+    new Option('--save-durations', 'run nothing, and write the durations of the last passes to tools/ci/').conflicts([
+      ...RUN_OPTIONS,
+      'release',
+    ]),
+  )
   .addHelpText('after', describeSuites(SUITES))
   .parse();
 const options = command.opts<Options>();
 const named = (command.processedArgs[0] ?? []) as readonly Check[];
-if (named.length > 0 && (options.all || options.quick)) command.error('error: give either names, --quick or --all');
-const seed = options.seed ?? (options.all ? commitSeed() : FIXED_SEED);
+if (named.length > 0 && (options.all || options.quick || options.release || options.saveDurations))
+  command.error('error: names cannot be combined with --quick, --all, --release or --save-durations');
+const records = new Records();
+const inputs = new Inputs();
+const wantedSeed = options.seed ?? (options.all ? inputs.seed : undefined);
 
-let plan: Plan;
-try {
-  plan = choose(named, options);
-} catch (error) {
-  plan = command.error(`error: ${(error as Error).message}`);
-}
-const { checks, deferred } = plan;
-console.log(`seed ${seed}; about ${Math.ceil(durationOf(checks) / 60)} min`);
-console.log(describePlan(SUITES, plan));
-
-if (!options.plan) {
-  const runner = new CheckRunner(seed);
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.stop());
-  const needs = new Set((named.includes(SETUP) ? CHECKS : checks).flatMap((check) => check.needs ?? []));
-  const results = await perform(plan, needs, runner);
-  const excluded = options.without ?? [];
-  console.log(
-    describeSummary({ results, deferred, excluded, seed, seconds: elapsedSeconds(), logFolder: runner.folder }),
-  );
-  if (results.every(({ hasPassed }) => hasPassed)) runner.removeLogs();
-  else process.exitCode = 1;
-}
+if (options.release) verifyRelease();
+else if (options.saveDurations) {
+  const names = [BUILD, ...CHECKS].map(({ name }) => name);
+  const unmeasured = saveDurations(names, records);
+  console.log(`wrote tools/ci/durations.json; unchanged for lack of a pass: ${unmeasured.join(' ') || 'none'}`);
+} else await run();

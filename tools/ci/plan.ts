@@ -1,56 +1,93 @@
-import type { Check } from './check.ts';
+import { type Check, UNIT_TESTS } from './check.ts';
+import { secondsOf } from './durations.ts';
+import type { Inputs } from './inputs.ts';
+import type { Pass, Records } from './records.ts';
+import { CLIENTS } from './suites/shared.ts';
 
-/** Time that a default run may plan for. The rest of its 35 minutes is for checks that take longer than usual. */
-export const BUDGET_SECONDS = 32 * 60;
-/** A background check gets only the CPU time that the others leave, so it takes this many times its usual duration. */
-const BACKGROUND_SLOWDOWN = 1.6;
+/** A default run starts no optional check that would end later than this. */
+export const LIMIT_SECONDS = 20 * 60;
+/** The time that it plans for. The rest is for checks that take longer than recorded. */
+export const BUDGET_SECONDS = 18 * 60;
+/** What the first installation of all clients, or of one other step of compat/setup.sh, adds to a run. */
+const INSTALL_SECONDS = 180;
+/** A change of a check's own paths counts as this many deferrals. */
+const CONCERN_DEFERRALS = 10;
 
 export interface Plan {
   /** Checks that run, however long they take. */
-  readonly checks: readonly Check[];
-  /** Checks that the change concerns, but that do not fit. */
+  readonly required: readonly Check[];
+  /** Checks that run in the remaining time, the most urgent first. */
+  readonly optional: readonly Check[];
   readonly deferred: readonly Check[];
+  readonly reused: ReadonlyMap<Check, Pass>;
 }
 
-function expectedSeconds(check: Check): number {
-  return check.lane === 'background' ? check.seconds * BACKGROUND_SLOWDOWN : check.seconds;
+export interface Situation {
+  readonly inputs: Pick<Inputs, 'of'>;
+  readonly records: Records;
+  /** Ignores all recorded passes. */
+  readonly isFresh?: boolean;
+  /** The seed that a pass must have had, if it matters. */
+  readonly seed?: number | undefined;
 }
 
-/** Duration of a run of these checks. The background starts after `basics/test` and the checks that run alone. */
-export function durationOf(checks: readonly Check[]): number {
-  const sum = (some: readonly Check[]): number => some.reduce((total, check) => total + expectedSeconds(check), 0);
-  const { first, foreground, background } = lanesOf(checks);
-  return sum(first) + Math.max(sum(foreground), sum(background));
-}
-
-export function lanesOf(checks: readonly Check[]): Record<'first' | 'foreground' | 'background', Check[]> {
-  const isFirst = ({ name, lane }: Check): boolean => name === 'basics/test' || lane === 'alone';
+export function lanesOf(checks: readonly Check[]): Record<'first' | 'alone' | 'foreground' | 'background', Check[]> {
+  const inLane = (wanted: Check['lane']): Check[] =>
+    checks.filter(({ name, lane }) => name !== UNIT_TESTS && lane === wanted);
   return {
-    first: checks.filter(isFirst),
-    foreground: checks.filter((check) => !isFirst(check) && check.lane === undefined),
-    background: checks.filter(({ lane }) => lane === 'background'),
+    first: checks.filter(({ name }) => name === UNIT_TESTS),
+    alone: inLane('alone'),
+    foreground: inLane(undefined),
+    background: inLane('background'),
   };
 }
 
-/**
- * Plans a default run: the checks of every run, the required ones that the change concerns, and then each other
- * concerned one that still fits, in the order of `checks`. The plan depends only on which files have changed, so neither
- * chance nor the machine's speed decides what is checked. `changedFiles` is undefined if the change is unknown; then
- * it concerns every check.
- */
-export function planFor(checks: readonly Check[], changedFiles: readonly string[] | undefined): Plan {
-  const concerned = checks.filter((check) => isConcerned(check, changedFiles));
-  const chosen = [
-    ...checks.filter(({ when }) => when === 'quick' || when === 'always'),
-    ...concerned.filter(({ isRequired }) => isRequired),
-  ];
-  const deferred: Check[] = [];
-  for (const check of concerned.filter(({ isRequired }) => !isRequired))
-    (durationOf([...chosen, check]) <= BUDGET_SECONDS ? chosen : deferred).push(check);
-  return { checks: checks.filter((check) => chosen.includes(check)), deferred };
+export function needsOf(checks: readonly Check[]): string[] {
+  return [...new Set(checks.flatMap(({ needs }) => needs ?? []))];
 }
 
-function isConcerned({ when }: Check, changedFiles: readonly string[] | undefined): boolean {
-  if (typeof when === 'string') return false;
-  return changedFiles?.some((file) => when.some((path) => file.startsWith(path))) ?? true;
+/** Duration of a run of these checks, with the build and with what this machine has yet to install. */
+export function durationOf(checks: readonly Check[], records: Records): number {
+  const sum = (some: readonly Check[]): number => some.reduce((total, { name }) => total + secondsOf(name), 0);
+  const { first, alone, foreground, background } = lanesOf(checks);
+  const missing = needsOf(checks).filter((step) => !records.isInstalled(step));
+  const installations = new Set(missing.map((step) => (CLIENTS.includes(step) ? 'clients' : step))).size;
+  const before = secondsOf('build') + installations * INSTALL_SECONDS + sum(first) + sum(alone);
+  return before + Math.max(sum(foreground), sum(background));
+}
+
+/** Plans to run each check that has no pass for its inputs. */
+export function planAll(checks: readonly Check[], { inputs, records, isFresh, seed }: Situation): Plan {
+  const reused = new Map<Check, Pass>();
+  for (const check of isFresh ? [] : checks.filter(({ name }) => name !== UNIT_TESTS)) {
+    const pass = records.passFor(check, inputs.of(check), seed);
+    if (pass !== undefined) reused.set(check, pass);
+  }
+  return { required: checks.filter((check) => !reused.has(check)), optional: [], deferred: [], reused };
+}
+
+/**
+ * Plans a default run: the required checks, and then each other one that still fits into `seconds`. One that has failed
+ * comes first, then those that were deferred most often, then the order of `checks` decides.
+ */
+export function planWithin(seconds: number, checks: readonly Check[], situation: Situation): Plan {
+  const { inputs, records, isFresh } = situation;
+  const { required: due, reused } = planAll(checks, situation);
+  const isConcerned = (check: Check): boolean => {
+    const { concerns } = inputs.of(check);
+    return isFresh || !records.of(check.name).passes.some((pass) => pass.concerns === concerns);
+  };
+  const urgencyOf = (check: Check): number => {
+    const { failure, deferrals } = records.of(check.name);
+    return failure === undefined ? deferrals + (isConcerned(check) ? CONCERN_DEFERRALS : 0) : Number.MAX_VALUE;
+  };
+  const required = due.filter(
+    (check) => check.when === 'quick' || check.when === 'always' || (check.isRequired && isConcerned(check)),
+  );
+  const others = due.filter((check) => !required.includes(check) && check.when !== 'all');
+  const optional: Check[] = [];
+  const urgencies = new Map(others.map((check) => [check, urgencyOf(check)]));
+  for (const check of others.toSorted((a, b) => urgencies.get(b)! - urgencies.get(a)!))
+    if (durationOf([...required, ...optional, check], records) <= seconds) optional.push(check);
+  return { required, optional, deferred: due.filter((check) => ![...required, ...optional].includes(check)), reused };
 }

@@ -1,76 +1,96 @@
 import type { Check, Suite } from './check.ts';
 import type { Result } from './check-runner.ts';
+import { secondsOf } from './durations.ts';
 import type { Plan } from './plan.ts';
 
 const LINES_OF_PASSED = 15;
 const LINES_OF_FAILED = 400;
 const LINES_IN_SUMMARY = 60;
 
+export interface Outcome extends Pick<Plan, 'deferred' | 'reused'> {
+  readonly results: readonly Result[];
+  /** Checks that should have run, but did not start, after an interruption or a failed build. */
+  readonly skipped: readonly Check[];
+}
+
 export function namesOf(checks: readonly Check[]): string {
   return checks.map(({ name }) => name).join(' ');
 }
 
-/** The table of `--help`: every check, with when it runs and its usual duration. */
+/** The lines in which a check says that it was less strict than usual. */
+export function notesOf(lines: readonly string[]): string[] {
+  return lines.filter((line) => /^(WIDENED|REPEATED): /.test(line));
+}
+
+/** The checks that keep a run from passing. */
+export function failuresOf({ results, skipped }: Outcome): Check[] {
+  return [...results.filter(({ outcome }) => outcome !== 'passed').map(({ check }) => check), ...skipped];
+}
+
+/** The table of `--help`: every check, with when it runs and its recorded duration. */
 export function describeSuites(suites: readonly Suite[]): string {
-  const rowOf = ({ name, when, isRequired, seconds, shows }: Check): string => {
-    const runs = typeof when === 'string' ? when : isRequired ? 'required' : 'changed';
-    return `  ${name.padEnd(29)}${runs.padEnd(9)}${`${seconds}`.padStart(4)} s  ${shows}`;
+  const rowOf = ({ name, when, isRequired, shows }: Check): string => {
+    const runs = typeof when === 'string' ? when : isRequired ? 'changed' : 'in turn';
+    return `  ${name.padEnd(29)}${runs.padEnd(9)}${`${secondsOf(name)}`.padStart(4)} s  ${shows}`;
   };
   return [
     ...suites.flatMap(({ name, shows, checks }) => ['', `${name}: ${shows}`, ...checks.map(rowOf)]),
     '',
-    'quick     in every run',
-    'always    in every run except --quick',
-    'required  if the change concerns it',
-    'changed   if the change concerns it and it fits into the run; those further up come first',
+    'quick     every run needs a pass',
+    'always    every run except --quick needs a pass',
+    'changed   needs a pass if its own paths have changed, otherwise in turn',
+    'in turn   if it fits into the run; first those whose own paths have changed or that were deferred most often',
     'all       only with --all, or by name',
   ].join('\n');
 }
 
-/** The table of `--plan`: for each suite, the checks that run and those that are deferred. */
-export function describePlan(suites: readonly Suite[], plan: Plan): string {
-  const rows = suites.map(({ name, checks }) => {
-    const among = (some: readonly Check[]): string =>
-      namesOf(checks.filter((check) => some.includes(check))).replaceAll(`${name}/`, '') || '-';
-    return [name, among(plan.checks), among(plan.deferred)] as const;
-  });
-  const table = [['SUITE', 'RUNS', 'DEFERRED'] as const, ...rows];
-  const width = Math.max(...table.map(([, runs]) => runs.length));
-  return table.map(([name, runs, deferred]) => `${name.padEnd(12)}${runs.padEnd(width)}  ${deferred}`).join('\n');
+/** For each suite, the checks that run, those whose pass is reused, and those that are deferred. */
+export function describePlan(suites: readonly Suite[], { required, optional, reused, deferred }: Plan): string {
+  const groups = Object.entries({ runs: [...required, ...optional], reused: [...reused.keys()], deferred });
+  const rowsOf = ({ name, checks }: Suite): string[] =>
+    groups.flatMap(([label, group]) => {
+      const names = namesOf(checks.filter((check) => group.includes(check))).replaceAll(`${name}/`, '');
+      return names === '' ? [] : [`${name.padEnd(12)}${label.padEnd(10)}${names}`];
+    });
+  return suites.flatMap(rowsOf).join('\n');
 }
 
-export function describeResult({ check, hasPassed, seconds, lines }: Result): string {
+export function describeResult({ check, outcome, seconds, lines, logFile }: Result): string {
   return [
     `=== ${check.name} (${seconds.toFixed(0)} s)`,
-    ...lines.slice(hasPassed ? -LINES_OF_PASSED : -LINES_OF_FAILED),
-    `--- ${check.name} ${hasPassed ? 'passed' : 'FAILED'}`,
+    ...lines.slice(outcome === 'failed' ? -LINES_OF_FAILED : -LINES_OF_PASSED),
+    `--- ${check.name} ${outcome === 'passed' ? outcome : `${outcome.toUpperCase()}; its output is in ${logFile}`}`,
   ].join('\n');
 }
 
-export interface Summary {
-  readonly results: readonly Result[];
-  readonly deferred: readonly Check[];
+export interface Summary extends Outcome {
   /** Checks that --without names. */
   readonly excluded: readonly Check[];
   readonly seed: number;
   readonly seconds: number;
-  readonly logFolder: string;
 }
 
 /** The end of the output. It repeats the failures, because many readers see only the last lines. */
-export function describeSummary({ results, deferred, excluded, seed, seconds, logFolder }: Summary): string {
-  const failed = results.filter(({ hasPassed }) => !hasPassed);
+export function describeSummary(summary: Summary): string {
+  const { results, reused, deferred, excluded, seed, seconds } = summary;
+  const failed = results.filter(({ outcome }) => outcome === 'failed');
+  const unfinished = failuresOf(summary).filter((check) => !failed.some((result) => result.check === check));
   const text = failed.flatMap(({ check, lines }) => [`=== ${check.name} FAILED`, ...lines.slice(-LINES_IN_SUMMARY)]);
-  for (const { check, lines } of results)
-    text.push(...lines.filter((line) => /^(WIDENED|REPEATED): /.test(line)).map((line) => `${check.name}: ${line}`));
+  const list = (label: string, checks: readonly Check[]): void => {
+    if (checks.length > 0) text.push(`${label} ${namesOf(checks)}`);
+  };
+  for (const { check, lines } of results) text.push(...notesOf(lines).map((note) => `${check.name}: ${note}`));
+  for (const [check, { notes }] of reused) text.push(...notes.map((note) => `${check.name}: ${note}`));
   text.push(`seconds: ${results.map((result) => `${result.check.name} ${result.seconds.toFixed(0)}`).join(', ')}`);
-  if (excluded.length > 0) text.push(`EXCLUDED by --without: ${namesOf(excluded)}`);
-  if (deferred.length > 0) text.push(`DEFERRED for lack of time; run them with: .ci/run ${namesOf(deferred)}`);
-  if (failed.length > 0) {
-    const names = namesOf(failed.map(({ check }) => check));
-    text.push(`FAILED, with logs in ${logFolder}; repeat with: .ci/run --seed ${seed} ${names}`);
-  }
-  text.push(`seed ${seed}, ${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s`);
-  text.push(`${results.length - failed.length} passed, ${failed.length} failed`);
+  list('REUSED an earlier pass for the same inputs (--fresh runs them again):', [...reused.keys()]);
+  list('EXCLUDED by --without:', excluded);
+  list('DEFERRED to later runs for lack of time; run them now with: .ci/run', deferred);
+  list('NOT FINISHED, and counted as failed; the same command without --fresh continues:', unfinished);
+  for (const { check, logFile } of failed)
+    text.push(`FAILED, with its output in ${logFile}; repeat with: .ci/run --seed ${seed} ${check.name}`);
+  const counts = `${reused.size} reused, ${deferred.length} deferred`;
+  text.push(`seed ${seed}, ${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s, ${counts}`);
+  const passed = results.filter(({ outcome }) => outcome === 'passed');
+  text.push(`${passed.length} passed, ${failed.length + unfinished.length} failed`);
   return text.join('\n');
 }

@@ -3,7 +3,7 @@ import type { LayerName } from '../sim-layers.ts';
 interface SeedBudget {
   /** In every run of `.ci/run`. */
   readonly always: number;
-  /** In all, if the code of the layer has changed. */
+  /** In all, with the layer's own check in the suite `simulator`. */
   readonly changed: number;
   /** Further seeds with `--all`, which must reach every rare state. */
   readonly all: number;

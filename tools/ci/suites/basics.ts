@@ -1,37 +1,55 @@
 import { suite } from '../check.ts';
-import { tests } from './shared.ts';
+import { PAGES, tests, WEB } from './shared.ts';
+
+/** The runner has just made the bundle. */
+const slowTests = (listed: string, files: string): string =>
+  `TEST_BUNDLED_WORKERS=true ${tests(`'--slow=${listed}' ${files}`)}`;
 
 export const basics = suite('basics', 'the unit tests, the structure of the code, the package and the manual', [
   {
     name: 'test',
     shows: 'formatter, linter, types and unit tests',
     when: 'quick',
-    seconds: 220,
+    reads: [''],
     commands: ['npm test'],
   },
   {
     name: 'long-tests',
-    shows: 'the tests that `npm test` leaves out',
+    shows: 'the tests that `npm test` leaves out, except those of the web process',
     when: 'always',
-    seconds: 340,
+    reads: ['test/'],
     lane: 'alone',
-    // The runner has just made the bundle.
     commands: [
-      `TEST_BUNDLED_WORKERS=true ${tests("--slow 'test/!(sim|package|web)/**/*.long.ts' 'test/web/!(iceberg)/**/*.long.ts' test/sim/clusters.long.ts")}`,
+      slowTests('test/!(web|decoding)/**', "'test/!(sim|package|web|decoding)/**/*.long.ts' test/sim/clusters.long.ts"),
     ],
+  },
+  {
+    name: 'long-web-tests',
+    shows: 'the tests of the web process that `npm test` leaves out',
+    when: [...WEB, 'test/web/', 'test/decoding/', 'docs/sql.md'],
+    isRequired: true,
+    lane: 'alone',
+    commands: [slowTests('test/@(web|decoding)/**', "'test/web/!(iceberg)/**/*.long.ts' 'test/decoding/**/*.long.ts'")],
+  },
+  {
+    name: 'node-26',
+    shows: 'the tests of the codecs on Node.js 26',
+    when: 'always',
+    reads: ['test/protocol/', 'test/codecs/'],
+    commands: ['bash .ci/checks/node-26.sh'],
   },
   {
     name: 'package',
     shows: 'the packed npm package, installed and used',
     when: 'quick',
-    seconds: 60,
+    reads: [...PAGES, 'test/package/'],
     commands: ['bash .ci/checks/package.sh'],
   },
   {
     name: 'structure',
     shows: 'module layers and unused code',
     when: 'quick',
-    seconds: 20,
+    reads: ['test/'],
     lane: 'background',
     commands: ['npm run --silent check -- layers unused'],
   },
@@ -39,7 +57,7 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
     name: 'manual',
     shows: 'the examples of the manual',
     when: 'always',
-    seconds: 60,
+    reads: PAGES,
     needs: ['debian'],
     commands: ['node compat/run.ts basics/manual'],
   },
@@ -47,7 +65,6 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
     name: 'workflows',
     shows: 'the workflows in .github/',
     when: ['.github/'],
-    seconds: 5,
     needs: ['actionlint'],
     commands: ['bash .ci/checks/workflows.sh'],
   },

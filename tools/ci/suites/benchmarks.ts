@@ -6,7 +6,6 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
     name: 'sizes',
     shows: 'pauses with many topics, groups and partitions',
     when: [...KAFKA, ...src('metadata', 'cluster'), 'bench/sizes', 'bench/partitions'],
-    seconds: 75,
     lane: 'alone',
     needs: CLIENTS,
     commands: [
@@ -21,7 +20,6 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
     name: 'sizes-counted',
     shows: 'costs that must not grow with the stored data',
     when: 'all',
-    seconds: 150,
     commands: ['node bench/sizes.ts stored age backlog'],
   },
   // The benchmarks run with a small load, to show that they work; their figures are not judged.
@@ -29,7 +27,6 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
     name: 'main',
     shows: 'the main benchmark, with a small load',
     when: ['bench/'],
-    seconds: 210,
     needs: CLIENTS,
     commands: [
       'node bench/main.ts --quick start single produce-1 produce-16 lz4 tls consume zstd-latency drain sustained transactions share-group',
@@ -39,7 +36,6 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
     name: 'others',
     shows: 'the other benchmarks, with a small load',
     when: 'all',
-    seconds: 400,
     needs: [...S3, 'embedded-kafka'],
     commands: [
       'node bench/first-record.ts 1',
@@ -63,11 +59,10 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
     name: 'large-node',
     shows: 'a node within the memory of a cgroup',
     when: 'all',
-    seconds: 240,
     lane: 'alone',
     needs: CLIENTS,
     commands: [
-      `[ -w /sys/fs/cgroup/memory ] || [ -n "\${PARENT_CGROUP:-}" ] || { echo 'WIDENED: not run without cgroup v1 or PARENT_CGROUP'; exit 0; }`,
+      `[ -w /sys/fs/cgroup/memory ] || [ -n "\${PARENT_CGROUP:-}" ] || { echo 'needs cgroup v1 or PARENT_CGROUP'; exit 1; }`,
       'node bench/large-node.ts --small',
       'node compat/run.ts web/memory-limit 512',
       'node compat/run.ts web/memory-limit 1024 --cores 2',

@@ -3,18 +3,26 @@ import { CLIENTS, KAFKA, SECURITY, src } from './shared.ts';
 
 export const protocol = suite('protocol', "Kafka's protocol, with real clients and beside Apache Kafka", [
   {
-    name: 'clients',
-    shows: 'real clients, and raw requests with recorded answers',
+    name: 'some-clients',
+    shows: 'one real client for each check, and raw requests with recorded answers',
     when: 'always',
-    seconds: 400,
     needs: CLIENTS,
-    commands: ['node compat/run.ts protocol/clients --jobs 3', 'node compat/run.ts protocol/raw-requests'],
+    commands: [
+      'node compat/run.ts protocol/clients --jobs 3 --sample --skip java-tools,java-connect',
+      'node compat/run.ts protocol/raw-requests',
+    ],
+  },
+  {
+    name: 'clients',
+    shows: "all real clients, Kafka's tools and Kafka Connect",
+    when: [...KAFKA, 'compat/clients/', 'compat/protocol/clients'],
+    needs: CLIENTS,
+    commands: ['node compat/run.ts protocol/clients --jobs 3'],
   },
   {
     name: 'hostile',
     shows: 'damaged requests and floods',
     when: [...KAFKA, 'compat/protocol/hostile.ts'],
-    seconds: 60,
     needs: ['go'],
     commands: [
       'node compat/run.ts protocol/hostile --seed $SEED',
@@ -30,7 +38,6 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
       ...src('metadata', 'replication/append', 'log/state'),
       'compat/protocol/differential',
     ],
-    seconds: 120,
     needs: ['java', 'newest-kafka'],
     // The seeds are fixed, because new ones also find rare differences that no change has caused.
     commands: ['node compat/run.ts protocol/differential'],
@@ -39,7 +46,6 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
     name: 'client-pipeline',
     shows: 'a dictionary through three clients, with kills',
     when: [...KAFKA, ...src('log'), 'compat/protocol/client-pipeline.ts'],
-    seconds: 60,
     needs: [...CLIENTS, 'corpus'],
     commands: ['node compat/run.ts protocol/client-pipeline'],
   },
@@ -47,7 +53,7 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
     name: 'security',
     shows: 'TLS, logins and delegation tokens',
     when: [...SECURITY, 'compat/protocol/access', 'compat/protocol/logins.ts', 'compat/protocol/delegation-tokens.ts'],
-    seconds: 150,
+    reads: ['docs/differences.md'],
     needs: CLIENTS,
     commands: [
       'node compat/run.ts protocol/access',

@@ -1,12 +1,22 @@
 import { suite } from '../check.ts';
-import { CLIENTS, CLUSTER, STORAGE, scenarios, src, WAY_BACK } from './shared.ts';
+import { CLIENTS, CLUSTER, STORAGE, STORE, scenarios, src, WAY_BACK } from './shared.ts';
+
+const INTERFACE_PAGES = ['docs/command-reference.md', 'docs/metrics.md'];
 
 export const releases = suite('releases', 'compatibility with earlier releases', [
   {
-    name: 'interface-and-data',
-    shows: 'their recorded interface and data',
+    name: 'newest-data',
+    shows: 'their recorded interface, and data of the newest format',
     when: 'always',
-    seconds: 200,
+    reads: INTERFACE_PAGES,
+    needs: ['debian'],
+    commands: ['node compat/run.ts releases/interface-and-data --newest'],
+  },
+  {
+    name: 'interface-and-data',
+    shows: 'their recorded interface, and data of all formats',
+    when: [...STORAGE, ...CLUSTER, ...STORE, ...src('backup', 'coordinator'), 'compat/promise/', 'compat/releases/'],
+    reads: INTERFACE_PAGES,
     needs: ['debian'],
     commands: ['node compat/run.ts releases/interface-and-data'],
   },
@@ -14,7 +24,6 @@ export const releases = suite('releases', 'compatibility with earlier releases',
     name: 'upgrade',
     shows: 'a rolling upgrade under load',
     when: 'always',
-    seconds: 45,
     needs: CLIENTS,
     commands: [scenarios('rolling-upgrade')],
   },
@@ -22,7 +31,6 @@ export const releases = suite('releases', 'compatibility with earlier releases',
     name: 'way-back',
     shows: 'held upgrades, mixed releases and the way back',
     when: [...STORAGE, ...CLUSTER, ...src('config'), 'compat/cluster/scenarios/upgrade.ts'],
-    seconds: 110,
     needs: CLIENTS,
     commands: [scenarios(WAY_BACK)],
   },
@@ -30,7 +38,6 @@ export const releases = suite('releases', 'compatibility with earlier releases',
     name: 'older-upgrades',
     shows: 'upgrades from older releases',
     when: 'all',
-    seconds: 200,
     lane: 'alone',
     needs: CLIENTS,
     commands: ['node compat/run.ts cluster/scenarios --seed $SEED --extra'],

@@ -7,6 +7,10 @@ export const KAFKA = src('broker', 'coordinator', 'protocol', 'api', 'codecs');
 export const SECURITY = src('security', 'config', 'broker/security');
 export const STORE = src('tiering', 'object-store', 'recovery-points', 'disaster-recovery');
 export const LINKS = src('links', 'client', 'cli/commands/link');
+export const WEB = src('web', 'decoding', 'schemas', 'json-records', 'http');
+
+// Paths for `reads`.
+export const PAGES = ['docs/', 'README.md', 'CHANGELOG.md'];
 
 // Steps of compat/setup.sh for `needs`.
 export const CLIENTS = ['debian', 'python', 'javascript', 'go', 'java', 'native'];

@@ -3,13 +3,18 @@ import { S3, STORAGE, STORE, src } from './shared.ts';
 
 export const storage = suite('storage', 'records on disks and in object stores', [
   {
-    name: 'crash',
-    shows: 'a server that is killed under load',
-    when: [...STORAGE, 'compat/storage/crash.ts'],
-    isRequired: true,
-    seconds: 300,
+    name: 'short-crash',
+    shows: 'a server that is killed 15 times under load',
+    when: 'always',
     needs: ['go'],
-    commands: ['node compat/run.ts storage/crash --kills 50 --seed $SEED'],
+    commands: ['node compat/run.ts storage/crash --kills 15 --seed $SEED'],
+  },
+  {
+    name: 'crash',
+    shows: 'the same with 50 other kills, and the other size of memory',
+    when: [...STORAGE, 'compat/storage/crash.ts'],
+    needs: ['go'],
+    commands: ['node compat/run.ts storage/crash --kills 50 --seed $((SEED + 1))'],
   },
   {
     name: 'object-store',
@@ -21,7 +26,6 @@ export const storage = suite('storage', 'records on disks and in object stores',
       'compat/storage/object-store',
       'compat/storage/backup.ts',
     ],
-    seconds: 200,
     needs: S3,
     commands: [
       'node compat/run.ts storage/object-store',
