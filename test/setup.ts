@@ -58,7 +58,7 @@ function refuseMocksOfMocks(tracker: { method(target: object, name: string, ...r
 
 /**
  * Makes `fetch` repeat a request that a console has refused unread because it is still starting, as the response asks.
- * The console's process has a low priority, so beside other tests its start can take longer than a request waits.
+ * Beside other tests, the start of the console's process can take longer than a request waits.
  */
 function waitForConsoles(): void {
   const { fetch } = globalThis;

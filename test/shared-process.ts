@@ -1,15 +1,12 @@
 // The program of a process that runs many test files; see tools/run-tests.ts.
 import { mkdirSync } from 'node:fs';
 import { createRequire, flushCompileCache } from 'node:module';
-import { constants, setPriority } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, describe } from 'node:test';
 import { cancelFileTimers } from './support/file-clock.ts';
 
 /** Runs each file that no other process has claimed in `folder`, so that all processes end at about the same time. */
 export async function runUnclaimed(files: readonly string[], folder: string): Promise<void> {
-  // Scans and SQL run at the lowest priority. Beside tests at a higher one, they would wait for a core most of the time.
-  setPriority(constants.priority.PRIORITY_LOW);
   const require = createRequire(import.meta.url);
   for (const [index, file] of files.entries()) {
     if (!claim(join(folder, `${index}`))) continue;

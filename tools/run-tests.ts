@@ -2,7 +2,7 @@
 // the given files and patterns, and with --slow those in slow-tests.ts that match the pattern.
 import { execFileSync, spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism, constants, setPriority, tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join, matchesGlob, resolve } from 'node:path';
 import { SLOW_TESTS } from './slow-tests.ts';
 import { V8_FLAGS } from './v8-flags.ts';
@@ -60,13 +60,12 @@ const parameters = [
 ];
 // Without the variable, each worker thread and child process would strip the types of the sources again.
 const env: NodeJS.ProcessEnv = { ...process.env, NODE_COMPILE_CACHE: resolve('node_modules/.cache/tests') };
+env['NODE_OPTIONS'] = `${env['NODE_OPTIONS'] ?? ''} --require=${JSON.stringify(resolve('test/one-priority.cjs'))}`;
 if (isDefault) {
   // The many worker threads and child processes of a full run start faster from a current bundle.
   execFileSync(process.execPath, ['tools/bundle.mjs'], { stdio: 'inherit' });
   env['TEST_BUNDLED_WORKERS'] = 'true';
 }
-// Shared processes run at the lowest priority. Long tests at a higher one would starve them for minutes.
-if (withSlow) setPriority(constants.priority.PRIORITY_LOW);
 const runner = spawn(process.execPath, parameters, { stdio: 'inherit', env });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => runner.kill(signal));
 runner.once('exit', (code) => {
