@@ -91,7 +91,7 @@ test('a consumer that waits for its group gets a response when the server stops,
   const chronik = await Chronik.start({ settings: { 'group.initial.rebalance.delay.ms': 60_000 } });
   const port = Number(chronik.bootstrapServers.split(':')[1]);
   const [member, observer] = await Promise.all([WireClient.connect(port), WireClient.connect(port)]);
-  await observer.request(ApiKey.FindCoordinator, 1, { key: 'g', keyType: 0 });
+  await observer.findCoordinator('g');
   await member.send(ApiKey.JoinGroup, 3, {
     groupId: 'g',
     sessionTimeoutMs: 10_000,

@@ -54,8 +54,7 @@ test('clients see a server with node.id=0 as broker 0, also after a restart', as
     const cluster = await client.request<Cluster>(ApiKey.DescribeCluster, 1, {});
     assert.deepEqual([cluster.controllerId, cluster.brokers.map(({ brokerId }) => brokerId)], [0, [0]]);
 
-    const coordinator = await client.request(ApiKey.FindCoordinator, 2, { key: 'group', keyType: 0 });
-    assert.equal((coordinator as { readonly nodeId: number }).nodeId, 0);
+    assert.equal(await client.findCoordinator('group'), 0);
 
     const resources = [{ resourceType: 4, resourceName: '0', configurationKeys: ['node.id', 'broker.id'] }];
     const { results } = await client.request<Configs>(ApiKey.DescribeConfigs, 4, { resources });

@@ -1,5 +1,15 @@
 import { connect, type Socket } from 'node:net';
-import { type Api, loadApi, Reader, Writer } from '../../src/protocol/index.ts';
+import {
+  type Api,
+  ApiKey,
+  type DescribeGroupsResponse,
+  ErrorCode,
+  type FindCoordinatorResponse,
+  loadApi,
+  Reader,
+  Writer,
+} from '../../src/protocol/index.ts';
+import { eventually } from './patience.ts';
 
 /** Encodes a request as one frame. */
 export async function requestFrame(
@@ -90,6 +100,19 @@ export class WireClient {
   async request<Response>(apiKey: number, version: number, body: unknown): Promise<Response> {
     await this.send(apiKey, version, body);
     return (await this.receive<Response>(apiKey, version)).body;
+  }
+
+  /**
+   * Waits until the topic of the group's coordinator exists and, if this node leads it, is loaded. A single request waits
+   * for neither for long. Returns the coordinator's node id.
+   */
+  findCoordinator(group: string): Promise<number> {
+    return eventually(async () => {
+      const found = await this.request<FindCoordinatorResponse>(ApiKey.FindCoordinator, 3, { key: group });
+      if (found.errorCode !== ErrorCode.NONE) return undefined;
+      const { groups } = await this.request<DescribeGroupsResponse>(ApiKey.DescribeGroups, 5, { groups: [group] });
+      return groups[0]!.errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? undefined : found.nodeId;
+    }, `the coordinator of ${group}`);
   }
 
   /** Resolves when the other side has closed the connection. */

@@ -97,7 +97,7 @@ test('records and producers age from the time of their write, and a reset begins
 
 test('the lock and the retry delay of a share group end', async () => {
   const client = await connect(kafka);
-  await client.request(ApiKey.FindCoordinator, 3, { key: 'workers' });
+  await client.findCoordinator('workers');
   const member = { groupId: 'workers', memberId: 'one', memberEpoch: 0, subscribedTopicNames: ['orders'] };
   await eventually(async () => {
     const answer = await client.request<ShareGroupHeartbeatResponse>(ApiKey.ShareGroupHeartbeat, 1, member);

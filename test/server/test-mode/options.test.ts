@@ -21,7 +21,7 @@ test('only with kafkaLimits is a short session refused', async () => {
   for (const kafkaLimits of [false, true]) {
     await using kafka = await startTestServer({ kafkaLimits });
     const client = await connect(kafka);
-    await client.request(ApiKey.FindCoordinator, 3, { key: 'billing' });
+    await client.findCoordinator('billing');
     const request = {
       ...{ groupId: 'billing', sessionTimeoutMs: 5_999, rebalanceTimeoutMs: 1_000, memberId: '' },
       ...{ protocolType: 'any', protocols: [{ name: 'any', metadata: Buffer.alloc(0) }] },

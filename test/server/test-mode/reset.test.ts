@@ -35,7 +35,7 @@ async function open(): Promise<WireClient> {
 }
 
 async function join(client: WireClient) {
-  await client.request(ApiKey.FindCoordinator, 3, { key: 'billing' });
+  await client.findCoordinator('billing');
   const { generationId, memberId } = await client.request<JoinGroupResponse>(ApiKey.JoinGroup, 3, {
     ...{ groupId: 'billing', sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000, memberId: '' },
     ...{ protocolType: 'consumer', protocols: [{ name: 'range', metadata: SUBSCRIPTION }] },
@@ -62,7 +62,7 @@ function commit(client: WireClient, committedOffset: number, committedLeaderEpoc
 }
 
 async function committed(client: WireClient): Promise<number> {
-  await client.request(ApiKey.FindCoordinator, 3, { key: 'billing' });
+  await client.findCoordinator('billing');
   const request = { groupId: 'billing', topics: ORDERS_0 };
   const { topics } = await client.request<OffsetFetchResponse>(ApiKey.OffsetFetch, 5, request);
   return topics[0]!.partitions[0]!.committedOffset;
