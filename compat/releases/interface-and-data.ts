@@ -1,7 +1,7 @@
 // Checks what the releases have promised: each line of ../promise/interface.txt still holds, and the data of each format opens
 // completely, takes a record, and opens again. Needs kcat, and the right to create namespaces.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, pause } from '../../test/support/system/expect.ts';
 import { repositoryRoot } from '../../test/support/system/paths.ts';
@@ -51,7 +51,8 @@ function isWanted({ name }: Archive): boolean {
 
 /** The archives name the addresses and the folder that they were written with. In namespaces, neither is anybody else's. */
 function runInNamespaces(): number {
-  const isCreated = mkdirSync(FOLDER, { recursive: true }) !== undefined;
+  // The empty folder stays: its removal would also unmount the archive of another run.
+  mkdirSync(FOLDER, { recursive: true });
   const namespaces = [
     ...(process.getuid!() === 0 ? [] : ['--map-root-user']),
     '--net',
@@ -63,7 +64,6 @@ function runInNamespaces(): number {
   ];
   const command = [process.execPath, ...process.argv.slice(1), '--inside'];
   const { status } = spawnSync('unshare', [...namespaces, ...command], { stdio: 'inherit' });
-  if (isCreated) rmdirSync(FOLDER);
   return status ?? 1;
 }
 
