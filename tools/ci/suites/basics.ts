@@ -29,7 +29,12 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
     when: [...WEB, 'test/web/', 'test/decoding/', 'docs/sql.md'],
     isRequired: true,
     lane: 'alone',
-    commands: [slowTests('test/@(web|decoding)/**', "'test/web/!(iceberg)/**/*.long.ts' 'test/decoding/**/*.long.ts'")],
+    commands: [
+      slowTests(
+        'test/@(web|decoding)/**',
+        "'test/web/*.long.ts' 'test/web/!(iceberg)/**/*.long.ts' 'test/decoding/**/*.long.ts'",
+      ),
+    ],
   },
   {
     name: 'node-26',
