@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer, type ListenOptions, Server } from 'node:net';
+import { createServer, type ListenOptions, Server, Socket } from 'node:net';
 import { test } from 'node:test';
 import { checkPort } from '../../src/server/node/port-check.ts';
 import { freePort } from '../support/free-port.ts';
@@ -15,6 +15,13 @@ test('a port that another program serves is refused, also where it can be bound 
   const { listen } = Server.prototype;
   t.mock.method(Server.prototype, 'listen', function (this: Server, options: ListenOptions) {
     return listen.call(this, { ...options, port: 0 });
+  });
+  // On a busy machine, the process may stand still for longer than it waits for the connection.
+  const { connect } = Socket.prototype;
+  t.mock.method(Socket.prototype, 'connect', function (this: Socket, ...parameters: Parameters<typeof connect>) {
+    connect.apply(this, parameters);
+    process.nextTick(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 250));
+    return this;
   });
   await assert.rejects(checkPort(address), /already in use/);
   await once(other.close(), 'close');

@@ -45,14 +45,16 @@ async function bindBriefly(host: string, port: number): Promise<string> {
   }
 }
 
-async function accepts(host: string, port: number): Promise<boolean> {
-  const socket = connect({ host, port });
-  try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(CONNECT_MS) });
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
+function accepts(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port });
+    const end = (isAccepted: boolean): void => {
+      clearTimeout(timer);
+      socket.destroy();
+      resolve(isAccepted);
+    };
+    // After a pause of the process, timers run before the events of sockets are read.
+    const timer = setTimeout(() => setImmediate(end, false), CONNECT_MS);
+    socket.on('connect', () => end(true)).on('error', () => end(false));
+  });
 }
