@@ -71,6 +71,9 @@ async function check(): Promise<number> {
     console.log(
       `FAILED  ${current}: ${(error as Error).message}\n${await release.describe()}\n${load?.said.slice(-3_000) ?? ''}`,
     );
+    console.log(
+      `the clients' last report: ${JSON.stringify(load?.stat)}; they ${load?.running ? 'run' : 'have ended'}`,
+    );
     printTotals(passed, 1);
     return 1;
   } finally {
