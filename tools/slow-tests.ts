@@ -44,6 +44,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/cluster/two-replicas.test.ts',
   'test/coordinator/group/random-groups.test.ts',
   'test/decoding/json-validator.test.ts',
+  'test/decoding/projections.test.ts',
   'test/decoding/round-trips.test.ts',
   'test/disaster-recovery/attached/damaged-source.test.ts',
   'test/disaster-recovery/recovery-points.test.ts',

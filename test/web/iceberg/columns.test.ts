@@ -44,6 +44,24 @@ test('a row has the position, time, key and headers of its record', async () => 
   ]);
 });
 
+test('a renamed field gets a second column, and earlier rows get no defaults', async () => {
+  const table = newTable();
+  const first = table.register('AVRO', avro({ mail: 'string' }));
+  const fields = [
+    { name: 'email', type: 'string', aliases: ['mail'] },
+    { name: 'tier', type: 'string', default: 'basic' },
+  ];
+  const second = table.register('AVRO', { ...avro({}), fields });
+  await table.append(await first('{"mail":"a"}'), await second('{"email":"b","tier":"gold"}'));
+  assert.deepEqual(
+    (await table.rows()).map(({ mail, email, tier }) => [mail ?? null, email ?? null, tier ?? null]),
+    [
+      ['a', null, null],
+      [null, 'b', 'gold'],
+    ],
+  );
+});
+
 test('Avro has typed columns, with exact integers, decimals and times', async () => {
   const table = newTable();
   const encode = table.register(

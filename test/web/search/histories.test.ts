@@ -27,6 +27,7 @@ describe('index and scan agree', () => {
         'late',
         'again',
         'outage',
+        'renamed',
         {
           name: 'compacted',
           configs: { 'cleanup.policy': 'compact', 'segment.ms': 50, 'min.cleanable.dirty.ratio': 0.01 },
@@ -54,14 +55,15 @@ describe('index and scan agree', () => {
     });
     await engine.run(prepared, new AbortController().signal);
     const { indexedRecords, totalRecords } = prepared.running.progress();
-    return { hits: JSON.parse(answerOf(prepared.running, 0)).hits, isIndexed: indexedRecords === totalRecords };
+    const { hits, warnings } = JSON.parse(answerOf(prepared.running, 0));
+    return { hits, warnings, isIndexed: indexedRecords === totalRecords };
   }
 
   /** Both give this total at once, and at every moment until the index alone answers. */
   async function agree(topic: string, query: string, total: number): Promise<void> {
     await eventually(async () => {
       const [indexed, scanned] = [await search(indexes, topic, query), await search(undefined, topic, query)];
-      assert.deepEqual(indexed.hits, scanned.hits);
+      assert.deepEqual([indexed.hits, indexed.warnings], [scanned.hits, scanned.warnings]);
       assert.equal(indexed.hits.total.value, total);
       // The indexer has the lowest priority, and gets no processor while searches follow each other.
       if (!indexed.isIndexed) await sleep(500);
@@ -100,6 +102,26 @@ describe('index and scan agree', () => {
     await registerField('other');
     await agree('late', 'word:hello', 0);
     await agree('late', 'other:hello', 1);
+  });
+
+  test('when a new schema renames a field and adds others', async () => {
+    const { kafka, schemas } = disk.services;
+    const registry = new SchemaRegistry(schemas as SchemaStore, kafka);
+    const registerFields = (...fields: object[]) => {
+      const schema = JSON.stringify({ type: 'record', name: 'User', fields });
+      return register(registry, 'renamed-value', { type: 'AVRO', schema, references: [], normalize: false });
+    };
+    const { id } = await registerFields({ name: 'mail', type: 'string' });
+    await send('renamed', `\0\0\0\0${String.fromCharCode(id)}\x0ahello`, 'key');
+    await agree('renamed', 'mail:hello', 1);
+    const email = { name: 'email', type: 'string', aliases: ['mail'] };
+    await registerFields(email, { name: 'tier', type: 'string', default: 'basic' });
+    for (const query of ['email:hello', 'mail:hello', 'basic']) await agree('renamed', query, 1);
+    // This version can read the one before it, but not the first.
+    await registerFields(email, { name: 'tier', type: 'string' });
+    await agree('renamed', 'hello', 1);
+    await agree('renamed', 'basic', 0);
+    assert.match(String((await search(indexes, 'renamed', 'basic')).warnings), /tier is new and has no default/);
   });
 
   test('when the registry fails while the index reads a record', async (t) => {
