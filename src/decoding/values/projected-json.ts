@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { Projection } from '../projection.ts';
 import { setField, textOf } from './byte-reader.ts';
-import { DEPTH_MAX, parseJson } from './json.ts';
+import { parseJson } from './json.ts';
 
 const QUOTE = 0x22;
 const COMMA = 0x2c;
@@ -15,12 +15,18 @@ const BACKSLASH = 0x5c;
 const LIST_END = 0x5d;
 const OBJECT_START = 0x7b;
 const OBJECT_END = 0x7d;
-/** The position after something that is no JSON. */
+/** Limit for the needed levels, and for those below them. The complete parser decides about deeper values. */
+const DEPTH_MAX = 29;
+/** The position after something that is no JSON, or that is left to the complete parser. */
 const INVALID = -1;
 /** Number of decimal digits that a double always preserves. */
 const DIGITS_SAFE = 15;
 const UNICODE_ESCAPE = /^u[\da-fA-F]{4}/;
 const ONE_LETTER_ESCAPES = new Set(Buffer.from('"\\/bfnrt'));
+/** Marks the bytes that need no attention in a string. */
+const IS_ORDINARY = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH),
+);
 const LITERALS = ['true', 'false', 'null'].map((text) => Buffer.from(text));
 
 interface Wanted {
@@ -31,7 +37,6 @@ interface Wanted {
 }
 
 const compiled = new WeakMap<Projection, readonly Wanted[] | undefined>();
-const NONE: readonly Wanted[] = [];
 
 function wantedOf({ fields }: Projection): readonly Wanted[] | undefined {
   return fields && [...fields].map(([name, part]) => ({ name, bytes: Buffer.from(name), within: wantedOf(part) }));
@@ -54,7 +59,7 @@ class JsonScan {
   /** The value that was read last. */
   value: unknown;
   isAscii = true;
-  /** Whether the last string had an escape. */
+  /** Set by each string with an escape. */
   #hasEscape = false;
 
   constructor(bytes: Buffer) {
@@ -63,24 +68,24 @@ class JsonScan {
 
   object(start: number, depth: number, wanted: readonly Wanted[]): number {
     const bytes = this.#bytes;
-    const object: Record<string, unknown> | undefined = wanted === NONE ? undefined : {};
+    const object: Record<string, unknown> = {};
     let at = skipSpace(bytes, start + 1);
     if (bytes[at] !== OBJECT_END)
       for (;;) {
         const from = at + 1;
         if (bytes[at] !== QUOTE) return INVALID;
+        this.#hasEscape = false;
         at = this.#string(at);
-        if (at === INVALID || (this.#hasEscape && object !== undefined)) return INVALID;
+        if (at === INVALID || this.#hasEscape) return INVALID;
         const to = at - 1;
-        at = skipSpace(bytes, at);
-        if (bytes[at] !== COLON) return INVALID;
-        at = skipSpace(bytes, at + 1);
+        at = skipColon(bytes, at);
+        if (at === INVALID) return INVALID;
         const field = findField(wanted, bytes, from, to);
-        if (field === undefined) at = this.#skip(at, depth);
+        if (field === undefined) at = this.#skip(at);
         else {
           const isDotted = field.bytes.length < to - from;
           at = this.#read(at, depth, isDotted ? undefined : field.within);
-          setField(object!, isDotted ? textOf(bytes, from, to) : field.name, this.value);
+          setField(object, isDotted ? textOf(bytes, from, to) : field.name, this.value);
         }
         if (at === INVALID) return INVALID;
         at = skipSpace(bytes, at);
@@ -93,13 +98,13 @@ class JsonScan {
 
   #list(start: number, depth: number, wanted: readonly Wanted[]): number {
     const bytes = this.#bytes;
-    const items: unknown[] | undefined = wanted === NONE ? undefined : [];
+    const items: unknown[] = [];
     let at = skipSpace(bytes, start + 1);
     if (bytes[at] !== LIST_END)
       for (;;) {
-        at = items === undefined ? this.#skip(at, depth) : this.#read(at, depth, wanted);
+        at = this.#read(at, depth, wanted);
         if (at === INVALID) return INVALID;
-        items?.push(this.value);
+        items.push(this.value);
         at = skipSpace(bytes, at);
         if (bytes[at] !== COMMA) break;
         at = skipSpace(bytes, at + 1);
@@ -108,37 +113,68 @@ class JsonScan {
     return bytes[at] === LIST_END ? at + 1 : INVALID;
   }
 
-  #nested(at: number, depth: number, wanted: readonly Wanted[]): number {
-    if (depth >= DEPTH_MAX) return INVALID;
-    return this.#bytes[at] === OBJECT_START ? this.object(at, depth + 1, wanted) : this.#list(at, depth + 1, wanted);
-  }
-
-  #skip(at: number, depth: number): number {
-    const first = this.#bytes[at];
-    if (first === QUOTE) return this.#string(at);
-    if (first === OBJECT_START || first === LIST_START) return this.#nested(at, depth, NONE);
-    return first === MINUS || isDigit(first) ? skipNumber(this.#bytes, at) : skipLiteral(this.#bytes, at);
-  }
-
   #read(at: number, depth: number, wanted: readonly Wanted[] | undefined): number {
     const bytes = this.#bytes;
     const first = bytes[at];
-    if (wanted !== undefined && (first === OBJECT_START || first === LIST_START))
-      return this.#nested(at, depth, wanted);
-    const end = this.#skip(at, depth);
+    if (wanted !== undefined && (first === OBJECT_START || first === LIST_START)) {
+      if (depth >= DEPTH_MAX) return INVALID;
+      return first === OBJECT_START ? this.object(at, depth + 1, wanted) : this.#list(at, depth + 1, wanted);
+    }
+    this.#hasEscape = false;
+    const end = this.#skip(at);
     if (end === INVALID) return INVALID;
     if (first === QUOTE && !this.#hasEscape) this.value = textOf(bytes, at + 1, end - 1);
     else this.value = shortNumber(bytes, at, end) ?? parseJson(textOf(bytes, at, end));
     return end;
   }
 
+  /** One loop instead of recursion, since most of the time is spent here. */
+  #skip(start: number): number {
+    const bytes = this.#bytes;
+    let at = start;
+    // After a leading 1, a bit for each open list (0) or object (1).
+    let open = 1;
+    for (;;) {
+      if ((open & 1) === 1 && open > 1) {
+        at = bytes[at] === QUOTE ? this.#string(at) : INVALID;
+        if (at !== INVALID) at = skipColon(bytes, at);
+        if (at === INVALID) return INVALID;
+      }
+      const first = bytes[at];
+      if (first === QUOTE) at = this.#string(at);
+      else if (first === OBJECT_START || first === LIST_START) {
+        if (open >= 1 << DEPTH_MAX) return INVALID;
+        at = skipSpace(bytes, at + 1);
+        if (bytes[at] !== (first === OBJECT_START ? OBJECT_END : LIST_END)) {
+          open = (open << 1) | (first === OBJECT_START ? 1 : 0);
+          continue;
+        }
+        at++;
+      } else at = first === MINUS || isDigit(first) ? skipNumber(bytes, at) : skipLiteral(bytes, at);
+      for (;;) {
+        if (at === INVALID || open === 1) return at;
+        at = skipSpace(bytes, at);
+        const next = bytes[at++];
+        if (next === COMMA) break;
+        if (next !== ((open & 1) === 1 ? OBJECT_END : LIST_END)) return INVALID;
+        open >>= 1;
+      }
+      at = skipSpace(bytes, at);
+    }
+  }
+
   #string(start: number): number {
     const bytes = this.#bytes;
+    let at = start + 1;
+    while (at < bytes.length && IS_ORDINARY[bytes[at]!] === 1) at++;
+    return bytes[at] === QUOTE ? at + 1 : this.#restOfString(at);
+  }
+
+  #restOfString(start: number): number {
+    const bytes = this.#bytes;
     const { length } = bytes;
-    this.#hasEscape = false;
-    for (let at = start + 1; at < length; at++) {
+    for (let at = start; at < length; at++) {
       const byte = bytes[at]!;
-      if (byte > QUOTE && byte < 0x80 && byte !== BACKSLASH) continue;
       if (byte === QUOTE) return at + 1;
       if (byte < 0x20) return INVALID;
       if (byte >= 0x80) this.isAscii = false;
@@ -166,13 +202,19 @@ function findField(wanted: readonly Wanted[], bytes: Buffer, from: number, to: n
   return undefined;
 }
 
-function skipSpace(bytes: Buffer, start: number): number {
+function skipSpace(bytes: Buffer, at: number): number {
+  return at >= bytes.length || bytes[at]! > 0x20 ? at : skipSomeSpace(bytes, at);
+}
+
+function skipSomeSpace(bytes: Buffer, start: number): number {
   let at = start;
-  for (; at < bytes.length; at++) {
-    const byte = bytes[at]!;
-    if (byte > 0x20 || (byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09)) break;
-  }
+  while (bytes[at] === 0x20 || bytes[at] === 0x0a || bytes[at] === 0x0d || bytes[at] === 0x09) at++;
   return at;
+}
+
+function skipColon(bytes: Buffer, start: number): number {
+  const at = skipSpace(bytes, start);
+  return bytes[at] === COLON ? skipSpace(bytes, at + 1) : INVALID;
 }
 
 function isDigit(byte: number | undefined): boolean {

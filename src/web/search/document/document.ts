@@ -33,6 +33,7 @@ export interface DocumentFormats {
 
 /** Formats whose values never contain bytes. */
 const WITHOUT_BYTES: ReadonlySet<Format> = new Set(['json', 'json-schema', 'text', 'null', 'empty']);
+const NO_KEY: Decoded = { format: 'null', schemaId: null, value: null };
 const NO_HEADERS: Readonly<Record<string, unknown>> = Object.freeze({});
 
 /** Decodes a record. The result is a promise only while a schema is read for the first time. */
@@ -45,7 +46,7 @@ export function toDocument(
 ): Document | Promise<Document> {
   const own = decoder.forTopic(topic);
   const needs = options?.needs;
-  const key = own.key(record, options?.keyFormat, needs?.key);
+  const key = needs !== undefined && needs.key === undefined ? NO_KEY : own.key(record, options?.keyFormat, needs?.key);
   const value = own.value(record, options?.valueFormat, needs?.value);
   if (needs !== undefined) {
     const whole = () => toDocument(record, topic, partition, decoder, { ...options, needs: undefined });

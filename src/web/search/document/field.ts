@@ -117,7 +117,8 @@ export function leavesByName(document: Document): ReadonlyMap<string, readonly L
 /** A name may itself contain dots: `{"a.b": 1}` and `{"a": {"b": 1}}` both have a.b. */
 function descend(value: unknown, parts: readonly string[], at: number, found: Leaf[]): void {
   if (at === parts.length) {
-    eachLeaf(value, (leaf) => found.push(leaf));
+    if (typeof value === 'string' || typeof value === 'number') found.push(value);
+    else addLeaves(value, found);
     return;
   }
   if (value === null || value === undefined || isLeaf(value)) return;
@@ -126,6 +127,16 @@ function descend(value: unknown, parts: readonly string[], at: number, found: Le
     return;
   }
   let name = parts[at]!;
+  // Most objects have no name with a dot, and a loop finds a field faster than a look-up by a varying name.
+  let own: unknown;
+  let hasDots = false;
+  for (const other in value)
+    if (other === name) own = (value as Record<string, unknown>)[other];
+    else hasDots ||= other.length > name.length && other.charCodeAt(name.length) === 0x2e;
+  if (!hasDots) {
+    descend(own, parts, at + 1, found);
+    return;
+  }
   for (let next = at + 1; ; next++) {
     if (Object.hasOwn(value, name)) descend((value as Record<string, unknown>)[name], parts, next, found);
     if (next >= parts.length) break;
@@ -137,12 +148,13 @@ function descend(value: unknown, parts: readonly string[], at: number, found: Le
       descend((value as Record<string, unknown>)[other], parts, parts.length, found);
 }
 
+function addLeaves(value: unknown, found: Leaf[]): void {
+  eachLeaf(value, (leaf) => found.push(leaf));
+}
+
 function allLeaves({ key, value, headers }: Document): readonly Leaf[] {
   const found: Leaf[] = [];
-  const add = (leaf: Leaf): void => void found.push(leaf);
-  eachLeaf(key, add);
-  eachLeaf(value, add);
-  eachLeaf(headers, add);
+  for (const part of [key, value, headers]) addLeaves(part, found);
   return found;
 }
 

@@ -3,13 +3,14 @@ import type { Field } from './field.ts';
 
 /** The parts of a record that a search reads. */
 export interface DocumentNeeds {
-  readonly key: Projection;
+  /** Undefined if the key is neither read nor kept. */
+  readonly key: Projection | undefined;
   readonly value: Projection;
   readonly hasHeaders: boolean;
 }
 
-/** Undefined if the fields cover all of a record. */
-export function needsOf(fields: readonly Field[]): DocumentNeeds | undefined {
+/** Undefined if the fields cover all of a record. `hasHits`: documents may be `kept`. */
+export function needsOf(fields: readonly Field[], hasHits = false): DocumentNeeds | undefined {
   if (fields.some(({ name }) => name === '*')) return undefined;
   const paths = fields.flatMap(({ name, isContent }) => {
     // `@timestamp` is read from the value if that has one.
@@ -20,7 +21,7 @@ export function needsOf(fields: readonly Field[]): DocumentNeeds | undefined {
   });
   const within = (root: string): string[][] => paths.filter(([first]) => first === root).map((path) => path.slice(1));
   return {
-    key: new Projection(within('key')),
+    key: hasHits || within('key').length > 0 ? new Projection(within('key')) : undefined,
     value: new Projection(within('value')),
     hasHeaders: within('headers').length > 0,
   };
