@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { hintFor, unknownFieldHint } from '../../src/web/search/advice/hints.ts';
 import { narrowed } from '../../ui/src/pages/topic/messages/conditions.ts';
-import { hintFor, unknownFieldHint } from '../../ui/src/query/hints.ts';
 import { kindOf, translate } from '../../ui/src/query/syntax.ts';
 
 describe('the query syntax', () => {

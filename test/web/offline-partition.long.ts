@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { startTestCluster, type TestCluster } from '../../src/server/testing.ts';
 import { eventually } from '../support/patience.ts';
+import { runInProcess } from '../support/run-command.ts';
 
 let cluster: TestCluster;
 /** The partition of `clicks` whose only replica is on the killed node, and the two others. */
@@ -108,6 +109,23 @@ test('SQL that needs only the other partitions works', async () => {
   assert.deepEqual(rows, [{ records: null }]);
 });
 
+test('totals say that they lack the partition', async () => {
+  const topic = async () => (await ask('/_api/topics/clicks')).json();
+  await eventually(async () => (await topic()).leaderless === 1, 'a new snapshot');
+  for (const [{ records, incomplete }, expected] of [
+    [await topic(), 2],
+    [(await ask('/_api/overview')).json(), 3],
+  ])
+    assert.deepEqual([records, incomplete.includes('records'), incomplete.includes('groups')], [expected, true, false]);
+  assert.deepEqual((await ask('/_api/topics/other')).json().incomplete, []);
+  assert.equal((await ask('/_cat/indices/clicks?format=json')).json()[0]['docs.count'], '');
+  assert.match((await ask('/_api/topics/clicks/producers')).json().warnings[0], /producers of 1 partition are unknown/);
+  const run = (...args: string[]) => runInProcess([...args, '--bootstrap', cluster.brokers[0]!]);
+  assert.match((await run('topic', 'describe', 'clicks')).stdout, /2 records in the partitions that answer/);
+  const partial = await run('sql', 'select count(*) from clicks', '--allow-partial');
+  assert.deepEqual([partial.code, partial.stderr.includes(sentence)], [0, true]);
+});
+
 test('a tail names the gap, and follows the partition from when it began once the node is back', async () => {
   const response = await fetch(`${cluster.url}/_api/topics/clicks/tail`);
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
@@ -125,4 +143,17 @@ test('a tail names the gap, and follows the partition from when it began once th
   await readUntil('returned');
   await reader.cancel();
   assert.ok(text.includes('event: caveats\ndata: {}') && !text.includes('basket'), text);
+});
+
+test('without a majority, records and groups are unknown instead of zero', async () => {
+  await runInProcess(['consume', 'other', '--group', 'billing', '--max', '1', '--bootstrap', cluster.brokers[0]!]);
+  await Promise.all([cluster.killNode(2), cluster.killNode(3)]);
+  const topic = async () => (await ask('/_api/topics/other')).json();
+  await eventually(async () => (await topic()).records === null, 'an unknown number of records');
+  const { groups, incomplete, messagesPerSecond } = await topic();
+  assert.deepEqual([groups, messagesPerSecond, incomplete.includes('groups')], [null, null, true]);
+  const overview = (await ask('/_api/overview')).json();
+  assert.deepEqual([overview.groups, overview.incomplete.includes('groups')], [null, true]);
+  for (const path of ['/_api/groups', '/_api/topics/other/consumers'])
+    assert.match((await ask(path)).json().warnings[0], /^groups may be missing, because /);
 });

@@ -19,6 +19,17 @@ export function formatBytes(bytes: number | null | undefined): string {
   return `${value < 9.95 && power > 0 ? value.toFixed(1) : Math.round(value)} ${UNITS[power]}`;
 }
 
+/** A total of an answer: marked as a lower bound, or as unknown, if `incomplete` names it. */
+export function formatTotal<Name extends string>(
+  answer: (Readonly<Record<NoInfer<Name>, number | null>> & { readonly incomplete: readonly string[] }) | undefined,
+  name: Name,
+  format: (value: number | null | undefined) => string = formatCount,
+): string {
+  const value = answer?.[name];
+  if (answer?.incomplete.includes(name) !== true) return format(value);
+  return value === null || value === 0 ? 'unknown' : `≥ ${format(value)}`;
+}
+
 /** A rate per second with a reasonable number of digits. */
 export function formatRate(value: number | null | undefined): string {
   if (value === null || value === undefined) return '–';

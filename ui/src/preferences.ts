@@ -1,4 +1,4 @@
-import { effect, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 
 type Theme = 'system' | 'light' | 'dark';
 
@@ -24,6 +24,12 @@ export const isSystemDark = signal(darkScheme.matches);
 darkScheme.addEventListener('change', ({ matches }) => (isSystemDark.value = matches));
 /** How times are shown: in the browser's zone or in UTC. The other one is in the tooltip. */
 export const timeZone = signal<'local' | 'utc'>(stored('chronik.time-zone', 'local'));
+
+/** The name of the zone in which times are shown, and in which the server must read those of a query. */
+export const zoneName = computed(() => {
+  const local: string | undefined = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return timeZone.value === 'utc' || local === undefined || local === 'Etc/Unknown' ? 'UTC' : local;
+});
 
 effect(() => {
   store('chronik.theme', theme.value);

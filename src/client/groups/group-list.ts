@@ -1,3 +1,4 @@
+import { counted } from '../../base/index.ts';
 import { listGroupsApi } from '../../protocol/generated/list-groups.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { BrokerAddress } from '../connection/broker-connection.ts';
@@ -14,6 +15,18 @@ export interface ListedGroup {
   /** Protocol type: "consumer", or the type of Connect, a schema registry or another application. */
   readonly protocol: string;
   readonly coordinator: BrokerAddress & { readonly nodeId: number };
+}
+
+export const CONSUMER_OFFSETS = '__consumer_offsets';
+
+/**
+ * Names the missing leaders of `__consumer_offsets`, whose groups the brokers omit without an error. Empty for a user
+ * who may not describe that topic.
+ */
+export async function missingCoordinators(client: KafkaClient): Promise<string[]> {
+  const { topics } = await client.metadata([CONSUMER_OFFSETS]);
+  const count = topics[0]?.partitions.filter(({ leaderId }) => leaderId < 0).length ?? 0;
+  return count === 0 ? [] : [`the leaders of ${counted(count, 'partition')} of ${CONSUMER_OFFSETS}`];
 }
 
 /** Lists the groups of all brokers; empty `types` means all types. `silent` names the brokers that did not respond. */

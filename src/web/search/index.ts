@@ -1,3 +1,5 @@
+export type { QueryWarnings } from './advice/query-warnings.ts';
+export { type FindInput, findWarnings, fruitlessWarnings } from './find-warnings.ts';
 export { translate } from './query/comparisons.ts';
 export { type QueryFilter, queryMatcher, queryProgram } from './record-query.ts';
 export { searchModule } from './search-module.ts';

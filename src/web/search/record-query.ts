@@ -6,7 +6,7 @@ import { type Document, type DocumentFormats, toDocument } from './document/docu
 import { needsOf } from './document/needs.ts';
 import { RequestFields } from './document/request-fields.ts';
 import { NO_MATCH } from './query/clause.ts';
-import { compileQuery } from './query/compile.ts';
+import { compileWithHints } from './query/compile.ts';
 import { RawCheck } from './query/raw-check.ts';
 import { dateStyle } from './time/date-style.ts';
 
@@ -17,6 +17,8 @@ export interface QueryFilter extends DocumentFormats {
   /** The value of `now`, the same in all threads. */
   readonly nowMs: number;
   readonly formerNames: FormerNames;
+  /** The zone of times that are compared with the timestamp. Default: UTC. */
+  readonly timeZone?: string | undefined;
 }
 
 interface QueryMatcher extends Matcher {
@@ -37,8 +39,9 @@ export function queryMatcher(filter: QueryFilter, schemas: SchemaSource): QueryM
     fields: new RequestFields(filter.formerNames),
     scoring: undefined,
     named: new Map(),
+    typed: [],
   };
-  const clause = compileQuery({ chronik_query: { query } }, context);
+  const clause = compileWithHints({ chronik_query: { query, time_zone: filter.timeZone } }, context);
   const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
   const options = { keyFormat, valueFormat, needs: needsOf(context.fields.needed) };
   // With a named format, bytes that look like text may be decoded to something else.

@@ -1,8 +1,8 @@
-import type { EngineEvent } from './engine-process.ts';
+import type { QueryEvent } from './hints.ts';
 import type { SqlColumn } from './messages.ts';
 import type { SqlError } from './sql-error.ts';
 
-type Events = AsyncIterable<EngineEvent>;
+type Events = AsyncIterable<QueryEvent>;
 
 /** Proxies reject responses with long headers. */
 const HEADER_LENGTH_MAX = 2_000;
@@ -16,27 +16,32 @@ export async function jsonAnswer(events: Events): Promise<string> {
   const startMs = performance.now();
   const pieces: Uint8Array[] = [];
   let columns: readonly SqlColumn[] = [];
-  let warnings = '';
+  let notes = '';
   for await (const event of events) {
     if (event.kind === 'columns') columns = event.columns;
-    else if (event.kind === 'warnings') warnings = `,"warnings":${JSON.stringify(event.warnings)}`;
+    else if (event.kind === 'warnings') notes += `,"warnings":${JSON.stringify(event.warnings)}`;
+    else if (event.kind === 'hints') notes += `,"hints":${JSON.stringify(event.hints)}`;
     else if (event.kind === 'rows') pieces.push(event.bytes);
     else if (event.kind === 'end') {
       const { rowCount, isTruncated } = event.end;
       const names = JSON.stringify(columns.map(({ name }) => name));
       const types = JSON.stringify(columns.map(({ type }) => type));
       const rows = Buffer.concat(pieces).toString();
-      return `{"columns":${names},"column_types":${types},"rows":[${rows}],"row_count":${rowCount},"execution_time_ms":${elapsed(startMs)},"truncated":${isTruncated}${warnings}}`;
+      return `{"columns":${names},"column_types":${types},"rows":[${rows}],"row_count":${rowCount},"execution_time_ms":${elapsed(startMs)},"truncated":${isTruncated}${notes}}`;
     }
   }
   throw new Error('the SQL engine has sent no end');
 }
 
-/** Streams the rows. `warn` is called before the first row, with a header value: a JSON array in ASCII. */
-export async function* plainAnswer(events: Events, warn: (header: string) => void): AsyncGenerator<Uint8Array, void> {
+/** Streams the rows. `note` is called before the first row, with a header value: a JSON array in ASCII. */
+export async function* plainAnswer(
+  events: Events,
+  note: (kind: 'warnings' | 'hints', header: string) => void,
+): AsyncGenerator<Uint8Array, void> {
   for await (const event of events) {
     if (event.kind === 'rows' && event.bytes.length > 0) yield event.bytes;
-    else if (event.kind === 'warnings') warn(headerOf(event.warnings));
+    else if (event.kind === 'warnings') note(event.kind, headerOf(event.warnings));
+    else if (event.kind === 'hints') note(event.kind, headerOf(event.hints));
   }
 }
 
@@ -50,8 +55,8 @@ function headerOf(warnings: readonly string[]): string {
 }
 
 /**
- * Streams events for interactive clients, one on each line: {"progress"}, {"warnings"}, {"columns"}, {"rows"} as lists
- * of strings, and {"end"} or {"error"}. Failures are events too, since the status has already been sent.
+ * Streams events for interactive clients, one on each line: {"progress"}, {"hints"}, {"warnings"}, {"columns"}, {"rows"}
+ * as lists of strings, and {"end"} or {"error"}. Failures are events too, since the status has already been sent.
  */
 export async function* eventAnswer(events: Events, explain: (error: unknown) => object): AsyncGenerator<string, void> {
   const startMs = performance.now();
@@ -59,6 +64,7 @@ export async function* eventAnswer(events: Events, explain: (error: unknown) => 
     for await (const event of events) {
       if (event.kind === 'columns') yield line({ columns: event.columns });
       else if (event.kind === 'warnings') yield line({ warnings: event.warnings });
+      else if (event.kind === 'hints') yield line({ hints: event.hints });
       else if (event.kind === 'progress') {
         const { scannedRecords, scannedBytes, totalRecords } = event.progress;
         const progress = { scanned_records: scannedRecords, scanned_bytes: scannedBytes, total_records: totalRecords };

@@ -94,6 +94,8 @@ export type ToEngine =
 /** From the engine process to the web process. */
 export type FromEngine =
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
+  /** The number of offsets that each attempt may read, by topic. Sent before it begins. */
+  | { readonly kind: 'topics'; readonly offsets: ReadonlyMap<string, number> }
   /** Sent before the columns and rows. */
   | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array; readonly rowCount: number }

@@ -3,8 +3,8 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { memoryPlan } from '../../config/index.ts';
 import { disconnectSignal, type MakeWebModule, type WebHost, type WebServices } from '../api/index.ts';
 import { errorBody, eventAnswer, jsonAnswer, plainAnswer } from './answers.ts';
-import type { EngineEvent } from './engine-process.ts';
 import { Engines } from './engines.ts';
+import { type QueryEvent, withHints } from './hints.ts';
 import type { EngineQuery, RowFormat } from './messages.ts';
 import { METADATA_TABLES } from './metadata-names.ts';
 import { readParametersExactly } from './parameters.ts';
@@ -83,7 +83,7 @@ class QueryRoutes {
     }
     if (format === 'events')
       return reply.type(type).send(Readable.from(eventAnswer(events, (error) => this.#explain(error))));
-    const pieces = plainAnswer(events, (warnings) => reply.header('chronik-warnings', warnings));
+    const pieces = plainAnswer(events, (kind, texts) => reply.header(`chronik-${kind}`, texts));
     // A failure before the first row gets an error status; a later one aborts the response.
     const first = await pieces.next();
     if (request.method === 'GET') reply.header('content-disposition', `attachment; filename="query.${format}"`);
@@ -102,7 +102,7 @@ class QueryRoutes {
     return JSON.parse(`[${text.trimEnd().replaceAll('\n', ',')}]`) as (string | null)[][];
   }
 
-  #run(input: QueryInput, format: RowFormat, reply: FastifyReply): AsyncGenerator<EngineEvent, void> {
+  #run(input: QueryInput, format: RowFormat, reply: FastifyReply): AsyncGenerator<QueryEvent, void> {
     const { query: sql, parameters = [], limit = null, allow_partial: allowsPartial = false } = input;
     const timeZone = readTimeZone(input.time_zone);
     const { config } = this.#host;
@@ -111,7 +111,8 @@ class QueryRoutes {
     const bytesMax = isKept ? keptBytes : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
     const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax, allowsPartial, timeZone };
     const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000;
-    return this.#engines.run(reply.request.services, query, timeoutMs, disconnectSignal(reply));
+    const { services } = reply.request;
+    return withHints(services, this.#engines.run(services, query, timeoutMs, disconnectSignal(reply)));
   }
 
   #explain(error: unknown): object {

@@ -44,6 +44,7 @@ const result = {
     execution_time_ms: { type: 'integer' },
     truncated: { type: 'boolean', description: 'There are more rows than the limit' },
     warnings: listOf(text, 'What the result leaves out or approximates; absent if there is nothing'),
+    hints: listOf(text, 'How to make the query faster; absent if there is nothing'),
   },
 };
 

@@ -5,7 +5,7 @@ import { fillTable } from '../../../src/web/sql/engine/metadata-tables.ts';
 
 it('a table of groups is refused if a node does not list its groups', async () => {
   const kafka = {
-    metadata: async () => ({ brokers: [{ nodeId: 1 }, { nodeId: 2 }] }),
+    metadata: async () => ({ topics: [], brokers: [{ nodeId: 1 }, { nodeId: 2 }] }),
     broker: async ({ nodeId }: { nodeId: number }) => ({
       ask: async () => ({ errorCode: nodeId === 2 ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.NONE, groups: [] }),
     }),

@@ -2,6 +2,7 @@
 export { AmountField } from './amount-field.tsx';
 export { Badge } from './badge.tsx';
 export { Button, LinkButton } from './button.tsx';
+export { type AnswerNotes, Caveats } from './caveats.tsx';
 export { ChangeDialog, type ChangePreview } from './change.tsx';
 export { Command, CopyButton, copy } from './copy.tsx';
 export { Dialog } from './dialog.tsx';
@@ -17,5 +18,5 @@ export { GrantFor, Refusal } from './refusal.tsx';
 export { Sparkline } from './sparkline.tsx';
 export { type Column, Table } from './table.tsx';
 export { chosenTab, type Tab, Tabs } from './tabs.tsx';
-export { Age, Timestamp } from './timestamp.tsx';
+export { Age, Timestamp, timeText } from './timestamp.tsx';
 export { toast } from './toast.tsx';

@@ -11,7 +11,15 @@ export function Notice({ tone = 'plain', children }: { tone?: 'plain' | 'warn' |
   );
 }
 
-export function ErrorNotice({ error, onRetry }: { error: Error; onRetry?: () => void }) {
+export function ErrorNotice({
+  error,
+  onRetry,
+  children,
+}: {
+  error: Error;
+  onRetry?: () => void;
+  children?: ComponentChildren;
+}) {
   const message = error.message.replace(/ \(\w+_AUTHORIZATION_FAILED\)$/, '');
   const permission = permissionIn(message);
   return (
@@ -19,6 +27,7 @@ export function ErrorNotice({ error, onRetry }: { error: Error; onRetry?: () => 
       <span>{message}</span>
       {permission !== undefined && <Grant permission={permission} />}
       {permission === undefined && onRetry !== undefined && <Button onClick={onRetry}>Try again</Button>}
+      {children}
     </Notice>
   );
 }

@@ -13,6 +13,11 @@ function inZone(ms: number, zone: 'local' | 'utc'): string {
   return shifted.toISOString().slice(0, -1).replace('T', ' ');
 }
 
+/** A time in the chosen zone, as text. */
+export function timeText(ms: number): string {
+  return inZone(ms, timeZone.value);
+}
+
 /** A time in the chosen zone, to the millisecond; the tooltip has the other zone and how long ago it was. */
 export function Timestamp({ ms }: { ms: number | null | undefined }) {
   if (ms === null || ms === undefined || ms < 0) return <>–</>;

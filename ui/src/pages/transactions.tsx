@@ -92,7 +92,13 @@ export default function Transactions() {
           keyOf={({ transactionalId }) => transactionalId}
           defaultSort={idle ? 'transactionalId' : '-openMs'}
           {...table}
-          empty={filter.value === '' ? 'No transaction is open.' : 'No transactional id matches.'}
+          empty={
+            data.silent.length > 0
+              ? 'None on the nodes that have answered.'
+              : filter.value === ''
+                ? 'No transaction is open.'
+                : 'No transactional id matches.'
+          }
         />
       )}
       {ending !== undefined && (

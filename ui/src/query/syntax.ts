@@ -1,32 +1,21 @@
-// Tells text, queries and JavaScript apart. The server interprets the queries.
-import { DOUBLE, NAME, RANGE, STRING, translate, VARIABLE } from '../../../src/web/search/query/comparisons.ts';
+// Chooses how Find runs a text. The server interprets the queries.
+import {
+  type FindKind,
+  isLikelyText,
+  isOnlyScript,
+  isScript,
+  withoutStrings,
+} from '../../../src/web/search/advice/input-kinds.ts';
+import { DOUBLE, NAME, RANGE, translate } from '../../../src/web/search/query/comparisons.ts';
 
-export { escapeName, NAME, RANGE, STRING, translate, VARIABLE } from '../../../src/web/search/query/comparisons.ts';
-
-/** How Find runs a text: as a part of keys, values and headers, as a query, or as JavaScript. */
-export type FindKind = 'search' | 'q' | 'filter';
+export { type FindKind, isLikelyText, withoutStrings } from '../../../src/web/search/advice/input-kinds.ts';
+export { escapeName, translate } from '../../../src/web/search/query/comparisons.ts';
 
 /** A field and a literal. `length` is a property in JavaScript, but not in a query. */
 const COMPARISON = new RegExp(
   String.raw`${NAME}(?<!\.length)\s*(?:[=!]==?|[<>]=?)\s*(?:""|-?\d+(?:\.\d+)?|true|false|null|undefined)`,
   'gu',
 );
-
-export function withoutStrings(text: string): string {
-  return text.replace(new RegExp(STRING, 'g'), '""');
-}
-
-/** Whether the text uses a part of a record as JavaScript would. */
-function isScript(code: string): boolean {
-  const usesRecord = new RegExp(String.raw`(?<![\w$.'"])${VARIABLE}\b\s*(\??\.\s*\w|\[|[=!]==?|[<>]|%|&&|\|\|)`);
-  return usesRecord.test(code) || /\breturn\b.*[;=(]|=>/.test(code);
-}
-
-/** Whether the text is JavaScript with calls, statements or arithmetic, which queries cannot express. */
-export function isOnlyScript(text: string): boolean {
-  const code = withoutStrings(text);
-  return isScript(code) && /[a-z]\(|=>|[;%`]|\breturn\b|\s\?\s|[\w.]\[/.test(code);
-}
 
 /** Whether the code only joins comparisons, and has brackets wherever && and || meet: queries have no precedence. */
 function isAlsoQuery(code: string): boolean {
@@ -35,16 +24,6 @@ function isAlsoQuery(code: string): boolean {
   let rest = code.replace(COMPARISON, '#').replace(/\s/g, '');
   while (group.test(rest)) rest = rest.replace(group, '#');
   return new RegExp(`^${list}$`).test(rest);
-}
-
-/**
- * Whether a query is more likely part of a message. As queries, `404 NOT FOUND` and `rm -rf` would find the opposite,
- * and `error: disk full` nothing.
- */
-export function isLikelyText(text: string): boolean {
-  const { fields, hasCondition } = translate(text);
-  const excludes = /(?:^|[\s(])(?:NOT[\s(]|[-!][\p{L}"(])/u.test(withoutStrings(text));
-  return !hasCondition && (excludes || fields.length > 0);
 }
 
 /** What a text in Find is most likely meant as. */

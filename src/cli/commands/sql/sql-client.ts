@@ -18,6 +18,7 @@ interface SqlEvent {
     readonly total_records: number;
   };
   readonly warnings?: readonly string[];
+  readonly hints?: readonly string[];
   readonly end?: { readonly row_count: number; readonly truncated: boolean; readonly execution_time_ms: number };
   readonly error?: SqlProblem;
 }
@@ -32,6 +33,7 @@ export interface SqlRequest {
   readonly query: string;
   readonly limit?: number | undefined;
   readonly timeout_secs?: number | undefined;
+  readonly allow_partial?: boolean | undefined;
 }
 
 /** Runs a query and returns the response in a format of the server. Throws CommandError. */

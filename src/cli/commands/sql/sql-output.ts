@@ -14,18 +14,20 @@ export interface SqlOptions extends Omit<GlobalOptions, 'output'>, WatchOptions 
   readonly file?: string;
   readonly limit?: number;
   readonly timeout?: number;
+  readonly allowPartial?: boolean;
   readonly url?: string;
 }
 
 /** Runs a query and writes its rows in the format of `--output`. */
 export async function showQuery(url: string, query: string, options: SqlOptions, output: Writable): Promise<void> {
-  const request = { query, limit: options.limit, timeout_secs: options.timeout };
+  const request = { query, limit: options.limit, timeout_secs: options.timeout, allow_partial: options.allowPartial };
   if (options.output === 'table') return showTable(url, request, options);
   if (options.output === 'parquet' && (output as { isTTY?: boolean }).isTTY === true)
     throw new UsageError('Parquet is no text: write it to a file with > result.parquet');
   const format = options.output === 'json' ? 'ndjson' : options.output;
   const response = await postQuery(url, request, format, options.security);
-  warn(JSON.parse(response.headers.get('chronik-warnings') ?? '[]'));
+  for (const kind of ['warning', 'hint'] as const)
+    tell(kind, JSON.parse(response.headers.get(`chronik-${kind}s`) ?? '[]'));
   const printer = new Printer(output);
   try {
     for await (const piece of Readable.fromWeb(response.body as never))
@@ -35,8 +37,8 @@ export async function showQuery(url: string, query: string, options: SqlOptions,
   }
 }
 
-function warn(warnings: readonly string[]): void {
-  for (const each of warnings) note(`warning: ${displayLines(each)}`);
+function tell(kind: 'warning' | 'hint', texts: readonly string[]): void {
+  for (const each of texts) note(`${kind}: ${displayLines(each)}`);
 }
 
 const NUMBER = /^(U?(TINY|SMALL|BIG|HUGE)?INT(EGER)?|DOUBLE|FLOAT|DECIMAL\b.*)$/;
@@ -50,16 +52,19 @@ async function showTable(
   const rows: string[][] = [];
   let columns: readonly SqlColumn[] = [];
   let warnings: readonly string[] = [];
+  let hints: readonly string[] = [];
   try {
     for await (const event of queryEvents(url, request, security)) {
       if (event.columns !== undefined) columns = event.columns;
       if (event.warnings !== undefined) warnings = event.warnings;
+      if (event.hints !== undefined) hints = event.hints;
       if (event.progress !== undefined) progress.show(event.progress);
       for (const row of event.rows ?? []) rows.push(row.map((cell) => cell ?? 'NULL'));
       if (event.end === undefined) continue;
       progress.end();
       showRows(columns, rows);
-      warn(warnings);
+      tell('warning', warnings);
+      tell('hint', hints);
       const { truncated, execution_time_ms: ms } = event.end;
       if (truncated) note(`only the first ${rows.length} rows; --limit shows more`);
       else if (terminal().stdout.isTTY === true) note(`${rows.length} row${rows.length === 1 ? '' : 's'} in ${ms} ms`);

@@ -46,6 +46,7 @@ export function addSqlCommand(
         'how long it may take; query.timeout.secs of the server if not given',
       ).argParser(wholeNumber(1, 86_400)),
     )
+    .option('--allow-partial', 'leave out partitions that cannot be read, with a warning, instead of failing')
     .option('--url <address>', 'URL of the console, if not the one that the brokers advertise')
     .addHelpText('after', HELP)
     .action(async (query: string | undefined, _: unknown, command: Command) => {

@@ -97,9 +97,11 @@ function describe(
     topic: topic.name!,
     id: topic.topicId,
     configs: own === undefined ? null : Object.fromEntries(own.map(({ name, value }) => [name, value ?? ''])),
-    records: partitions.reduce((total, { records }) => total + (records ?? 0), 0),
-    sizeBytes: partitions.reduce((total, { sizeBytes }) => total + (sizeBytes ?? 0), 0),
+    records: sumOrNull(partitions.map(({ records }) => records)),
+    sizeBytes: sumOrNull(partitions.map(({ sizeBytes }) => sizeBytes)),
     remoteSizeBytes: sumOrNull(partitions.map(({ remoteSizeBytes }) => remoteSizeBytes)),
+    /** The totals that lack a partition. */
+    incomplete: (['records', 'sizeBytes'] as const).filter((name) => partitions.some((each) => each[name] === null)),
     partitions,
     isCompacted: cleanupPolicy.includes('compact'),
   };
@@ -148,9 +150,11 @@ function printTopic(topic: Described, gapBefore: boolean): void {
   );
   const atMost = topic.isCompacted ? 'at most ' : '';
   const inStore = topic.remoteSizeBytes === null ? '' : `, ${bytesText(topic.remoteSizeBytes)} in the object store`;
-  const hasSize = topic.partitions.some(({ sizeBytes }) => sizeBytes !== null);
-  const size = hasSize ? `, ${bytesText(topic.sizeBytes)} on the leaders' disks` : '';
-  printLine(`${atMost}${topic.records} ${topic.records === 1 ? 'record' : 'records'}${size}${inStore}`);
+  const atLeast = topic.incomplete.includes('sizeBytes') ? 'at least ' : '';
+  const size = topic.sizeBytes === null ? '' : `, ${atLeast}${bytesText(topic.sizeBytes)} on the leaders' disks`;
+  const part = topic.incomplete.includes('records') ? ' in the partitions that answer' : '';
+  const records = `${atMost}${topic.records} ${topic.records === 1 ? 'record' : 'records'}${part}`;
+  printLine(`${topic.records === null ? 'an unknown number of records' : records}${size}${inStore}`);
   const leaderless = topic.partitions.filter(({ leader }) => leader === -1).length;
   if (leaderless > 0) note(`${leaderless} of the partitions of ${topic.topic} have no leader now`);
 }

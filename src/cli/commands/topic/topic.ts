@@ -222,6 +222,7 @@ async function listTopics(options: GlobalOptions & { readonly internal?: boolean
           replicas: topic.partitions[0]?.replicaNodes.length,
           sizeBytes: sumOrNull(found.map((each) => each?.sizeBytes ?? null)),
           remoteSizeBytes: sumOrNull(found.map((each) => each?.remoteSizeBytes ?? null)),
+          incomplete: found.includes(undefined) ? ['sizeBytes'] : [],
           id: topic.isInternal ? null : topic.topicId,
         };
       })
@@ -233,11 +234,11 @@ async function listTopics(options: GlobalOptions & { readonly internal?: boolean
     const isTiered = records.some(({ remoteSizeBytes }) => remoteSizeBytes !== null);
     printTable(
       ['TOPIC', 'PARTITIONS', 'REPLICAS', 'SIZE', ...(isTiered ? ['IN STORE'] : []), 'ID'],
-      records.map(({ topic, partitions, replicas, sizeBytes, remoteSizeBytes, id }) => [
+      records.map(({ topic, partitions, replicas, sizeBytes, remoteSizeBytes, incomplete, id }) => [
         topic,
         partitions,
         replicas,
-        bytesOrNull(sizeBytes),
+        sizeBytes !== null && incomplete.length > 0 ? `at least ${bytesOrNull(sizeBytes)}` : bytesOrNull(sizeBytes),
         ...(isTiered ? [bytesOrNull(remoteSizeBytes)] : []),
         id,
       ]),

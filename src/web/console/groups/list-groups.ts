@@ -52,6 +52,8 @@ export class GroupList {
       total,
       offset,
       takenMs: snapshot.takenMs,
+      /** Why the list and its counts are incomplete; empty if they are complete. */
+      warnings: snapshot.groupsGap === undefined ? [] : [snapshot.groupsGap],
       states: [...new Set(all.map(({ state }) => state))].sort(),
       problems: all.filter(({ isUrgent }) => isUrgent).length,
       /** Active groups that were not examined; they may have a problem too. */

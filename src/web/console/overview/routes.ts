@@ -5,7 +5,7 @@ import { describeLinks } from '../../../client/index.ts';
 import { NAMED_GROUPS_MAX, verdictOn } from '../../../diagnosis/index.ts';
 import { groupListOf } from '../groups/list-groups.ts';
 import { visibleTo } from '../nodes/impaired.ts';
-import { type ClusterSnapshot, snapshotsOf } from '../snapshot/index.ts';
+import { type ClusterSnapshot, contentsOf, countOf, figuresOf, snapshotsOf } from '../snapshot/index.ts';
 
 const tags = ['node'];
 const DETAILS_MS_MAX = 2_000;
@@ -57,6 +57,9 @@ export function overviewRoutes(app: FastifyInstance): void {
           ...(stopped === undefined ? ['groups'] : []),
           ...(stopped?.unchecked ? [counted(stopped.unchecked, 'group')] : []),
           ...snapshot.silent.groups.map((nodeId) => `the groups of node ${nodeId}`),
+          ...(snapshot.groupsGap !== undefined && snapshot.silent.groups.length === 0
+            ? ['the groups without a coordinator']
+            : []),
           ...snapshot.silent.disks.map((nodeId) => `the disk of node ${nodeId}`),
         ],
       };
@@ -69,16 +72,21 @@ function topicTotals(snapshot: ClusterSnapshot) {
   const topics = [...snapshot.topics.values()].filter(({ isInternal }) => !isInternal);
   const sum = (value: (topic: (typeof topics)[number]) => number): number =>
     topics.reduce((total, topic) => total + value(topic), 0);
+  const { records, sizeBytes } = contentsOf(topics);
+  const isTiered = topics.some(({ remoteSizeBytes }) => remoteSizeBytes !== null);
   return {
     topics: topics.length,
     partitions: sum(({ partitions }) => partitions.length),
-    records: sum(({ records }) => records),
-    /** Counts one replica of each partition. */
-    sizeBytes: sum(({ sizeBytes }) => sizeBytes),
-    /** Size in the object store, which all replicas share; null without a store. */
-    remoteSizeBytes: topics.some(({ remoteSizeBytes }) => remoteSizeBytes !== null)
-      ? sum(({ remoteSizeBytes }) => remoteSizeBytes ?? 0)
-      : null,
-    groups: snapshot.groups.size,
+    ...figuresOf({
+      records,
+      /** Counts one replica of each partition. */
+      sizeBytes,
+      /** Size in the object store, which all replicas share; null without a store. */
+      remoteSizeBytes: {
+        value: isTiered ? sum(({ remoteSizeBytes }) => remoteSizeBytes ?? 0) : null,
+        isComplete: !isTiered || sizeBytes.isComplete,
+      },
+      groups: countOf(snapshot.groups.size, snapshot.groupsGap === undefined),
+    }),
   };
 }

@@ -49,7 +49,7 @@ export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, val
     }
   }
   if (changes('cleanup.policy') && policy.includes('compact') && !before.get('cleanup.policy')?.includes('compact')) {
-    losesRecords ||= topic.records > 0;
+    losesRecords ||= topic.records + topic.unmeasured > 0;
     effects.push('Of records with the same key, only the newest will stay.');
     warnings.push('Records without a key are refused from then on.');
   }

@@ -1,4 +1,5 @@
 export { type ClusterSnapshots, snapshotsOf } from './snapshots.ts';
+export { contentsOf, countOf, figuresOf } from './totals.ts';
 export type {
   BrokerSnapshot,
   ClusterSnapshot,

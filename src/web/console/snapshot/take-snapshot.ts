@@ -1,4 +1,5 @@
-import type { KafkaClient } from '../../../client/index.ts';
+import { counted, listed } from '../../../base/index.ts';
+import { CONSUMER_OFFSETS, type KafkaClient } from '../../../client/index.ts';
 import type { MetadataResponse, MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { totalLagOf } from '../../../protocol/index.ts';
 import { groupSnapshots } from './groups.ts';
@@ -45,9 +46,22 @@ export async function takeSnapshot(
     topics,
     groups,
     silent: { groups: silent, disks: disks.silent },
+    groupsGap: groupsGap(silent, topics.get(CONSUMER_OFFSETS)),
     rateOf: rates(topics, takenMs, before),
     readersOf: readers(groups),
   };
+}
+
+/** Brokers omit the groups of an offline partition without an error. `offsets` is undefined if the user may not see it. */
+function groupsGap(silent: readonly number[], offsets: TopicSnapshot | undefined): string | undefined {
+  const offline = offsets?.partitions.filter(({ leader }) => leader < 0).length ?? 0;
+  const reasons = [
+    ...(silent.length > 0 ? [`${listed(silent.map((nodeId) => `node ${nodeId}`))} did not answer`] : []),
+    ...(offline > 0
+      ? [`${counted(offline, 'partition')} of ${CONSUMER_OFFSETS} ${offline === 1 ? 'has' : 'have'} no leader`]
+      : []),
+  ];
+  return reasons.length === 0 ? undefined : `groups may be missing, because ${reasons.join(', and ')}`;
 }
 
 function topicSnapshot(
@@ -86,6 +100,7 @@ function topicSnapshot(
     id: topicId,
     isInternal,
     partitions: snapshots,
+    unmeasured: snapshots.filter(({ startOffset, endOffset }) => startOffset === null || endOffset === null).length,
     records,
     sizeBytes,
     remoteSizeBytes: topicRemote === undefined ? null : remoteSizeBytes,
@@ -130,6 +145,10 @@ function rates(
     const topic = topics.get(name);
     const earlier = topic && ends.get(identityOf(topic));
     if (earlier === undefined) return undefined;
+    const isKnown = topic!.partitions.some(
+      (each) => (partition ?? each.partition) === each.partition && each.endOffset !== null,
+    );
+    if (!isKnown) return undefined;
     const grown = topic!.partitions.reduce((sum, each, at) => {
       if (partition !== undefined && each.partition !== partition) return sum;
       // A partition that was added since, or had no leader, has no rate yet.

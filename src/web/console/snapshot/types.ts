@@ -25,6 +25,8 @@ export interface TopicSnapshot {
   readonly id: string;
   readonly isInternal: boolean;
   readonly partitions: readonly PartitionSnapshot[];
+  /** Partitions whose leader has not reported its offsets. `records` leaves them out. */
+  readonly unmeasured: number;
   /** Sum of end offset minus start offset. A compacted topic has fewer records. */
   readonly records: number;
   readonly sizeBytes: number;
@@ -66,6 +68,8 @@ export interface ClusterSnapshot {
   readonly groups: ReadonlyMap<string, GroupSnapshot>;
   /** Ids of the brokers that did not report their groups, or their disks. */
   readonly silent: { readonly groups: readonly number[]; readonly disks: readonly number[] };
+  /** Why `groups` may lack some, as a sentence; undefined if it is complete. */
+  readonly groupsGap: string | undefined;
   /** Records per second of a topic, or one partition, since the snapshot before; undefined if there is none. */
   rateOf(topic: string, partition?: number): number | undefined;
   /** The groups that have offsets for a topic or subscribe to it, the furthest behind first. */

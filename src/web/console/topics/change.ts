@@ -10,7 +10,7 @@ import {
 } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
-import type { ClusterSnapshot } from '../snapshot/index.ts';
+import { type ClusterSnapshot, contentsOf, type TopicSnapshot } from '../snapshot/index.ts';
 import { type FoundTopic, linksOfTopics } from './find-topic.ts';
 
 /** Deletes a topic, or previews what would be deleted with it. */
@@ -26,7 +26,7 @@ export async function deleteTopic(services: WebServices, found: FoundTopic, isDr
   const writers = `It receives ${counted(Math.max(1, Math.round(rate)), 'message')} per second now: its producers will fail${isRemade ? ', or create it again, empty' : ''}.`;
   return {
     effects: [
-      `Deletes the topic ${topic.name} with ${counted(topic.records, 'record')} (${sized(topic.sizeBytes)}) in ${counted(topic.partitions.length, 'partition')}, for good.`,
+      `Deletes the topic ${topic.name} with ${contentsText(topic)} in ${counted(topic.partitions.length, 'partition')}, for good.`,
       readersSentence(snapshot, topic.name),
     ],
     warnings: [
@@ -43,8 +43,17 @@ export async function deleteTopic(services: WebServices, found: FoundTopic, isDr
   };
 }
 
+function contentsText(topic: TopicSnapshot): string {
+  const { records, sizeBytes } = contentsOf([topic]);
+  if (records.value === null) return 'an unknown number of records';
+  const size = sizeBytes.isComplete ? ` (${sized(topic.sizeBytes)})` : '';
+  return `${records.isComplete ? '' : 'at least '}${counted(records.value, 'record')}${size}`;
+}
+
 function readersSentence(snapshot: ClusterSnapshot, topic: string): string {
   const readers = snapshot.readersOf(topic).map(({ group }) => group);
+  if (snapshot.groupsGap !== undefined && readers.length === 0)
+    return `Its readers are unknown: ${snapshot.groupsGap}.`;
   if (readers.length === 0) return 'No group reads it.';
   return `${counted(readers.length, 'group')} ${readers.length === 1 ? 'reads' : 'read'} it: ${listed(readers)}.`;
 }
@@ -63,7 +72,7 @@ export async function growTopic(
   return {
     effects: [`${topic.name} gets ${counted(count - before, 'more partition')}: ${count} instead of ${before}.`],
     warnings: [
-      ...(topic.records > 0
+      ...(topic.records + topic.unmeasured > 0
         ? [
             'Producers choose partitions by the key: new records of a key may go to another partition than the old ones.',
           ]

@@ -24,5 +24,5 @@ export function consumersOf(topic: string, snapshot: ClusterSnapshot) {
       })),
     };
   });
-  return { groups };
+  return { groups, warnings: snapshot.groupsGap === undefined ? [] : [snapshot.groupsGap] };
 }

@@ -6,7 +6,8 @@ import type { TopicSnapshot } from '../snapshot/index.ts';
  * offset and the count.
  */
 export async function heldRecords(client: KafkaClient, { name: topic, partitions }: TopicSnapshot) {
-  const asked = partitions.map(({ partition }) => ({ topic, partition }));
+  // Partitions without a leader would only delay the answer.
+  const asked = partitions.filter(({ endOffset }) => endOffset !== null).map(({ partition }) => ({ topic, partition }));
   // Read the end offsets first, or records that arrive in between would count as hidden.
   const ends = await offsetsAt(client, asked, LATEST);
   const stable = await offsetsAt(client, asked, LATEST, { isStable: true });

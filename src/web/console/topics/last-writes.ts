@@ -36,7 +36,7 @@ export class LastWrites {
     const written = missing.filter(({ records }) => records > 0);
     const newest = written.length === 0 ? new Map<string, number>() : await this.#newestOf(written, snapshot);
     for (const topic of missing) {
-      const lastMs = topic.records === 0 ? null : newest.get(topic.name);
+      const lastMs = topic.records + topic.unmeasured === 0 ? null : newest.get(topic.name);
       if (lastMs !== undefined) this.#known.set(keyOf(topic), { end: endOf(topic), lastMs });
     }
     return new Map(

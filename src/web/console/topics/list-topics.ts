@@ -1,5 +1,5 @@
 import { cutList, type ListQuery, type SortColumns } from '../list.ts';
-import type { ClusterSnapshot, TopicSnapshot } from '../snapshot/index.ts';
+import { type ClusterSnapshot, contentsOf, countOf, figuresOf, type TopicSnapshot } from '../snapshot/index.ts';
 import type { LastWrites } from './last-writes.ts';
 import { type Retentions, UNKNOWN_RETENTION } from './retention.ts';
 
@@ -57,18 +57,28 @@ export async function listTopics(
 /** The figures of a topic in a list and at the top of its page. */
 export function summaryOf(topic: TopicSnapshot, snapshot: ClusterSnapshot) {
   const readers = snapshot.readersOf(topic.name);
+  const { records, sizeBytes } = contentsOf([topic]);
+  const hasAllGroups = snapshot.groupsGap === undefined;
   return {
     name: topic.name,
     isInternal: topic.isInternal,
     partitions: topic.partitions.length,
     replicas: replicasOf(topic),
-    messagesPerSecond: snapshot.rateOf(topic.name) ?? null,
-    bytesPerSecond: bytesPerSecond(topic, snapshot) ?? null,
-    sizeBytes: hasSize(topic) ? topic.sizeBytes : null,
-    remoteSizeBytes: topic.remoteSizeBytes,
-    records: topic.records,
-    groups: readers.length,
-    lagMax: readers[0]?.lag ?? null,
+    ...figuresOf({
+      messagesPerSecond: { value: snapshot.rateOf(topic.name) ?? null, isComplete: records.isComplete },
+      bytesPerSecond: { value: bytesPerSecond(topic, snapshot) ?? null, isComplete: records.isComplete },
+      sizeBytes,
+      remoteSizeBytes: {
+        value: topic.remoteSizeBytes,
+        isComplete: topic.remoteSizeBytes === null || sizeBytes.isComplete,
+      },
+      records,
+      groups: countOf(readers.length, hasAllGroups),
+      lagMax: {
+        value: readers[0]?.lag ?? null,
+        isComplete: hasAllGroups && (readers.length === 0 || records.isComplete),
+      },
+    }),
     /** The group with the highest lag. */
     lagGroup: readers[0]?.group ?? null,
     underReplicated: topic.underReplicated,

@@ -1,5 +1,7 @@
+import { counted } from '../../../base/index.ts';
 import { groupByLeader, type KafkaClient } from '../../../client/index.ts';
 import { describeProducersApi } from '../../../protocol/generated/describe-producers.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
 import type { TopicSnapshot } from '../snapshot/index.ts';
 
 /** Maximum producers shown. A broker may remember a producer for a week, so a topic can have many. */
@@ -15,8 +17,8 @@ export async function producersOf(client: KafkaClient, { name, partitions }: Top
       return (await client.broker(leader)).ask(describeProducersApi, request);
     }),
   );
-  const found = answers
-    .flatMap(({ topics }) => topics.flatMap((topic) => topic.partitions))
+  const answered = answers.flatMap(({ topics }) => topics.flatMap((topic) => topic.partitions));
+  const found = answered
     .flatMap(({ partitionIndex, activeProducers }) =>
       activeProducers.map((producer) => ({
         partition: partitionIndex,
@@ -30,5 +32,12 @@ export async function producersOf(client: KafkaClient, { name, partitions }: Top
       })),
     )
     .sort((a, b) => b.lastTimestampMs - a.lastTimestampMs);
-  return { total: found.length, producers: found.slice(0, SHOWN_MAX) };
+  const missing = partitions.length - answered.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length;
+  const warnings =
+    missing === 0
+      ? []
+      : [
+          `the producers of ${counted(missing, 'partition')} are unknown: there is no leader, or you may not read the topic`,
+        ];
+  return { total: found.length, producers: found.slice(0, SHOWN_MAX), warnings };
 }

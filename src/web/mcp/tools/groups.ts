@@ -4,6 +4,7 @@ import { type ListAnswer, listGap, listInput, name, tool } from './tool.ts';
 
 interface GroupList extends ListAnswer {
   readonly unchecked: number;
+  readonly warnings: readonly string[];
   readonly groups: readonly {
     readonly topics: readonly string[];
     readonly topicCount: number;
@@ -29,12 +30,13 @@ export const groupTools = [
       problems: z.boolean().default(false).describe('Only groups with an urgent problem'),
     },
     async (input, routes) => {
-      const list = await routes.get<GroupList>('/_api/groups', input);
+      const { warnings, ...list } = await routes.get<GroupList>('/_api/groups', input);
       const groups = list.groups.map(({ lags: _, ...group }) => group);
       const hasMoreTopics = groups.some(({ topics, topicCount }) => topics.length < topicCount);
       return {
         answer: { ...list, groups },
         gaps: [
+          ...warnings,
           listGap(list, groups),
           list.unchecked > 0 && `${list.unchecked} active groups were not examined, and may have a problem too.`,
           hasMoreTopics && 'Some groups read more topics than are listed (topicCount); describe_group has all.',

@@ -9,6 +9,7 @@ const WINDOW = 10_000;
 
 interface SearchAnswer {
   readonly timed_out: boolean;
+  readonly correction?: object;
   readonly warnings?: readonly string[];
   readonly hits: { readonly total: { readonly value: number; readonly relation: string }; readonly hits: unknown[] };
   readonly aggregations?: object;
@@ -38,7 +39,11 @@ export const queryTools = [
     async ({ query, topics, size, from, fields, aggregations }, routes) => {
       const held = await heldGaps(routes, await searchedTopics(routes, topics));
       // The comma keeps a topic with the name of another route, such as subjects, from reaching that route.
-      const { warnings = [], ...answer } = await routes.post<SearchAnswer>(path`/${topics},/_search`, {
+      const {
+        warnings = [],
+        correction: _,
+        ...answer
+      } = await routes.post<SearchAnswer>(path`/${topics},/_search`, {
         query: { chronik_query: { query } },
         size,
         from,

@@ -22,6 +22,7 @@ interface FindLine extends Page {
     readonly unreadable?: { readonly count: number; readonly reason: string };
   };
   readonly faults?: { readonly count: number; readonly first: unknown };
+  readonly hints?: readonly string[];
   readonly isComplete?: boolean;
   readonly error?: string;
 }
@@ -100,7 +101,7 @@ export const recordTools = [
       // A cursor only advances to the last match.
       const next = isFull || (isLate && records.length > 0) ? `${query.order}:${nextCursor(last, query.order)}` : null;
       return {
-        answer: { records, scannedRecords, totalRecords, next },
+        answer: { records, scannedRecords, totalRecords, next, ...(last.hints !== undefined && { hints: last.hints }) },
         gaps: [
           ...(last.warnings ?? []),
           isFull && 'The limit is reached, and more records may match: pass "next" as cursor.',

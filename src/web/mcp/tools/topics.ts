@@ -17,8 +17,8 @@ export const topicTools = [
       problems: z.boolean().default(false).describe('Only topics that lack a leader or a replica'),
     },
     async (input, routes) => {
-      const answer = await routes.get<ListAnswer & { readonly topics: readonly object[] }>('/_api/topics', input);
-      return { answer, gaps: [listGap(answer, answer.topics)] };
+      const answer = await routes.get<ListAnswer & { readonly topics: readonly Summary[] }>('/_api/topics', input);
+      return { answer, gaps: [listGap(answer, answer.topics), figuresGap(answer.topics)] };
     },
   ),
   tool(
@@ -26,9 +26,9 @@ export const topicTools = [
     `Describe a topic: its partitions with offsets and replicas, the groups that read it with their lag, and its settings. ${RECORDS_NOTE}`,
     { topic: name, include: z.array(z.enum(PARTS)).default([...PARTS]) },
     async ({ topic, include }, routes) => {
-      const summary = await routes.get(path`/_api/topics/${topic}`);
+      const summary = await routes.get<Summary>(path`/_api/topics/${topic}`);
       const answer: Record<string, unknown> = { summary };
-      const gaps: string[] = [];
+      const gaps = [figuresGap([summary])];
       for (const part of new Set(include)) {
         try {
           answer[part] = await readPart(routes, topic, part);
@@ -40,6 +40,18 @@ export const topicTools = [
     },
   ),
 ];
+
+interface Summary {
+  readonly incomplete: readonly string[];
+}
+
+/** A size is also unknown to a user without Describe on the cluster, so it does not count alone. */
+function figuresGap(topics: readonly Summary[]): string | false {
+  return (
+    topics.some(({ incomplete }) => incomplete.some((figure) => figure !== 'sizeBytes')) &&
+    'Nodes or leaders do not answer. The figures that a topic names in "incomplete" are lower bounds, or null, and its groups may be missing.'
+  );
+}
 
 interface Setting {
   readonly name: string;

@@ -1,13 +1,53 @@
-import { type Gap, gapWarnings } from '../../scan/index.ts';
-import type { Place } from './place.ts';
+import type { WebServices } from '../../api/index.ts';
+import { type Gap, gapWarnings, scanHints } from '../../scan/index.ts';
+import { type FindInput, findWarnings, fruitlessWarnings, type QueryWarnings } from '../../search/index.ts';
+import type { AskedFilter } from './matches.ts';
 
 /** The members of an answer that say what it lacks. Each is absent if it would be empty. */
-export interface Caveats {
+export interface Caveats extends Partial<QueryWarnings> {
   readonly gaps?: readonly Gap[];
-  readonly warnings?: readonly string[];
+  /** How to make the search faster. */
+  readonly hints?: readonly string[];
 }
 
-export function caveatsOf(topic: string, { gaps }: Pick<Place, 'gaps'>): Caveats {
-  const warnings = gapWarnings(topic, gaps);
-  return { ...(gaps.length > 0 && { gaps }), ...(warnings.length > 0 && { warnings }) };
+/** Collects the caveats of one request for records. */
+export class RequestCaveats {
+  readonly #topic: string;
+  readonly #input: FindInput | undefined;
+  readonly #isContinued: boolean;
+  readonly #startMs = performance.now();
+  #advice: QueryWarnings;
+  #hints: readonly string[] = [];
+
+  constructor(topic: string, asked: AskedFilter & { readonly cursor?: string }) {
+    this.#topic = topic;
+    this.#input = inputOf(asked);
+    this.#isContinued = asked.cursor !== undefined;
+    this.#advice = this.#input === undefined ? { warnings: [] } : findWarnings(this.#input);
+  }
+
+  /** Adds what is known only after the scan. */
+  async noteEnd(services: WebServices, scannedRecords: number, hasMatch: boolean, signal: AbortSignal): Promise<void> {
+    const elapsedMs = performance.now() - this.#startMs;
+    this.#hints = await scanHints(services, new Map([[this.#topic, scannedRecords]]), elapsedMs);
+    if (this.#input === undefined || hasMatch || this.#isContinued) return;
+    this.#advice = await fruitlessWarnings(services, this.#topic, this.#input, signal);
+  }
+
+  with(gaps: readonly Gap[]): Caveats {
+    const { correction } = this.#advice;
+    const warnings = [...gapWarnings(this.#topic, gaps), ...this.#advice.warnings];
+    return {
+      ...(gaps.length > 0 && { gaps }),
+      ...(warnings.length > 0 && { warnings }),
+      ...(correction !== undefined && { correction }),
+      ...(this.#hints.length > 0 && { hints: this.#hints }),
+    };
+  }
+}
+
+function inputOf({ query = '', filter = '', search = '' }: AskedFilter): FindInput | undefined {
+  if (query.trim() !== '') return { text: query, kind: 'q' };
+  if (filter.trim() !== '') return { text: filter, kind: 'filter' };
+  return search === '' ? undefined : { text: search, kind: 'search' };
 }

@@ -12,16 +12,17 @@ import type { Formats } from './preview.ts';
 
 type RecordFilter = Filter | QueryFilter;
 
-interface AskedFilter extends Formats {
+export interface AskedFilter extends Formats {
   readonly filter?: string;
   readonly search?: string;
   readonly query?: string;
+  readonly timeZone?: string;
 }
 
 /** Undefined: every record matches. Throws HttpError if the filter or the query has a mistake. */
 export async function readFilter(
   topic: string,
-  { filter = '', search = '', query = '', keyFormat, valueFormat }: AskedFilter,
+  { filter = '', search = '', query = '', timeZone, keyFormat, valueFormat }: AskedFilter,
   { schemas, sides }: MessagesContext,
 ): Promise<RecordFilter | undefined> {
   if (query.trim() !== '') {
@@ -32,6 +33,7 @@ export async function readFilter(
       keyFormat,
       valueFormat,
       query,
+      timeZone,
       nowMs: Date.now(),
       formerNames: await formerNames(schemas, topic),
     };

@@ -1,8 +1,9 @@
 import type { Decoder } from '../../../decoding/index.ts';
 import type { FilterMatcher } from '../filter/make-filter.ts';
-import { caveatsOf } from './caveats.ts';
+import { RequestCaveats } from './caveats.ts';
 import type { FoundRecord } from './found-record.ts';
-import { decodeRecord, type Formats } from './preview.ts';
+import type { AskedFilter } from './matches.ts';
+import { decodeRecord } from './preview.ts';
 import { recordJson } from './record-json.ts';
 import type { TailReader } from './tail-reader.ts';
 
@@ -16,7 +17,7 @@ interface TailOptions {
   readonly topic: string;
   readonly decoder: Decoder;
   readonly matcher: FilterMatcher | undefined;
-  readonly query: Formats & { readonly values: 'json' | 'text'; readonly maxLength: number; readonly rate: number };
+  readonly query: AskedFilter & { readonly values: 'json' | 'text'; readonly maxLength: number; readonly rate: number };
   readonly signal: AbortSignal;
   /** Where the reader is, so that a client that reconnects goes on there. */
   readonly mark: () => string;
@@ -29,6 +30,7 @@ export async function* tailEvents(options: TailOptions): AsyncGenerator<string, 
   const json = { topic, form, lengthMax: query.maxLength } as const;
   const rate = new Rate(query.rate);
   let spokenMs = performance.now();
+  const caveats = new RequestCaveats(topic, query);
   let told = '{}';
   // Tells the browser at once that the connection stands.
   yield `retry: 1000\nid: ${mark()}\n\n`;
@@ -36,9 +38,9 @@ export async function* tailEvents(options: TailOptions): AsyncGenerator<string, 
     let text = '';
     try {
       const { records, skipped } = await reader.next();
-      const caveats = JSON.stringify(caveatsOf(topic, reader));
-      if (caveats !== told) text += `event: caveats\ndata: ${caveats}\n\n`;
-      told = caveats;
+      const current = JSON.stringify(caveats.with(reader.gaps));
+      if (current !== told) text += `event: caveats\ndata: ${current}\n\n`;
+      told = current;
       const matching = matcher === undefined ? records : await filtered(matcher, records);
       const taken = rate.take(matching);
       for (const found of taken)

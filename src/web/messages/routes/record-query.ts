@@ -7,6 +7,7 @@ export interface RecordQuery extends PlaceQuery {
   readonly filter?: string;
   readonly search?: string;
   readonly query?: string;
+  readonly timeZone?: string;
   readonly values: 'json' | 'text';
   readonly maxLength: number;
   readonly keyFormat?: Format;
@@ -48,6 +49,11 @@ export const filterQuery = {
     maxLength: 4_000,
     description:
       'only records that match this query, as in the console: status:failed total > 100; all its parts must match',
+  },
+  timeZone: {
+    type: 'string',
+    maxLength: 64,
+    description: 'such as Europe/Berlin: the zone of the times that `query` compares with the timestamp. Default: UTC',
   },
 } as const;
 

@@ -81,5 +81,11 @@ export const pageSchema = {
       description: 'what the answer lacks, and what the query probably does not mean; absent if there is nothing',
       items: { type: 'string' },
     },
+    correction: {
+      type: 'object',
+      description: 'the input that a warning suggests: `text`, and its `kind`',
+      additionalProperties: true,
+    },
+    hints: { type: 'array', description: 'how to make the search faster', items: { type: 'string' } },
   },
 } as const;

@@ -4,7 +4,7 @@ import type { Format } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
-import { caveatsOf } from '../reading/caveats.ts';
+import { RequestCaveats } from '../reading/caveats.ts';
 import { type FoundRecord, memoryBytes } from '../reading/found-record.ts';
 import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround, PAGE_BYTES, type Page, readPage } from '../reading/page.ts';
@@ -39,11 +39,13 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
     async ({ params: { topic }, query, services }, reply) => {
       const signal = disconnectSignal(reply);
       const filter = await readFilter(topic, query, context);
+      const caveats = new RequestCaveats(topic, query);
       const place = await resolvePlace(services.kafka, topic, query);
-      const page =
+      const page: Page & { readonly scannedRecords?: number } =
         filter === undefined
           ? await readPage(await scanSource(services, topic), topic, place, query.limit, signal)
           : await matchingPage(scanMatches(context, services, filter, place, query.limit, signal), place, query.limit);
+      await caveats.noteEnd(services, page.scannedRecords ?? 0, page.records.length > 0, signal);
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const records: string[] = [];
@@ -51,7 +53,7 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
         records.push(
           recordJson(await decodeRecord(context.sides.forTopic(topic).decoder, found, query, true), options),
         );
-      const rest = JSON.stringify({ older: page.older, newer: page.newer, ...caveatsOf(topic, place) });
+      const rest = JSON.stringify({ older: page.older, newer: page.newer, ...caveats.with(place.gaps) });
       return reply.type('application/json; charset=utf-8').send(`{"records":[${records.join(',')}],${rest.slice(1)}`);
     },
   );
@@ -118,15 +120,17 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
   );
 }
 
-async function matchingPage(events: ReturnType<typeof scanMatches>, place: Place, limit: number): Promise<Page> {
+async function matchingPage(events: ReturnType<typeof scanMatches>, place: Place, limit: number) {
   const records: FoundRecord[] = [];
   let bytes = 0;
-  for await (const { hits } of events) {
+  let scannedRecords = 0;
+  for await (const { hits, progress } of events) {
+    ({ scannedRecords } = progress);
     for (const found of hits.map(foundHit)) {
       records.push(found);
       bytes += memoryBytes(found.record);
-      if (bytes >= PAGE_BYTES) return { records, ...cursorsAround(place, records, false) };
+      if (bytes >= PAGE_BYTES) return { records, scannedRecords, ...cursorsAround(place, records, false) };
     }
   }
-  return { records, ...cursorsAround(place, records, records.length < limit) };
+  return { records, scannedRecords, ...cursorsAround(place, records, records.length < limit) };
 }

@@ -5,7 +5,7 @@ import { disconnectSignal } from '../../api/index.ts';
 import type { ScanProgress } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import type { FilterFaults } from '../filter/script-matcher.ts';
-import { caveatsOf } from '../reading/caveats.ts';
+import { RequestCaveats } from '../reading/caveats.ts';
 import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround } from '../reading/page.ts';
 import { resolvePlace } from '../reading/place.ts';
@@ -24,7 +24,7 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
         tags: ['records'],
         summary: 'Looks for records until there are `limit` matches, and returns them as they are found',
         description:
-          'The answer is one JSON object a line: {"records":[…],"progress":{…}}. `progress` has scannedRecords, totalRecords, hits and place. `faults` counts the records for which the filter throws an error, and has the first of them. `older` and `newer` are the cursors to go on. `gaps` and `warnings` are those of …/records. The last line has "isComplete":true. Closing the connection ends the search.',
+          'The answer is one JSON object a line: {"records":[…],"progress":{…}}. `progress` has scannedRecords, totalRecords, hits and place. `faults` counts the records for which the filter throws an error, and has the first of them. `older` and `newer` are the cursors to go on. `gaps`, `warnings`, `correction` and `hints` are those of …/records. The last line has "isComplete":true. Closing the connection ends the search.',
         produces: ['application/x-ndjson'],
         params: topicParams,
         querystring: {
@@ -37,6 +37,7 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
       const signal = disconnectSignal(reply);
       const filter = await readFilter(topic, query, context);
       if (filter === undefined) throw new HttpError(400, 'say what to look for, with query=…, filter=… or search=…');
+      const caveats = new RequestCaveats(topic, query);
       const place = await resolvePlace(services.kafka, topic, query);
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: query.maxLength } as const;
@@ -54,11 +55,13 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
                 ),
               );
             }
+            if (event.isComplete)
+              await caveats.noteEnd(services, event.progress.scannedRecords, found.length > 0, signal);
             const isEnd = event.isComplete && found.length < query.limit;
             const rest = {
               progress: event.progress satisfies ScanProgress,
               faults: addFaults(event.summaries),
-              ...caveatsOf(topic, place),
+              ...caveats.with(place.gaps),
               ...(event.isComplete ? { isComplete: true } : {}),
               // In every line, so that a search that was stopped can go on.
               ...cursorsAround(place, found, isEnd),

@@ -30,8 +30,11 @@ export function answerOf(
     const finished = withTypes(aggregations.finish(findings.aggregations), request.typedAggregations);
     parts.push(`"aggregations":${toJson(finished)}`);
   }
-  const warnings = search.warnings();
+  const { correction, hints = [] } = search.advice;
+  const warnings = [...search.warnings(), ...search.advice.warnings];
   if (warnings.length > 0) parts.push(`"warnings":${JSON.stringify(warnings)}`);
+  if (correction !== undefined) parts.push(`"correction":${JSON.stringify(correction)}`);
+  if (hints.length > 0) parts.push(`"hints":${JSON.stringify(hints)}`);
   for (const [name, value] of Object.entries(more)) parts.push(`${JSON.stringify(name)}:${JSON.stringify(value)}`);
   return `{${parts.join(',')}}`;
 }

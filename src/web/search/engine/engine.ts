@@ -1,9 +1,12 @@
 import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
+import { scanHints } from '../../scan/index.ts';
+import { warningsOf } from '../advice/query-warnings.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest } from '../request/search-request.ts';
 import { answerOf } from './answer.ts';
+import { fruitlessHint, visibleHints } from './query-advice.ts';
 import { RunningSearch } from './running-search.ts';
 import type { SearchIndex } from './search-index.ts';
 import { chosenTopics, type TopicChoice, withRecords } from './topics.ts';
@@ -14,6 +17,8 @@ const SEARCHES_MAX = 32;
 export interface Search {
   readonly running: RunningSearch;
   readonly startMs: number;
+  /** Completes the advice of a search that has run. */
+  readonly advise?: (signal: AbortSignal) => Promise<void>;
 }
 
 /** Runs the searches of all users. */
@@ -46,10 +51,19 @@ export class SearchEngine {
       request,
       task: { body: toJson(body ?? {}), nowMs, aggregationBytesMax },
     });
-    return { running, startMs };
+    running.advice = warningsOf(visibleHints(request.typed));
+    const advise = async (signal: AbortSignal): Promise<void> => {
+      const hints = await scanHints(services, running.scanned(), performance.now() - startMs);
+      const text = request.typed.find(({ syntax }) => syntax === 'chronik')?.text;
+      const isFruitless = text !== undefined && running.isComplete && !request.after && running.findings().total === 0;
+      const names = topics.map(({ name }) => name!);
+      const found = isFruitless ? warningsOf([await fruitlessHint(this, services, names, text, signal)]) : undefined;
+      running.advice = { ...(found?.warnings.length ? found : running.advice), hints };
+    };
+    return { running, startMs, advise };
   }
 
-  async run({ running }: Search, signal: AbortSignal): Promise<void> {
+  async run({ running, advise }: Search, signal: AbortSignal): Promise<void> {
     if (this.#count >= SEARCHES_MAX)
       throw new SearchError(
         `${SEARCHES_MAX} searches are running: try again in a moment`,
@@ -63,6 +77,7 @@ export class SearchEngine {
     } finally {
       this.#count--;
     }
+    if (!signal.aborted) await advise?.(signal);
   }
 
   /** Returns the response as JSON. */

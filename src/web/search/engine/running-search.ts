@@ -14,6 +14,7 @@ import {
   type ScanProgress,
   type ScanRange,
 } from '../../scan/index.ts';
+import type { QueryWarnings } from '../advice/query-warnings.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
 import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
@@ -64,6 +65,8 @@ export class RunningSearch {
   readonly partitions: number;
   isComplete = false;
   isTimedOut = false;
+  /** Set by the engine: what the query probably does not mean, and how to make it faster. */
+  advice: QueryWarnings & { readonly hints?: readonly string[] } = { warnings: [] };
   readonly #services: WebServices;
   readonly #scanner: Scanner;
   readonly #index: SearchIndex | undefined;
@@ -166,6 +169,11 @@ export class RunningSearch {
     for (const { progress } of this.#states.values())
       for (const name of Object.keys(sum) as (keyof SearchProgress)[]) sum[name] += progress[name];
     return sum;
+  }
+
+  /** The number of scanned records by topic. */
+  scanned(): Map<string, number> {
+    return new Map([...this.#states].map(([topic, { progress }]) => [topic, progress.scannedRecords]));
   }
 
   async #search(topic: string, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,9 @@
+import { hintFor } from '../advice/hints.ts';
+import { sentenceOf } from '../advice/query-warnings.ts';
 import { listOf, Options, onlyEntry } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { wordsOf } from '../text/words.ts';
+import { dateStyle } from '../time/date-style.ts';
 import { boosted, type Clause, everything, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf, boolClause } from './combine.ts';
 import { translate } from './comparisons.ts';
@@ -22,6 +25,21 @@ const TRANSLATED_MAX = 10_000;
 /** Compiles queries in the language of Elasticsearch. Throws SearchError for what is wrong or not supported. */
 export function compileQuery(query: unknown, context: QueryContext): Clause {
   return query === undefined || query === null ? everything() : new QueryCompiler(context).compile(query);
+}
+
+/** As `compileQuery`. The error for a text in the syntax of another language says what would work. */
+export function compileWithHints(
+  query: unknown,
+  context: QueryContext & Required<Pick<QueryContext, 'typed'>>,
+): Clause {
+  try {
+    return compileQuery(query, context);
+  } catch (error) {
+    const last = context.typed.findLast(({ syntax }) => syntax === 'chronik');
+    const hint = last && hintFor(last.text, 'q');
+    if (hint === undefined || !(error instanceof SearchError)) throw error;
+    throw new SearchError(`${error.message}. ${sentenceOf(hint)}`, error.type, error.statusCode);
+  }
 }
 
 class QueryCompiler implements Compiler {
@@ -63,8 +81,12 @@ class QueryCompiler implements Compiler {
   }
 
   filters(queries: unknown): readonly Clause[] {
+    return this.within({ scoring: undefined }, queries);
+  }
+
+  within(changes: Partial<QueryContext>, queries: unknown): readonly Clause[] {
     const { context } = this;
-    this.context = { ...context, scoring: undefined };
+    this.context = { ...context, ...changes };
     const clauses = this.list(queries);
     this.context = context;
     return clauses;
@@ -92,6 +114,9 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     const text = options.string('query');
     if (text === undefined) throw options.wrong('query', 'a text');
     if (text.length > TRANSLATED_MAX) throw tooLarge(`a query may have ${TRANSLATED_MAX} characters`);
+    const { context } = compiler;
+    context.typed?.push({ text, syntax: 'chronik' });
+    const recordDates = dateStyle(context.nowMs, undefined, options.string('time_zone'));
     const { query } = translate(text);
     // Words may match in different fields, and a word with punctuation, such as order-42, is a phrase.
     const clause = { query_string: { query, default_operator: 'and', auto_generate_phrase_queries: true } };
@@ -99,7 +124,7 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     const needsFilter = compiler.context.scoring !== undefined && query !== text.trim();
     return compiler.finish(
       options,
-      () => compiler.list(needsFilter ? { bool: { filter: clause, should: clause } } : clause)[0]!,
+      () => compiler.within({ recordDates }, needsFilter ? { bool: { filter: clause, should: clause } } : clause)[0]!,
     );
   },
   bool: (value, compiler) => {

@@ -1,15 +1,31 @@
+import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
 import type { Scoring } from '../score/bm25.ts';
 import type { DateStyle } from '../time/date-style.ts';
 import type { Clause } from './clause.ts';
+
+/** A query that someone has written as text. */
+export interface TypedQuery {
+  readonly text: string;
+  readonly syntax: 'chronik' | 'lucene';
+}
 
 export interface QueryContext {
   /** The value of `now`, shared by all threads of a search. */
   readonly nowMs: number;
   readonly dates: DateStyle;
   readonly fields: RequestFields;
+  /** Replaces `dates` for the record's timestamp. Times in values are shown as they are written, and read that way. */
+  readonly recordDates?: DateStyle | undefined;
+  /** Collects the texts, which are checked for likely mistakes. */
+  readonly typed?: TypedQuery[];
   /** Undefined if scores are not needed. */
   readonly scoring: Scoring | undefined;
   /** Collects the queries that have a `_name`. */
   readonly named: Map<string, Clause>;
+}
+
+/** How the dates that a query compares with this field are read. */
+export function datesFor({ place }: Field, { dates, recordDates = dates }: QueryContext): DateStyle {
+  return place === 'timestamp' ? recordDates : dates;
 }

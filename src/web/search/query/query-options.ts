@@ -12,6 +12,8 @@ export interface Compiler {
   list(queries: unknown): readonly Clause[];
   /** Like `list`, without scoring. */
   filters(queries: unknown): readonly Clause[];
+  /** Like `list`, in a changed context. */
+  within(changes: Partial<QueryContext>, queries: unknown): readonly Clause[];
   /** Reads the options that every query has, and refuses those that are left. */
   finish(options: Options, make: () => Clause): Clause;
 }

@@ -2,6 +2,7 @@ import { SearchError } from '../request/search-error.ts';
 import { wordsOf } from '../text/words.ts';
 import { boosted, type Clause, everything, NOTHING } from './clause.ts';
 import { boolClause } from './combine.ts';
+import { datesFor } from './context.ts';
 import { type MatchType, multiMatch } from './multi-match.ts';
 import { wildcardClause } from './patterns.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
@@ -133,7 +134,7 @@ class Parser {
     if (quoted !== undefined) return multiMatch(options, 'phrase', unescaped(quoted[1]!), {});
     const limits = this.#limits();
     if (limits !== undefined)
-      return inFields(options, (field) => rangeClause(field, { ...limits, dates: options.context.dates }));
+      return inFields(options, (field) => rangeClause(field, { ...limits, dates: datesFor(field, options.context) }));
     if (this.#take(/!(?=\s)/suy, false) !== undefined) return undefined;
     const word = this.#take(WORD, false)?.[0];
     if (word === undefined || (/^(?:AND|OR|NOT)$/.test(word) && !/[:~]/.test(this.#text[this.#at] ?? '')))

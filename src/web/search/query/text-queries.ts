@@ -31,6 +31,7 @@ export const TEXT_QUERIES: Readonly<Record<string, Compile>> = {
     const options = new Options(isObject(value) ? value : { query: value }, 'query_string');
     const { text, minimum, ...typed } = typedOptions(options, compiler);
     const { context } = compiler;
+    context.typed?.push({ text, syntax: 'lucene' });
     const own = {
       ...typed,
       ...matchTypeIn(options),

@@ -8,7 +8,7 @@ import { wordsOf } from '../text/words.ts';
 import { noDate } from '../time/date-style.ts';
 import { type Clause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf } from './combine.ts';
-import type { QueryContext } from './context.ts';
+import { datesFor, type QueryContext } from './context.ts';
 import { ALL, and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
 
 /**
@@ -117,7 +117,7 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
       const number = Number(askedValueWord(text)?.slice(VALUE_MARK.length));
       return Number.isInteger(number) ? [[number, number]] : [];
     }
-    const span = spanOf(text, context);
+    const span = spanOf(text, { ...context, dates: datesFor(field, context) });
     if (span === undefined) throw noDate(text, context.dates);
     return [span];
   });

@@ -4,7 +4,8 @@ import { placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { RequestFields } from '../document/request-fields.ts';
 import type { Clause } from '../query/clause.ts';
-import { compileQuery } from '../query/compile.ts';
+import { compileWithHints } from '../query/compile.ts';
+import type { TypedQuery } from '../query/context.ts';
 import { Wanted } from '../score/statistics.ts';
 import { durationMs } from '../time/calendar.ts';
 import { dateStyle } from '../time/date-style.ts';
@@ -36,6 +37,7 @@ export interface SearchRequest {
   readonly wanted: Wanted;
   /** The queries that have a `_name`. */
   readonly named: ReadonlyMap<string, Clause>;
+  readonly typed: readonly TypedQuery[];
   readonly sort: Sort;
   readonly from: number;
   readonly size: number;
@@ -79,7 +81,8 @@ export function compileRequest(
   const named = new Map<string, Clause>();
   const scoring = hasScores ? { wanted, statistics } : undefined;
   const context = { nowMs, dates: dateStyle(nowMs), fields: names, scoring, named };
-  const clause = compileQuery(options.any('query'), context);
+  const typed: TypedQuery[] = [];
+  const clause = compileWithHints(options.any('query'), { ...context, typed });
   const filtering = options.any('post_filter');
   if (filtering !== undefined)
     throw new SearchError('[search] does not support [post_filter]: put the filter into the query');
@@ -115,6 +118,7 @@ export function compileRequest(
     needed: names.needed,
     wanted,
     named,
+    typed,
     sort,
     from,
     size,

@@ -23,6 +23,11 @@ const shards = {
   description: 'Partitions. If some have failed, the answer is incomplete',
 };
 
+const notes = {
+  warnings: { ...listOf(text), description: 'What the answer lacks, and what the query probably does not mean' },
+  hints: { ...listOf(text), description: 'How to make the search faster' },
+};
+
 const sourceFields = {
   topic: text,
   partition: count,
@@ -63,9 +68,10 @@ const found = {
     type: 'object',
     description: 'As in Elasticsearch: value, or buckets with key and doc_count',
   }),
-  warnings: { ...listOf(text), description: 'What the answer lacks, and what the query probably does not mean' },
+  ...notes,
+  correction: object({ reason: text, label: text, text, kind: text }),
 };
-const FOUND_OPTIONAL = ['warnings', '_scroll_id', 'terminated_early', 'aggregations'];
+const FOUND_OPTIONAL = ['warnings', 'hints', 'correction', '_scroll_id', 'terminated_early', 'aggregations'];
 const streamed = {
   progress: object({ scanned_records: count, scanned_bytes: count, indexed_records: count, total_records: count }),
   is_running: { ...flag, description: 'With stream=true: further lines follow' },
@@ -93,7 +99,7 @@ function answers(description: string, schema: Schema, status = 200): Schema {
 
 export const ANSWERS = {
   search: answers('The hits.', object({ ...found, ...streamed }, [...FOUND_OPTIONAL, ...Object.keys(streamed)])),
-  count: answers('The number of matches.', object({ count, _shards: shards })),
+  count: answers('The number of matches.', object({ count, _shards: shards, ...notes }, Object.keys(notes))),
   several: answers(
     'An answer or an error for each search.',
     object({ took: count, responses: listOf({ anyOf: [object({ ...found, status: count }, FOUND_OPTIONAL), error] }) }),

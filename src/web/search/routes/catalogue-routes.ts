@@ -25,7 +25,7 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
     const { kafka } = reply.request.services;
     const topics = await chosenTopics(kafka, expression);
     const counts = await recordCounts(kafka, topics);
-    const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!) ?? 0, statusOf(topic.name!)));
+    const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!), statusOf(topic.name!)));
     const rows = arranged(all, query);
     const acceptsJson = /^application\/(?:vnd\.elasticsearch\+)?json[^,]*$/.test(reply.request.headers.accept ?? '');
     if (query['format'] === 'json' || (query['format'] === undefined && acceptsJson))
@@ -112,6 +112,7 @@ async function createTopic(
   throw new SearchError(reason, isThere ? 'resource_already_exists_exception' : 'illegal_argument_exception');
 }
 
+/** Leaves out the topics with a partition that does not answer at once. */
 async function recordCounts(
   kafka: KafkaClient,
   topics: readonly MetadataResponseTopic[],
@@ -120,21 +121,24 @@ async function recordCounts(
     all.map((each) => ({ topic: name!, partition: each.partitionIndex })),
   );
   const [starts, ends] = await Promise.all([
-    offsetsAt(kafka, partitions, EARLIEST),
-    offsetsAt(kafka, partitions, LATEST),
+    offsetsAt(kafka, partitions, EARLIEST, { patienceMs: 500 }),
+    offsetsAt(kafka, partitions, LATEST, { patienceMs: 500 }),
   ]);
   const counts = new Map<string, number>();
+  const unknown = new Set<string>();
   for (const partition of partitions) {
     const [start, end] = [starts.get(partitionKey(partition)), ends.get(partitionKey(partition))];
     if (typeof start === 'number' && typeof end === 'number')
       counts.set(partition.topic, (counts.get(partition.topic) ?? 0) + end - start);
+    else unknown.add(partition.topic);
   }
+  for (const topic of unknown) counts.delete(topic);
   return counts;
 }
 
 function rowOf(
   topic: MetadataResponseTopic,
-  records: number,
+  records: number | undefined,
   status: IndexStatus | undefined,
 ): Readonly<Record<string, string>> {
   const { partitions } = topic;
@@ -146,7 +150,7 @@ function rowOf(
     uuid: topic.topicId,
     pri: String(partitions.length),
     rep: String(Math.max(0, (partitions[0]?.replicaNodes.length ?? 1) - 1)),
-    'docs.count': String(records),
+    'docs.count': records === undefined ? '' : String(records),
     'docs.deleted': '0',
     'store.size': size,
     'pri.store.size': size,

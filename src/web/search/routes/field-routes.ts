@@ -6,7 +6,7 @@ import { chosenTopics } from '../engine/topics.ts';
 import { listOf, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';
-import { type Mapping, mappingOf } from './mapping.ts';
+import { type Mapping, mappingOf, typesIn } from './mapping.ts';
 import { checkParameters, choiceIn } from './search-parameters.ts';
 
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonly<Record<string, string>> }>;
@@ -80,11 +80,4 @@ function capabilitiesOf(mappings: ReadonlyMap<string, Mapping>, names: readonly 
     },
   );
   return { indices: [...mappings.keys()], fields: Object.fromEntries(fields) };
-}
-
-function typesIn({ properties, fields }: Mapping, prefix: string): (readonly [name: string, type: string])[] {
-  return Object.entries({ ...properties, ...fields }).flatMap(([name, own]) => [
-    [prefix + name, own.type ?? 'object'] as const,
-    ...typesIn(own, `${prefix}${name}.`),
-  ]);
 }

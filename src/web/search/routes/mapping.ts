@@ -1,11 +1,15 @@
 import type { WebServices } from '../../api/index.ts';
 import { isText } from '../document/values.ts';
-import type { SearchEngine } from '../engine/engine.ts';
 import { isObject } from '../request/json-object.ts';
 
 /** Newest records of a topic whose fields are described. */
 const RECORDS = 200;
 const FIELDS_MAX = 1_000;
+
+/** The search engine, which also asks for mappings itself. */
+export interface Searcher {
+  answer(services: WebServices, topic: string, body: unknown, signal: AbortSignal): Promise<string>;
+}
 
 export interface Mapping {
   properties?: Record<string, Mapping>;
@@ -26,7 +30,7 @@ const PLACE: Readonly<Record<string, Mapping>> = {
  * its own.
  */
 export async function mappingOf(
-  engine: SearchEngine,
+  engine: Searcher,
   services: WebServices,
   topic: string,
   signal: AbortSignal,
@@ -39,6 +43,14 @@ export async function mappingOf(
   const budget = { left: FIELDS_MAX };
   for (const { _source } of hits.hits) describe(mapping, _source, budget);
   return mapping;
+}
+
+/** The full names and types of all fields. */
+export function typesIn({ properties, fields }: Mapping, prefix: string): (readonly [name: string, type: string])[] {
+  return Object.entries({ ...properties, ...fields }).flatMap(([name, own]) => [
+    [prefix + name, own.type ?? 'object'] as const,
+    ...typesIn(own, `${prefix}${name}.`),
+  ]);
 }
 
 function describe(mapping: Mapping, value: unknown, budget: { left: number }): void {

@@ -61,14 +61,14 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
       disconnectSignal(reply),
       choiceIn(query),
     );
-    const { hits, timed_out: isTimedOut, _shards } = JSON.parse(text);
+    const { hits, timed_out: isTimedOut, _shards, warnings, hints } = JSON.parse(text);
     if (isTimedOut)
       throw new SearchError(
         'counting took too long: give more time with timeout=5m, or ask for less',
         'timeout_exception',
         504,
       );
-    return sendJson(reply, JSON.stringify({ count: hits.total.value, _shards }));
+    return sendJson(reply, JSON.stringify({ count: hits.total.value, _shards, warnings, hints }));
   };
   const several = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
     const signal = disconnectSignal(reply);

@@ -7,6 +7,7 @@ import {
   type KafkaClient,
   LATEST,
   type ListedGroup,
+  missingCoordinators,
   offsetsAt,
   partitionKey,
   ResourceType,
@@ -200,7 +201,8 @@ function distinct(partitions: readonly TopicPartition[]): TopicPartition[] {
 }
 
 async function completeGroupList(kafka: KafkaClient): Promise<readonly ListedGroup[]> {
-  const { groups, silent } = await allGroups(kafka);
+  const [{ groups, ...listed }, missing] = await Promise.all([allGroups(kafka), missingCoordinators(kafka)]);
+  const silent = [...listed.silent, ...missing];
   if (silent.length === 0) return groups;
   const hint = 'check `chronik cluster status`, and run the query again';
   throw queryError(`the groups of ${silent.join(', ')} could not be listed`, {

@@ -110,6 +110,10 @@ export class QueryRun {
       try {
         await views.create(topics, syntax, uses, this.#adaptation.concessions);
         if (!this.#query.allowsPartial && !READS_NO_RECORDS.test(sql)) this.#missing.assertNone();
+        const sizes = [...views.byId.values()].map(
+          ({ topic, ranges }) => [topic, ranges.reduce((sum, { from, to }) => sum + to - from, 0)] as const,
+        );
+        this.#parts.send({ kind: 'topics', offsets: new Map(sizes) });
         const isZoned = this.#query.timeZone !== undefined;
         const run = { sql, parameters, format, isZoned, rowsMax: this.#rowsMax(), file: this.#file };
         const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);

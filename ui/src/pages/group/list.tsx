@@ -1,4 +1,14 @@
-import { Button, Checkbox, type Column, ErrorNotice, Name, Page, SearchBox, Table } from '../../components/index.ts';
+import {
+  Button,
+  Caveats,
+  Checkbox,
+  type Column,
+  ErrorNotice,
+  Name,
+  Page,
+  SearchBox,
+  Table,
+} from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
 import { href, place, setQuery } from '../../navigation.ts';
@@ -82,6 +92,7 @@ export function GroupList() {
   const { state, type, topic, problems } = chosen;
   const { table, data, error, reload } = useList<GroupRow, GroupsAnswer>('_api/groups', 'groups', chosen, EVERY_MS);
   const isFiltered = filter.value !== '' || Object.values(chosen).some(Boolean);
+  const isComplete = data?.warnings.length === 0;
   const states = [...new Set([...(data?.states ?? []), ...(state ? [state] : [])])];
   return (
     <Page title="Groups">
@@ -96,13 +107,18 @@ export function GroupList() {
         <Choice label="Type" value={type ?? ''} options={TYPES} onChange={(value) => setQuery({ type: value })} />
         {topic && <Button onClick={() => setQuery({ topic: null })}>Topic {topic} ✕</Button>}
         <Checkbox
-          label={`Only problems${data === undefined ? '' : ` (${formatCount(data.problems)})`}`}
+          label={`Only problems${!isComplete ? '' : ` (${formatCount(data.problems)})`}`}
           checked={problems === 'true'}
           onChange={(value) => setQuery({ problems: value })}
         />
-        <output>{data === undefined ? '' : formatCounted(data.total, 'group')}</output>
+        <output>
+          {data === undefined || (!isComplete && data.total === 0)
+            ? ''
+            : `${isComplete ? '' : 'at least '}${formatCounted(data.total, 'group')}`}
+        </output>
       </div>
       {error !== undefined && <ErrorNotice error={error} onRetry={reload} />}
+      <Caveats of={data} />
       {data !== undefined && (
         <Table
           label="Groups"
@@ -111,9 +127,11 @@ export function GroupList() {
           defaultSort="-problem"
           {...table}
           empty={
-            isFiltered
-              ? 'No group matches.'
-              : 'There are no groups yet. A consumer with a group.id creates one when it starts.'
+            !isComplete
+              ? 'The groups cannot be listed completely now.'
+              : isFiltered
+                ? 'No group matches.'
+                : 'There are no groups yet. A consumer with a group.id creates one when it starts.'
           }
         />
       )}

@@ -1,10 +1,10 @@
 import { useEffect } from 'preact/hooks';
 import { type Column, Name, Section, Table } from '../../components/index.ts';
-import { formatBytes, formatCount, formatRate } from '../../format.ts';
+import { formatBytes, formatRate, formatTotal } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
 import type { GroupRow, GroupsAnswer } from '../group/types.ts';
-import { ProblemBadge, StateBadge } from '../group/words.tsx';
+import { lagText, ProblemBadge, StateBadge } from '../group/words.tsx';
 
 const EVERY_MS = 5_000;
 /** The server has rates about a second after the first request. */
@@ -13,17 +13,19 @@ const RATES_MS = 1_200;
 interface Topic {
   readonly name: string;
   readonly messagesPerSecond: number | null;
-  readonly sizeBytes: number;
+  readonly sizeBytes: number | null;
+  readonly incomplete: readonly string[];
 }
 
 const topicColumns: readonly Column<Topic>[] = [
   { title: 'Topic', isWide: true, cell: ({ name }) => <Name text={name} href={href(['topics', name])} /> },
   {
     title: 'Records/s',
-    cell: ({ messagesPerSecond }) => (messagesPerSecond === null ? 'measuring…' : formatRate(messagesPerSecond)),
+    cell: (topic) =>
+      formatTotal(topic, 'messagesPerSecond', (rate) => (rate === null ? 'measuring…' : formatRate(rate))),
     isNumber: true,
   },
-  { title: 'Size', cell: ({ sizeBytes }) => formatBytes(sizeBytes), isNumber: true },
+  { title: 'Size', cell: (topic) => formatTotal(topic, 'sizeBytes', formatBytes), isNumber: true },
 ];
 
 /** The busiest topics or, without traffic, those with the newest records. */
@@ -32,7 +34,8 @@ export function BusyTopics() {
     everyMs: EVERY_MS,
   });
   useEffect(() => {
-    if (data?.topics[0]?.messagesPerSecond !== null) return undefined;
+    if (data?.topics[0]?.messagesPerSecond !== null || data.topics[0].incomplete.includes('messagesPerSecond'))
+      return undefined;
     const timer = setTimeout(reload, RATES_MS);
     return () => clearTimeout(timer);
   }, [data]);
@@ -45,7 +48,11 @@ export function BusyTopics() {
 
 const groupColumns: readonly Column<GroupRow>[] = [
   { title: 'Group', isWide: true, cell: ({ group }) => <Name text={group} href={href(['groups', group])} /> },
-  { title: 'Lag', cell: ({ lag }) => formatCount(lag), isNumber: true },
+  {
+    title: 'Lag',
+    cell: ({ lag, unknownLagCount, topicCount }) => (topicCount === 0 ? '–' : lagText(lag, unknownLagCount)),
+    isNumber: true,
+  },
   {
     title: 'State',
     cell: (row) => (row.problem === null ? <StateBadge state={row.state} /> : <ProblemBadge group={row} />),
@@ -61,7 +68,13 @@ export function WaitingGroups() {
         columns={groupColumns}
         rows={data?.groups ?? []}
         keyOf={({ group }) => group}
-        empty="No consumer group has read anything yet."
+        empty={
+          data === undefined
+            ? 'Loading…'
+            : data.warnings.length > 0
+              ? 'The groups cannot be listed now.'
+              : 'No consumer group has read anything yet.'
+        }
       />
     </Section>
   );

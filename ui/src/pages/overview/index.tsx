@@ -1,6 +1,6 @@
 import { may } from '../../access.ts';
 import { Badge, ErrorNotice, Notice, Page, PageLink, Section, Stats } from '../../components/index.ts';
-import { formatBytes, formatCount, formatCounted } from '../../format.ts';
+import { formatBytes, formatCount, formatCounted, formatTotal } from '../../format.ts';
 import { lazy } from '../../lazy.tsx';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
@@ -16,10 +16,11 @@ export interface Overview {
   readonly nodesUp: number;
   readonly topics: number;
   readonly partitions: number;
-  readonly records: number;
-  readonly sizeBytes: number;
+  readonly records: number | null;
+  readonly sizeBytes: number | null;
   readonly remoteSizeBytes: number | null;
-  readonly groups: number;
+  readonly groups: number | null;
+  readonly incomplete: readonly string[];
   readonly bootstrap: readonly string[];
   readonly problems: readonly Problem[];
   readonly unchecked: readonly string[];
@@ -51,12 +52,12 @@ export default function OverviewPage() {
               ],
               ['Topics', <a href={href(['topics'])}>{formatCount(data.topics)}</a>],
               ['Partitions', formatCount(data.partitions)],
-              ['Records', formatCount(data.records)],
-              ['Size', formatBytes(data.sizeBytes)],
+              ['Records', formatTotal(data, 'records')],
+              ['Size', formatTotal(data, 'sizeBytes', formatBytes)],
               ...(data.remoteSizeBytes === null
                 ? []
-                : [['In the object store', formatBytes(data.remoteSizeBytes)] as const]),
-              ['Groups', <PageLink to={href(['groups'])}>{formatCount(data.groups)}</PageLink>],
+                : [['In the object store', formatTotal(data, 'remoteSizeBytes', formatBytes)] as const]),
+              ['Groups', <PageLink to={href(['groups'])}>{formatTotal(data, 'groups')}</PageLink>],
             ]}
           />
           {data.topics === 0 && may('Create any topic') && <FirstSteps bootstrap={data.bootstrap} />}

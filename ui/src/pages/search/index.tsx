@@ -1,8 +1,9 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { Button, Empty, ErrorNotice, Field, Page, Select, Timestamp } from '../../components/index.ts';
+import { Button, Caveats, Empty, ErrorNotice, Field, Page, Select, Timestamp } from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
 import { place, setQuery } from '../../navigation.ts';
-import { QueryHints } from '../../query/query-hints.tsx';
+import { zoneName } from '../../preferences.ts';
+import { FixButton } from '../../query/fix-button.tsx';
 import { fieldsIn, knownFields } from './fields.ts';
 import { HitList } from './hit-list.tsx';
 import { MARK } from './marked-text.ts';
@@ -13,8 +14,6 @@ import { type Answer, type Hit, runSearch, useSearch } from './use-search.ts';
 
 const PAGE_HITS = 30;
 const BARS = 60;
-/** After a longer scan, the page suggests an index. */
-const SLOW_MS = 2_000;
 const PERIODS = [
   ['', 'All time'],
   ['now-15m', 'Last 15 minutes'],
@@ -34,11 +33,11 @@ const SORTS: Readonly<Record<string, unknown>> = {
 };
 
 /** Builds the request from the URL, which holds the whole search: text, topics, period and order. */
-function bodyOf(query: URLSearchParams): Record<string, unknown> | undefined {
+function bodyOf(query: URLSearchParams, zone: string): Record<string, unknown> | undefined {
   const [text = '', from, to] = ['q', 'from', 'to'].map((name) => query.get(name) ?? '');
   if (text === '' && from === '') return undefined;
   const time = { ...(from === '' ? {} : { gte: from }), ...(to === '' ? {} : { lt: to }) };
-  const must = text === '' ? { match_all: {} } : { chronik_query: { query: text } };
+  const must = text === '' ? { match_all: {} } : { chronik_query: { query: text, time_zone: zone } };
   return {
     query: from === '' && to === '' ? must : { bool: { must, filter: { range: { timestamp: time } } } },
     sort: SORTS[query.get('order') ?? ''] ?? SORTS[''],
@@ -48,14 +47,14 @@ function bodyOf(query: URLSearchParams): Record<string, unknown> | undefined {
   };
 }
 
-const FACETS = {
+const facetsIn = (zone: string) => ({
   track_total_hits: true,
   timeout: '1h',
   aggs: {
-    times: { auto_date_histogram: { field: 'timestamp', buckets: BARS } },
+    times: { auto_date_histogram: { field: 'timestamp', buckets: BARS, time_zone: zone } },
     topics: { terms: { field: '_index', size: 12 } },
   },
-};
+});
 
 export default function SearchPage() {
   const { query } = place.value;
@@ -65,8 +64,9 @@ export default function SearchPage() {
   useEffect(() => setText(query.get('q') ?? ''), [query.get('q')]);
   useEffect(() => setChosenTopics(topics), [topics]);
 
-  const body = useMemo(() => bodyOf(query), [query.toString()]);
-  const search = useSearch(topics, body === undefined ? undefined : JSON.stringify({ ...body, ...FACETS }));
+  const zone = zoneName.value;
+  const body = useMemo(() => bodyOf(query, zone), [query.toString(), zone]);
+  const search = useSearch(topics, body === undefined ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }));
   const { answer, error, isRunning, stop } = search;
   const submit = (): void => setQuery({ q: text.trim(), topics: chosenTopics.replace(/\s/g, '') });
   const from = query.get('from') ?? '';
@@ -103,14 +103,12 @@ export default function SearchPage() {
           />
         </div>
       </form>
-      <QueryHints
-        text={query.get('q') ?? ''}
-        kind="q"
-        topics={topics}
-        isFruitless={answer?.is_complete === true && answer.hits.hits.length === 0}
-        onFix={(q) => setQuery({ q })}
-      />
-      {error !== undefined && <ErrorNotice error={error} />}
+      <Caveats of={answer} onFix={({ text: q }) => setQuery({ q })} />
+      {error !== undefined && (
+        <ErrorNotice error={error}>
+          <FixButton text={query.get('q') ?? ''} onFix={(q) => setQuery({ q })} />
+        </ErrorNotice>
+      )}
       {body === undefined ? (
         <Hints />
       ) : (
@@ -203,14 +201,10 @@ function Status({ answer, isRunning, stop }: { answer: Answer | undefined; isRun
             {!isRunning && answer !== undefined && `, ${(answer.took / 1_000).toFixed(answer.took < 1_000 ? 2 : 1)} s`}
           </span>
         )}
+        {answer !== undefined && <span class="muted"> · times in {zoneName.value}</span>}
       </p>
       <progress max={Math.max(1, all)} value={scanned + indexed} aria-label="Searched records" hidden={!isRunning} />
       {isRunning && <Button onClick={stop}>Stop</Button>}
-      {!isRunning && indexed === 0 && (answer?.took ?? 0) > SLOW_MS && (
-        <p class="hint">
-          Topics with the setting <span class="code">searchable</span> have an index, and answer at once.
-        </p>
-      )}
     </div>
   );
 }
@@ -247,7 +241,9 @@ function Results({ answer, topics, body, isRunning }: ResultsProps) {
     setAtEnd(next.length < PAGE_HITS);
   };
 
-  if (hits.length === 0) return isRunning ? null : <NothingFound />;
+  if (hits.length === 0 && isRunning) return null;
+  if (hits.length === 0)
+    return answer.is_complete ? <NothingFound /> : <Empty>No match in the part that was searched.</Empty>;
   return (
     <>
       {aggregations !== undefined && (

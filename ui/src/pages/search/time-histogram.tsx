@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { Timestamp } from '../../components/index.ts';
+import { Timestamp, timeText } from '../../components/index.ts';
 import { formatCount } from '../../format.ts';
 import type { Bucket } from './use-search.ts';
 
@@ -62,7 +62,7 @@ export function TimeHistogram({ buckets, interval, onZoom }: TimeHistogramProps)
             <g key={key} class={isSelected ? 'selected' : ''}>
               <rect class="space" x={index} y={0} width={1} height={HEIGHT} />
               <rect class="bar" x={index + (1 - width) / 2} y={HEIGHT - height} width={width} height={height} />
-              <title>{`${new Date(Number(key)).toISOString()}: ${formatCount(doc_count)}`}</title>
+              <title>{`${timeText(Number(key))}: ${formatCount(doc_count)}`}</title>
             </g>
           );
         })}

@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import type { AnswerNotes } from '../../components/index.ts';
 import { requestLines, withQuery } from '../../request.ts';
 
 export interface Hit {
@@ -15,7 +16,7 @@ export interface Bucket {
   readonly doc_count: number;
 }
 
-export interface Answer {
+export interface Answer extends AnswerNotes {
   readonly took: number;
   readonly timed_out: boolean;
   readonly hits: {

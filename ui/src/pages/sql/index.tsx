@@ -3,6 +3,7 @@ import { Button, Notice, Page } from '../../components/index.ts';
 import { formatBytes, formatCount } from '../../format.ts';
 import { useLoad, useSettled } from '../../load.ts';
 import { place, setQuery } from '../../navigation.ts';
+import { zoneName } from '../../preferences.ts';
 import { Editor, insertText } from './editor.tsx';
 import { ExampleList } from './example-list.tsx';
 import { remember } from './queries.ts';
@@ -41,6 +42,10 @@ export default function Sql() {
     setText(asked);
     start(asked);
   }, [asked]);
+  // The times in the query, and its days, depend on the zone.
+  useEffect(() => {
+    if (run !== undefined && run.options.time_zone !== zoneName.value) start(run.query, run.options.allow_partial);
+  }, [zoneName.value]);
 
   const actions = (
     <>
@@ -73,6 +78,7 @@ export default function Sql() {
             <Mistake
               problem={run.problem}
               query={run.query}
+              onAllowPartial={() => start(run.query, true)}
               onShow={(position) => {
                 field.current!.focus();
                 field.current!.setSelectionRange(position, position);
@@ -118,7 +124,12 @@ function Reading({ progress }: { progress: Progress | undefined }) {
   );
 }
 
-function Mistake(props: { problem: Problem; query: string; onShow: (position: number) => void }) {
+function Mistake(props: {
+  problem: Problem;
+  query: string;
+  onShow: (position: number) => void;
+  onAllowPartial: () => void;
+}) {
   const { error, position, hint } = props.problem;
   const line = position === undefined ? undefined : props.query.slice(0, position).split('\n').length;
   return (
@@ -127,6 +138,9 @@ function Mistake(props: { problem: Problem; query: string; onShow: (position: nu
         {error}
         {hint !== undefined && <small>{hint}</small>}
       </span>
+      {props.problem.error_type === 'PartitionUnavailable' && (
+        <Button onClick={props.onAllowPartial}>Allow a partial result</Button>
+      )}
       {position !== undefined && <Button onClick={() => props.onShow(position)}>Show in line {line}</Button>}
     </Notice>
   );

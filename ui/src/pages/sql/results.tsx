@@ -1,5 +1,14 @@
 import { useMemo, useState } from 'preact/hooks';
-import { type Column, CopyButton, Dialog, LinkButton, Notice, Table, Timestamp } from '../../components/index.ts';
+import {
+  Caveats,
+  type Column,
+  CopyButton,
+  Dialog,
+  LinkButton,
+  Notice,
+  Table,
+  Timestamp,
+} from '../../components/index.ts';
 import { formatCount, formatCounted, formatDuration } from '../../format.ts';
 import { href, place } from '../../navigation.ts';
 import { withQuery } from '../../request.ts';
@@ -34,7 +43,9 @@ export function Results({ run }: { run: Run }) {
         const text = row.cells[index] ?? null;
         if (text === null) return <span class="null">NULL</span>;
         if (link !== undefined) return <a href={link(row)}>{text}</a>;
-        const ms = isTimeType(type) && type !== 'DATE' ? Date.parse(text) : Number.NaN;
+        // A time without a zone, like a date, is no instant and stays as it is.
+        if (isTimeType(type) && /T[\d:.]+$/.test(text)) return text.replace('T', ' ');
+        const ms = isTimeType(type) && text.endsWith('Z') ? Date.parse(text) : Number.NaN;
         if (!Number.isNaN(ms)) return <Timestamp ms={ms} />;
         const short = type === 'DOUBLE' ? withoutNoise(text) : text;
         if (short !== text) return <span title={text}>≈ {short}</span>;
@@ -44,19 +55,16 @@ export function Results({ run }: { run: Run }) {
   });
   return (
     <>
-      {run.warnings?.map((warning) => (
-        <Notice key={warning} tone="warn">
-          {warning}
-        </Notice>
-      ))}
+      <Caveats of={run} />
       {end !== undefined && <ResultCharts run={run} />}
       <div class="sql-outcome">
         <p class="hint" role="status">
           {formatCounted(run.rows.length, 'row')}
           {end !== undefined && ` in ${formatDuration(end.execution_time_ms)}`}
           {end?.truncated === true && '; there are more: give the query a LIMIT, or download all'}
+          {columns.some(({ type }) => isTimeType(type)) && ` · times in ${run.options.time_zone}`}
         </p>
-        {end !== undefined && <Downloads query={run.query} />}
+        {end !== undefined && <Downloads run={run} />}
       </div>
       <Table
         label="Result"
@@ -64,16 +72,22 @@ export function Results({ run }: { run: Run }) {
         rows={rows}
         keyOf={({ index }) => index}
         onRowClick={setOpened}
-        empty={end === undefined ? 'No rows yet.' : 'The query has no rows.'}
+        empty={
+          end === undefined
+            ? 'No rows yet.'
+            : run.options.allow_partial
+              ? 'No rows in the partitions that can be read.'
+              : 'The query has no rows.'
+        }
       />
       {opened !== undefined && <RowDialog run={run} row={opened} onClose={() => setOpened(undefined)} />}
     </>
   );
 }
 
-function Downloads({ query }: { query: string }) {
+function Downloads({ run: { query, options } }: { run: Run }) {
   const links = FORMATS.map(
-    ([format, title]) => [title, withQuery('_sql', { query, format, timeout_secs: 3600 })] as const,
+    ([format, title]) => [title, withQuery('_sql', { query, ...options, format, timeout_secs: 3600 })] as const,
   );
   if (links.some(([, address]) => address.length > ADDRESS_LENGTH_MAX)) return null;
   return (

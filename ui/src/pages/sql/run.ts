@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { zoneName } from '../../preferences.ts';
 import { requestLines } from '../../request.ts';
 
 export interface ResultColumn {
@@ -20,6 +21,7 @@ export interface Progress {
 
 export interface Problem {
   readonly error: string;
+  readonly error_type?: string;
   readonly position?: number;
   readonly hint?: string;
 }
@@ -27,11 +29,14 @@ export interface Problem {
 export interface Run {
   /** The query that ran; the editor's text may have changed since. */
   readonly query: string;
+  /** The options of the request, which downloads repeat. */
+  readonly options: { readonly time_zone: string; readonly allow_partial: boolean };
   readonly columns: readonly ResultColumn[];
   readonly rows: readonly ResultRow[];
   readonly progress?: Progress;
   readonly end?: { readonly truncated: boolean; readonly execution_time_ms: number };
   readonly warnings?: readonly string[];
+  readonly hints?: readonly string[];
   readonly problem?: Problem;
   readonly isStopped?: boolean;
 }
@@ -42,6 +47,7 @@ interface Line {
   readonly progress?: Progress;
   readonly end?: Run['end'];
   readonly warnings?: readonly string[];
+  readonly hints?: readonly string[];
   readonly error?: Problem;
 }
 
@@ -49,7 +55,7 @@ interface Line {
 export function useRun(): {
   run: Run | undefined;
   isRunning: boolean;
-  start: (query: string) => void;
+  start: (query: string, allowsPartial?: boolean) => void;
   stop: () => void;
 } {
   const [run, setRun] = useState<Run>();
@@ -58,20 +64,22 @@ export function useRun(): {
   const stop = useCallback(() => controller.current?.abort(), []);
   useEffect(() => stop, []);
 
-  const start = useCallback(async (query: string) => {
+  const start = useCallback(async (query: string, allowsPartial = false) => {
     controller.current?.abort();
     const own = new AbortController();
     controller.current = own;
-    let current: Run = { query, columns: [], rows: [] };
+    const options = { time_zone: zoneName.value, allow_partial: allowsPartial };
+    let current: Run = { query, options, columns: [], rows: [] };
     const change = (more: Partial<Run>): void => {
       current = { ...current, ...more };
       if (controller.current === own) setRun(current);
     };
-    const onLine = ({ columns, rows, progress, end, warnings, error }: Line): void => {
+    const onLine = ({ columns, rows, progress, end, warnings, hints, error }: Line): void => {
       if (columns !== undefined) change({ columns });
       if (progress !== undefined) change({ progress });
       if (end !== undefined) change({ end });
       if (warnings !== undefined) change({ warnings });
+      if (hints !== undefined) change({ hints });
       if (error !== undefined) change({ problem: error });
       if (rows === undefined) return;
       const from = current.rows.length;
@@ -80,7 +88,7 @@ export function useRun(): {
     setRunning(true);
     change({});
     try {
-      const body = { query, format: 'events' };
+      const body = { query, ...options, format: 'events' };
       await requestLines<Line>('_sql', { method: 'POST', body, signal: own.signal }, onLine);
     } catch (error) {
       if (own.signal.aborted) change({ isStopped: true });

@@ -2,6 +2,7 @@
 
 interface Result {
   readonly query: string;
+  readonly options?: { readonly time_zone: string };
   readonly columns: readonly { readonly name: string; readonly type: string }[];
   readonly rows: readonly { readonly cells: readonly (string | null)[] }[];
 }
@@ -54,7 +55,7 @@ export function timeCharts(result: Result): TimeCharts | undefined {
   const values = new Map<number, Map<string, number | null>>();
   const names = new Set<string>();
   for (const { cells } of rows) {
-    const at = cells[time] === null ? Number.NaN : Date.parse(cells[time]!);
+    const at = cells[time] === null ? Number.NaN : timeOf(cells[time]!, result);
     if (Number.isNaN(at)) continue;
     const row = values.get(at) ?? new Map<string, number | null>();
     values.set(at, row);
@@ -71,6 +72,12 @@ export function timeCharts(result: Result): TimeCharts | undefined {
   // The categories of one column share a chart, for comparison.
   if (texts.length === 1) return { times, charts: [series], measure: columns[numbers[0]!]!.name };
   return { times, charts: byScale(series), measure: undefined };
+}
+
+/** In a query with a zone, which is that of the browser, a date means local midnight. */
+function timeOf(text: string, { options }: Result): number {
+  const isLocalDate = (options?.time_zone ?? 'UTC') !== 'UTC' && !text.includes('T');
+  return Date.parse(isLocalDate ? `${text}T00:00` : text);
 }
 
 /** Series share an axis only if they are of a similar size. */

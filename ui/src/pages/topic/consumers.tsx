@@ -1,5 +1,5 @@
 import { bootstrapOption } from '../../bootstrap.ts';
-import { Badge, type Column, Empty, ErrorNotice, Section, Table } from '../../components/index.ts';
+import { Badge, Caveats, type Column, Empty, ErrorNotice, Section, Table } from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
@@ -73,10 +73,22 @@ function State({ state }: { state: string }) {
 /** The groups that read a topic. */
 export function Consumers({ topic }: { topic: string }) {
   const path = `_api/topics/${encodeURIComponent(topic)}/consumers`;
-  const { data, error, reload } = useLoad<{ groups: readonly Consumer[] }>(path, { everyMs: 4_000 });
+  const { data, error, reload } = useLoad<{ groups: readonly Consumer[]; warnings: readonly string[] }>(path, {
+    everyMs: 4_000,
+  });
   // Errors after the first load are shown above the tabs.
   if (data === undefined) return error === undefined ? null : <ErrorNotice error={error} onRetry={reload} />;
-  if (data.groups.length === 0) {
+  const isEmpty = data.groups.length === 0;
+  return (
+    <>
+      <Caveats of={data} />
+      {!(isEmpty && data.warnings.length > 0) && <Readers topic={topic} groups={data.groups} />}
+    </>
+  );
+}
+
+function Readers({ topic, groups }: { topic: string; groups: readonly Consumer[] }) {
+  if (groups.length === 0) {
     return (
       <Empty>
         <p>No group reads this topic.</p>
@@ -89,11 +101,11 @@ export function Consumers({ topic }: { topic: string }) {
       </Empty>
     );
   }
-  if (data.groups.length > DETAILED_MAX)
-    return <Table label="Groups" columns={groupColumns} rows={data.groups} keyOf={(row) => row.group} />;
+  if (groups.length > DETAILED_MAX)
+    return <Table label="Groups" columns={groupColumns} rows={groups} keyOf={(row) => row.group} />;
   return (
     <>
-      {data.groups.map((group) => (
+      {groups.map((group) => (
         <Section
           key={group.group}
           title={<a href={href(['groups', group.group])}>{group.group}</a>}

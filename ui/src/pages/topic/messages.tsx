@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
-import { Button, Empty, ErrorNotice, Notice } from '../../components/index.ts';
+import { Button, Caveats, Empty, ErrorNotice, Notice } from '../../components/index.ts';
 import { setQuery } from '../../navigation.ts';
-import { QueryHints } from '../../query/query-hints.tsx';
+import { FixButton } from '../../query/fix-button.tsx';
 import { isLikelyText, kindOf } from '../../query/syntax.ts';
 import { RequestError } from '../../request.ts';
 import { ColumnsDialog } from './messages/columns-dialog.tsx';
@@ -41,6 +41,8 @@ export function Messages({ topic, takesWrites }: { topic: string; takesWrites: b
   const hasUncommitted = view.isolation === 'read_uncommitted';
   const records = isLive ? tailed.records : loaded.records;
   const error = isLive ? tailed.error : loaded.error;
+  const caveats = isLive ? tailed.caveats : loaded.caveats;
+  const hasGaps = caveats?.gaps !== undefined;
   const reload = useCallback(() => setRound((each) => each + 1), []);
   const openRecord = useCallback(({ partition, offset }: RecordRow) => setQuery({ partition, offset }), []);
   useKeys(records, open && keyOf(open));
@@ -56,12 +58,7 @@ export function Messages({ topic, takesWrites }: { topic: string; takesWrites: b
   return (
     <>
       <Toolbar view={view} />
-      <QueryHints
-        {...findOf(view)}
-        topics={topic}
-        isFruitless={!isLive && loaded.isEnd && records.length === 0 && error === undefined}
-        onFix={find}
-      />
+      <Caveats of={caveats} onFix={({ text, kind }) => find(text, kind)} />
       <div class="messages-line">
         {isLive ? (
           <TailState tailed={tailed} isPaused={isPaused} onPause={goOn} />
@@ -95,6 +92,7 @@ export function Messages({ topic, takesWrites }: { topic: string; takesWrites: b
       {view.q !== '' && error instanceof RequestError && error.status === 400 ? (
         <Notice tone="bad">
           <span>{error.message}</span>
+          <FixButton text={view.q} onFix={find} />
           <Button onClick={() => find(view.q, 'search')}>Find it as text</Button>
         </Notice>
       ) : (
@@ -116,7 +114,9 @@ export function Messages({ topic, takesWrites }: { topic: string; takesWrites: b
           />
         ) : (
           error === undefined &&
-          (isSearch && !isLive ? (
+          (hasGaps && !isLive && !loaded.isLoading ? (
+            <Empty>{isSearch ? 'No match' : 'No records'} in the partitions that can be read.</Empty>
+          ) : isSearch && !isLive ? (
             <NoMatches view={view} loaded={loaded} />
           ) : (
             <NoRecords isLive={isLive} isLoading={loaded.isLoading} takesWrites={takesWrites} />
@@ -135,7 +135,9 @@ export function Messages({ topic, takesWrites }: { topic: string; takesWrites: b
         <ColumnsDialog records={records} columns={columns} onClose={() => setDialog(undefined)} />
       )}
       {dialog === 'import' && <ImportDialog topic={topic} onSent={reload} onClose={() => setDialog(undefined)} />}
-      {dialog === 'export' && <ExportDialog topic={topic} view={view} onClose={() => setDialog(undefined)} />}
+      {dialog === 'export' && (
+        <ExportDialog topic={topic} view={view} hasGaps={hasGaps} onClose={() => setDialog(undefined)} />
+      )}
       {dialog === 'redrive' && <RedriveDialog topic={topic} onDone={reload} onClose={() => setDialog(undefined)} />}
       {typeof dialog === 'object' && (
         <SendDialog

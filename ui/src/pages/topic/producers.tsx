@@ -1,4 +1,4 @@
-import { type Column, Empty, ErrorNotice, Notice, Table, Timestamp } from '../../components/index.ts';
+import { Caveats, type Column, Empty, ErrorNotice, Notice, Table, Timestamp } from '../../components/index.ts';
 import { formatCount } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
@@ -52,13 +52,19 @@ const columnsFor = (topic: string): readonly Column<Producer>[] => [
 /** The idempotent producers of a topic that the broker remembers. Most clients are idempotent by default. */
 export function Producers({ topic }: { topic: string }) {
   const path = `_api/topics/${encodeURIComponent(topic)}/producers`;
-  const { data, error, reload } = useLoad<{ total: number; producers: readonly Producer[] }>(path, { everyMs: 5_000 });
+  const { data, error, reload } = useLoad<{
+    total: number;
+    producers: readonly Producer[];
+    warnings: readonly string[];
+  }>(path, { everyMs: 5_000 });
   // Errors after the first load are shown above the tabs.
   if (data === undefined) return error === undefined ? null : <ErrorNotice error={error} onRetry={reload} />;
+  if (data.total === 0 && data.warnings.length > 0) return <Caveats of={data} />;
   if (data.total === 0)
     return <Empty>No idempotent producer has written here lately. Others leave no trace in the broker.</Empty>;
   return (
     <>
+      <Caveats of={data} />
       {data.total > data.producers.length && (
         <Notice>
           The latest {formatCount(data.producers.length)} of {formatCount(data.total)}.

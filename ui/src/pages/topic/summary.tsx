@@ -1,10 +1,11 @@
 import { may } from '../../access.ts';
 import { Age, Badge, Notice, Sparkline, Stats } from '../../components/index.ts';
-import { formatBytes, formatCount, formatRate } from '../../format.ts';
+import { formatBytes, formatCount, formatRate, formatTotal } from '../../format.ts';
 import { type Loaded, useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
 import { lagText } from '../group/words.tsx';
 import { retentionText } from '../topics/retention.ts';
+import { sizeText } from '../topics/size.ts';
 import type { TopicRow } from '../topics/types.ts';
 
 interface Activity {
@@ -24,11 +25,13 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
     <div class="topic-summary">
       <Stats
         items={[
-          ['Records/s', formatRate(data?.messagesPerSecond)],
-          ['Records', formatCount(data?.records)],
+          ['Records/s', formatTotal(data, 'messagesPerSecond', formatRate)],
+          ['Records', formatTotal(data, 'records')],
           ['Last record', <Age key="last" ms={data?.lastWriteMs} />],
-          ['Size', formatBytes(data?.sizeBytes)],
-          ...(data?.remoteSizeBytes == null ? [] : [['In store', formatBytes(data.remoteSizeBytes)] as const]),
+          ['Size', sizeText(data)],
+          ...(data?.remoteSizeBytes == null
+            ? []
+            : [['In store', formatTotal(data, 'remoteSizeBytes', formatBytes)] as const]),
           ['Partitions', formatCount(data?.partitions)],
           ['Replicas', formatCount(data?.replicas)],
           ['Retention', data === undefined ? '–' : retentionText(data)],
@@ -47,11 +50,13 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
   );
 }
 
-function LargestLag({ topic: { lagGroup, lagMax } }: { topic: TopicRow }) {
+function LargestLag({ topic: { lagGroup, lagMax, incomplete } }: { topic: TopicRow }) {
+  const isPartial = incomplete.includes('lagMax');
+  if (lagGroup === null && isPartial) return <>unknown</>;
   if (lagGroup === null) return <>{may('Describe any group') ? 'no groups' : '–'}</>;
   return (
     <a href={href(['groups', lagGroup])} title={`group ${lagGroup}`}>
-      {lagText(lagMax)}
+      {lagText(lagMax, Number(isPartial))}
     </a>
   );
 }

@@ -14,12 +14,13 @@ import {
   SearchBox,
   Table,
 } from '../../components/index.ts';
-import { formatBytes, formatCount, formatCounted, formatRate } from '../../format.ts';
+import { formatBytes, formatCount, formatCounted, formatRate, formatTotal } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
 import { href, place, setQuery } from '../../navigation.ts';
 import { lagText } from '../group/words.tsx';
 import { CreateTopic } from './create-topic.tsx';
 import { retentionText } from './retention.ts';
+import { sizeText } from './size.ts';
 import type { TopicRow } from './types.ts';
 
 const EVERY_MS = 4_000;
@@ -31,7 +32,7 @@ const remoteSize: Column<TopicRow> = {
   sort: 'remoteSizeBytes',
   isNumber: true,
   hint: 'What the object store has. Records may be there and on the disks.',
-  cell: ({ remoteSizeBytes }) => (remoteSizeBytes === null ? '' : formatBytes(remoteSizeBytes)),
+  cell: (topic) => (topic.remoteSizeBytes === null ? '' : formatTotal(topic, 'remoteSizeBytes', formatBytes)),
 };
 
 const columns: readonly Column<TopicRow>[] = [
@@ -40,17 +41,17 @@ const columns: readonly Column<TopicRow>[] = [
     title: 'Records/s',
     sort: 'messagesPerSecond',
     isNumber: true,
-    cell: (topic) => formatRate(topic.messagesPerSecond),
+    cell: (topic) => formatTotal(topic, 'messagesPerSecond', formatRate),
   },
   {
     title: 'Bytes/s',
     sort: 'bytesPerSecond',
     isNumber: true,
     isExtra: true,
-    cell: (topic) => formatBytes(topic.bytesPerSecond),
+    cell: (topic) => formatTotal(topic, 'bytesPerSecond', formatBytes),
   },
-  { title: 'Records', sort: 'records', isNumber: true, isMinor: true, cell: (topic) => formatCount(topic.records) },
-  { title: 'Size', sort: 'sizeBytes', isNumber: true, cell: (topic) => formatBytes(topic.sizeBytes) },
+  { title: 'Records', sort: 'records', isNumber: true, isMinor: true, cell: (topic) => formatTotal(topic, 'records') },
+  { title: 'Size', sort: 'sizeBytes', isNumber: true, cell: sizeText },
   {
     title: 'Partitions',
     sort: 'partitions',
@@ -67,7 +68,13 @@ const columns: readonly Column<TopicRow>[] = [
     cell: ({ lastWriteMs }) => <Age ms={lastWriteMs} />,
   },
   { title: 'Retention', isMinor: true, cell: retentionText },
-  { title: 'Groups', sort: 'groups', isNumber: true, isExtra: true, cell: (topic) => topic.groups || '' },
+  {
+    title: 'Groups',
+    sort: 'groups',
+    isNumber: true,
+    isExtra: true,
+    cell: (topic) => formatTotal(topic, 'groups', (count) => (count ? String(count) : '')),
+  },
   {
     title: 'Largest lag',
     sort: 'lagMax',
@@ -95,10 +102,11 @@ function NameAndState({ topic }: { topic: TopicRow }) {
 }
 
 function Lag({ topic }: { topic: TopicRow }) {
-  if (topic.lagGroup === null) return null;
+  const isPartial = topic.incomplete.includes('lagMax');
+  if (topic.lagGroup === null) return isPartial ? <>unknown</> : null;
   return (
     <a href={href(['groups', topic.lagGroup])} title={`group ${topic.lagGroup}`}>
-      {lagText(topic.lagMax)}
+      {lagText(topic.lagMax, Number(isPartial))}
     </a>
   );
 }

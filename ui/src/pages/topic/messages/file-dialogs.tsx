@@ -12,7 +12,17 @@ const FORMATS = [
 ] as const;
 
 /** Saves the records that the tab shows, and more of them. */
-export function ExportDialog({ topic, view, onClose }: { topic: string; view: View; onClose: () => void }) {
+export function ExportDialog({
+  topic,
+  view,
+  hasGaps,
+  onClose,
+}: {
+  topic: string;
+  view: View;
+  hasGaps: boolean;
+  onClose: () => void;
+}) {
   const [format, setFormat] = useState<(typeof FORMATS)[number][0]>('ndjson');
   const [limit, setLimit] = useState('10000');
   const path = withQuery(`${topicPath(topic)}/records/export`, { ...viewQuery(view), format, limit });
@@ -27,11 +37,18 @@ export function ExportDialog({ topic, view, onClose }: { topic: string; view: Vi
           onInput={setLimit}
           hint={`${isFiltered(view) ? 'The records that match the filter' : 'The records of this tab'}, in the order shown.`}
         />
+        {hasGaps && (
+          <Notice tone="warn">
+            A file would lack the partitions that cannot be read. To export the others, name them under Partitions.
+          </Notice>
+        )}
         <footer>
           <Button onClick={onClose}>Cancel</Button>
-          <a class="button primary" href={path} download onClick={onClose}>
-            Download
-          </a>
+          {!hasGaps && (
+            <a class="button primary" href={path} download onClick={onClose}>
+              Download
+            </a>
+          )}
         </footer>
       </div>
     </Dialog>

@@ -1,3 +1,4 @@
+import type { AnswerNotes } from '../../../components/index.ts';
 import { request, requestLines, withQuery } from '../../../request.ts';
 import type { RecordRow } from './types.ts';
 import { keyOf, topicPath } from './types.ts';
@@ -24,6 +25,11 @@ export interface Faults {
   };
 }
 
+export interface RecordNotes extends AnswerNotes {
+  /** Partitions that cannot be read. */
+  readonly gaps?: readonly { readonly partition: number }[];
+}
+
 export interface Loaded {
   readonly records: readonly RecordRow[];
   readonly isLoading: boolean;
@@ -35,9 +41,10 @@ export interface Loaded {
   /** The progress of a search. */
   readonly progress?: Progress;
   readonly faults?: Faults;
+  readonly caveats?: RecordNotes;
 }
 
-interface Page {
+interface Page extends RecordNotes {
   readonly records: readonly RecordRow[];
   readonly older?: string | null;
   readonly newer?: string;
@@ -158,14 +165,17 @@ export class Loader {
     });
   }
 
-  #add({ records, older, newer }: Page, isLast: boolean): void {
+  #add({ records, older, newer, ...notes }: Page, isLast: boolean): void {
     const known = new Set(this.#loaded.records.map(keyOf));
     const fresh = records.filter((record) => !known.has(keyOf(record)));
     const next = this.#isNewestFirst ? older : newer;
     this.#earlier ??= this.#isNewestFirst ? newer : older;
     if (next !== undefined && next !== null) this.#cursor = next;
     const all = fresh.length === 0 ? this.#loaded.records : [...this.#loaded.records, ...fresh];
-    this.#change({ records: all, isEnd: isLast || next === null });
+    // The list lacks the records of a gap even if the partition is back for a later page.
+    const before = this.#loaded.caveats;
+    const caveats = before?.gaps !== undefined && notes.gaps === undefined ? before : notes;
+    this.#change({ caveats, records: all, isEnd: isLast || next === null });
   }
 
   #change(changes: Partial<Loaded>): void {

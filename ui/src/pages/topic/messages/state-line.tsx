@@ -1,6 +1,7 @@
 import { Button, Timestamp } from '../../../components/index.ts';
 import { formatCount, formatCounted } from '../../../format.ts';
 import { setQuery } from '../../../navigation.ts';
+import { zoneName } from '../../../preferences.ts';
 import type { Faults, Loaded } from './loader.ts';
 import type { Tailed } from './tail.ts';
 
@@ -21,6 +22,7 @@ export function SearchState({ loaded, onStop, onMore }: { loaded: Loaded; onStop
           </>
         )}
       </span>
+      <span class="muted">times in {zoneName.value}</span>
       {isLoading ? <Button onClick={onStop}>Stop</Button> : !isEnd && <Button onClick={onMore}>Find more</Button>}
       {faults !== undefined && <FaultsLink faults={faults} />}
     </div>

@@ -1,4 +1,5 @@
 import { send, withQuery } from '../../../request.ts';
+import type { RecordNotes } from './loader.ts';
 import { type RecordRow, topicPath } from './types.ts';
 import { type View, viewQuery } from './view.ts';
 
@@ -19,6 +20,7 @@ export interface Tailed {
   readonly skipped: number;
   readonly isConnected: boolean;
   readonly error?: Error;
+  readonly caveats?: RecordNotes;
 }
 
 /** Follows a topic. */
@@ -75,7 +77,7 @@ export class Tail {
           signal: AbortSignal.any([signal, this.#connection.signal]),
           headers: this.#lastId === '' ? {} : { 'last-event-id': this.#lastId },
         });
-        this.#change({ isConnected: true });
+        this.#change({ isConnected: true, caveats: {} });
         const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
         let rest = '';
         for (let read = await reader.read(); !read.done; read = await reader.read()) {
@@ -89,6 +91,7 @@ export class Tail {
         // Retrying does not help an invalid filter, but does help while the server restarts.
         const status = (error as { status?: number }).status ?? 0;
         if (status >= 400 && status < 500) return this.#change({ isConnected: false, error: error as Error });
+        if (status === 503) this.#change({ caveats: { warnings: [(error as Error).message] } });
       }
       this.#change({ isConnected: false });
       await new Promise((resolve) => setTimeout(resolve, RECONNECT_MS));
@@ -108,6 +111,7 @@ export class Tail {
       this.#counted += value.count;
       this.#tailed = { ...this.#tailed, skipped: this.#tailed.skipped + value.count };
     } else if (type === 'failed') this.#tailed = { ...this.#tailed, error: new Error(value.error) };
+    else if (type === 'caveats') this.#tailed = { ...this.#tailed, caveats: value };
     else this.#unconfirmed.push(value);
     this.#timer ??= setTimeout(() => this.#draw(), DRAW_MS);
   }

@@ -1,4 +1,5 @@
 import { place, setQuery } from '../../../navigation.ts';
+import { zoneName } from '../../../preferences.ts';
 import type { FindKind } from '../../../query/syntax.ts';
 import { narrowed } from './conditions.ts';
 
@@ -13,6 +14,8 @@ export interface View {
   readonly filter: string;
   /** `read_uncommitted`, or empty. */
   readonly isolation: string;
+  /** The zone in which the times of `q` are read; a preference, and not in the URL. */
+  readonly timeZone: string;
 }
 
 export type StartKind = 'newest' | 'oldest' | 'offset' | 'time' | 'live';
@@ -27,6 +30,7 @@ export function readView(): View {
     q: text('q'),
     filter: text('filter'),
     isolation: text('isolation'),
+    timeZone: text('q') === '' ? '' : zoneName.value,
   };
 }
 
@@ -51,7 +55,7 @@ export function changeView(changes: Partial<View>): void {
 export function viewQuery(view: View): Record<string, string> {
   const { start, partitions, isolation } = view;
   const found = findOf(view);
-  const asked = found.kind === 'q' ? { query: found.text } : { [found.kind]: found.text };
+  const asked = found.kind === 'q' ? { query: found.text, timeZone: view.timeZone } : { [found.kind]: found.text };
   const query: Record<string, string> = { partitions, isolation };
   Object.assign(query, asked);
   const kind = startKind(start);

@@ -1,15 +1,6 @@
+import { escapeName, RANGE, STRING, translate, VARIABLE } from '../query/comparisons.ts';
 import { correctionOf } from './corrections.ts';
-import {
-  escapeName,
-  type FindKind,
-  isLikelyText,
-  isOnlyScript,
-  RANGE,
-  STRING,
-  translate,
-  VARIABLE,
-  withoutStrings,
-} from './syntax.ts';
+import { type FindKind, isLikelyText, isOnlyScript, withoutStrings } from './input-kinds.ts';
 
 /** Says that a query is probably not what was meant. */
 export interface QueryHint {
@@ -22,7 +13,7 @@ const ASSIGNMENT = new RegExp(
   String.raw`${STRING}|(?<![\w$.])(${VARIABLE}(?:\??\.[\w$]+|\[[^\]]*\])*\s*)=(?![=>])`,
   'g',
 );
-const SMALL_OPERATOR = new RegExp(String.raw`${STRING}|(?<=\s)(and|or|not)(?=\s)`, 'g');
+const SMALL_OPERATOR = new RegExp(String.raw`${STRING}|(?<=^|[\s()])(and|or|not|And|Or|Not)(?=[\s(])`, 'g');
 const RECORD_PATH = new RegExp(String.raw`(?<![\w$.:/])${VARIABLE}\??\.[\p{L}_$]`, 'gu');
 const OF_RECORD = new RegExp(`^(?:_?${VARIABLE}|_id|_index)$`);
 
@@ -46,23 +37,30 @@ export function hintFor(text: string, kind: FindKind, isFruitless = false): Quer
       fix: { label: 'Compare with ==', text: fixed, kind },
     };
   }
-  const { query, isOnlyQuery, fields, hasSingleEquals } = translate(text);
+  const { query, fields, hasSingleEquals } = translate(text);
   if (isOnlyScript(text) || calculates(text, fields))
     return {
       text: 'A query compares a field with a fixed value. Calculations, calls and comparisons of two fields need JavaScript, which runs only in Find on the page of a topic.',
     };
-  const fixed = text.replace(SMALL_OPERATOR, (token, word?: string) => word?.toUpperCase() ?? token);
-  if (fixed !== text && (isOnlyQuery || fields.length > 0))
-    return {
-      text: 'AND, OR and NOT are operators only in capital letters. In small letters they are searched as words.',
-      fix: { label: 'Use them as operators', text: fixed, kind },
-    };
+  const operators = smallOperatorHint(text);
+  if (operators !== undefined) return operators;
   const lists = alternativesOf(query);
   if (lists.some((parts) => parts.some((part) => /\s(?![-!])/.test(part))))
     return { text: 'Beside other conditions, OR needs brackets, or its conditions are optional: a AND (b OR c).' };
   if (lists.some((parts) => parts.some((part) => /^[-!]/.test(part))))
     return { text: 'Beside OR, an exclusion needs brackets, or it applies to all alternatives: a OR (NOT b).' };
   return hasSingleEquals ? { text: '= is read as a comparison with the whole value, like ==.' } : undefined;
+}
+
+/** For `and`, `or` and `not` in a text that has conditions, and so is no sentence. */
+export function smallOperatorHint(text: string): QueryHint | undefined {
+  const { isOnlyQuery, fields } = translate(text);
+  const fixed = text.replace(SMALL_OPERATOR, (token, word?: string) => word?.toUpperCase() ?? token);
+  if (fixed === text || !(isOnlyQuery || fields.length > 0)) return undefined;
+  return {
+    text: 'AND, OR and NOT are operators only in capital letters. In small letters they are searched as words.',
+    fix: { label: 'Use them as operators', text: fixed, kind: 'q' },
+  };
 }
 
 /** Whether a field appears anywhere but on the left of a condition, or a comparison contains arithmetic. */

@@ -1,4 +1,4 @@
-import { NAME, STRING } from './syntax.ts';
+import { NAME, STRING } from '../query/comparisons.ts';
 
 /** Conditions that people bring from SQL, mathematics or JavaScript, and the queries that they probably mean. */
 

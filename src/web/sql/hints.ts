@@ -1,0 +1,44 @@
+import type { WebServices } from '../api/index.ts';
+import { scanHints } from '../scan/index.ts';
+import type { EngineEvent } from './engine-process.ts';
+import { SqlError } from './sql-error.ts';
+
+export type QueryEvent =
+  | Exclude<EngineEvent, { readonly kind: 'topics' }>
+  /** How to make the query faster. Sent before the columns and rows. */
+  | { readonly kind: 'hints'; readonly hints: readonly string[] };
+
+/** Adds the hints for a slow scan to the events of a query, or to its timeout. */
+export async function* withHints(
+  services: WebServices,
+  events: AsyncIterable<EngineEvent>,
+): AsyncGenerator<QueryEvent, void> {
+  let offsets: ReadonlyMap<string, number> = new Map();
+  /** Set when the scan begins: the start of the engine takes long, but has nothing to do with the topic. */
+  let startMs: number | undefined;
+  let scannedRecords = 0;
+  let isDue = true;
+  const find = (): Promise<string[]> => {
+    const scanned = new Map([...offsets].map(([topic, count]) => [topic, Math.min(count, scannedRecords)]));
+    return scanHints(services, scanned, startMs === undefined ? 0 : performance.now() - startMs);
+  };
+  try {
+    for await (const event of events) {
+      if (event.kind === 'topics') {
+        ({ offsets } = event);
+        startMs ??= performance.now();
+        continue;
+      }
+      if (event.kind === 'progress') scannedRecords = Math.max(scannedRecords, event.progress.scannedRecords);
+      else if (isDue) {
+        isDue = false;
+        const hints = await find();
+        if (hints.length > 0) yield { kind: 'hints', hints };
+      }
+      yield event;
+    }
+  } catch (error) {
+    if (!(error instanceof SqlError && error.failure.type === 'Timeout')) throw error;
+    throw new SqlError({ ...error.failure, hint: [error.failure.hint, ...(await find())].join('\n') });
+  }
+}
