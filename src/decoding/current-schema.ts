@@ -1,7 +1,8 @@
 // Finds the schema with which queries read a topic's keys or values, and reads older records with it.
 import { isSystemError } from '../base/index.ts';
 import { avroType, protobufTypes, type SchemaSource, type StoredSchema } from '../schemas/index.ts';
-import { createCodec, type SchemaCodec } from './schema-codec.ts';
+import { createCodec } from './create-codec.ts';
+import type { SchemaCodec } from './schema-codec.ts';
 import type { Side } from './types.ts';
 
 export interface Current {

@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer';
 import type { AvroType, MessageType, StoredSchema } from '../schemas/index.ts';
-import { avroCodec } from './avro/codec.ts';
 import type { Projection } from './projection.ts';
 import type { SchemaMark } from './schema-mark.ts';
 import type { Decoded } from './types.ts';
@@ -35,13 +34,6 @@ export interface SchemaCodec {
   encode(value: unknown, type?: string, indexes?: Buffer): Encoded | Promise<Encoded>;
 }
 
-/** Decodes as a consumer with `current`, a schema of the same type. Throws an error that says what is wrong. */
-export async function createCodec(schema: StoredSchema, current?: StoredSchema): Promise<SchemaCodec> {
-  if (schema.type === 'JSON') return jsonCodec(schema);
-  if (schema.type === 'AVRO') return avroCodec(schema, current);
-  return (await import('./protobuf/codec.ts')).protobufCodec(schema, current);
-}
-
 /** Throws DecodeError and SyntaxError. */
 export function readJson(bytes: Buffer): Pick<Decoded, 'value' | 'source'> {
   const source = bytes.toString('utf8');
@@ -50,7 +42,7 @@ export function readJson(bytes: Buffer): Pick<Decoded, 'value' | 'source'> {
 }
 
 /** JSON Schema has no resolution: its consumers apply neither defaults nor other names. */
-function jsonCodec(schema: StoredSchema): SchemaCodec {
+export function jsonCodec(schema: StoredSchema): SchemaCodec {
   const { id } = schema;
   const format = 'json-schema';
   let validator: Promise<(value: unknown) => void> | undefined;

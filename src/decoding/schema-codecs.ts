@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { isSystemError } from '../base/index.ts';
 import { type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
+import { createCodec } from './create-codec.ts';
 import { type Current, currentCodec, findCurrent } from './current-schema.ts';
-import { createCodec, type SchemaCodec } from './schema-codec.ts';
+import type { SchemaCodec } from './schema-codec.ts';
 import type { Side } from './types.ts';
 
 /** Maximum number of cached codecs. */

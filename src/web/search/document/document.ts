@@ -1,6 +1,5 @@
-import { Decimal, type Decoded, type Decoder, type Format } from '../../../decoding/index.ts';
+import { Decimal, type Decoded, type Decoder, type Format, type Projection } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import type { DocumentNeeds } from './needs.ts';
 
 /** A record's location and timestamp, which the index knows without reading the record. */
 export interface Place {
@@ -29,6 +28,14 @@ export interface Document extends Place {
 export interface DocumentFormats {
   readonly keyFormat?: Format | undefined;
   readonly valueFormat?: Format | undefined;
+}
+
+/** The parts of a record that a search reads. */
+export interface DocumentNeeds {
+  /** Undefined if the key is neither read nor kept. */
+  readonly key: Projection | undefined;
+  readonly value: Projection;
+  readonly hasHeaders: boolean;
 }
 
 /** Formats whose values never contain bytes. */

@@ -1,13 +1,6 @@
 import { Projection } from '../../../decoding/index.ts';
+import type { DocumentNeeds } from './document.ts';
 import type { Field } from './field.ts';
-
-/** The parts of a record that a search reads. */
-export interface DocumentNeeds {
-  /** Undefined if the key is neither read nor kept. */
-  readonly key: Projection | undefined;
-  readonly value: Projection;
-  readonly hasHeaders: boolean;
-}
 
 /** Undefined if the fields cover all of a record. `hasHits`: documents may be `kept`. */
 export function needsOf(fields: readonly Field[], hasHits = false): DocumentNeeds | undefined {

@@ -2,10 +2,8 @@ import type { FormerNames } from '../../../decoding/index.ts';
 import type { FieldPath } from '../types/field-type.ts';
 import type { Syntax } from './syntax.ts';
 import { DECODED_KEY, DECODED_VALUE } from './topic-table.ts';
+import type { Synonyms } from './typed-values.ts';
 import type { Uses } from './uses.ts';
-
-/** Field names by the former names under which a query gets them too. */
-export type Synonyms = ReadonlyMap<string, string>;
 
 /** The renamed fields that one query calls by a former name. */
 export class RenamedFields {

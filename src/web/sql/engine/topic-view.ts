@@ -1,8 +1,7 @@
 import { INSTANT_MACRO } from '../duck/zone.ts';
 import type { FieldType } from '../types/field-type.ts';
-import type { Synonyms } from './renamed-fields.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
-import { literal, namedValues, type TypedValues } from './typed-values.ts';
+import { literal, namedValues, type Synonyms, type TypedValues } from './typed-values.ts';
 
 /** The columns that one query gets of a topic. */
 export interface ViewColumns {

@@ -1,6 +1,5 @@
 import { COLUMNS_MAX, WIDEN_MACRO } from '../duck/functions.ts';
 import type { FieldPath, FieldType, StructType } from '../types/field-type.ts';
-import type { Synonyms } from './renamed-fields.ts';
 
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
@@ -9,6 +8,9 @@ export function identifier(name: string): string {
 export function literal(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
+
+/** Field names by the former names under which a query gets them too. */
+export type Synonyms = ReadonlyMap<string, string>;
 
 /** A type as one query uses it. */
 export interface UsedStruct extends StructType {

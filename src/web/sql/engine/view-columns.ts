@@ -11,11 +11,11 @@ import {
   partsOf,
   TEXT,
 } from '../types/field-type.ts';
-import { RenamedFields, type Synonyms } from './renamed-fields.ts';
+import { RenamedFields } from './renamed-fields.ts';
 import type { Syntax } from './syntax.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
 import type { ViewColumns } from './topic-view.ts';
-import { sqlNames, type UsedStruct } from './typed-values.ts';
+import { type Synonyms, sqlNames, type UsedStruct } from './typed-values.ts';
 import type { Uses } from './uses.ts';
 
 /** Fallbacks that are enabled after earlier attempts of a query have failed. */
