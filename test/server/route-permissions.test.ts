@@ -98,13 +98,13 @@ describe('every route of the console, search, SQL and schema registry', () => {
     await web.close();
     services.kafka.close();
     chronik = await Chronik.start({
-      topics: ['secret'],
+      topics: ['secret', 'empty'],
       consolePort: 0,
       settings: {
         listeners: `SASL_PLAINTEXT://127.0.0.1:${await freePort()}`,
         'sasl.enabled.mechanisms': 'PLAIN',
         'sasl.jaas.config':
-          'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="x" user_nobody="x";',
+          'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="x" user_nobody="x" user_watcher="x";',
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
         'super.users': 'User:admin',
       },
@@ -165,6 +165,18 @@ describe('every route of the console, search, SQL and schema registry', () => {
     const body = { scroll_id: JSON.parse(first.text)._scroll_id };
     assert.equal((await ask('POST', '/_search/scroll', 'nobody', body)).status, 403);
     assert.equal((await ask('POST', '/_search/scroll', 'admin', body)).status, 200);
+  });
+
+  test("shows the columns of an empty topic's schema only to those who may read the topic", async () => {
+    const schema = JSON.stringify({ type: 'record', name: 'R', fields: [{ name: 'salary', type: 'int' }] });
+    assert.equal((await ask('POST', '/subjects/empty-value/versions', 'admin', { schema })).status, 200);
+    const rule = { ...acl, principal: 'watcher', operation: 'Describe', resourceName: 'empty' };
+    const added = await ask('POST', '/_api/access/acls', 'admin', rule);
+    assert.ok(added.status < 300, added.text);
+    for (const user of ['watcher', 'admin']) {
+      const { status, text } = await ask('POST', '/_sql', user, { query: 'describe empty', timeout_secs: 60 });
+      assert.deepEqual([status, text.includes('salary')], [200, user === 'admin'], text);
+    }
   });
 
   test('refuses a user without permissions, or shows nothing', async () => {

@@ -1,4 +1,4 @@
-import { batchRecords, eachRecord, type KafkaClient } from '../../../client/index.ts';
+import { batchRecords, eachRecord, type KafkaClient, mayRead } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
@@ -12,7 +12,7 @@ import {
 } from '../../scan/index.ts';
 import { queryError } from '../sql-error.ts';
 import type { Bounds } from './bounds.ts';
-import { topicSchemas } from './topic-schemas.ts';
+import { NO_SCHEMAS, type TopicSchemas, topicSchemas } from './topic-schemas.ts';
 import { TopicTable } from './topic-table.ts';
 
 /** Lifetime of the cached topic names. */
@@ -109,7 +109,7 @@ export class Catalog {
     const schemas = await topicSchemas(this.#schemas, name, table?.schemas);
     // The types that a schema has given to an empty table must not bind its first records.
     if (table === undefined || table.topicId !== id || table.schemas !== schemas || table.isOnlyDeclared) {
-      table = new TopicTable(name, id, this.#decoder, schemas, format);
+      table = new TopicTable(name, id, this.#decoder, await this.#ifReadable(name, schemas), format);
       if (this.#tables.size >= TABLES_MAX) this.#tables.delete(this.#tables.keys().next().value!);
       this.#tables.set(key, table);
     }
@@ -125,6 +125,12 @@ export class Catalog {
     if (isNew) await table.declareRest();
     table.sampledMs = performance.now();
     return table;
+  }
+
+  /** Sampling an empty topic reads nothing, so no broker would refuse a user who may only describe it. */
+  async #ifReadable(topic: string, schemas: TopicSchemas): Promise<TopicSchemas> {
+    if (schemas.key === undefined && schemas.value === undefined) return schemas;
+    return (await this.#kafka.metadata([topic], true)).topics.every(mayRead) ? schemas : NO_SCHEMAS;
   }
 
   /** Infers types from the records in the ranges. `bytesMax` applies to each range. */

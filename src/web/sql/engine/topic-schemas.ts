@@ -8,6 +8,8 @@ export interface TopicSchemas {
   readonly formerNames: FormerNames;
 }
 
+export const NO_SCHEMAS: TopicSchemas = { key: undefined, value: undefined, formerNames: new Map() };
+
 /** Returns `known` while it is up to date. */
 export async function topicSchemas(source: SchemaSource, topic: string, known?: TopicSchemas): Promise<TopicSchemas> {
   const newest = async (side: string) => (await source.newest?.(`${topic}-${side}`, 1))?.[0];
