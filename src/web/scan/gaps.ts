@@ -11,14 +11,18 @@ export interface Gap {
 
 const NAMED_MAX = 10;
 
+/** A leader needs a majority of the replicas, so waiting for one would not help. */
+export function cannotElect({ leaderId, replicaNodes, offlineReplicas }: MetadataResponsePartition): boolean {
+  return leaderId < 0 && 2 * offlineReplicas.length >= replicaNodes.length;
+}
+
 /** `error` is the last answer to a request for the partition. */
-export function gapOf(
-  { partitionIndex: partition, offlineReplicas: nodes }: MetadataResponsePartition,
-  error?: KafkaError,
-): Gap {
+export function gapOf(state: MetadataResponsePartition, error?: KafkaError): Gap {
+  const { partitionIndex: partition, offlineReplicas: nodes } = state;
   if (error !== undefined && !error.is(ErrorCode.LEADER_NOT_AVAILABLE, ErrorCode.NOT_LEADER_OR_FOLLOWER))
     return { partition, reason: `the leader answers ${error.message}` };
-  if (nodes.length === 0) return { partition, reason: 'no leader answers' };
+  // Without a majority of the cluster, the metadata does not learn which nodes are offline.
+  if (!cannotElect(state)) return { partition, reason: 'no leader answers' };
   const named = nodes.length === 1 ? `node ${nodes[0]} is` : `nodes ${nodes.toSorted((a, b) => a - b).join(', ')} are`;
   return { partition, reason: `${named} offline` };
 }

@@ -8,9 +8,8 @@ import {
   offsetsAt,
   partitionKey,
 } from '../../client/index.ts';
-import type { MetadataResponsePartition } from '../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../protocol/index.ts';
-import { type Gap, gapError, gapOf } from './gaps.ts';
+import { cannotElect, type Gap, gapError, gapOf } from './gaps.ts';
 import type { ScanRange } from './types.ts';
 
 /** Long enough for several rounds of an election. */
@@ -91,9 +90,4 @@ export async function resolveRange(kafka: KafkaClient, topic: string, options: R
     const first = clamp(fromOf(partition));
     return { partition, from: first, to: Math.max(first, clamp(toOf(partition))) };
   });
-}
-
-/** A leader needs a majority of the replicas, so waiting for one would not help. */
-function cannotElect({ leaderId, replicaNodes, offlineReplicas }: MetadataResponsePartition): boolean {
-  return leaderId < 0 && 2 * offlineReplicas.length >= replicaNodes.length;
 }
