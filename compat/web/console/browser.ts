@@ -4,6 +4,8 @@ import { type Browser, type BrowserContext, chromium, type Page, type Request } 
 export type Theme = 'light' | 'dark';
 
 interface ViewOptions {
+  /** The browser's time zone. Default: that of this machine. */
+  readonly zone?: string;
   readonly login?: { readonly username: string; readonly password: string };
   readonly theme?: Theme;
   readonly width?: number;
@@ -80,6 +82,7 @@ export class View {
     const context = await browser.newContext({
       viewport: { width, height },
       colorScheme: theme,
+      ...(options.zone !== undefined && { timezoneId: options.zone }),
       reducedMotion: 'reduce',
       permissions: ['clipboard-read', 'clipboard-write'],
     });

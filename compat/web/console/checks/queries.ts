@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { View } from '../browser.ts';
 import { type Check, recordsOf, visit } from '../check.ts';
 
 /** Each finds the eighth payment, and no other. */
@@ -56,5 +57,21 @@ export const queries: Check = {
       assert.equal(await page.locator('.bars li').count(), 3);
       for (const sum of await page.locator('td.number').allTextContents()) assert.match(sum, /^(≈ )?\d+(\.\d\d?)?$/);
     });
+    await visit(stage, '/search?topics=payments&q=order:7', findsShownTime, { zone: 'America/New_York' });
   },
 };
+
+/** Search, Find and SQL find a record by the time that the console shows for it. */
+async function findsShownTime(view: View): Promise<void> {
+  const { page } = view;
+  const time = await page.locator('.hits time').first().textContent();
+  const query = encodeURIComponent(`timestamp == "${time}" order:7`);
+  for (const place of [`/search?topics=payments&q=${query}`, `/topics/payments?q=${query}`]) {
+    await view.show(place);
+    await page.getByText('times in America/New_York').waitFor();
+    await page.getByText('payment-7', { exact: true }).waitFor();
+  }
+  const sql = `select _key, _timestamp from payments where _timestamp = '${time}' and _key = 'payment-7'`;
+  await view.show(`/sql?q=${encodeURIComponent(sql)}`);
+  await page.getByRole('cell', { name: time! }).waitFor();
+}
