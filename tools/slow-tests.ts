@@ -182,4 +182,5 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/sql/newest.test.ts',
   'test/web/sql/page-builder.test.ts',
   'test/web/sql/queries.test.ts',
+  'test/web/sql/time-zone.test.ts',
 ];
