@@ -21,6 +21,7 @@ const webLayers = [
   ['host'],
   ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
   ['search'],
+  ['columns'],
   ['duckdb', 'registry', 'scan'],
   ['api'],
 ];

@@ -41,6 +41,8 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
   closeDueSegments(): Promise<TimestampMs>;
   /** Compaction may have removed records of this node before this offset, and none from it on. */
   readonly compactedTo: Offset;
+  /** Changes whenever compaction, a repair or a snapshot replaces segments. It survives restarts. */
+  readonly revision: string;
   /** Whether the node has an object store. */
   readonly hasStore: boolean;
   /** The leader epochs of the records in [from, to), as in RemoteHead. */

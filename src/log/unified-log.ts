@@ -417,6 +417,10 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
     return this.snapshots.copySegments(from, withOpen);
   }
 
+  get revision(): string {
+    return `${this.segments.installCount}.${this.segments.cleanCount}`;
+  }
+
   get compactedTo(): Offset {
     return this.segments.compactedTo;
   }

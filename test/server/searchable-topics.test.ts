@@ -36,10 +36,12 @@ function cluster(...topics: TopicImage[]) {
       return () => listeners.delete(listener);
     },
   } as unknown as Metadata;
-  const status = { failure: undefined, logStartOffset: 3, lastStableOffset: 9 };
+  const status = { failure: undefined, logStartOffset: 3, lastStableOffset: 9, isLeader: true, replicaId: 7 };
   const partitions = {
     get: (name: string) => ({ topicId: `id-${name}`, settings: { cleanupCompact: false }, status }),
   } as unknown as PartitionDirectory;
+  const log = { flushedOffset: -1, compactedTo: 0, localStartOffset: 3, revision: '0.0', epochsIn: () => [[1, 3]] };
+  const logs = { logs: { get: () => log } } as never;
   const config = new ServerConfig();
   const change = (changed: TopicImage): void => {
     all.set(changed.name, changed);
@@ -47,13 +49,15 @@ function cluster(...topics: TopicImage[]) {
       listener({ kind: 'configs-changed', resourceType: 2, resourceName: changed.name });
   };
   return {
-    searchable: new SearchableTopics(NODE, null, { metadata, partitions, logs: { logs: new Map() }, config }),
+    searchable: new SearchableTopics(NODE, null, { metadata, partitions, logs, config }),
     config,
     change,
+    status,
+    log,
   };
 }
 
-const names = (searchable: SearchableTopics): readonly string[] => searchable.list().map(({ topic: name }) => name);
+const names = (searchable: SearchableTopics): readonly string[] => searchable.list(null).map(({ topic: name }) => name);
 
 test('topics with searchable=true and a replica on this node are indexed', () => {
   const on = { searchable: 'true' };
@@ -66,9 +70,11 @@ test('topics with searchable=true and a replica on this node are indexed', () =>
     to: 9,
     flushedOffset: -1,
     dataDir: null,
-    isCompacted: false,
+    epochs: [[1, 3]],
+    revision: '',
+    isExact: true,
   };
-  assert.deepEqual(searchable.list(), [partition]);
+  assert.deepEqual(searchable.list(null), [partition]);
 });
 
 test('a changed setting starts the index', () => {
@@ -92,4 +98,17 @@ test('a partition on a further event loop of the node starts the index too', () 
   let calls = 0;
   cluster(topic('a', [LOOP], { searchable: 'true' })).searchable.onNeeded(() => calls++);
   assert.equal(calls, 1);
+});
+
+test('the revision of a compacted log changes with each compaction, and is exact only on its leader', () => {
+  const { searchable, status, log } = cluster(topic('a', [1], { searchable: 'true' }));
+  const revisions = new Set<string>();
+  const isExact = () => searchable.list('a').map((each) => revisions.add(each.revision) && each.isExact)[0];
+  assert.equal(isExact(), true);
+  Object.assign(log, { compactedTo: 5, revision: '0.1' });
+  assert.equal(isExact(), true);
+  log.revision = '0.2';
+  assert.equal(isExact(), true);
+  status.isLeader = false;
+  assert.deepEqual([isExact(), revisions.size, searchable.list('b')], [false, 4, []]);
 });

@@ -63,7 +63,7 @@ export function webAnswers({
     lagSamples: async (group) => (await nodes.all('lagSamples', group)).flatMap(({ answer }) => answer),
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
-    searchable: async () => (await nodes.ownLoops('searchable', null)).flatMap(({ answer }) => answer),
+    searchable: async (topic) => (await nodes.ownLoops('searchable', topic)).flatMap(({ answer }) => answer),
     unsearchableTopics: (topics) =>
       topics.filter((name) => {
         const topic = metadata.topic(name);

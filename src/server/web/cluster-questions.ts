@@ -46,7 +46,7 @@ function nodeAnswers(sources: QuestionSources) {
       return { total, connections };
     },
     copyStates: async (topic: string) => (await tiering?.copyStates(topic)) ?? [],
-    searchable: (_: null) => searchable.list(),
+    searchable: (topic: string | null) => searchable.list(topic),
     icebergReports: (_: null) => [...iceberg.reports.values()],
     icebergFlush: (request: FlushRequest) => iceberg.flush(request),
     localReplicas: (topicId: string) =>

@@ -2,7 +2,7 @@ import { isSearchable, type LiveConfig, ResourceType } from '../../config/index.
 import { type LogManager, logKey } from '../../log/index.ts';
 import { type Metadata, ownerOf, type TopicImage } from '../../metadata/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
-import type { SearchablePartition } from '../../web/api/index.ts';
+import { hasIndexes, type SearchablePartition } from '../../web/api/index.ts';
 
 interface Sources {
   readonly metadata: Metadata;
@@ -33,22 +33,39 @@ export class SearchableTopics {
     this.#config = config;
   }
 
-  /** Partitions to index that have a replica on this event loop. */
-  list(): readonly SearchablePartition[] {
+  /** Partitions to index that have a replica on this event loop: those of one topic, or all. */
+  list(topic: string | null): readonly SearchablePartition[] {
     if (!this.#isWatched) this.#names = undefined;
-    this.#names ??= this.#metadata.topics().flatMap((topic) => (this.#isIndexed(topic) ? [topic.name] : []));
-    return this.#names.flatMap((name) =>
-      (this.#metadata.topic(name)?.partitions ?? []).flatMap(({ partition: index }) => {
-        const partition = this.#partitions.get(name, index);
-        if (partition === undefined || partition.status.failure !== undefined) return [];
-        const { topicId, settings, status } = partition;
-        const { logStartOffset: from, lastStableOffset: to } = status;
-        const id = { topic: name, topicId, partition: index };
-        const log = this.#logs.logs.get(logKey(id));
-        const isCompacted = settings.cleanupCompact || (log?.cleanOffset ?? 0) > from;
-        return [{ ...id, from, to, flushedOffset: log?.flushedOffset ?? -1, dataDir: this.#dataDir, isCompacted }];
-      }),
-    );
+    this.#names ??= this.#metadata.topics().flatMap((each) => (this.#isIndexed(each) ? [each.name] : []));
+    return this.#names
+      .filter((name) => topic === null || name === topic)
+      .flatMap((name) =>
+        (this.#metadata.topic(name)?.partitions ?? []).flatMap(
+          ({ partition }) => this.#describe(name, partition) ?? [],
+        ),
+      );
+  }
+
+  #describe(topic: string, index: number): SearchablePartition | undefined {
+    const partition = this.#partitions.get(topic, index);
+    if (partition === undefined || partition.status.failure !== undefined) return undefined;
+    const { topicId, settings, status } = partition;
+    const id = { topic, topicId, partition: index };
+    const log = this.#logs.logs.get(logKey(id));
+    if (log === undefined) return undefined;
+    const { logStartOffset: from, lastStableOffset: to, isLeader, replicaId } = status;
+    const isCompacted = settings.cleanupCompact || log.compactedTo > 0;
+    const isExact = !isCompacted || (isLeader && log.localStartOffset <= from);
+    return {
+      ...id,
+      from,
+      to,
+      isExact,
+      flushedOffset: log.flushedOffset,
+      dataDir: this.#dataDir,
+      epochs: log.epochsIn(from, to),
+      revision: isCompacted ? `${replicaId} ${log.revision} ${isExact}` : '',
+    };
   }
 
   /**
@@ -76,6 +93,8 @@ export class SearchableTopics {
       }),
     ];
     this.#isWatched = true;
+    // The web process also deletes the indexes of topics that no longer need one.
+    if (this.#dataDir !== null && hasIndexes(this.#dataDir)) listener();
     lookAtAll();
     return () => {
       this.#isWatched = false;

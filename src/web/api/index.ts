@@ -18,7 +18,7 @@ export { nodeNetwork } from './node-network.ts';
 export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
 export { redriveAlone } from './redrive-alone.ts';
 export { requestUtf8 } from './request-text.ts';
-export type { SearchablePartition } from './searchable.ts';
+export { hasIndexes, indexFolder, type SearchablePartition } from './searchable.ts';
 export type {
   AskedResource,
   LocalNode,

@@ -1,3 +1,15 @@
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The folder of a node's index files. */
+export function indexFolder(dataDir: string): string {
+  return join(dataDir, 'search');
+}
+
+export function hasIndexes(dataDir: string): boolean {
+  return globSync('*-[0-9]*', { cwd: indexFolder(dataDir) }).length > 0;
+}
+
 /** A partition with a replica on this node, of a topic with a full-text index. */
 export interface SearchablePartition {
   readonly topic: string;
@@ -11,6 +23,10 @@ export interface SearchablePartition {
   readonly flushedOffset: number;
   /** The data folder of the event loop that has the replica; null for a log in memory. */
   readonly dataDir: string | null;
-  /** Compaction may remove records, or may have removed some under an earlier `cleanup.policy`. */
-  readonly isCompacted: boolean;
+  /** The leader epochs of the records, each with its first offset. */
+  readonly epochs: readonly (readonly [epoch: number, offset: number])[];
+  /** Changes whenever compaction may have changed which records consumers get. Empty for a log that is not compacted. */
+  readonly revision: string;
+  /** False if compaction elsewhere can remove records without a change of `revision`: each node compacts by itself. */
+  readonly isExact: boolean;
 }

@@ -73,8 +73,8 @@ export interface NodeQuestions extends SessionQuestions, IcebergQuestions {
     readonly parameter: { readonly actor: AuditActor; readonly changes: readonly AuditChange[] };
     readonly answer: null;
   };
-  /** The partitions that this node must index. */
-  readonly searchable: { readonly parameter: null; readonly answer: readonly SearchablePartition[] };
+  /** The partitions that this node must index: those of a topic, or all. */
+  readonly searchable: { readonly parameter: string | null; readonly answer: readonly SearchablePartition[] };
   /** Sends a read-only Kafka request to a node, with this node's permissions. Returns the response in Base64. */
   readonly relay: {
     readonly parameter: {

@@ -1,0 +1,132 @@
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { crc32c } from '@node-rs/crc32';
+import { Column } from './column.ts';
+import type { Chunk } from './pages.ts';
+import { listDepth, type Path, type Shape } from './shape.ts';
+
+export const MAGIC = 'PAR1';
+/** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
+export const HEAD_BYTES = 16;
+/** Maximum size of the descriptions that a thread keeps. */
+const CACHE_BYTES = 8 * 2 ** 20;
+
+/** The content of a file of the store is not what this release writes. */
+export class DamagedStoreError extends Error {
+  override readonly name = 'DamagedStoreError';
+}
+
+/** What the rows of a file were made from. They are valid as long as this has not changed. */
+export interface Origin {
+  /** The file has the committed records of the offsets [first, next). */
+  readonly first: number;
+  readonly next: number;
+  /** The leader epoch of the last offset. */
+  readonly epoch: number;
+  /** See SearchablePartition. */
+  readonly revision: string;
+  /** The schemas that the records name, each with the fingerprint of what decoded them. */
+  readonly schemas: readonly (readonly [key: number | string, fingerprint: string])[];
+}
+
+export interface Undecoded {
+  readonly offset: number;
+  readonly reason: string;
+}
+
+/** JSON before the first column, where Parquet allows any bytes. It saves parsing the footer, and has checksums. */
+export interface Description extends Origin {
+  readonly rowCount: number;
+  /** Estimated size of the values without compression. */
+  readonly bytes: number;
+  /** A record has JSON that DuckDB reads differently, such as a name twice in an object. */
+  readonly isIrregular: boolean;
+  /** The first key and value that could not be decoded. */
+  readonly undecoded: Readonly<Partial<Record<'key' | 'value', Undecoded>>>;
+  readonly shape: Shape<Chunk>;
+  readonly dataBytes: number;
+}
+
+interface Head {
+  readonly description: Description;
+  readonly dataAt: number;
+}
+
+/** By path, the oldest first. Files never change, and their names are not used again. */
+const heads = new Map<string, Head>();
+let cachedBytes = 0;
+
+/** Throws DamagedStoreError, and errors of the file system. */
+export function describeFile(path: string): Description {
+  const known = heads.get(path);
+  if (known !== undefined) return known.description;
+  using file = new ColumnFile(path);
+  return file.description;
+}
+
+/** An open file of columns. It stays readable when it is deleted. Throws DamagedStoreError. */
+export class ColumnFile implements Disposable {
+  readonly path: string;
+  readonly description: Description;
+  readonly #handle: number;
+  readonly #dataAt: number;
+
+  constructor(path: string) {
+    this.path = path;
+    this.#handle = openSync(path, 'r');
+    try {
+      const head = heads.get(path) ?? this.#readHead();
+      this.description = head.description;
+      this.#dataAt = head.dataAt;
+    } catch (error) {
+      closeSync(this.#handle);
+      throw error;
+    }
+  }
+
+  column(path: Path, chunk: Chunk): Column {
+    return new Column(chunk, this.bytesOf(chunk), listDepth(path), this.description.rowCount);
+  }
+
+  bytesOf({ at, length, crc }: Chunk): Buffer {
+    return this.#read(this.#dataAt + at, length, crc);
+  }
+
+  /** Checks the footer, which only DuckDB reads. */
+  checkFooter(): void {
+    const at = this.#dataAt + this.description.dataBytes;
+    this.#read(at, Math.max(0, fstatSync(this.#handle).size - at), this.#read(0, HEAD_BYTES).readUInt32LE(12));
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.#handle);
+  }
+
+  #readHead(): Head {
+    const start = this.#read(0, HEAD_BYTES);
+    const length = start.readUInt32LE(4);
+    if (start.toString('latin1', 0, 4) !== MAGIC || length === 0 || length > fstatSync(this.#handle).size)
+      throw this.#damage();
+    const description = JSON.parse(this.#read(HEAD_BYTES, length, start.readUInt32LE(8)).toString()) as Description;
+    const head = { description, dataAt: HEAD_BYTES + length };
+    heads.set(this.path, head);
+    cachedBytes += head.dataAt;
+    for (const [path, { dataAt }] of heads) {
+      if (cachedBytes <= CACHE_BYTES) break;
+      heads.delete(path);
+      cachedBytes -= dataAt;
+    }
+    return head;
+  }
+
+  /** The bytes end at a multiple of 8 in memory, so that the numbers at the end of a page can be used in place. */
+  #read(at: number, length: number, crc?: number): Buffer {
+    const bytes = Buffer.allocUnsafeSlow(Math.ceil(length / 8) * 8).subarray(-length & 7);
+    const isWhole = readSync(this.#handle, bytes, 0, length, at) === length;
+    if (!isWhole || (crc !== undefined && crc32c(bytes) !== crc)) throw this.#damage();
+    return bytes;
+  }
+
+  #damage(): DamagedStoreError {
+    return new DamagedStoreError(`${this.path} is cut off, or does not match its checksum`);
+  }
+}

@@ -1,0 +1,153 @@
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { crc32c } from '@node-rs/crc32';
+import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
+import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
+import { type Description, HEAD_BYTES, MAGIC, type Origin } from './column-file.ts';
+import type { ColumnData } from './levels.ts';
+import { type Chunk, encodeChunk } from './pages.ts';
+import { columnName, type Kind, listDepth, type Path, type Shape, VALUE_KINDS, type ValueKind } from './shape.ts';
+import { timesOf } from './times.ts';
+
+type Metadata = Parameters<typeof writeMetadata>[1];
+type SchemaElement = Metadata['schema'][number];
+
+export const DRAFT_SUFFIX = '.draft';
+
+/** The rows for a new file. */
+export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'isIrregular' | 'undecoded'> {
+  readonly shape: Shape<unknown>;
+  dataOf(path: Path, kind: ValueKind): ColumnData;
+}
+
+/**
+ * Writes a Parquet file with one row group. It is not synced: after a power loss, its checksums tell whether it has to
+ * be built again.
+ */
+export function writeColumnFile(path: string, origin: Origin, rows: Rows): void {
+  const { rowCount, bytes, isIrregular, undecoded } = rows;
+  const layout = new Layout(rows);
+  const description: Description = { ...origin, rowCount, bytes, isIrregular, undecoded, ...layout.result };
+  const text = Buffer.from(JSON.stringify(description));
+  const footer = layout.footer(HEAD_BYTES + text.length);
+  const head = Buffer.alloc(HEAD_BYTES);
+  head.write(MAGIC);
+  for (const [at, number] of [text.length, crc32c(text), crc32c(footer)].entries())
+    head.writeUInt32LE(number, 4 + 4 * at);
+  const draft = path + DRAFT_SUFFIX;
+  try {
+    writeFileSync(draft, Buffer.concat([head, text, ...layout.pieces, footer]), { mode: 0o444, flag: 'wx' });
+    renameSync(draft, path);
+  } catch (error) {
+    rmSync(draft, { force: true });
+    throw error;
+  }
+}
+
+/** The columns of a row or of a list's item, which Parquet calls a group. */
+interface Group {
+  readonly element: SchemaElement;
+  readonly names: readonly string[];
+}
+
+/** Encodes the columns in the order of the Parquet schema. */
+class Layout {
+  readonly pieces: Buffer[] = [];
+  readonly result: Pick<Description, 'shape' | 'dataBytes'>;
+  readonly #rows: Rows;
+  readonly #schema: SchemaElement[] = [{ name: 'record', num_children: 0 }];
+  readonly #chunks: { readonly names: string[]; readonly chunk: Chunk }[] = [];
+  #bytes = 0;
+
+  constructor(rows: Rows) {
+    this.#rows = rows;
+    const shape = this.#field(rows.shape, [], { element: this.#schema[0]!, names: [] });
+    this.result = { shape, dataBytes: this.#bytes };
+  }
+
+  #field({ columns, fields, item, gap, isAltered, hasDots }: Shape<unknown>, path: Path, group: Group): Shape<Chunk> {
+    const shape: Shape<Chunk> = {
+      columns: {},
+      ...(gap && { gap }),
+      ...(isAltered && { isAltered }),
+      ...(hasDots && { hasDots }),
+    };
+    const add = (kind: Kind, data: ColumnData): void => {
+      shape.columns[kind] = this.#column(path, kind, data, group);
+    };
+    for (const kind of VALUE_KINDS.filter((each) => columns[each] !== undefined)) {
+      const data = this.#rows.dataOf(path, kind);
+      add(kind, data);
+      const times = kind === 'string' ? timesOf(data.values as string[]) : undefined;
+      if (times !== undefined) add('micros', { ...data, values: times.micros });
+      if (times?.nanos.some((each) => each > 0) === true) add('nanos', { ...data, values: times.nanos });
+    }
+    if (fields !== undefined)
+      shape.fields = fields.map(([name, each]) => [name, this.#field(each, [...path, name], group)]);
+    if (item !== undefined) shape.item = this.#field(item, [...path, null], this.#list(path, group));
+    return shape;
+  }
+
+  #list(path: Path, parent: Group): Group {
+    const name = columnName(path, 'list');
+    const element: SchemaElement = { name: 'element', repetition_type: 'REQUIRED', num_children: 0 };
+    parent.element.num_children!++;
+    this.#schema.push(
+      { name, repetition_type: 'OPTIONAL', converted_type: 'LIST', num_children: 1 },
+      { name: 'list', repetition_type: 'REPEATED', num_children: 1 },
+      element,
+    );
+    return { element, names: [...parent.names, name, 'list', 'element'] };
+  }
+
+  #column(path: Path, kind: Kind, data: ColumnData, group: Group): Chunk {
+    const name = columnName(path, kind);
+    const [chunk, bytes] = encodeChunk(kind, data, listDepth(path), this.#bytes);
+    const { type } = chunk;
+    const converted = type === 'BYTE_ARRAY' ? 'UTF8' : kind === 'micros' ? 'TIMESTAMP_MICROS' : undefined;
+    group.element.num_children!++;
+    this.#schema.push({ name, type, repetition_type: 'OPTIONAL', ...(converted && { converted_type: converted }) });
+    this.#chunks.push({ names: [...group.names, name], chunk });
+    this.pieces.push(bytes);
+    this.#bytes += bytes.length;
+    return chunk;
+  }
+
+  footer(dataAt: number): Buffer {
+    const columns = this.#chunks.map(({ names, chunk }) => columnMetadata(names, chunk, dataAt + chunk.at));
+    const rowCount = BigInt(this.#rows.rowCount);
+    const writer = new ByteWriter();
+    writeMetadata(writer, {
+      version: 1,
+      schema: this.#schema,
+      num_rows: rowCount,
+      row_groups: [{ columns, total_byte_size: BigInt(this.#bytes), num_rows: rowCount }],
+      created_by: 'Chronik',
+      metadata_length: 0,
+    });
+    return Buffer.concat([writer.getBytes(), Buffer.from(MAGIC)]);
+  }
+}
+
+function columnMetadata(names: string[], chunk: Chunk, at: number): Metadata['row_groups'][number]['columns'][number] {
+  const { type, dictionary, entries, values, min, max } = chunk;
+  const bound = (value: number): number | bigint => (type === 'INT64' ? BigInt(value) : value);
+  const hasBounds = min !== undefined && max !== undefined && type !== 'DOUBLE';
+  return {
+    file_offset: BigInt(at),
+    meta_data: {
+      type,
+      encodings: dictionary === undefined ? ['PLAIN', 'RLE'] : ['PLAIN', 'RLE', 'RLE_DICTIONARY'],
+      path_in_schema: names,
+      codec: chunk.isCompressed ? 'ZSTD' : 'UNCOMPRESSED',
+      num_values: BigInt(entries),
+      total_uncompressed_size: BigInt(chunk.uncompressedLength),
+      total_compressed_size: BigInt(chunk.length),
+      data_page_offset: BigInt(at + (dictionary?.[2] ?? 0)),
+      ...(dictionary && { dictionary_page_offset: BigInt(at) }),
+      statistics: {
+        null_count: BigInt(entries - values),
+        ...(hasBounds && { min_value: bound(min), max_value: bound(max) }),
+      },
+    },
+  };
+}

@@ -1,0 +1,87 @@
+import { isMissingPath } from '../../../base/index.ts';
+import type { SearchablePartition } from '../../api/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
+import { DamagedStoreError, type Description, describeFile } from '../column-file.ts';
+import { hasDiverged, indexFiles } from './names.ts';
+import { SCHEMAS_MAX } from './part-list.ts';
+
+/** A partition that has a store on this node, as the server has just described it. Plain data. */
+export interface StoredPartition extends SearchablePartition {
+  readonly folder: string;
+}
+
+/** A part, with those of its offsets that a query needs. */
+export interface UsablePart extends ScanRange {
+  readonly path: string;
+  readonly wordsPath: string;
+  readonly description: Description;
+  /** False: compaction may have removed some of its records, so only its words can be used, to find candidates. */
+  readonly isExact: boolean;
+}
+
+/** A query could not read an index file, or it was written with other schemas than the registry has now. */
+export interface InvalidFile {
+  readonly kind: 'damaged' | 'outdated';
+  readonly path: string;
+}
+
+export interface PartTools {
+  /** The fingerprint of what decodes the records of a schema now. */
+  readonly fingerprintOf: (key: number | string) => Promise<string>;
+  readonly onInvalid: (file: InvalidFile) => void;
+}
+
+/** The parts that hold what a scan of these ranges would find, in the order of the ranges. */
+export async function usableParts(
+  partitions: readonly StoredPartition[],
+  ranges: readonly ScanRange[],
+  { fingerprintOf, onInvalid }: PartTools,
+): Promise<UsablePart[]> {
+  const byNumber = new Map(partitions.map((each) => [each.partition, each]));
+  const found = ranges.flatMap((range) => {
+    const own = byNumber.get(range.partition);
+    return own === undefined ? [] : partsIn(own, range, onInvalid);
+  });
+  const keys = new Set(found.flatMap(({ description }) => description.schemas.map(([key]) => key)));
+  const current = new Map(await Promise.all([...keys].map(async (key) => [key, await fingerprintOf(key)] as const)));
+  return found.filter(({ description, wordsPath }) => {
+    const isCurrent = description.schemas.every(([key, fingerprint]) => current.get(key) === fingerprint);
+    if (!isCurrent) onInvalid({ kind: 'outdated', path: wordsPath });
+    return isCurrent;
+  });
+}
+
+function partsIn(own: StoredPartition, range: ScanRange, onInvalid: PartTools['onInvalid']): UsablePart[] {
+  const found: UsablePart[] = [];
+  for (const { path: wordsPath, parts } of indexFiles(own.folder)) {
+    for (const { path, first, next } of parts) {
+      const [from, to] = [Math.max(first, range.from), Math.min(next, range.to, own.to)];
+      if (from >= to || from < (found.at(-1)?.to ?? 0)) continue;
+      try {
+        const description = describeFile(path);
+        if (description.schemas.length > SCHEMAS_MAX || hasDiverged(own, description)) continue;
+        const isExact = own.isExact && description.revision === own.revision;
+        found.push({ partition: range.partition, from, to, path, wordsPath, description, isExact });
+      } catch (error) {
+        // A missing part was just merged or deleted.
+        if (error instanceof DamagedStoreError) onInvalid({ kind: 'damaged', path: wordsPath });
+        else if (!isMissingPath(error)) throw error;
+      }
+    }
+  }
+  return found;
+}
+
+/** The offsets of the ranges that are not covered. */
+export function restOf(ranges: readonly ScanRange[], covered: readonly ScanRange[]): ScanRange[] {
+  const byPartition = Map.groupBy(covered, ({ partition }) => partition);
+  return ranges.flatMap(({ partition, from, to }) => {
+    const rest: ScanRange[] = [];
+    let next = from;
+    for (const each of (byPartition.get(partition) ?? []).sort((a, b) => a.from - b.from)) {
+      if (each.from > next) rest.push({ partition, from: next, to: each.from });
+      next = Math.max(next, each.to);
+    }
+    return next < to ? [...rest, { partition, from: next, to }] : rest;
+  });
+}

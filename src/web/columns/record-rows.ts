@@ -1,0 +1,66 @@
+import { isUtf8 } from 'node:buffer';
+import type { Decoded } from '../../decoding/index.ts';
+import type { KafkaRecord } from '../../protocol/index.ts';
+import type { Undecoded } from './column-file.ts';
+import type { Rows } from './file-writer.ts';
+import { inspectJson } from './json-source.ts';
+import { headersJson, whyUndecoded } from './record-texts.ts';
+import { RowBuilder } from './row-builder.ts';
+
+const NO_BYTES = new Uint8Array(0);
+
+/** A record with its decoded parts. */
+export interface DecodedRecord {
+  readonly record: KafkaRecord;
+  readonly isAppendTime: boolean;
+  readonly key: Decoded;
+  readonly value: Decoded;
+  readonly headers: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * The rows of records. `key`, `value` and `headers` have what searches see. `_partition`, `_offset`, `_timestamp`,
+ * `_key` and `_headers` are as in SQL. `_is_append_time`, `_is_tombstone`, `_lacks_key` and `_lacks_value` are true or
+ * missing; the last two say that SQL has NULL for the decoded key or value.
+ */
+export class RecordRows extends RowBuilder implements Rows {
+  isIrregular = false;
+  readonly undecoded: Partial<Record<'key' | 'value', Undecoded>> = {};
+  readonly #partition: number;
+
+  constructor(partition: number) {
+    super();
+    this.#partition = partition;
+  }
+
+  add({ record, isAppendTime, key, value, headers }: DecodedRecord): void {
+    this.set('_partition', this.#partition);
+    this.set('_offset', record.offset);
+    this.set('_timestamp', record.timestamp);
+    if (isAppendTime) this.set('_is_append_time', true);
+    if (record.value === null) this.set('_is_tombstone', true);
+    if (record.key !== null) this.set('_key', isUtf8(record.key) ? record.key.toString() : record.key);
+    this.#addSide('key', key, record.offset);
+    this.#addSide('value', value, record.offset);
+    if (record.headers.length > 0) {
+      this.set('_headers', headersJson(record.headers));
+      this.set('headers', headers);
+    }
+    this.rowCount++;
+  }
+
+  #addSide(side: 'key' | 'value', decoded: Decoded, offset: number): void {
+    const { format, source } = decoded;
+    const reason = whyUndecoded(decoded);
+    if (reason !== undefined) this.undecoded[side] ??= { offset, reason };
+    if (format === 'binary' || (format === 'empty' && side === 'value')) this.set(`_lacks_${side}`, true);
+    // Searches only ask whether there are bytes.
+    if (format === 'binary') this.set(side, NO_BYTES);
+    else if (source === undefined) this.set(side, decoded.value);
+    else {
+      const { value, isIrregular } = inspectJson(source, decoded.value);
+      this.isIrregular ||= isIrregular;
+      this.set(side, value);
+    }
+  }
+}

@@ -1,0 +1,164 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { DuckDBInstance } from '@duckdb/node-api';
+import {
+  ColumnFile,
+  columnName,
+  DamagedStoreError,
+  describeFile,
+  eachShape,
+  mergedRows,
+  type Path,
+  type Rows,
+  type Shape,
+  shapeAt,
+  writeColumnFile,
+} from '../../../src/web/columns/index.ts';
+import { RowBuilder } from '../../../src/web/columns/row-builder.ts';
+import { timesOf } from '../../../src/web/columns/times.ts';
+import { firstSeed, seedCount } from '../../support/seeds.ts';
+import { Dice } from '../search/support/random-documents.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'chronik-columns-'));
+const duck = await (await DuckDBInstance.create(':memory:', { threads: '1' })).connect();
+after(() => rmSync(folder, { recursive: true }));
+
+let fileCount = 0;
+function written(rows: Rows): string {
+  const path = join(folder, `${fileCount++}.parquet`);
+  writeColumnFile(path, { first: 0, next: rows.rowCount, epoch: 0, revision: '', schemas: [] }, rows);
+  return path;
+}
+
+function fileOf(values: readonly unknown[]): string {
+  const rows = Object.assign(new RowBuilder(), { isIrregular: false, undecoded: {} });
+  for (const value of values) {
+    rows.set('value', value);
+    rows.set('_offset', rows.rowCount);
+    rows.rowCount++;
+  }
+  return written(rows);
+}
+
+function merged(paths: readonly string[], isKept?: Uint8Array): string {
+  using stack = new DisposableStack();
+  return written(
+    mergedRows(
+      paths.map((path) => stack.use(new ColumnFile(path))),
+      isKept,
+    ),
+  );
+}
+
+/** Puts the values together again from the columns that DuckDB reads. */
+async function valuesIn(file: string): Promise<unknown[]> {
+  const valueAt = (shape: Shape | undefined, path: Path, row: Record<string, unknown>): unknown => {
+    const cell = (kind: Parameters<typeof columnName>[1]) => row[columnName(path, kind)] ?? undefined;
+    if (cell('object') === true) {
+      const fields = (shape!.fields ?? []).map(([name, each]) => [name, valueAt(each, [...path, name], row)]);
+      return Object.fromEntries(fields.filter(([, value]) => value !== null));
+    }
+    const list = cell('list') as Record<string, unknown>[] | undefined;
+    if (list !== undefined) return list.map((item) => valueAt(shape!.item, [...path, null], item));
+    if (cell('digits') !== undefined) return BigInt(cell('digits') as string);
+    return cell('integer') === undefined
+      ? (cell('string') ?? cell('double') ?? cell('boolean') ?? null)
+      : Number(cell('integer'));
+  };
+  const shape = shapeAt(describeFile(file).shape, ['value']);
+  return (await duck.runAndReadAll(`from '${file}'`)).getRowObjectsJS().map((row) => valueAt(shape, ['value'], row));
+}
+
+function randomValue(dice: Dice, depth = 0): unknown {
+  const kind = dice.below(depth > 3 ? 6 : 10);
+  if (kind < 3)
+    return dice.pick<unknown>([null, true, false, -0, 0, -(2 ** 31) - 1, 2 ** 53 - 1, 2n ** 70n, Number.NaN, 0.1]);
+  if (kind < 6) return dice.pick<unknown>([dice.below(1_000), '', 'ä😀', `text ${dice.below(400)}`]);
+  if (kind < 8) return dice.list(3, () => randomValue(dice, depth + 1));
+  const fields = dice.list(3, () => [dice.pick(['a', 'A', 'a.b', '', '"\0']), randomValue(dice, depth + 1)]);
+  return Object.fromEntries(fields.filter(([, value]) => value !== null));
+}
+
+for (let seed = firstSeed(); seed < firstSeed() + seedCount(3); seed++)
+  test(`DuckDB reads any values from their columns, also after a merge and a removal (seed ${seed})`, async () => {
+    const dice = new Dice(seed);
+    const parts = [1, 5, 0, 300].map((length) => Array.from({ length }, () => randomValue(dice)));
+    const files = parts.map(fileOf);
+    assert.deepEqual(await valuesIn(files[3]!), parts[3]);
+    const all = merged(files);
+    assert.deepEqual(await valuesIn(all), parts.flat());
+    const isKept = Uint8Array.from(parts.flat(), () => dice.below(2));
+    assert.deepEqual(
+      await valuesIn(merged([all], isKept)),
+      parts.flat().filter((_, row) => isKept[row] === 1),
+    );
+  });
+
+test('dictionaries of each size, and columns without one, keep their values', async () => {
+  const values = Array.from({ length: 6_000 }, (_, at) => ({
+    one: 'x',
+    few: at % 200,
+    more: `n${at % 700}`,
+    all: `n${at}`,
+    large: at * 2 ** 32 - 1,
+  }));
+  const file = merged([fileOf(values.slice(0, 3_000)), fileOf(values.slice(3_000))]);
+  const sizes = shapeAt(describeFile(file).shape, ['value'])!.fields!.map(
+    ([, { columns }]) => Object.values(columns)[0]!.dictionary?.[0],
+  );
+  assert.deepEqual(sizes, [1, 200, 700, undefined, undefined]);
+  assert.deepEqual(await valuesIn(file), values);
+});
+
+test('a merge keeps only the names that each file knows, and says that others are missing', () => {
+  const named = (first: number, length: number) => [
+    { labels: Object.fromEntries(Array.from({ length }, (_, at) => [`n${first + at}`, 1])) },
+  ];
+  const labelsIn = (file: string) => {
+    const { gap, fields } = shapeAt(describeFile(file).shape, ['value', 'labels'])!;
+    return [gap, fields!.length, fields!.at(-1)![0]];
+  };
+  assert.deepEqual(labelsIn(merged([fileOf(named(0, 150)), fileOf(named(120, 5))])), ['names', 100, 'n99']);
+  assert.deepEqual(labelsIn(merged([fileOf(named(0, 60)), fileOf(named(60, 60))])), ['names', 100, 'n99']);
+  assert.deepEqual(labelsIn(merged([fileOf(named(0, 150)), fileOf(named(90, 150))])), ['names', 10, 'n99']);
+  assert.equal(
+    shapeAt(describeFile(merged([fileOf(['short']), fileOf(['x'.repeat(40_000)])])).shape, ['value'])!.gap,
+    'all',
+  );
+});
+
+test('any flipped byte is noticed', () => {
+  const bytes = readFileSync(fileOf([{ a: [1, 'b'] }, { a: 2.5 }]));
+  for (let at = 0; at < bytes.length; at += 3) {
+    const path = join(folder, `flipped-${at}`);
+    writeFileSync(path, bytes.with(at, bytes[at]! ^ 16));
+    const readAll = (): void => {
+      using file = new ColumnFile(path);
+      for (const [, { columns }] of eachShape(file.description.shape))
+        for (const chunk of Object.values(columns)) file.bytesOf(chunk);
+      file.checkFooter();
+    };
+    assert.throws(readAll, DamagedStoreError, `byte ${at}`);
+  }
+});
+
+test('times have the values that DuckDB gives them', async () => {
+  const texts = [
+    '2026-03-01T10:00:00Z',
+    '1969-12-31 23:59:59.9999995-01',
+    '2199-12-31T23:59:59.123456789+0530',
+    '1700-01-01T00:00:00.5+19:59',
+  ];
+  const rows = await duck.runAndReadAll(
+    `select epoch_us(unnest(${JSON.stringify(texts).replaceAll('"', "'")})::timestamptz)`,
+  );
+  assert.deepEqual(timesOf(texts), {
+    micros: rows.getRows().map(([micros]) => Number(micros)),
+    nanos: [0, 500, 789, 0],
+  });
+  for (const text of ['2026-02-30T10:00:00Z', '2026-13-01T10:00:00Z', '2026-03-01T10:00:00', '2026-03-01'])
+    assert.equal(timesOf([text]), undefined);
+});
