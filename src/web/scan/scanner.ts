@@ -110,7 +110,8 @@ export class Scanner {
   }
 
   /** Looks up the offsets and files of the topic. Throws KafkaError. */
-  async #prepare({ topic, ranges, order, matcher, hitsMax, readUncommitted = false }: ScanRequest): Promise<ScanRun> {
+  async #prepare(request: ScanRequest): Promise<ScanRun> {
+    const { topic, ranges, skips, order, matcher, hitsMax, readUncommitted = false } = request;
     const { kafka } = this.#services;
     const isNewestFirst = order === 'newest';
     const partitions = ranges.map(({ partition }) => partition);
@@ -143,6 +144,7 @@ export class Scanner {
     return new ScanRun({
       task,
       ranges: present,
+      skips,
       hitsMax,
       waitingBytesMax: this.#waitingBytesMax,
       edges: new Map(known.map(([partition, { timestamp }]) => [partition, timestamp])),

@@ -26,6 +26,8 @@ export interface ScanRequest {
   readonly topic: string;
   /** At most one for each partition; see resolveRange. Missing and uncommitted records are skipped. */
   readonly ranges: readonly ScanRange[];
+  /** Offsets within the ranges that are known to have no hits. They count as scanned. */
+  readonly skips?: readonly ScanRange[] | undefined;
   /** By time over all partitions, as long as the times within each partition ascend. */
   readonly order: 'newest' | 'oldest';
   /** A program (workerFile) whose default export is a MakeMatcher. Without it every record is a hit. */

@@ -1,5 +1,6 @@
 export type { QueryWarnings } from './advice/query-warnings.ts';
 export { type FindInput, findWarnings, fruitlessWarnings } from './find-warnings.ts';
+export { sharedIndexes } from './index/search-indexes.ts';
 export { translate } from './query/comparisons.ts';
 export { type QueryFilter, queryMatcher, queryProgram } from './record-query.ts';
 export { searchModule } from './search-module.ts';

@@ -3,9 +3,10 @@ import { Decoder, type FormerNames, type SchemaSource } from '../../decoding/ind
 import type { KafkaRecord } from '../../protocol/index.ts';
 import type { Matcher } from '../scan/index.ts';
 import { type Document, type DocumentFormats, toDocument } from './document/document.ts';
+import type { Field } from './document/field.ts';
 import { needsOf } from './document/needs.ts';
 import { RequestFields } from './document/request-fields.ts';
-import { NO_MATCH } from './query/clause.ts';
+import { type Clause, NO_MATCH } from './query/clause.ts';
 import { compileWithHints } from './query/compile.ts';
 import { RawCheck } from './query/raw-check.ts';
 import { dateStyle } from './time/date-style.ts';
@@ -30,9 +31,8 @@ export function queryProgram(): URL {
   return workerFile('web/search/record-query');
 }
 
-/** Matches the records that the console's Search finds with this query. Throws SearchError, whose status is 400. */
-export function queryMatcher(filter: QueryFilter, schemas: SchemaSource): QueryMatcher {
-  const { topic, query, nowMs, keyFormat, valueFormat } = filter;
+export function queryClause(filter: QueryFilter): { readonly clause: Clause; readonly needed: readonly Field[] } {
+  const { query, nowMs } = filter;
   const context = {
     nowMs,
     dates: dateStyle(nowMs),
@@ -42,8 +42,15 @@ export function queryMatcher(filter: QueryFilter, schemas: SchemaSource): QueryM
     typed: [],
   };
   const clause = compileWithHints({ chronik_query: { query, time_zone: filter.timeZone } }, context);
+  return { clause, needed: context.fields.needed };
+}
+
+/** Matches the records that the console's Search finds with this query. Throws SearchError, whose status is 400. */
+export function queryMatcher(filter: QueryFilter, schemas: SchemaSource): QueryMatcher {
+  const { topic, keyFormat, valueFormat } = filter;
+  const { clause, needed } = queryClause(filter);
   const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
-  const options = { keyFormat, valueFormat, needs: needsOf(context.fields.needed) };
+  const options = { keyFormat, valueFormat, needs: needsOf(needed) };
   // With a named format, bytes that look like text may be decoded to something else.
   const raw =
     keyFormat === undefined && valueFormat === undefined

@@ -1,6 +1,6 @@
 import type { MakeWebModule } from '../api/index.ts';
 import { SearchEngine } from './engine/engine.ts';
-import { SearchIndexes } from './index/search-indexes.ts';
+import { sharedIndexes } from './index/search-indexes.ts';
 import { catalogueRoutes } from './routes/catalogue-routes.ts';
 import { documentRoutes } from './routes/document-routes.ts';
 import { speakElastic } from './routes/elastic.ts';
@@ -13,7 +13,7 @@ import { searchRoutes } from './routes/search-routes.ts';
 
 /** Full-text search over topics, with the interface of Elasticsearch. */
 export const searchModule: MakeWebModule = (host) => {
-  const indexes = new SearchIndexes(host);
+  const indexes = host.shared.get(sharedIndexes);
   const engine = new SearchEngine(indexes);
   return {
     routes(app) {
@@ -28,6 +28,5 @@ export const searchModule: MakeWebModule = (host) => {
       catalogueRoutes(app, (topic) => indexes.statusOf(topic));
     },
     isBusy: () => indexes.isBusy,
-    close: () => indexes.close(),
   };
 };

@@ -64,7 +64,9 @@ before(async () => {
     to: RECORDS,
     flushedOffset: -1,
     dataDir: folder,
-    isCompacted: false,
+    epochs: [],
+    revision: '',
+    isExact: true,
   }));
   const node = { ...web.services.node, ask: async () => searchable as never };
   indexes = new SearchIndexes({ ...web.services.host, ownNode: node }, FILE_RECORDS);

@@ -31,7 +31,7 @@ function verdictOf({ request, answer }: RecordedSearch, own: Json, way: string):
 test('scan and index answer as OpenSearch has', async (context) => {
   const counts = new Map<string, number>();
   for (const [at, { values, searches }] of collections.entries()) {
-    using searcher = searcherOf(values, await mkdtemp(join(folder, `${at}-`)));
+    using searcher = await searcherOf(values, await mkdtemp(join(folder, `${at}-`)));
     for (const search of searches) {
       const [scanned, indexed] = await searcher.answers(search.request);
       const verdict = verdictOf(search, scanned, 'scan');

@@ -32,6 +32,10 @@ export class PartitionSlices {
   #gap: SliceResult['gap'];
   #edgeMs: number;
   #logStartOffset = 0;
+  /** Offsets without hits that are still ahead, the next one last. */
+  #skips: ScanRange[] = [];
+  /** Number of such offsets that were passed. */
+  skipped = 0;
   running = 0;
   /** Hits that were found and not taken yet, and their size. */
   waitingHits = 0;
@@ -75,6 +79,11 @@ export class PartitionSlices {
     return this.#left.from < this.#left.to || this.#slices.some(({ state }) => state === 'waiting');
   }
 
+  skip(skips: readonly ScanRange[]): void {
+    this.#skips = skips.toSorted((a, b) => (this.#isNewestFirst ? a.from - b.from : b.from - a.from));
+    this.#passSkips();
+  }
+
   takeHit(): ScanHit {
     const slice = this.#first()!;
     this.waitingHits--;
@@ -95,6 +104,7 @@ export class PartitionSlices {
     this.#logStartOffset = offset;
     const { partition, from, to } = this.#left;
     this.#left = { partition, from: Math.min(to, Math.max(from, offset)), to };
+    this.#passSkips();
     for (const slice of this.#slices) {
       const rest = slice.hits.slice(slice.taken);
       const kept = rest.filter((hit) => hit.offset >= offset);
@@ -117,10 +127,28 @@ export class PartitionSlices {
 
   #cut(): Slice {
     const { partition, from, to } = this.#left;
-    const count = Math.min(to - from, Math.max(this.#sliceOffsets, this.#offsetsInGap()));
+    const count = Math.min(to - from, this.#offsetsBeforeSkip(), Math.max(this.#sliceOffsets, this.#offsetsInGap()));
     const range = this.#isNewestFirst ? { partition, from: to - count, to } : { partition, from, to: from + count };
     this.#left = this.#isNewestFirst ? { partition, from, to: to - count } : { partition, from: from + count, to };
+    this.#passSkips();
     return this.#add(range, this.#slices.length);
+  }
+
+  #offsetsBeforeSkip(): number {
+    const skip = this.#skips.at(-1);
+    if (skip === undefined) return Number.POSITIVE_INFINITY;
+    return this.#isNewestFirst ? this.#left.to - skip.to : skip.from - this.#left.from;
+  }
+
+  #passSkips(): void {
+    while (this.#offsetsBeforeSkip() <= 0) {
+      const [skip, { partition, from, to }] = [this.#skips.pop()!, this.#left];
+      const clamp = (offset: number): number => Math.min(to, Math.max(from, offset));
+      this.#left = this.#isNewestFirst
+        ? { partition, from, to: clamp(skip.from) }
+        : { partition, from: clamp(skip.to), to };
+      this.skipped += to - from - (this.#left.to - this.#left.from);
+    }
   }
 
   /** How many of the next offsets are known to have no records. */

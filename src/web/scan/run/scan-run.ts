@@ -15,6 +15,8 @@ const FIRST_WHOLE_SCAN_OFFSETS = 4_000;
 export interface RunOptions {
   readonly task: ScanTask;
   readonly ranges: readonly ScanRange[];
+  /** See ScanRequest. */
+  readonly skips?: readonly ScanRange[] | undefined;
   readonly hitsMax: number;
   /** See ScannerOptions. */
   readonly waitingBytesMax: number;
@@ -36,7 +38,7 @@ export class ScanRun implements SliceGiver {
   #isStopped = false;
   #changed = Promise.withResolvers<void>();
 
-  constructor({ task, ranges, hitsMax, waitingBytesMax, edges }: RunOptions) {
+  constructor({ task, ranges, skips = [], hitsMax, waitingBytesMax, edges }: RunOptions) {
     this.#waitingBytesMax = waitingBytesMax;
     const unknown = task.isNewestFirst ? Number.POSITIVE_INFINITY : Number.NEGATIVE_INFINITY;
     this.#task = task;
@@ -49,6 +51,8 @@ export class ScanRun implements SliceGiver {
     this.#partitions = ranges.map(
       (range) => new PartitionSlices(range, isNewestFirst, firstOffsets, edges.get(range.partition) ?? unknown),
     );
+    const byPartition = Map.groupBy(skips, ({ partition }) => partition);
+    for (const each of this.#partitions) each.skip(byPartition.get(each.partition) ?? []);
     this.#merge = new HitMerge(this.#partitions, task.isNewestFirst);
     const totalRecords = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
     this.#progress = { scannedRecords: 0, scannedBytes: 0, totalRecords, hits: 0, place: null };
@@ -59,7 +63,11 @@ export class ScanRun implements SliceGiver {
   }
 
   get progress(): ScanProgress {
-    return this.#progress;
+    const { scannedRecords } = this.#progress;
+    return {
+      ...this.#progress,
+      scannedRecords: this.#partitions.reduce((sum, each) => sum + each.skipped, scannedRecords),
+    };
   }
 
   get summaries(): readonly unknown[] {

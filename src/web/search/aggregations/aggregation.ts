@@ -1,5 +1,10 @@
 import type { Document } from '../document/document.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
 import type { Entries } from './entries.ts';
+
+/** Fewer rows are added as documents, because work on a column has a fixed cost. */
+const BULK_ROWS = 32;
 
 /**
  * Aggregates documents. Each thread of a search has its own state, which is plain data, so that the states can be sent
@@ -8,20 +13,20 @@ import type { Entries } from './entries.ts';
 export interface Aggregation {
   readonly start: () => unknown;
   readonly add: (state: unknown, document: Document) => void;
+  /** The same as `add` for each row, a column at a time. Returns false if it cannot do that, and has added nothing. */
+  readonly addRows?: (state: unknown, table: Table, rows: Rows) => boolean;
   readonly merge: (into: unknown, from: unknown) => void;
   /** Returns the result in Elasticsearch's format. */
   readonly finish: (state: unknown) => Readonly<Record<string, unknown>>;
-  /** Whether the aggregation needs only a record's location and timestamp, not its content. */
-  readonly isPlace: boolean;
 }
 
 /** Lets the implementations know the type of their state. */
 export function aggregation<State>(parts: {
   readonly start: () => State;
   readonly add: (state: State, document: Document) => void;
+  readonly addRows?: (state: State, table: Table, rows: Rows) => boolean;
   readonly merge: (into: State, from: State) => void;
   readonly finish: (state: State) => Readonly<Record<string, unknown>>;
-  readonly isPlace: boolean;
 }): Aggregation {
   return parts as unknown as Aggregation;
 }
@@ -32,13 +37,11 @@ export type NamedAggregations = readonly (readonly [name: string, aggregation: A
 export class Aggregations {
   readonly #all: NamedAggregations;
   readonly #entries: Entries | undefined;
-  readonly isPlace: boolean;
 
   /** `entries` is the memory budget of the whole search; only top-level aggregations get it. */
   constructor(all: NamedAggregations, entries?: Entries) {
     this.#all = all;
     this.#entries = entries;
-    this.isPlace = all.every(([, { isPlace }]) => isPlace);
   }
 
   get isEmpty(): boolean {
@@ -61,6 +64,13 @@ export class Aggregations {
 
   add(states: readonly unknown[], document: Document): void {
     for (let at = 0; at < this.#all.length; at++) this.#all[at]![1].add(states[at], document);
+  }
+
+  addRows(states: readonly unknown[], table: Table, rows: Rows): void {
+    for (const [at, [, { add, addRows }]] of this.#all.entries()) {
+      if (rows.length >= BULK_ROWS && addRows?.(states[at], table, rows) === true) continue;
+      for (const row of rows) add(states[at], table.document(row));
+    }
   }
 
   merge(into: readonly unknown[], from: readonly unknown[]): void {
@@ -87,10 +97,6 @@ export class Buckets {
     this.#entries = entries;
   }
 
-  get isPlace(): boolean {
-    return this.#within.isPlace;
-  }
-
   /** The type of the sub-aggregation with this name. */
   typeOf(name: string): string | undefined {
     return this.#within.typeOf(name);
@@ -109,6 +115,15 @@ export class Buckets {
 
   addTo<Key>(all: Map<Key, Bucket>, key: Key, document: Document): void {
     this.add(this.#bucketOf(all, key), document);
+  }
+
+  addRows(bucket: Bucket, table: Table, rows: Rows): void {
+    bucket.count += rows.length;
+    this.#within.addRows(bucket.parts, table, rows);
+  }
+
+  addRowsTo<Key>(all: Map<Key, Bucket>, key: Key, table: Table, rows: Rows): void {
+    this.addRows(this.#bucketOf(all, key), table, rows);
   }
 
   merge(into: Bucket, from: Bucket): void {

@@ -1,7 +1,7 @@
 import type { Options } from '../request/json-object.ts';
 import { calendarGrid, type Unit } from '../time/calendar.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
-import { filled, keysOf } from './histogram.ts';
+import { filled, keysOf, rowsByKey } from './histogram.ts';
 import type { ValueSource } from './source.ts';
 
 /** Units with their usual length, and how many of them may make up one bucket. */
@@ -13,6 +13,9 @@ const LEVELS: readonly (readonly [name: string, unit: Unit, ms: number, multiple
   ['month', 'M', 2_629_746_000, [1, 3]],
   ['year', 'y', 31_556_952_000, [1, 5, 10, 20, 50, 100]],
 ];
+
+/** Rows are added in steps, so that the interval grows before there are many buckets. */
+const STEP_ROWS = 2_048;
 
 interface State {
   level: number;
@@ -42,6 +45,13 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
     const isTooFine = (level: number): boolean => (state.maxMs - state.minMs) / LEVELS[level]![2] > unitsMax(level) + 1;
     while (state.level < LEVELS.length - 1 && isTooFine(state.level)) coarsen(state, state.level + 1);
   };
+  const widen = (state: State, keys: Iterable<number>): void => {
+    for (const key of keys) {
+      state.minMs = Math.min(state.minMs, key);
+      state.maxMs = Math.max(state.maxMs, key);
+    }
+    fit(state);
+  };
   const keysIn = (state: State): readonly number[] =>
     filled(
       [...state.buckets.keys()].sort((a, b) => a - b),
@@ -51,15 +61,18 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
   return aggregation<State>({
     start: () => ({ level: firstLevel, buckets: new Map(), minMs: Infinity, maxMs: -Infinity }),
     add(state, document) {
-      let isWider = false;
-      for (const key of keysOf(source, document, grids[state.level]!.startOf)) {
-        buckets.addTo(state.buckets, key, document);
-        if (key >= state.minMs && key <= state.maxMs) continue;
-        state.minMs = Math.min(state.minMs, key);
-        state.maxMs = Math.max(state.maxMs, key);
-        isWider = true;
+      const keys = [...keysOf(source, document, grids[state.level]!.startOf)];
+      for (const key of keys) buckets.addTo(state.buckets, key, document);
+      widen(state, keys);
+    },
+    addRows(state, table, rows) {
+      for (let at = 0; at < rows.length; at += STEP_ROWS) {
+        const groups = rowsByKey(source, table, rows.subarray(at, at + STEP_ROWS), grids[state.level]!.startOf);
+        if (groups === undefined) return false;
+        for (const [key, own] of groups) buckets.addRowsTo(state.buckets, key, table, own);
+        widen(state, groups.keys());
       }
-      if (isWider) fit(state);
+      return true;
     },
     merge(into, from) {
       if (from.level > into.level) coarsen(into, from.level);
@@ -84,6 +97,5 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
       }));
       return { buckets: found, interval: `${multiple}${unit}` };
     },
-    isPlace: source.isPlace && buckets.isPlace,
   });
 }

@@ -1,4 +1,5 @@
-import { scalarOf } from '../document/values.ts';
+import { type Leaf, scalarOf } from '../document/values.ts';
+import { groupRows } from '../table/groups.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import type { Entries } from './entries.ts';
 import type { ValueSource } from './source.ts';
@@ -23,13 +24,20 @@ export function cardinality(source: ValueSource, entries: Entries): Aggregation 
       state.hashes = new Set([...state.hashes].filter((each) => each % 2 ** state.level === 0));
     }
   };
+  const addLeaf = (state: Sample, leaf: Leaf): void => {
+    const value = source.dateOf(leaf) ?? scalarOf(leaf);
+    if (value !== undefined) add(state, hashOf(`${typeof value}${value}`));
+  };
   return aggregation<Sample>({
     start: () => ({ hashes: new Set(), level: 0 }),
     add(state, document) {
-      for (const leaf of source.leaves(document)) {
-        const value = source.dateOf(leaf) ?? scalarOf(leaf);
-        if (value !== undefined) add(state, hashOf(`${typeof value}${value}`));
-      }
+      for (const leaf of source.leaves(document)) addLeaf(state, leaf);
+    },
+    addRows(state, table, rows) {
+      const vectors = source.vectors(table);
+      // Without a key, no groups are built, but each value of a dictionary is still visited only once.
+      if (vectors !== undefined) groupRows(vectors, rows, { ofLeaf: (leaf) => void addLeaf(state, leaf) });
+      return vectors !== undefined;
     },
     merge(into, from) {
       if (from.level > into.level) {
@@ -39,7 +47,6 @@ export function cardinality(source: ValueSource, entries: Entries): Aggregation 
       for (const hash of from.hashes) add(into, hash);
     },
     finish: ({ hashes, level }) => ({ value: hashes.size * 2 ** level }),
-    isPlace: source.isPlace,
   });
 }
 

@@ -1,6 +1,10 @@
 import type { Document } from '../document/document.ts';
+import type { Leaf } from '../document/values.ts';
 import { type JsonObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
+import { groupRows } from '../table/groups.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
 import { calendarGrid, durationMs, fixedGrid, type Grid, type Unit } from '../time/calendar.ts';
 import { noDate } from '../time/date-style.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
@@ -83,6 +87,11 @@ function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis
     add(state, document) {
       for (const key of keysOf(source, document, axis.startOf)) buckets.addTo(state, key, document);
     },
+    addRows(state, table, rows) {
+      const groups = rowsByKey(source, table, rows, axis.startOf);
+      for (const [key, own] of groups ?? []) buckets.addRowsTo(state, key, table, own);
+      return groups !== undefined;
+    },
     merge: (into, from) => buckets.mergeMaps(into, from),
     finish(state) {
       const own = [...state.keys()].sort((a, b) => a - b);
@@ -102,7 +111,6 @@ function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis
         }));
       return { buckets: isKeyed ? Object.fromEntries(found.map((each) => [nameOf(each.key), each])) : found };
     },
-    isPlace: source.isPlace && buckets.isPlace,
   });
 }
 
@@ -127,4 +135,19 @@ export function keysOf(source: ValueSource, document: Document, startOf: Grid['s
     return value === undefined ? [] : [startOf(value)];
   }
   return new Set(leaves.flatMap((leaf) => timeIn(leaf) ?? []).map(startOf));
+}
+
+/** The same for rows; undefined if their documents are needed. */
+export function rowsByKey(
+  source: ValueSource,
+  table: Table,
+  rows: Rows,
+  startOf: Grid['startOf'],
+): ReadonlyMap<number, Rows> | undefined {
+  const vectors = source.vectors(table);
+  const ofLeaf = (leaf: Leaf): number | undefined => {
+    const value = timeIn(leaf);
+    return value === undefined ? undefined : startOf(value);
+  };
+  return vectors && groupRows(vectors, rows, { ofLeaf, ofTime: startOf });
 }

@@ -1,4 +1,5 @@
 import { Decimal } from '../../../decoding/index.ts';
+import type { Leaf } from '../document/values.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import { amountOf, doubleText, type ValueSource } from './source.ts';
@@ -22,22 +23,41 @@ function addToSum(stats: Stats, value: number): void {
   stats.sum = sum;
 }
 
+function addNumber(stats: Stats, value: number): void {
+  stats.count++;
+  addToSum(stats, value);
+  stats.squares += value * value;
+  if (value < stats.min) stats.min = value;
+  if (value > stats.max) stats.max = value;
+}
+
 /** A metric over numbers. For dates, results that are times are also formatted. Other text is ignored. */
 function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject): Aggregation {
+  const addLeaf = (stats: Stats, leaf: Leaf): void => {
+    const ms = source.dateOf(leaf);
+    const value = ms ?? amountOf(leaf);
+    if (ms !== undefined) stats.hasDates = true;
+    if (value !== undefined) addNumber(stats, value);
+  };
   return aggregation<Stats>({
     start: () => ({ count: 0, sum: 0, lost: 0, squares: 0, min: Infinity, max: -Infinity, hasDates: false }),
     add(stats, document) {
-      for (const leaf of source.leaves(document)) {
-        const ms = source.dateOf(leaf);
-        const value = ms ?? amountOf(leaf);
-        if (value === undefined) continue;
-        if (ms !== undefined) stats.hasDates = true;
-        stats.count++;
-        addToSum(stats, value);
-        stats.squares += value * value;
-        if (value < stats.min) stats.min = value;
-        if (value > stats.max) stats.max = value;
+      for (const leaf of source.leaves(document)) addLeaf(stats, leaf);
+    },
+    addRows(stats, table, rows) {
+      const vectors = source.vectors(table);
+      for (const vector of vectors ?? []) {
+        const own = (source.field.isKeyword ? undefined : vector.times) ?? vector;
+        const [before, { starts }, numbers] = [stats.count, own.column, own.hasNumbers ? own.numbers : undefined];
+        for (let index = 0; index < rows.length; index++) {
+          for (let at = starts[rows[index]!]!, end = starts[rows[index]! + 1]!; at < end; at++) {
+            if (numbers === undefined) addLeaf(stats, own.leaf(at));
+            else if (Number.isFinite(numbers[at])) addNumber(stats, numbers[at]!);
+          }
+        }
+        if (own !== vector && stats.count > before) stats.hasDates = true;
       }
+      return vectors !== undefined;
     },
     merge(into, from) {
       into.count += from.count;
@@ -56,7 +76,6 @@ function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject
       const texts = times.map((name) => [`${name}_as_string`, source.dates.print(found[name] as number)]);
       return { ...shown, ...Object.fromEntries(texts) };
     },
-    isPlace: source.isPlace,
   });
 }
 
@@ -121,6 +140,5 @@ export const METRICS: Readonly<Record<string, Metric>> = {
         into.count += count;
       },
       finish: ({ count }) => ({ value: count }),
-      isPlace: source.isPlace,
     }),
 };

@@ -1,14 +1,19 @@
 import type { Document } from '../document/document.ts';
 import { type Leaf, numberOf } from '../document/values.ts';
-import { type Clause, NO_MATCH } from '../query/clause.ts';
+import { type Clause, NO_MATCH, selectRows } from '../query/clause.ts';
 import { isObject, type JsonObject, listOf, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
+import type { LeafTest } from '../table/vector.ts';
 import { noDate } from '../time/date-style.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
 import { doubleText, timeIn, type ValueSource } from './source.ts';
 
 interface Part {
   readonly has: (document: Document) => boolean;
+  /** The same for rows; undefined if their documents are needed. */
+  readonly select?: ((table: Table, rows: Rows) => Rows | undefined) | undefined;
   readonly key: string;
   /** The bucket's fields in the response, besides its count and sub-aggregations. */
   readonly head?: JsonObject;
@@ -21,11 +26,15 @@ function parted(parts: readonly Part[], buckets: Buckets, finish: (found: JsonOb
     add(state, document: Document) {
       for (let at = 0; at < parts.length; at++) if (parts[at]!.has(document)) buckets.add(state[at]!, document);
     },
+    addRows(state, table, rows) {
+      for (const [at, { has, select }] of parts.entries())
+        buckets.addRows(state[at]!, table, select?.(table, rows) ?? rows.filter((row) => has(table.document(row))));
+      return true;
+    },
     merge(into, from) {
       for (const [at, bucket] of from.entries()) buckets.merge(into[at]!, bucket);
     },
     finish: (state) => finish(state.map((bucket, at) => ({ ...parts[at]!.head, ...buckets.finish(bucket) }))),
-    isPlace: false,
   });
 }
 
@@ -33,26 +42,30 @@ function byKey(parts: readonly Part[], found: readonly JsonObject[]): JsonObject
   return Object.fromEntries(found.map((each, at) => [parts[at]!.key, each]));
 }
 
-function single(has: Part['has'], buckets: Buckets): Aggregation {
-  return parted([{ has, key: '' }], buckets, ([found]) => found!);
+function single(part: Omit<Part, 'key'>, buckets: Buckets): Aggregation {
+  return parted([{ ...part, key: '' }], buckets, ([found]) => found!);
 }
 
-export function filter({ score }: Clause, buckets: Buckets): Aggregation {
-  return single((document) => score(document) !== NO_MATCH, buckets);
+function matchesOf(clause: Clause): Omit<Part, 'key'> {
+  return {
+    has: (document) => clause.score(document) !== NO_MATCH,
+    select: (table, rows) => selectRows(clause, table, rows),
+  };
+}
+
+export function filter(clause: Clause, buckets: Buckets): Aggregation {
+  return single(matchesOf(clause), buckets);
 }
 
 export function missing(_: Options, source: ValueSource, buckets: Buckets): Aggregation {
-  return single((document) => source.leaves(document).length === 0, buckets);
+  return single({ has: (document) => source.leaves(document).length === 0 }, buckets);
 }
 
 export function filters(options: Options, buckets: Buckets, compile: (query: unknown) => Clause): Aggregation {
   const given = options.any('filters');
   if (!isObject(given) && !Array.isArray(given))
     throw new SearchError('[filters] needs named queries, or a list of queries, in [filters]');
-  const own = Object.entries(given).map(([key, query]): Part => {
-    const { score } = compile(query);
-    return { key, has: (document) => score(document) !== NO_MATCH };
-  });
+  const own = Object.entries(given).map(([key, query]): Part => ({ key, ...matchesOf(compile(query)) }));
   const otherKey = options.string('other_bucket_key');
   const other: Part = { key: otherKey ?? '_other_', has: (document) => !own.some(({ has }) => has(document)) };
   const parts = (options.boolean('other_bucket') ?? otherKey !== undefined) ? [...own, other] : own;
@@ -87,7 +100,9 @@ export function ranges(options: Options, source: ValueSource, buckets: Buckets, 
     .map(({ from, to, key = `${textOf(from)}-${textOf(to)}` }): Part => {
       const isWithin = (value: number | undefined): boolean => value !== undefined && value >= from && value < to;
       const head = { ...(!isKeyed && { key }), ...headOf('from', from), ...headOf('to', to) };
-      return { key, head, has: (document) => source.leaves(document).some((leaf) => isWithin(timeIn(leaf))) };
+      const test: LeafTest = { matches: (leaf) => isWithin(timeIn(leaf)), numbers: [from, to], times: [from, to] };
+      const select: Part['select'] = (table, rows) => source.vectors(table) && table.select(source.field, test, rows);
+      return { key, head, select, has: (document) => source.leaves(document).some(test.matches) };
     });
   return parted(parts, buckets, (found) => ({ buckets: isKeyed ? byKey(parts, found) : found }));
 }

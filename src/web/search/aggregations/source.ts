@@ -3,14 +3,17 @@ import type { Field } from '../document/field.ts';
 import { dateOf, type Leaf, numberOf } from '../document/values.ts';
 import type { QueryContext } from '../query/context.ts';
 import { isObject, type Options } from '../request/json-object.ts';
+import type { Table } from '../table/table.ts';
+import type { Vector } from '../table/vector.ts';
 import { type DateStyle, dateStyleIn } from '../time/date-style.ts';
 
 /** The field that an aggregation reads, and the value for documents that lack it. */
 export interface ValueSource {
   readonly field: Field;
   readonly dates: DateStyle;
-  readonly isPlace: boolean;
   readonly leaves: (document: Document) => readonly Leaf[];
+  /** All values in a table; undefined if they have to be taken from each document. */
+  readonly vectors: (table: Table) => readonly Vector[] | undefined;
   /** The time of a leaf that is a date, unless the field is asked for as `.keyword`. */
   readonly dateOf: (leaf: Leaf) => number | undefined;
   /** Whether the field's numbers are timestamps, even if none of its values is a date. */
@@ -32,7 +35,7 @@ export function valueSource(options: Options, { nowMs, fields }: QueryContext): 
     field,
     dates,
     leaves,
-    isPlace: field.place !== undefined,
+    vectors: (table) => (missing === undefined ? table.vectorsOf(field) : undefined),
     dateOf: field.isKeyword ? () => undefined : dateOf,
     isTime: field.isTime || dates.hasFormat,
   };

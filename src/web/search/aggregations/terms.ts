@@ -1,5 +1,6 @@
 import { type Leaf, type Scalar, scalarOf } from '../document/values.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
+import { groupRows } from '../table/groups.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
 import { entryOf, orderOf } from './order.ts';
 import type { ValueSource } from './source.ts';
@@ -43,6 +44,16 @@ export function terms(options: Options, source: ValueSource, buckets: Buckets): 
         else state.uncounted++;
       }
     },
+    addRows(state, table, rows) {
+      const vectors = source.vectors(table);
+      if (vectors === undefined) return false;
+      for (const [key, own] of groupRows(vectors, rows, { ofLeaf: (leaf) => keyIn(state, leaf) })) {
+        if (state.buckets.size < VALUES_MAX || state.buckets.has(key))
+          buckets.addRowsTo(state.buckets, key, table, own);
+        else state.uncounted += own.length;
+      }
+      return true;
+    },
     merge(into, from) {
       into.uncounted += from.uncounted;
       into.hasDates ||= from.hasDates;
@@ -60,6 +71,5 @@ export function terms(options: Options, source: ValueSource, buckets: Buckets): 
         buckets: shown.map(({ key, finished }) => ({ ...headOf(key, state), ...error, ...finished() })),
       };
     },
-    isPlace: source.isPlace && buckets.isPlace,
   });
 }

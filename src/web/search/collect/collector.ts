@@ -3,10 +3,15 @@ import { type Document, kept as keptDocument, type Place, placeOf } from '../doc
 import { NO_MATCH } from '../query/clause.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
-import { comparePlaces, compareRanked, compareValues, type Ranked } from '../request/sort.ts';
+import { comparePlaces, compareRanked, compareValues, type Ranked, type SortValue } from '../request/sort.ts';
+import { NO_ROWS, type Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
 
 /** Maximum characters of the hits that one thread sends to the main thread. */
 const HITS_LENGTH_MAX = 64 * 1024 * 1024;
+
+/** Number of rows of a table that are ranked before a limit rules others out. */
+const FIRST_ROWS = 64;
 
 /** A hit as a thread sends it: rendered where the record was decoded. */
 export interface FoundHit extends Ranked {
@@ -67,22 +72,42 @@ export class Collector {
     // Elasticsearch's scores have 32 bits. Rounding also makes a sum independent of the order of its terms.
     const score = Math.fround(clause.score(document));
     if (score === NO_MATCH || score < Math.fround(minScore)) return false;
-    this.count(document, score);
+    this.#count(document, score);
     return true;
   }
 
-  /**
-   * Adds a document that is known to match. A document without content suffices only if sort and aggregations need
-   * none.
-   */
-  count(document: Document, score: number): void {
-    const { aggregations, sort, size } = this.#request;
+  /** Adds rows that `selectRows` has found. Their hits have only a location, and are read at the end. */
+  addRows(table: Table, rows: Rows): void {
+    const { aggregations, hasScores, size, sort } = this.#request;
+    if (rows.length === 0) return;
+    if (hasScores) {
+      for (const row of rows) this.add(table.document(row));
+      return;
+    }
+    this.#total += rows.length;
+    aggregations.addRows(this.#aggregations, table, rows);
+    // Most rows are ruled out by the best of those before. Values often ascend, so the last rows come first then.
+    const { narrow, isDescending } = sort.keys[0]!;
+    for (let [left, count] = [size === 0 ? NO_ROWS : rows, FIRST_ROWS]; left.length > 0; count *= 4) {
+      const some = isDescending ? left.subarray(-count) : left.subarray(0, count);
+      left = isDescending ? left.subarray(0, -some.length) : left.subarray(count);
+      const limit = this.#best.limit ?? null;
+      for (const row of limit === null || narrow === undefined ? some : narrow(table, some, limit))
+        this.#rank(table.document(row), 0);
+    }
+  }
+
+  #count(document: Document, score: number): void {
+    const { aggregations, size } = this.#request;
     this.#total++;
     if (score > this.#scoreMax) this.#scoreMax = score;
     if (!aggregations.isEmpty) aggregations.add(this.#aggregations, document);
-    if (size === 0) return;
+    if (size > 0) this.#rank(document, score);
+  }
+
+  #rank(document: Document, score: number): void {
     const { topic, partition, offset } = document;
-    const values = sort.keys.map((key) => key.valueOf(document, score));
+    const values = this.#request.sort.keys.map((key) => key.valueOf(document, score));
     this.#best.add({ sort: values, topic, partition, offset, score, document }, kept);
   }
 
@@ -173,6 +198,11 @@ export class Best<Entry extends Ranked> {
   constructor(request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>) {
     this.#request = request;
     this.#countMax = request.from + request.size;
+  }
+
+  /** The first sort value that an entry needs to be among the best, as far as it is known without sorting. */
+  get limit(): SortValue | undefined {
+    return this.#limit?.sort[0];
   }
 
   /** `keep` is called for an entry that is among the best so far. */

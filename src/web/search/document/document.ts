@@ -1,5 +1,7 @@
+import type { NameTest } from '../../../base/index.ts';
 import { Decimal, type Decoded, type Decoder, type Format, type Projection } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
+import type { Leaf } from './values.ts';
 
 /** A record's location and timestamp, which the index knows without reading the record. */
 export interface Place {
@@ -22,6 +24,22 @@ export interface Document extends Place {
   readonly unresolved?: string | undefined;
   /** Set if the document has only the needed fields. Decodes all of them, as long as the record is the current one. */
   readonly whole?: (() => Document) | undefined;
+  /** Set if the fields are a row of columns, in place of `key`, `value` and `headers`. */
+  readonly stored?: StoredLeaves;
+  readonly row?: number;
+}
+
+/** A field or pattern, and the test for the full names that belong to it. */
+export interface FieldNames {
+  readonly name: string;
+  readonly covers: NameTest;
+}
+
+export interface StoredLeaves {
+  /** The full names that belong to a field, in any row. */
+  names(field: FieldNames): readonly string[];
+  /** Appends the values that a row has under a full name. */
+  addLeaves(name: string, row: number, leaves: Leaf[]): Leaf[];
 }
 
 /** The formats of keys and values; detected if undefined. */
@@ -89,8 +107,10 @@ function document(
   };
 }
 
-/** A complete document that may outlive the buffer it was read from. */
+/** A complete document that may outlive the buffer it was read from. Of a row of columns, only its place is kept. */
 export function kept(given: Document): Document {
+  const { topic, partition, offset, timestamp, stored } = given;
+  if (stored !== undefined) return { topic, partition, offset, timestamp } as Document;
   const document = given.whole?.() ?? given;
   if (!document.hasBytes) return document;
   return { ...document, key: copied(document.key), value: copied(document.value), hasBytes: false };
@@ -103,7 +123,7 @@ function copied(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, copied(each)]));
 }
 
-function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unknown>> {
+export function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unknown>> {
   if (headers.length === 0) return NO_HEADERS;
   // Without a prototype: a header may be called __proto__.
   const named: Record<string, unknown> = Object.create(null);

@@ -1,5 +1,5 @@
 import { type NameTest, namePattern } from '../../../base/index.ts';
-import { type Document, idOf, type Place } from './document.ts';
+import { type Document, type FieldNames, idOf, type Place } from './document.ts';
 import { dateOf, eachLeaf, isLeaf, isText, type Leaf } from './values.ts';
 
 /** What the index knows of a document without its record. */
@@ -60,13 +60,34 @@ export function findField(asked: string, current = (name: string) => name): Fiel
   const name = EVERYTHING.has(plain) ? '*' : current(ROOT.test(plain) ? plain.replace(/^_/, '') : `value.${plain}`);
   const covers = coverTest(name);
   const leaves = name === '*' ? allLeaves : name.includes('*') ? matchingLeaves(covers) : leavesBelow(name);
-  return { ...CONTENT, asked, name, isKeyword, covers, leaves };
+  return { ...CONTENT, asked, name, isKeyword, covers, leaves: orStored({ name, covers }, leaves) };
+}
+
+function orStored(field: FieldNames, ofRecord: Field['leaves']): Field['leaves'] {
+  return (document) => {
+    const { stored, row } = document;
+    if (stored === undefined) return ofRecord(document);
+    const leaves: Leaf[] = [];
+    for (const name of stored.names(field)) stored.addLeaves(name, row!, leaves);
+    return leaves;
+  };
+}
+
+/** The full names that belong to a field, and have values in the document. */
+export function namesIn(document: Document, field: FieldNames): readonly string[] {
+  if (document.stored === undefined) return [...leavesByName(document).keys()].filter(field.covers);
+  return document.stored.names(field).filter((name) => leavesNamed(document, name).length > 0);
+}
+
+/** The values under one of these names, without nested fields. */
+export function leavesNamed(document: Document, name: string): readonly Leaf[] {
+  return document.stored?.addLeaves(name, document.row!, []) ?? leavesByName(document).get(name) ?? NO_LEAVES;
 }
 
 /** One of the fields that a pattern matches, without its nested fields. */
 export function singleField(name: string, isKeyword: boolean): Field {
   const covers: NameTest = (other) => other === name;
-  const all: Field['leaves'] = (document) => leavesByName(document).get(name) ?? NO_LEAVES;
+  const all: Field['leaves'] = (document) => leavesNamed(document, name);
   const isShort = (leaf: Leaf): boolean => isText(leaf) && leaf.length <= KEYWORD_LENGTH_MAX;
   const leaves: Field['leaves'] = isKeyword ? (document) => all(document).filter(isShort) : all;
   return { ...CONTENT, asked: name, name, isKeyword, isSingle: true, hasOnlyWords: !isKeyword, covers, leaves };
@@ -78,11 +99,11 @@ function recordField(asked: string, name: string, leaves: Field['leaves']): Fiel
   return { ...CONTENT, asked, name, isKeyword: true, isContent: false, covers: () => false, leaves };
 }
 
-const ownEventTime = leavesBelow(`value.${EVENT_TIME}`);
+export const OWN_EVENT_TIME = findField(`value.${EVENT_TIME}`);
 
 /** Log shippers put the event time into the value. Without one, the record's timestamp applies. */
 function eventTime(document: Document): readonly Leaf[] {
-  const own = ownEventTime(document);
+  const own = OWN_EVENT_TIME.leaves(document);
   return own.length === 0 ? [document.timestamp] : own.map((leaf) => dateOf(leaf) ?? leaf);
 }
 

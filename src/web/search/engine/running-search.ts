@@ -21,7 +21,7 @@ import { boundsOf, mayMatchIn } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
-import type { SearchIndex } from './search-index.ts';
+import { type IndexQuery, rounds, type SearchIndex } from './search-index.ts';
 import { topicStatistics } from './topic-statistics.ts';
 
 /** Maximum number of topics that one search reads concurrently. */
@@ -200,12 +200,12 @@ export class RunningSearch {
     if (progress.totalRecords === 0) return;
     let state: TopicState = { indexed: [], scanned: [], progress };
     this.#keep(topic, state);
-    const task = await this.#taskOf(topic, signal);
+    const search = await this.#queryOf(topic, signal);
+    const { task } = search;
     if (signal.aborted) return;
-    const search = { task, topicId: this.#topics.get(topic)!, address: this.#services.node.facts.kafka };
     const answer = await this.#index?.lookUp(search, ranges, signal);
     if (answer !== undefined) {
-      state = { ...state, indexed: answer.findings, progress: { ...progress, indexedRecords: answer.records } };
+      state = { ...state, indexed: [answer.findings], progress: { ...progress, indexedRecords: answer.records } };
       if (!answer.isComplete) this.#isCut = true;
       this.#keep(topic, state);
     }
@@ -269,10 +269,13 @@ export class RunningSearch {
     this.#fail({ topic, partition, error: new Error(message) });
   }
 
-  async #taskOf(topic: string, signal: AbortSignal): Promise<SearchTask> {
+  async #queryOf(topic: string, signal: AbortSignal): Promise<IndexQuery> {
+    const { kafka, node } = this.#services;
     const task = { ...this.#task, topic, formerNames: await formerNames(this.#services.schemas, topic) };
-    if (this.request.wanted.isEmpty) return task;
-    return { ...task, statistics: await topicStatistics(this.#services.kafka, this.#scanner, task, signal) };
+    const query = { task, topicId: this.#topics.get(topic)!, address: node.facts.kafka };
+    if (this.request.wanted.isEmpty) return query;
+    const statistics = await topicStatistics(kafka, this.#scanner, this.#index, query, signal);
+    return { ...query, task: { ...task, statistics } };
   }
 
   /** Whether the requested count is reached, so that only better hits can change the response. */
@@ -328,19 +331,6 @@ export async function possibleRanges(
 
 function totalOf(all: readonly Findings[]): number {
   return all.reduce((sum, { total }) => sum + total, 0);
-}
-
-/** Splits ranges into rounds with at most one range for each partition, newest first. */
-function rounds(ranges: readonly ScanRange[]): readonly (readonly ScanRange[])[] {
-  const found: ScanRange[][] = [];
-  const counts = new Map<number, number>();
-  for (const range of [...ranges].sort((a, b) => b.from - a.from)) {
-    const round = counts.get(range.partition) ?? 0;
-    counts.set(range.partition, round + 1);
-    found[round] ??= [];
-    found[round].push(range);
-  }
-  return found;
 }
 
 function aggregationBytesOf(state: TopicState | undefined): number {

@@ -1,18 +1,7 @@
 import type { ClusterAddress } from '../../../client/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import type { Findings } from '../collect/collector.ts';
+import type { SearchResult, StatisticsResult } from '../index/messages.ts';
 import type { SearchTask } from '../request/task.ts';
-
-/** Results from an index, for the ranges that it covers completely. */
-export interface IndexAnswer {
-  readonly findings: readonly Findings[];
-  /** Offset ranges that the index did not cover. */
-  readonly rest: readonly ScanRange[];
-  /** Number of records that the index covered. */
-  readonly records: number;
-  /** False: there are more matches than were counted. */
-  readonly isComplete: boolean;
-}
 
 /** A search in one topic, by a user who may read it. */
 export interface IndexQuery {
@@ -21,7 +10,21 @@ export interface IndexQuery {
   readonly address: ClusterAddress;
 }
 
+/** Each method returns undefined if there is no index of the topic here. */
 export interface SearchIndex {
-  /** Undefined if there is no index of this topic here. */
-  lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<IndexAnswer | undefined>;
+  lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<SearchResult | undefined>;
+  count(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<StatisticsResult | undefined>;
+}
+
+/** Splits ranges into rounds with at most one range for each partition, newest first. */
+export function rounds(ranges: readonly ScanRange[]): readonly (readonly ScanRange[])[] {
+  const found: ScanRange[][] = [];
+  const counts = new Map<number, number>();
+  for (const range of [...ranges].sort((a, b) => b.from - a.from)) {
+    const round = counts.get(range.partition) ?? 0;
+    counts.set(range.partition, round + 1);
+    found[round] ??= [];
+    found[round].push(range);
+  }
+  return found;
 }

@@ -1,25 +1,29 @@
 import { workerFile } from '../../../base/index.ts';
 import type { KafkaClient } from '../../../client/index.ts';
 import { READABLE_ONLY, resolveRange, type Scanner } from '../../scan/index.ts';
-import type { SearchTask } from '../request/task.ts';
 import { sampleOf } from '../score/sample.ts';
 import { mergeStatistics, type Statistics } from '../score/statistics.ts';
+import { type IndexQuery, rounds, type SearchIndex } from './search-index.ts';
 
-/**
- * Counts the words that the scores of a search depend on. They always come from the log: an index still has records
- * that compaction or retention has deleted, and would give other scores than a scan.
- */
+/** Counts the words that the scores of a search depend on, in the store and in the records that it does not cover. */
 export async function topicStatistics(
   kafka: KafkaClient,
   scanner: Scanner,
-  task: SearchTask,
+  index: SearchIndex | undefined,
+  search: IndexQuery,
   signal: AbortSignal,
 ): Promise<Statistics> {
+  const { task } = search;
   const { topic } = task;
-  const ranges = sampleOf(await resolveRange(kafka, topic, READABLE_ONLY));
+  const sample = sampleOf(await resolveRange(kafka, topic, READABLE_ONLY));
+  const stored = await index?.count(search, sample, signal);
   const matcher = { program: workerFile('web/search/statistics'), parameter: task };
-  let summaries: readonly unknown[] = [];
-  for await (const event of scanner.scan({ topic, ranges, order: 'oldest', matcher, hitsMax: Infinity }, signal))
-    summaries = event.summaries ?? [];
-  return mergeStatistics(summaries as readonly Statistics[]);
+  const all = stored === undefined ? [] : [stored.statistics];
+  for (const ranges of rounds(stored?.rest ?? sample)) {
+    let summaries: readonly unknown[] = [];
+    for await (const event of scanner.scan({ topic, ranges, order: 'oldest', matcher, hitsMax: Infinity }, signal))
+      summaries = event.summaries ?? [];
+    all.push(...(summaries as readonly Statistics[]));
+  }
+  return mergeStatistics(all);
 }

@@ -1,15 +1,12 @@
+import { DamagedStoreError } from '../../columns/index.ts';
+
 const SQLITE_ERROR = 1;
 const SQLITE_CORRUPT = 11;
 const SQLITE_NOTADB = 26;
 
-/** The content of an index file is not what this release writes. */
-export class DamagedIndexError extends Error {
-  override readonly name = 'DamagedIndexError';
-}
-
 /** Whether an error proves that an index file must be built again. Others, such as a lack of memory, do not. */
 export function isDamage(error: unknown): boolean {
-  return error instanceof DamagedIndexError || [SQLITE_CORRUPT, SQLITE_NOTADB].includes(primaryCode(error));
+  return error instanceof DamagedStoreError || [SQLITE_CORRUPT, SQLITE_NOTADB].includes(primaryCode(error));
 }
 
 /** Whether SQLite rejects a statement, for example because it names a table that the file lacks. */

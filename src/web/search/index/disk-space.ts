@@ -4,30 +4,20 @@ import { volumeSize } from '../../../base/index.ts';
 /** Disk space left free for the log: a share of the disk, up to a maximum in bytes. */
 const FREE_SHARE = 0.05;
 const FREE_BYTES_MAX = 10 * 2 ** 30;
-const CHECK_MS = 5_000;
+/** Maximum share of the disk that the store takes. */
+const STORE_SHARE = 0.5;
 
-/** Keeps the index from taking the last space of the disk. */
-export class DiskSpace {
-  readonly #folder: string;
-  readonly #onChange: (hasRoom: boolean) => void;
-  #checkedMs = Number.NEGATIVE_INFINITY;
-  #hasRoom = true;
+/** 'none': the store must not grow. 'short': the log has taken half of what was left for it, so the store must shrink. */
+export type Room = 'enough' | 'none' | 'short';
 
-  constructor(folder: string, onChange: (hasRoom: boolean) => void) {
-    this.#folder = folder;
-    this.#onChange = onChange;
-  }
+export function roomFor(folder: string, storeBytes: number): Room {
+  // The folder may have been deleted.
+  mkdirSync(folder, { recursive: true });
+  return roomOn(volumeSize(statfsSync(folder)), storeBytes);
+}
 
-  hasRoom(): boolean {
-    const nowMs = performance.now();
-    if (nowMs - this.#checkedMs < CHECK_MS) return this.#hasRoom;
-    this.#checkedMs = nowMs;
-    // The folder may have been deleted.
-    mkdirSync(this.#folder, { recursive: true });
-    const { totalBytes, freeBytes } = volumeSize(statfsSync(this.#folder));
-    const hasRoom = freeBytes > Math.min(FREE_BYTES_MAX, totalBytes * FREE_SHARE);
-    if (hasRoom !== this.#hasRoom) this.#onChange(hasRoom);
-    this.#hasRoom = hasRoom;
-    return hasRoom;
-  }
+export function roomOn({ totalBytes, freeBytes }: ReturnType<typeof volumeSize>, storeBytes: number): Room {
+  const reserve = Math.min(FREE_BYTES_MAX, totalBytes * FREE_SHARE);
+  if (freeBytes < reserve / 2) return 'short';
+  return freeBytes > reserve && storeBytes < totalBytes * STORE_SHARE ? 'enough' : 'none';
 }

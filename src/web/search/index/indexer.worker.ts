@@ -1,7 +1,7 @@
 // Low-priority worker thread that writes this node's search indexes.
 
-import { readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Channel, lowerThreadPriority } from '../../../base/index.ts';
@@ -9,7 +9,8 @@ import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { nodeNetwork, type SearchablePartition } from '../../api/index.ts';
-import { DiskSpace } from './disk-space.ts';
+import { LINK_FOLDER, namesIn } from '../../columns/index.ts';
+import { type Room, roomFor } from './disk-space.ts';
 import type { FromIndexer, HostMethods, ToIndexer, WorkerSetup } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';
 
@@ -41,7 +42,10 @@ const tools = {
   decoder: new Decoder(remoteSchemas(channel), { followsCurrentSchema: true }),
   fileRecords,
   onDamage: (path: string) =>
-    tell({ kind: 'problem', message: `the search index file ${path} is damaged or outdated, and is built again` }),
+    tell({
+      kind: 'problem',
+      message: `the search index file ${path} is damaged or of another release, and is built again`,
+    }),
 };
 const followed = new Map<string, Followed>();
 lowerThreadPriority();
@@ -67,7 +71,7 @@ function update(partitions: readonly SearchablePartition[]): void {
     const entry = followed.get(nameOf(partition));
     if (entry === undefined) continue;
     entry.namedMs = nowMs;
-    entry.index.update(partition);
+    attempt(() => entry.index.update(partition));
   }
   listedMs = nowMs;
   for (const [name, { index, namedMs }] of followed) {
@@ -93,45 +97,71 @@ function open(partition: SearchablePartition, nowMs: number): void {
 
 /** Deletes the folders of partitions that left this node while it was not running. */
 function deleteStrangers(listed: ReadonlySet<string>): void {
-  for (const name of readdirSync(folder))
-    if (!followed.has(name) && !listed.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
+  for (const name of namesIn(folder))
+    if (name !== LINK_FOLDER && !followed.has(name) && !listed.has(name))
+      rmSync(join(folder, name), { recursive: true, force: true });
 }
 
-parentPort!.on('message', (message: ToIndexer) => {
-  if (channel.receive(message)) return;
+function attempt(work: () => void): void {
   try {
-    if (message.kind === 'partitions') update(message.partitions);
-    else for (const { index } of followed.values()) index.dropPath(message.path);
+    work();
   } catch (error) {
     tell({ kind: 'problem', message: `cannot use the search index in ${folder}: ${(error as Error).message}` });
   }
+}
+
+/** Messages take effect between steps, so that no file is deleted while it is written. */
+let listed: readonly SearchablePartition[] | undefined;
+const invalid = new Map<string, boolean>();
+
+parentPort!.on('message', (message: ToIndexer) => {
+  if (channel.receive(message)) return;
+  if (message.kind === 'partitions') listed = message.partitions;
+  else invalid.set(message.path, message.kind === 'damaged');
   wake.resolve();
 });
 
-const space = new DiskSpace(folder, (hasRoom) => {
-  const message = hasRoom
-    ? 'search indexes go on'
-    : 'search indexes wait: the disk is almost full, and new records are scanned';
-  tell({ kind: 'problem', message });
-});
+function takeMessages(): void {
+  const partitions = listed;
+  listed = undefined;
+  if (partitions !== undefined) attempt(() => update(partitions));
+  for (const [path, isDamaged] of invalid)
+    attempt(() => followed.get(basename(dirname(path)))?.index.dropPath(path, isDamaged));
+  invalid.clear();
+}
+
+const ROOM_MESSAGES: Readonly<Record<Room, string>> = {
+  enough: 'search indexes go on',
+  none: 'search indexes wait, and new records are scanned: the disk is almost full, or they take half of it',
+  short: 'search indexes are deleted, and records are scanned: the log needs the last space of the disk',
+};
+let room: Room = 'enough';
+let reportedMs = Number.NEGATIVE_INFINITY;
+
+/** Reports the states, and keeps the indexes within their share of the disk. */
+function report(): void {
+  if (performance.now() - reportedMs < REPORT_MS) return;
+  reportedMs = performance.now();
+  const all = [...followed.values()].map(({ index }) => ({ index, state: index.state() }));
+  tell({ kind: 'states', states: all.map(({ state }) => state) });
+  const bytes = all.reduce((sum, { state }) => sum + state.sizeBytes, 0);
+  const before = room;
+  room = roomFor(folder, bytes);
+  if (room !== before) tell({ kind: 'problem', message: ROOM_MESSAGES[room] });
+  for (const { index } of all.sort((a, b) => b.state.sizeBytes - a.state.sizeBytes))
+    if (room === 'short' && roomFor(folder, bytes) === 'short') index.dropOldest();
+}
 
 /** One step for each partition that has something to do. Returns whether any had. */
-async function round(): Promise<boolean> {
+async function round(step: (entry: Followed) => Promise<boolean>): Promise<boolean> {
   let isBusy = false;
-  if (followed.size === 0 || !space.hasRoom()) return false;
   for (const [name, entry] of followed) {
-    const nowMs = performance.now();
-    if (entry.pausedUntilMs > nowMs) continue;
+    takeMessages();
+    attempt(report);
+    if (room !== 'enough' || !followed.has(name) || entry.pausedUntilMs > performance.now()) continue;
     try {
-      // Each fetch from a deleted topic would hold up the other indexes until its retries end.
-      if (entry.index.isBehind && entry.namedMs >= listedMs) {
-        const hasAdvanced = await entry.index.follow(signal);
-        entry.busyMs = performance.now();
-        if (hasAdvanced) isBusy = true;
-        else entry.pausedUntilMs = entry.busyMs + PAUSE_WITHOUT_RECORDS_MS;
-      } else if (nowMs - entry.busyMs > RELEASE_MS) entry.index.release();
+      if (await step(entry)) isBusy = true;
     } catch (error) {
-      entry.index.release();
       entry.pausedUntilMs = performance.now() + PAUSE_AFTER_ERROR_MS;
       tell({ kind: 'problem', message: `the search index of ${name} does not advance: ${(error as Error).message}` });
     }
@@ -139,19 +169,26 @@ async function round(): Promise<boolean> {
   return isBusy;
 }
 
-let reportedMs = 0;
+async function follow(entry: Followed): Promise<boolean> {
+  // Each fetch from a deleted topic would hold up the other indexes until its retries end.
+  if (!entry.index.isBehind || entry.namedMs < listedMs) return false;
+  const hasAdvanced = await entry.index.follow(signal);
+  entry.busyMs = performance.now();
+  if (!hasAdvanced) entry.pausedUntilMs = entry.busyMs + PAUSE_WITHOUT_RECORDS_MS;
+  return hasAdvanced;
+}
+
+async function tidy(entry: Followed): Promise<boolean> {
+  if (await entry.index.tidy()) return true;
+  if (performance.now() - entry.busyMs > RELEASE_MS) entry.index.release();
+  return false;
+}
+
 for (;;) {
-  const isBusy = await round();
-  const mayTidy = !isBusy && followed.size > 0 && space.hasRoom();
-  const isTidying = mayTidy && [...followed.values()].some(({ index }) => index.tidy());
-  if (performance.now() - reportedMs >= REPORT_MS) {
-    tell({ kind: 'states', states: [...followed.values()].map(({ index }) => index.state()) });
-    reportedMs = performance.now();
-  }
+  wake = Promise.withResolvers();
+  takeMessages();
+  const isBusy = (await round(follow)) || (await round(tidy));
+  attempt(report);
   // Yield, because messages are received only between steps.
-  if (isBusy || isTidying) await sleep(0);
-  else {
-    wake = Promise.withResolvers();
-    await wake.promise;
-  }
+  await (isBusy ? sleep(0) : wake.promise);
 }

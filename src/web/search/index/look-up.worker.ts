@@ -1,29 +1,37 @@
 // Worker thread that answers searches from the indexes of this node.
 import { existsSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
-import { Channel, type ChannelMessage } from '../../../base/index.ts';
+import { Channel, type ChannelMessage, lowerThreadPriority } from '../../../base/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { UserClients } from '../../scan/index.ts';
-import { IndexFileReader } from './index-file-reader.ts';
+import { findInIndexes } from './index-find.ts';
 import { searchIndexes } from './index-search.ts';
-import type { HostMethods, LookUp, LookUpMethods, LookUpResult } from './messages.ts';
+import { countInIndexes } from './index-statistics.ts';
+import type { HostMethods, LookUp, LookUpMethods, SearchResult } from './messages.ts';
+import type { ReaderTools } from './part-reader.ts';
 import { RecordFetcher } from './record-fetcher.ts';
+import { WordsReader } from './words-reader.ts';
 
 /** Maximum number of open index files. */
 const READERS_MAX = 64;
 const TIDY_MS = 30_000;
+/** Added to that of the web process, as for scans. */
+const NICENESS = 5;
 
 const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(message), {
   search,
+  find: (lookUp) => findInIndexes(lookUp, lookUp, toolsFor(lookUp)),
+  count: (lookUp) => countInIndexes(lookUp, lookUp.task, toolsFor(lookUp)),
 } satisfies LookUpMethods);
 const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, followsCurrentSchema: true });
 const clients = new UserClients('chronik-search');
-const readers = new Map<string, IndexFileReader>();
+lowerThreadPriority(NICENESS);
+const readers = new Map<string, WordsReader>();
 
-function open(path: string): IndexFileReader {
+function open(path: string): WordsReader {
   const known = readers.get(path);
-  const reader = known ?? new IndexFileReader(path);
+  const reader = known ?? new WordsReader(path);
   // The map is in LRU order, most recent last.
   readers.delete(path);
   readers.set(path, reader);
@@ -41,18 +49,28 @@ setInterval(() => {
   for (const path of readers.keys()) if (!existsSync(path)) close(path);
 }, TIDY_MS).unref();
 
-async function search(lookUp: LookUp): Promise<LookUpResult> {
+function toolsFor({ topic }: LookUp): ReaderTools {
   // A scan starts with the current schemas too.
   decoder.expireSchemas();
-  const own = decoder.forTopic(lookUp.task.topic);
+  return {
+    open,
+    close,
+    fingerprintOf: (key) => decoder.forTopic(topic).fingerprint(key),
+    onInvalid: (file) => parentPort!.postMessage(file),
+  };
+}
+
+async function search(lookUp: Parameters<LookUpMethods['search']>[0]): Promise<SearchResult> {
+  const tools = toolsFor(lookUp);
   let unresolved: string | undefined;
   const fingerprintOf = async (key: number | string): Promise<string> => {
-    unresolved = (await own.whyUnresolved(key)) ?? unresolved;
-    return own.fingerprint(key);
+    unresolved = (await decoder.forTopic(lookUp.topic).whyUnresolved(key)) ?? unresolved;
+    return tools.fingerprintOf(key);
   };
-  const result = await clients.use(lookUp.address, (kafka) =>
-    searchIndexes(lookUp, { records: new RecordFetcher(kafka, lookUp.topicId, decoder), open, close, fingerprintOf }),
-  );
+  const result = await clients.use(lookUp.address, (kafka) => {
+    const records = new RecordFetcher(kafka, lookUp.partitions[0]!.topicId, decoder);
+    return searchIndexes(lookUp, lookUp.task, { ...tools, fingerprintOf, records });
+  });
   return { ...result, findings: { ...result.findings, unresolved } };
 }
 

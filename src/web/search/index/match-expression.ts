@@ -1,47 +1,21 @@
 import { coverTest } from '../document/field.ts';
 import type { Prefilter } from '../query/prefilter.ts';
-import { NAMED_COLUMNS, REST_COLUMN } from './index-file.ts';
 import { encodeWord } from './index-words.ts';
+import { NAMED_COLUMNS, REST_COLUMN } from './words-file.ts';
 
 /** A full-text query for an index file. */
 export interface Expression {
   /** For FTS5's match; null: every record; undefined: none. */
   readonly match: string | null | undefined;
-  /** Records that match this are left out. */
-  readonly exclude: string | undefined;
-  /** Whether the found records are exactly the matches, apart from conditions on location and timestamp. */
+  /** Whether the found records are exactly the matches. */
   readonly isExact: boolean;
 }
-
-type Partial = { readonly match: string | null | undefined; readonly isExact: boolean };
 
 /** Maximum nesting of parentheses. Beyond it FTS5 rejects the expression. */
 const DEPTH_MAX = 20;
 
 /** Translates a prefilter for an index file with these fields. */
-export function expressionOf(prefilter: Prefilter, names: readonly string[]): Expression {
-  const isInner = prefilter.kind === 'maybe' ? prefilter.of : prefilter;
-  const parts = isInner.kind === 'and' ? isInner.of : [isInner];
-  const excluded: string[] = [];
-  let isExact = prefilter.kind !== 'maybe';
-  const wanted: Partial[] = [];
-  for (const part of parts) {
-    // Conditions on location and timestamp are checked for each record.
-    if (part.kind === 'place') continue;
-    if (part.kind !== 'not') {
-      wanted.push(translate(part, names));
-      continue;
-    }
-    const { match, isExact: isExcludedExact } = translate(part.of, names);
-    if (isExcludedExact && match !== null) {
-      if (match !== undefined) excluded.push(match);
-    } else isExact = false;
-  }
-  const { match, isExact: areExact } = joined('and', wanted);
-  return { match, exclude: excluded.length === 0 ? undefined : excluded.join(' OR '), isExact: isExact && areExact };
-}
-
-function translate(prefilter: Prefilter, names: readonly string[], depth = 0): Partial {
+export function expressionOf(prefilter: Prefilter, names: readonly string[], depth = 0): Expression {
   if (depth > DEPTH_MAX) return { match: null, isExact: false };
   switch (prefilter.kind) {
     case 'all':
@@ -54,17 +28,17 @@ function translate(prefilter: Prefilter, names: readonly string[], depth = 0): P
     case 'or':
       return joined(
         prefilter.kind,
-        prefilter.of.map((each) => translate(each, names, depth + 1)),
+        prefilter.of.map((each) => expressionOf(each, names, depth + 1)),
       );
     case 'maybe':
-      return { ...translate(prefilter.of, names, depth), isExact: false };
+      return { ...expressionOf(prefilter.of, names, depth), isExact: false };
     default:
       return { match: null, isExact: false };
   }
 }
 
 /** Columns are numbered and words are quoted, so that nothing from a request is read as an operator. */
-function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, names: readonly string[]): Partial {
+function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, names: readonly string[]): Expression {
   const phrase = `"${all.map((word) => encodeWord(word).replaceAll('"', '')).join(' ')}"${isPrefix ? ' *' : ''}`;
   if (field === '*') return { match: phrase, isExact: true };
   const covers = coverTest(field);
@@ -76,7 +50,7 @@ function words({ field, words: all, isPrefix }: Prefilter & { kind: 'words' }, n
   return { match: `({${columns.join(' ')}} : ${phrase})`, isExact: !hasRest };
 }
 
-function joined(kind: 'and' | 'or', parts: readonly Partial[]): Partial {
+function joined(kind: 'and' | 'or', parts: readonly Expression[]): Expression {
   const isExact = parts.every((part) => part.isExact);
   const [absorbing, neutral] = kind === 'and' ? [undefined, null] : [null, undefined];
   // A part that matches nothing decides an AND. One that matches everything decides an OR, with its own exactness.

@@ -2,9 +2,12 @@ import type { ChannelMessage } from '../../../base/index.ts';
 import type { ClusterAddress } from '../../../client/index.ts';
 import type { SchemaMethods } from '../../../schemas/index.ts';
 import type { NodeFacts, NodeQuestions, SearchablePartition } from '../../api/index.ts';
+import type { InvalidFile, StoredPartition } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
+import type { QueryFilter } from '../record-query.ts';
 import type { SearchTask } from '../request/task.ts';
+import type { Statistics } from '../score/statistics.ts';
 
 /** Methods of the main thread that the index threads call. */
 export interface HostMethods extends SchemaMethods {
@@ -12,7 +15,10 @@ export interface HostMethods extends SchemaMethods {
 }
 
 export interface LookUpMethods {
-  readonly search: (lookUp: LookUp) => Promise<LookUpResult>;
+  /** `address` has the user's credentials, for reading the records that the store finds. */
+  readonly search: (lookUp: LookUp & { task: SearchTask; address: ClusterAddress }) => Promise<SearchResult>;
+  readonly count: (lookUp: LookUp & { task: SearchTask }) => Promise<StatisticsResult>;
+  readonly find: (lookUp: LookUp & FindTask) => Promise<readonly ScanRange[]>;
 }
 
 export interface WorkerSetup {
@@ -25,8 +31,7 @@ export interface WorkerSetup {
 
 export type ToIndexer =
   | { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] }
-  /** A search could not read this file, or it was written with other schemas than the registry has now. */
-  | { readonly kind: 'damaged'; readonly path: string }
+  | InvalidFile
   | ChannelMessage;
 
 export interface PartitionState {
@@ -39,26 +44,37 @@ export interface PartitionState {
 }
 
 export type FromIndexer =
+  | InvalidFile
   | { readonly kind: 'states'; readonly states: readonly PartitionState[] }
   | { readonly kind: 'problem'; readonly message: string }
   | ChannelMessage;
 
-/** A search in the indexes of a topic. */
+/** Offsets of a topic that are looked up in its store. */
 export interface LookUp {
-  readonly task: SearchTask;
-  readonly topicId: string;
-  /** The cluster's address with the user's credentials, for reading the records that the index finds. */
-  readonly address: ClusterAddress;
-  readonly partitions: readonly (ScanRange & { readonly folder: string; readonly isCompacted: boolean })[];
+  readonly topic: string;
+  readonly partitions: readonly StoredPartition[];
+  readonly ranges: readonly ScanRange[];
   /** Cancellation flag: element 0 becomes 1 when the result is no longer needed. */
   readonly stop: Int32Array<SharedArrayBuffer>;
 }
 
-export interface LookUpResult {
+export interface SearchResult {
   readonly findings: Findings;
+  /** The offsets that the store did not cover. */
   readonly rest: readonly ScanRange[];
+  /** Number of offsets that it covered. */
   readonly records: number;
-  readonly damaged: readonly string[];
   /** False: there are more matches than were counted. */
   readonly isComplete: boolean;
+}
+
+export interface StatisticsResult {
+  readonly statistics: Statistics;
+  readonly rest: readonly ScanRange[];
+}
+
+export interface FindTask {
+  readonly filter: QueryFilter;
+  readonly hitsMax: number;
+  readonly isNewestFirst: boolean;
 }

@@ -1,17 +1,21 @@
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Channel, workerFile } from '../../../base/index.ts';
+import { existingTopics, type KafkaClient, mayRead } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
 import { schemaMethods } from '../../../schemas/index.ts';
-import type { SearchablePartition, WebHost } from '../../api/index.ts';
+import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../../api/index.ts';
+import type { InvalidFile, StoredPartition } from '../../columns/index.ts';
+import { LINK_FOLDER } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import type { IndexAnswer, IndexQuery, SearchIndex } from '../engine/search-index.ts';
+import type { IndexQuery, SearchIndex } from '../engine/search-index.ts';
 import type {
+  FindTask,
   FromIndexer,
   HostMethods,
   LookUp,
   LookUpMethods,
-  LookUpResult,
   PartitionState,
   ToIndexer,
   WorkerSetup,
@@ -24,8 +28,6 @@ const FOLLOW_MS = 400;
 const POLL_INTERVAL_MS = 5_000;
 /** Records per index file: retention deletes whole files, but each search opens all of them. */
 const FILE_RECORDS = 1_000_000;
-/** Folder in the data folder of the server. */
-const FOLDER = 'search';
 
 interface Thread {
   readonly worker: Worker;
@@ -37,6 +39,8 @@ interface Thread {
  * from its own disk.
  */
 export class SearchIndexes implements SearchIndex {
+  /** For hard links to the parts that SQL queries are reading. */
+  readonly linkFolder: string | undefined;
   readonly #host: WebHost;
   readonly #setup: WorkerSetup | undefined;
   #partitions: readonly SearchablePartition[] = [];
@@ -50,7 +54,14 @@ export class SearchIndexes implements SearchIndex {
     this.#host = host;
     const { facts } = host;
     if (facts.dataDir === null) return;
-    this.#setup = { facts, folder: join(facts.dataDir, FOLDER), fileRecords };
+    this.#setup = { facts, folder: indexFolder(facts.dataDir), fileRecords };
+    this.linkFolder = join(this.#setup.folder, LINK_FOLDER);
+    try {
+      // A crash may have left links, which keep deleted records on the disk.
+      rmSync(this.linkFolder, { recursive: true, force: true });
+    } catch (error) {
+      host.logger.warn({ err: error }, `cannot delete ${this.linkFolder}; delete it by hand`);
+    }
     this.#timer = setTimeout(() => void this.#follow(), 0);
   }
 
@@ -81,41 +92,64 @@ export class SearchIndexes implements SearchIndex {
     return [...new Set(this.#partitions.map(({ topic }) => topic))];
   }
 
-  async lookUp(
-    search: IndexQuery,
+  lookUp({ task, topicId, address }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('search', { topic: task.topic, ranges, task, address }, topicId, signal);
+  }
+
+  count({ task, topicId }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('count', { topic: task.topic, ranges, task }, topicId, signal);
+  }
+
+  /** Offsets without a match, which a scan for the query's first hits can skip. */
+  async skipsFor(
+    kafka: KafkaClient,
+    task: FindTask,
     ranges: readonly ScanRange[],
     signal: AbortSignal,
-  ): Promise<IndexAnswer | undefined> {
-    const { task } = search;
-    const ofTopic = new Map(
-      this.#partitions.filter(({ topicId }) => topicId === search.topicId).map((each) => [each.partition, each]),
-    );
-    const partitions = ranges.flatMap((range) => {
-      const own = ofTopic.get(range.partition);
-      if (own === undefined) return [];
-      return [
-        {
-          ...range,
-          folder: join(this.#setup!.folder, `${own.topicId}-${own.partition}`),
-          isCompacted: own.isCompacted,
-        },
-      ];
-    });
-    if (partitions.length === 0) return undefined;
+  ): Promise<readonly ScanRange[]> {
+    const { topic, keyFormat, valueFormat } = task.filter;
+    if (keyFormat !== undefined || valueFormat !== undefined || !this.topics().includes(topic)) return [];
+    const [description] = await existingTopics(kafka, [topic], true);
+    if (!mayRead(description!)) return [];
+    return (await this.#ask('find', { ...task, topic, ranges }, description!.topicId, signal)) ?? [];
+  }
+
+  /**
+   * The partitions of a topic that have a store here. The server is asked each time, so that no query sees what was
+   * compacted before it began. The caller checks that its user may read the topic.
+   */
+  async partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]> {
+    if (!this.#partitions.some((each) => each.topicId === topicId)) return [];
+    const all = await this.#host.ownNode.ask('searchable', topic);
+    return all
+      .filter((each) => each.topicId === topicId)
+      .map((each) => ({ ...each, folder: join(this.#setup!.folder, `${topicId}-${each.partition}`) }));
+  }
+
+  /** Has an index file built again. */
+  invalidate(file: InvalidFile): void {
+    this.#tell(file);
+  }
+
+  async #ask<Name extends keyof LookUpMethods>(
+    name: Name,
+    question: Omit<Parameters<LookUpMethods[Name]>[0], 'partitions' | 'stop'> & Pick<LookUp, 'topic'>,
+    topicId: string,
+    signal: AbortSignal,
+  ): Promise<Awaited<ReturnType<LookUpMethods[Name]>> | undefined> {
+    const { topic } = question;
     const stop = new Int32Array(new SharedArrayBuffer(4));
     const end = (): void => void Atomics.store(stop, 0, 1);
     signal.addEventListener('abort', end, { once: true });
     try {
-      const result = await this.#search({ ...search, partitions, stop });
-      for (const path of result.damaged) this.#tell({ kind: 'damaged', path });
-      const elsewhere = ranges.filter(({ partition }) => !partitions.some((own) => own.partition === partition));
-      const { findings, rest, records, isComplete } = result;
-      return { findings: [findings], rest: [...rest, ...elsewhere], records, isComplete };
+      const partitions = await this.partitionsOf(topic, topicId);
+      if (partitions.length === 0) return undefined;
+      this.#lookUps ??= this.#start('web/search/index/look-up', () => {
+        this.#lookUps = undefined;
+      });
+      return await this.#lookUps.channel.call(name, { ...question, partitions, stop } as never);
     } catch (error) {
-      this.#host.logger.warn(
-        { err: error, topic: task.topic },
-        'the search index gives no answer; the topic is scanned',
-      );
+      this.#host.logger.warn({ err: error, topic }, 'the search index gives no answer; the topic is scanned');
       return undefined;
     } finally {
       signal.removeEventListener('abort', end);
@@ -131,7 +165,7 @@ export class SearchIndexes implements SearchIndex {
   async #follow(): Promise<void> {
     try {
       this.#partitions = await this.#host.ownNode.ask('searchable', null);
-      if (this.#partitions.length > 0 || this.#indexer !== undefined)
+      if (this.#partitions.length > 0 || this.#indexer !== undefined || hasIndexes(this.#host.facts.dataDir!))
         this.#tell({ kind: 'partitions', partitions: this.#partitions });
     } catch (error) {
       this.#host.logger.debug({ err: error }, 'the server does not say which topics have a search index');
@@ -149,13 +183,6 @@ export class SearchIndexes implements SearchIndex {
     this.#indexer.worker.postMessage(message);
   }
 
-  #search(lookUp: LookUp): Promise<LookUpResult> {
-    this.#lookUps ??= this.#start('web/search/index/look-up', () => {
-      this.#lookUps = undefined;
-    });
-    return this.#lookUps.channel.call('search', lookUp);
-  }
-
   #start(program: string, onEnd: () => void): Thread {
     const { schemas, ownNode, logger } = this.#host;
     const worker = new Worker(workerFile(program), {
@@ -168,7 +195,8 @@ export class SearchIndexes implements SearchIndex {
     worker.on('message', (message: FromIndexer) => {
       if (channel.receive(message)) return;
       if (message.kind === 'states') this.#states = message.states;
-      else logger.warn({}, message.message);
+      else if (message.kind === 'problem') logger.warn({}, message.message);
+      else this.invalidate(message);
     });
     worker.once('error', (error) => logger.error({ err: error }, `the thread ${program} has failed and starts again`));
     worker.once('exit', () => {
@@ -177,4 +205,9 @@ export class SearchIndexes implements SearchIndex {
     });
     return { worker, channel };
   }
+}
+
+/** The indexes of the process, for `host.shared`. */
+export function sharedIndexes(host: WebHost): SearchIndexes {
+  return new SearchIndexes(host);
 }

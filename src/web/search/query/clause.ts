@@ -1,5 +1,8 @@
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
+import { NO_ROWS, type Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
+import type { LeafTest } from '../table/vector.ts';
 import { ALL, NONE, type Prefilter } from './prefilter.ts';
 
 /** The score of a document that does not match. Scores are 0 or more. */
@@ -20,15 +23,33 @@ export interface Clause {
   /** {@link NO_MATCH}, or how well the document matches. */
   readonly score: (document: Document) => number;
   readonly prefilter: Prefilter;
+  /** Finds the rows that `score` would accept, a column at a time. See `selectRows`. */
+  readonly select?: ((table: Table, rows: Rows) => Rows) | undefined;
   readonly marks: readonly Mark[];
   /** Returns this clause with a `minimum_should_match`. Only lists of clauses have it. */
   readonly withMinimum?: (minimum: string) => Clause;
 }
 
-export const NOTHING: Clause = { score: () => NO_MATCH, prefilter: NONE, marks: [] };
+export const NOTHING: Clause = { score: () => NO_MATCH, prefilter: NONE, select: () => NO_ROWS, marks: [] };
 
 export function everything(score = 1): Clause {
-  return { score: () => score, prefilter: ALL, marks: [] };
+  return { score: () => score, prefilter: ALL, select: (_, rows) => rows, marks: [] };
+}
+
+/** The rows that match. */
+export function selectRows({ select, score, prefilter }: Clause, table: Table, rows: Rows): Rows {
+  if (rows.length === 0) return rows;
+  return (
+    select?.(table, rows) ?? table.candidates(prefilter, rows).filter((row) => score(table.document(row)) !== NO_MATCH)
+  );
+}
+
+/** Matches documents in which a value of the field passes the test, with the score 1. */
+export function leafClause(field: Field, test: LeafTest, prefilter: Prefilter, marks: readonly Mark[] = []): Clause {
+  return {
+    ...plainClause((document) => field.leaves(document).some(test.matches), prefilter, 1, marks),
+    select: (table, rows) => table.select(field, test, rows, prefilter),
+  };
 }
 
 /** A clause whose matches all have the same score. */
@@ -47,7 +68,7 @@ export function boosted(clause: Clause, boost: number): Clause {
     const plain = clause.score(document);
     return plain === NO_MATCH ? NO_MATCH : plain * boost;
   };
-  return { score, prefilter: clause.prefilter, marks: clause.marks };
+  return { score, prefilter: clause.prefilter, select: clause.select, marks: clause.marks };
 }
 
 export function withMinimum(clause: Clause, minimum: string | undefined): Clause {

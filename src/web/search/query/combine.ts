@@ -1,6 +1,8 @@
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
-import { type Clause, everything, NO_MATCH, NOTHING } from './clause.ts';
+import { NO_ROWS, type Rows, union, without } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
+import { type Clause, everything, NO_MATCH, NOTHING, selectRows } from './clause.ts';
 import { ALL, and, maybe, not, or } from './prefilter.ts';
 
 /** All of the clauses must match, or one of them; scores add up. */
@@ -27,7 +29,20 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
   const prefilters = clauses.map(({ prefilter }) => prefilter);
   const prefilter =
     min === 0 ? ALL : min === clauses.length ? and(prefilters) : min === 1 ? or(prefilters) : maybe(or(prefilters));
-  return { score, prefilter, marks: clauses.flatMap(({ marks }) => marks) };
+  const select: Clause['select'] = (table, rows) => {
+    if (min === clauses.length) return allOf(clauses, table, rows);
+    return min === 0 ? rows : anyOf(clauses, table, rows);
+  };
+  const marks = clauses.flatMap((clause) => clause.marks);
+  return { score, prefilter, select: min <= 1 || min === clauses.length ? select : undefined, marks };
+}
+
+function allOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
+  return clauses.reduce((left, clause) => selectRows(clause, table, left), rows);
+}
+
+function anyOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
+  return clauses.reduce((found, clause) => union(found, selectRows(clause, table, rows)), NO_ROWS);
 }
 
 /** The best score of the matching clauses, plus `tieBreaker` times each other score. */
@@ -48,6 +63,7 @@ export function bestOf(clauses: readonly Clause[], tieBreaker = 0): Clause {
   return {
     score,
     prefilter: or(clauses.map(({ prefilter }) => prefilter)),
+    select: (table, rows) => anyOf(clauses, table, rows),
     marks: clauses.flatMap(({ marks }) => marks),
   };
 }
@@ -92,6 +108,10 @@ export function boolClause(parts: BoolParts): Clause {
   return {
     score,
     prefilter: and(prefilters),
+    select(table, rows) {
+      const found = allOf([...filter, ...must, wanted], table, rows);
+      return without(found, anyOf(mustNot, table, found));
+    },
     marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks),
     withMinimum: (other) => boolClause({ ...parts, minimum: other }),
   };

@@ -144,9 +144,10 @@ const QUERIES: Readonly<Record<string, Compile>> = {
   constant_score: (value, compiler) => {
     const options = new Options(value, 'constant_score');
     const [clause] = compiler.filters([options.any('filter')]) as [Clause];
-    return compiler.finish(options, () =>
-      plainClause((document) => clause.score(document) !== NO_MATCH, clause.prefilter, 1, clause.marks),
-    );
+    return compiler.finish(options, () => ({
+      ...plainClause((document) => clause.score(document) !== NO_MATCH, clause.prefilter, 1, clause.marks),
+      select: clause.select,
+    }));
   },
   dis_max: (value, compiler) => {
     const options = new Options(value, 'dis_max');

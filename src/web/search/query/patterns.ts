@@ -1,7 +1,7 @@
 import type { Field } from '../document/field.ts';
 import { DATE_MARK, isText, type Leaf, textOf, VALUE_MARK, wordsOfLeaf } from '../document/values.ts';
 import { folded, wordsOf } from '../text/words.ts';
-import { type Clause, plainClause } from './clause.ts';
+import { type Clause, leafClause } from './clause.ts';
 import { maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
 
 /** Case handling of a pattern: exact, ignored, or lower-cased for words but exact for whole values. */
@@ -19,7 +19,7 @@ function patternClause(field: Field, isWhole: Test, isWord: Test, withValues: bo
     return !field.isKeyword && wordsOfLeaf(leaf).some(isWord);
   };
   const mark = field.isKeyword ? { field, isMarked: () => false, isWhole } : { field, isMarked: isWord };
-  return plainClause((document) => field.leaves(document).some(isMatch), prefilter, 1, [mark]);
+  return leafClause(field, { matches: isMatch }, prefilter, [mark]);
 }
 
 /**

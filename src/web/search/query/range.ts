@@ -1,9 +1,10 @@
-import type { Document, Place } from '../document/document.ts';
+import type { Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { compareTexts, dateOf, type Leaf, numberOf } from '../document/values.ts';
 import { SearchError } from '../request/search-error.ts';
+import type { Interval, LeafTest } from '../table/vector.ts';
 import { type DateStyle, noDate } from '../time/date-style.ts';
-import { type Clause, plainClause } from './clause.ts';
+import { type Clause, leafClause } from './clause.ts';
 import { type Bounds, UNKNOWN } from './prefilter.ts';
 
 export interface RangeLimit {
@@ -38,7 +39,19 @@ export function rangeClause(field: Field, options: RangeOptions): Clause {
     const high = max === undefined ? -1 : compare(leaf, max, field.isKeyword);
     return high !== undefined && (high < 0 || (high === 0 && max!.isIncluded));
   };
-  return plainClause((document: Document) => field.leaves(document).some(isMatch), UNKNOWN, 1);
+  const numbers = intervalOf(min, max, ({ number, timeMs }) => (number === undefined ? timeMs : Number(number)));
+  const times = field.isKeyword ? undefined : intervalOf(min, max, ({ timeMs }) => timeMs);
+  return leafClause(field, { matches: isMatch, numbers, times }, UNKNOWN);
+}
+
+function intervalOf(
+  min: Limit | undefined,
+  max: Limit | undefined,
+  numberAt: (limit: Limit) => number | undefined,
+): Interval | undefined {
+  const low = min === undefined ? Number.NEGATIVE_INFINITY : numberAt(min);
+  const high = max === undefined ? Number.POSITIVE_INFINITY : numberAt(max);
+  return low === undefined || high === undefined ? undefined : [low, high];
 }
 
 function limitOf(field: Field, { value, isIncluded }: RangeLimit, dates: DateStyle, roundsUp: boolean): Limit {
@@ -75,7 +88,8 @@ function placeRange(field: Field, place: Bounds['field'], low: Limit | undefined
   const min = low === undefined ? Number.NEGATIVE_INFINITY : above(numberAt(low), low.isIncluded);
   const max = high === undefined ? Number.POSITIVE_INFINITY : -above(-numberAt(high), high.isIncluded);
   const matches = (at: Place): boolean => at[place] >= min && at[place] <= max;
-  return plainClause(matches, { kind: 'place', field: place, matches, bounds: { field: place, min, max } }, 1);
+  const test: LeafTest = { matches: (leaf) => Number(leaf) >= min && Number(leaf) <= max, numbers: [min, max] };
+  return leafClause(field, test, { kind: 'place', field: place, matches, bounds: { field: place, min, max } });
 }
 
 /** The smallest integer that is in the range. */

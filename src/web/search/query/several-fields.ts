@@ -1,5 +1,5 @@
 import type { Document } from '../document/document.ts';
-import { type Field, leavesByName, singleField } from '../document/field.ts';
+import { type Field, namesIn, singleField } from '../document/field.ts';
 import { listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { boosted, type Clause, NO_MATCH } from './clause.ts';
@@ -47,12 +47,16 @@ export function inFields(
     const together = make(field) ?? (isPattern ? make({ ...field, isKeyword: true }) : undefined);
     if (together === undefined) return [];
     if (!isPattern) return [boosted(together, boost)];
-    const { score, marks } = together;
-    if (!needsOneField && context.scoring === undefined) return [{ score, marks, prefilter: together.prefilter }];
+    const { marks } = together;
+    if (!needsOneField && context.scoring === undefined) return [withoutMinimum(together)];
     const prefilter = needsOneField ? maybe(together.prefilter) : together.prefilter;
     return [boosted({ score: eachField(field, make, tieBreaker), prefilter, marks }, boost)];
   });
   return clauses.length === 0 ? undefined : bestOf(clauses, tieBreaker);
+}
+
+function withoutMinimum({ withMinimum: _, ...clause }: Clause): Clause {
+  return clause;
 }
 
 /** Without a mapping, only the record tells which fields a pattern stands for. Each has a `.keyword` as well. */
@@ -69,8 +73,7 @@ function eachField(pattern: Field, make: (field: Field) => Clause | undefined, t
   return (document: Document): number => {
     let best = NO_MATCH;
     let sum = 0;
-    for (const name of leavesByName(document).keys()) {
-      if (!pattern.covers(name)) continue;
+    for (const name of namesIn(document, pattern)) {
       for (const clause of clausesOf(name)) {
         const score = clause.score(document);
         if (score === NO_MATCH) continue;

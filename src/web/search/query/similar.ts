@@ -1,10 +1,10 @@
 import { editDistance } from '../../../base/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { isText, wordsOfLeaf } from '../document/values.ts';
+import { isText, type Leaf, wordsOfLeaf } from '../document/values.ts';
 import type { Options } from '../request/json-object.ts';
 import { bestField, rarity, type ScoredText } from '../score/bm25.ts';
-import { type Clause, NO_MATCH } from './clause.ts';
+import { type Clause, leafClause, NO_MATCH } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { UNKNOWN } from './prefilter.ts';
 
@@ -63,13 +63,14 @@ export function similarClause(field: Field, word: string, fuzziness: Fuzziness, 
   const marks = [
     field.isKeyword ? { field, isMarked: () => false, isWhole: isSimilar } : { field, isMarked: isSimilar },
   ];
+  const textsOf = (leaf: Leaf): readonly string[] => (field.isKeyword ? [leaf].filter(isText) : wordsOfLeaf(leaf));
+  const plain = leafClause(field, { matches: (leaf) => textsOf(leaf).some(isSimilar) }, UNKNOWN, marks);
   if (scoring === undefined || field.isKeyword) {
     const score = (document: Document): number => {
-      const leaves = field.leaves(document);
-      const found = field.isKeyword ? leaves.filter(isText) : leaves.flatMap(wordsOfLeaf);
-      return found.filter(isSimilar).reduce((best, each) => Math.max(best, likeness(each)), NO_MATCH);
+      const found = field.leaves(document).flatMap(textsOf).filter(isSimilar);
+      return found.reduce((best, each) => Math.max(best, likeness(each)), NO_MATCH);
     };
-    return { score, prefilter: UNKNOWN, marks };
+    return { ...plain, score };
   }
   const key = `${word}~${editsMax}~${prefix}`;
   scoring.wanted.variants(field, key, isSimilar);
@@ -80,5 +81,5 @@ export function similarClause(field: Field, word: string, fuzziness: Fuzziness, 
     const weight = rarity(statistics, Math.max(1, ...(statistics.variants.get(key)?.values() ?? [])));
     return [...found].reduce((sum, [each, { length }]) => sum + likeness(each) * weight * frequency(length), 0);
   };
-  return { score: bestField(field, scoring, scoreOf), prefilter: UNKNOWN, marks };
+  return { ...plain, score: bestField(field, scoring, scoreOf) };
 }

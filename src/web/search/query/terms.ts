@@ -1,7 +1,7 @@
 import type { Field } from '../document/field.ts';
 import { askedValueWord, wordsOfLeaf } from '../document/values.ts';
 import { folded, wordsOf } from '../text/words.ts';
-import { type Clause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
+import { type Clause, leafClause, NO_MATCH, NOTHING } from './clause.ts';
 import { bestOf } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { or, wordsPrefilter } from './prefilter.ts';
@@ -22,10 +22,10 @@ export function termsClause(
   if (field.isKeyword || !field.isContent) return wholeClause(field, terms, context, ignoresCase);
   const texts = terms.map((term) => (ignoresCase ? folded(term) : term));
   const words = new Set(texts.filter(isWord));
-  const inWords = plainClause(
-    (document) => field.leaves(document).some((leaf) => wordsOfLeaf(leaf).some((word) => words.has(word))),
+  const inWords = leafClause(
+    field,
+    { matches: (leaf) => wordsOfLeaf(leaf).some((word) => words.has(word)) },
     or([...words].map((word) => wordsPrefilter(field.name, [word]))),
-    1,
     [{ field, isMarked: (word) => words.has(word) }],
   );
   // A whole value that is one word is found among the words, for which an index is exact.

@@ -1,9 +1,8 @@
-import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { wordsOfLeaf } from '../document/values.ts';
 import { bestField, rarity, type ScoredText, weightOf } from '../score/bm25.ts';
 import { wordsOf } from '../text/words.ts';
-import { type Clause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
+import { type Clause, leafClause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
 import { bestOf, listClause } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { prefixClause } from './patterns.ts';
@@ -34,13 +33,8 @@ export function phraseClause(
   const marks = [
     last === 0 ? { field, isMarked: isLast } : { field, isMarked: () => false, phrase: { length: words.length, fits } },
   ];
-  if (scoring === undefined) {
-    const score = (document: Document): number => {
-      for (const leaf of field.leaves(document)) if (countIn(wordsOfLeaf(leaf)) > 0) return 1;
-      return NO_MATCH;
-    };
-    return { score, prefilter, marks };
-  }
+  const plain = leafClause(field, { matches: (leaf) => countIn(wordsOfLeaf(leaf)) > 0 }, prefilter, marks);
+  if (scoring === undefined) return plain;
   const complete = isPrefix ? words.slice(0, -1) : words;
   const key = `${words[last]}*`;
   scoring.wanted.words(field, complete);
@@ -63,7 +57,7 @@ export function phraseClause(
       0,
     );
   };
-  return { score: bestField(field, scoring, scoreOf), prefilter, marks };
+  return { ...plain, score: bestField(field, scoring, scoreOf) };
 }
 
 export interface TextOptions {

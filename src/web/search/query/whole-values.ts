@@ -1,12 +1,13 @@
 import { namePattern } from '../../../base/index.ts';
-import type { Document, Place } from '../document/document.ts';
+import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { askedValueWord, DATE_MARK, dateOf, type Leaf, VALUE_MARK, valueWord } from '../document/values.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
+import { NO_ROWS } from '../table/rows.ts';
 import { wordsOf } from '../text/words.ts';
 import { noDate } from '../time/date-style.ts';
-import { type Clause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
+import { type Clause, leafClause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf } from './combine.ts';
 import { datesFor, type QueryContext } from './context.ts';
 import { ALL, and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
@@ -47,7 +48,7 @@ export function typedClause(field: Field, texts: readonly string[], context: Que
     ...spans.map((span) => datePrefilter(field, span)),
   ]);
   const mark = { field, isMarked: (word: string) => words.has(word) };
-  const clause = plainClause((document) => field.leaves(document).some(isMatch), prefilter, 1, [mark]);
+  const clause = leafClause(field, { matches: isMatch }, prefilter, [mark]);
   const { scoring } = context;
   const [word = ''] = words;
   if (scoring === undefined || texts.length > 1 || !/^(?:true|false)$/.test(texts[0]!)) return clause;
@@ -83,10 +84,10 @@ export function wholeClause(
     const ms = dateOf(text.toUpperCase());
     return ms === undefined ? wordsPrefilter(field.name, wordsOf(text)) : datePrefilter(field, [ms, ms]);
   });
-  const asText = plainClause(
-    (document) => field.leaves(document).some((leaf) => typeof leaf === 'string' && isWhole(leaf)),
+  const asText = leafClause(
+    field,
+    { matches: (leaf) => typeof leaf === 'string' && isWhole(leaf) },
     maybe(or(prefilters)),
-    1,
     [{ field, isMarked: () => false, isWhole }],
   );
   const typed = field.isSingle && field.isKeyword ? NOTHING : typedClause(field, texts, context);
@@ -109,8 +110,10 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
   if (place === 'topic') {
     const names = new Set(texts);
     const patterns = texts.filter((text) => text.includes('*')).map((text) => namePattern(text, false));
-    const matches = ({ topic }: Place): boolean => names.has(topic) || patterns.some((has) => has(topic));
-    return plainClause(matches, { kind: 'place', field: place, matches }, 1);
+    const matches = ({ topic }: Pick<Place, 'topic'>): boolean =>
+      names.has(topic) || patterns.some((has) => has(topic));
+    const select: Clause['select'] = (table, rows) => (matches(table.source) ? rows : NO_ROWS);
+    return { ...plainClause(matches, { kind: 'place', field: place, matches }, 1), select };
   }
   const spans = texts.flatMap((text): Span[] => {
     if (!field.isTime) {
@@ -123,11 +126,11 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
   });
   if (spans.length === 0) return NOTHING;
   const isInSpan = spanTest(spans);
-  if (place === undefined)
-    return plainClause((document) => field.leaves(document).some((leaf) => isInSpan(Number(leaf))), UNKNOWN, 1);
+  const test = { matches: (leaf: Leaf) => isInSpan(Number(leaf)) };
+  if (place === undefined) return leafClause(field, test, UNKNOWN);
   const matches = (at: Place): boolean => isInSpan(at[place]);
   const bounds: Bounds = { field: place, ...extremesOf(spans.flat()) };
-  return plainClause(matches, { kind: 'place', field: place, matches, bounds }, 1);
+  return leafClause(field, test, { kind: 'place', field: place, matches, bounds });
 }
 
 export function idsClause(ids: readonly string[]): Clause {
@@ -146,6 +149,5 @@ export function idsClause(ids: readonly string[]): Clause {
 }
 
 export function existsClause(field: Field): Clause {
-  const has = (document: Document): boolean => field.leaves(document).length > 0;
-  return plainClause(has, field.place === undefined ? UNKNOWN : ALL, 1);
+  return leafClause(field, { matches: () => true, isAlwaysTrue: true }, field.place === undefined ? UNKNOWN : ALL);
 }

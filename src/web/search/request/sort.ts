@@ -2,6 +2,9 @@ import type { Document, Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
 import { compareScalars, dateOf, isLeaf, type Leaf, numberOf, type Scalar } from '../document/values.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
+import type { Interval, LeafTest } from '../table/vector.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
@@ -19,8 +22,8 @@ export interface SortKey {
   readonly read: (given: unknown) => SortValue;
   /** Sorts documents without a value first, instead of last. */
   readonly isMissingFirst: boolean;
-  /** Whether the key needs only a record's location and timestamp, not its content. */
-  readonly isPlace: boolean;
+  /** Leaves out rows that rank below this value. Undefined if that takes their documents. */
+  readonly narrow?: ((table: Table, rows: Rows, limit: NonNullable<SortValue>) => Rows) | undefined;
 }
 
 /** How hits are sorted. Ties are broken by the record's location, so that the order is total. */
@@ -76,11 +79,26 @@ function sortKey(asked: string, options: Options, nowMs: number, fields: Request
   const shown = (value: SortValue): SortValue =>
     dates.hasFormat && typeof value === 'number' ? dates.print(value) : value;
   const shared = { isDescending, isMissingFirst: missing === '_first', read, shown };
-  if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score, isPlace: false };
+  if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score };
   const { place, name } = fields.need(field);
-  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], isPlace: true };
+  const narrow: SortKey['narrow'] = (table, rows, limit) =>
+    table.select(field, ranksWith(limit, field, isDescending), rows);
+  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], narrow };
   const instead = missing === '_first' || missing === '_last' ? null : read(missing);
-  return { ...shared, name, valueOf: (document) => chosen(field, document, mode) ?? instead, isPlace: false };
+  const isOwnValue = missing === '_last' && (mode === 'min' || mode === 'max');
+  const ofDocument: SortKey['valueOf'] = (document) => chosen(field, document, mode) ?? instead;
+  return { ...shared, name, valueOf: ofDocument, narrow: isOwnValue ? narrow : undefined };
+}
+
+/** Tests for values that are at least as good as `limit`. */
+function ranksWith(limit: NonNullable<SortValue>, field: Field, isDescending: boolean): LeafTest {
+  const matches = (leaf: Leaf): boolean => {
+    const value = sortValueOf(leaf, field);
+    return value !== undefined && compareScalars(value, limit) * (isDescending ? 1 : -1) >= 0;
+  };
+  if (typeof limit === 'string') return { matches };
+  const numbers: Interval = isDescending ? [Number(limit), Infinity] : [-Infinity, Number(limit)];
+  return { matches, numbers, times: field.isKeyword ? undefined : numbers };
 }
 
 /** Date and numeric strings sort by their value, unless requested as `.keyword`. `007` stays text. */

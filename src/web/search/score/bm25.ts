@@ -1,6 +1,6 @@
 import type { NameTest } from '../../../base/index.ts';
 import type { Document } from '../document/document.ts';
-import { type Field, leavesByName } from '../document/field.ts';
+import { type Field, leavesNamed, namesIn } from '../document/field.ts';
 import { NO_MATCH } from '../query/clause.ts';
 import { type FieldStatistics, type Statistics, scoredWords, type Wanted } from './statistics.ts';
 
@@ -52,8 +52,7 @@ export function bestField(
 ): (document: Document) => number {
   return (document) => {
     let best = NO_MATCH;
-    for (const name of field.isSingle ? [field.name] : leavesByName(document).keys()) {
-      if (!field.covers(name)) continue;
+    for (const name of field.isSingle ? [field.name] : namesIn(document, field)) {
       const values = wordsIn(document, name);
       const length = values.reduce((sum, words) => sum + words.length, 0);
       if (length === 0) continue;
@@ -79,7 +78,7 @@ const split = new Map<string, ScoredText['values']>();
 function wordsIn(document: Document, name: string): ScoredText['values'] {
   if (document !== splitDocument) split.clear();
   splitDocument = document;
-  const values = split.get(name) ?? (leavesByName(document).get(name) ?? []).map(scoredWords);
+  const values = split.get(name) ?? leavesNamed(document, name).map(scoredWords);
   split.set(name, values);
   return values;
 }

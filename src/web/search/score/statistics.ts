@@ -1,6 +1,10 @@
 import type { Document } from '../document/document.ts';
-import { type Field, leavesByName } from '../document/field.ts';
+import { type Field, leavesNamed, namesIn, singleField } from '../document/field.ts';
 import { type Leaf, valueWord, wordsOfLeaf } from '../document/values.ts';
+import { maybe, wordsPrefilter } from '../query/prefilter.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
+import { wordCounts } from './word-counts.ts';
 
 /** Maximum words counted for one prefix or fuzzy term; the alphabetically first are kept. */
 const VARIANTS_MAX = 50;
@@ -49,10 +53,8 @@ export class Wanted {
   }
 
   count(statistics: Statistics, document: Document): void {
-    const fields = [...this.#fields.values()];
-    for (const [name, leaves] of leavesByName(document)) {
-      if (!fields.some((field) => field.covers(name))) continue;
-      const words = leaves.flatMap(scoredWords);
+    for (const name of new Set([...this.#fields.values()].flatMap((field) => namesIn(document, field)))) {
+      const words = leavesNamed(document, name).flatMap(scoredWords);
       const own = words.length === 0 ? undefined : entryOf(statistics, name);
       if (own === undefined) continue;
       own.records++;
@@ -61,6 +63,40 @@ export class Wanted {
         if (this.#words.has(word)) add(own.words, word, 1);
         for (const [key, isVariant] of this.#variants) if (isVariant(word)) addVariant(own, key, word, 1);
       }
+    }
+  }
+
+  /** Counts consecutive rows. Returns false, and counts nothing, if the table lacks one of the fields. */
+  countRows(statistics: Statistics, table: Table, rows: Rows): boolean {
+    const fields = [...this.#fields.values()];
+    if (fields.some((field) => table.lacks(field))) return false;
+    // Only the values tell which variants there are.
+    if (this.#variants.size > 0 || rows.length === 0)
+      for (const row of rows) this.count(statistics, table.document(row));
+    else {
+      const names = [...new Set(fields.flatMap((field) => table.names(field)))];
+      for (const name of names) {
+        // The index takes a name for a pattern, and includes nested fields.
+        const isExact = !name.includes('*') && !names.some((other) => other.startsWith(`${name}.`));
+        this.#countField(statistics, table, rows, name, isExact);
+      }
+    }
+    return true;
+  }
+
+  #countField(statistics: Statistics, table: Table, rows: Rows, name: string, isExact: boolean): void {
+    const field = singleField(name, false);
+    if (table.vectorsOf(field)!.every(({ hasNumbers }) => hasNumbers)) return;
+    const counts = wordCounts(table, name, rows, scoredWords).filter((count) => count > 0);
+    const own = counts.length === 0 ? undefined : entryOf(statistics, name);
+    if (own === undefined) return;
+    own.records += counts.length;
+    own.length += counts.reduce((sum, count) => sum + count, 0);
+    for (const word of this.#words) {
+      const prefilter = wordsPrefilter(name, [word]);
+      const test = { matches: (leaf: Leaf) => scoredWords(leaf).includes(word) };
+      const { length } = table.select(field, test, rows, isExact ? prefilter : maybe(prefilter));
+      if (length > 0) add(own.words, word, length);
     }
   }
 }

@@ -1,0 +1,51 @@
+import { batchRecords, eachRecord, type Fetcher, type ReadNetwork, visibleBatches } from '../../../client/index.ts';
+import { batchHeader, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
+import type { SearchablePartition } from '../../api/index.ts';
+import { readCommittedRange } from '../../scan/index.ts';
+
+/** Fewer records than this are fetched from the broker instead of being read from segment files. */
+const TAIL_RECORDS = 20_000;
+const TAIL_LIMITS = { maxBytes: 1024 * 1024, maxWaitMs: 0 };
+
+export interface LogSource {
+  readonly network: ReadNetwork;
+  readonly fetcher: Pick<Fetcher, 'read'>;
+}
+
+export interface LogPiece {
+  readonly records: Iterable<KafkaRecord>;
+  readonly isAppendTime: boolean;
+  /** All committed records before this offset were read. It also passes markers and aborted records. */
+  readonly next: number;
+}
+
+/**
+ * Reads a large backlog from the segment files, and the newest records as a consumer does. It may end before `to`: a
+ * new leader may not yet know what is committed.
+ */
+export async function* logRecords(
+  { network, fetcher }: LogSource,
+  own: SearchablePartition,
+  from: number,
+  to: number,
+  signal: AbortSignal,
+): AsyncGenerator<LogPiece, void> {
+  let next = from;
+  function* piecesOf(batches: Buffer): Generator<LogPiece, void> {
+    for (const at of iterateBatches(batches)) {
+      const records = eachRecord(batchRecords(batches, at, next, to));
+      next = Math.min(to, Math.max(next, batchHeader.lastOffset(batches, at) + 1));
+      yield { records, isAppendTime: batchHeader.isLogAppendTime(batches, at), next };
+    }
+  }
+  if (to - from > TAIL_RECORDS)
+    for await (const batches of readCommittedRange(network, own, from, to, signal)) yield* piecesOf(batches);
+  const { topic, topicId, partition } = own;
+  while (next < to) {
+    const fetched = await fetcher.read({ topic, topicId, partition, offset: next }, TAIL_LIMITS);
+    if (fetched.nextOffset === next) return;
+    for (const batches of visibleBatches(fetched, to)) yield* piecesOf(batches);
+    next = Math.min(to, fetched.nextOffset);
+    yield { records: [], isAppendTime: false, next };
+  }
+}
