@@ -112,9 +112,22 @@ describe('users who share the threads, engines, indexes and registry of the web 
     assert.deepEqual([(await ask('alice', '/_sql', query)).status, (await ask('alice', scan)).status], [403, 403]);
   });
 
+  test('the columns answer only for a user who may read their topic, not for one who may only describe it', async () => {
+    const query = { query: 'select count(*), max(word) from outbox', timeout_secs: 100, format: 'events' };
+    assert.match((await ask('bob', '/_sql', query)).text, /hello outbox/);
+    assert.match((await ask('bob', '/_sql', query)).text, /"scanned_records":0.*"indexed_records":1/);
+    assert.match((await ask('alice', '/_sql', query)).text, /"status":403/);
+    assert.equal((await ask('alice', '/_api/topics/outbox/records?query=nothing')).status, 403);
+  });
+
   test('a permission that is taken away no longer opens the index', async () => {
     assert.equal((await ask('bob', '/outbox/_count?q=hello')).json.count, 1);
+    // The engine has its sample of the topic, and would need no record.
+    const count = { query: 'select count(*) from outbox', timeout_secs: 100 };
+    assert.equal((await ask('bob', '/_sql', count)).status, 200);
+    await createAcls(kafka, [allow('bob', AclOperation.Describe, 'outbox')]);
     await deleteAcls(kafka, allow('bob', AclOperation.Read, 'outbox'));
+    assert.equal((await ask('bob', '/_sql', count)).status, 403);
     assert.equal((await ask('bob', '/outbox/_count?q=hello')).status, 403);
   });
 });

@@ -66,8 +66,13 @@ export async function* eventAnswer(events: Events, explain: (error: unknown) => 
       else if (event.kind === 'warnings') yield line({ warnings: event.warnings });
       else if (event.kind === 'hints') yield line({ hints: event.hints });
       else if (event.kind === 'progress') {
-        const { scannedRecords, scannedBytes, totalRecords } = event.progress;
-        const progress = { scanned_records: scannedRecords, scanned_bytes: scannedBytes, total_records: totalRecords };
+        const { scannedRecords, scannedBytes, totalRecords, indexedRecords = 0 } = event.progress;
+        const progress = {
+          scanned_records: scannedRecords,
+          scanned_bytes: scannedBytes,
+          total_records: totalRecords,
+          indexed_records: indexedRecords,
+        };
         yield line({ progress });
       } else if (event.kind === 'rows') {
         const rows = Buffer.from(event.bytes).toString().trimEnd().replaceAll('\n', ',');

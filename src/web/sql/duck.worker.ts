@@ -1,7 +1,8 @@
 // The SQL engine's thread. It blocks while the log is read, which leaves the process's main thread free for reading and
 // for messages of its parent.
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, version } from '@duckdb/node-api';
+import { type DuckDBConnection, DuckDBInstance, version } from '@duckdb/node-api';
+import { boundValues } from './duck/bound-values.ts';
 import { DuckRows } from './duck/duck-rows.ts';
 import { functionsSql } from './duck/functions.ts';
 import { topicScan } from './duck/topic-scan.ts';
@@ -40,9 +41,14 @@ if (!version().startsWith('v1.')) for (const setting of DIALECT_OF_1_5) await co
 await connection.run(functionsSql);
 // Keep the buffer of unsent rows small: the engine does not count their strings, which can be far larger.
 await connection.run("set streaming_buffer_size='64KB'");
-// From here on, queries cannot access files or the network, or change these settings. The only exception is one folder,
-// to which our own statement writes. The time zone is set for each query.
-await connection.run(`set allowed_directories=['${start.outputFolder.replaceAll("'", "''")}/']`);
+// From here on, queries cannot access files or the network, or change these settings. The exceptions are two folders,
+// which only our own statements name: syntax.ts allows no statement or table function that takes a path. The time zone
+// is set for each query.
+const folders = [start.outputFolder, start.linkFolder].flatMap((each) =>
+  each === null ? [] : `'${each.replaceAll("'", "''")}/'`,
+);
+await connection.run(`set allowed_directories=[${folders.join(', ')}]`);
+await connection.run('set parquet_metadata_cache=true');
 for (const setting of ["allowed_configs=['TimeZone']", 'enable_external_access=false', 'lock_configuration=true'])
   await connection.run(`set ${setting}`);
 
@@ -64,7 +70,7 @@ async function answer(
   { id, sql, values }: ToDuck & { readonly kind: 'ask' },
 ): Promise<void> {
   try {
-    const reader = await connection.runAndReadAll(sql, values as DuckDBValue[]);
+    const reader = await connection.runAndReadAll(sql, ...boundValues(values));
     tell({
       kind: 'answer',
       id,

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Channel, type ChannelMessage, onChildEnd, sendToChild, workerFile } from '../../base/index.ts';
 import { memoryPlan } from '../../config/index.ts';
@@ -11,6 +11,7 @@ import { createMemoryWatch, EndRank, type MemoryExcess, processBytesMax } from '
 import { scanSource } from '../scan/index.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
+import { linkFolder, storeAnswers } from './stored/store-access.ts';
 
 /** The process is killed if a cancelled query has not ended after this time. */
 const CANCEL_MS_MAX = 1_000;
@@ -23,6 +24,7 @@ export class EngineProcess {
   readonly services: WebServices;
   readonly #child: ChildProcess;
   readonly #folder: string;
+  readonly #linkFolder: string | null;
   readonly #channel: Channel<object>;
   #events: Exclude<FromEngine, ChannelMessage>[] = [];
   #onEvent = (): void => {};
@@ -33,9 +35,11 @@ export class EngineProcess {
   private constructor(child: ChildProcess, folder: string, services: WebServices, bytesMax: number) {
     this.#child = child;
     this.#folder = folder;
+    this.#linkFolder = linkFolder(services, basename(folder));
     this.services = services;
     const methods: EngineQuestions = {
       ...schemaMethods(services.schemas),
+      ...storeAnswers(services),
       source: (topic) => scanSource(services, topic),
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
@@ -66,7 +70,10 @@ export class EngineProcess {
       ],
     });
     const engine = new EngineProcess(child, folder, services, processBytesMax(limits.memoryBytes));
-    engine.#send({ kind: 'start', start: { address: services.node.facts.kafka, limits, folder } });
+    engine.#send({
+      kind: 'start',
+      start: { address: services.node.facts.kafka, limits, folder, linkFolder: engine.#linkFolder },
+    });
     return engine;
   }
 
@@ -137,7 +144,8 @@ export class EngineProcess {
       this.#child.kill('SIGKILL');
       await promise;
     }
-    await rm(this.#folder, { recursive: true, force: true });
+    for (const folder of [this.#folder, this.#linkFolder])
+      if (folder !== null) await rm(folder, { recursive: true, force: true });
   }
 
   async #cancel(): Promise<void> {

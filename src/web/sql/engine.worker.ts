@@ -49,11 +49,11 @@ function send(message: FromEngine): void {
   process.send?.(message, undefined, undefined, () => {});
 }
 
-async function open({ address, limits, folder: own }: EngineStart): Promise<EngineParts> {
+async function open({ address, limits, folder: own, linkFolder }: EngineStart): Promise<EngineParts> {
   folder = own;
   const results = join(own, 'results');
   await mkdir(results, { recursive: true });
-  const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results });
+  const duck = new DuckThread({ ...limits, spillFolder: join(own, 'spill'), outputFolder: results, linkFolder });
   const kafka = new KafkaClient([address], 'chronik-sql');
   const schemas = remoteSchemas(channel);
   const decoder = new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true });
@@ -61,7 +61,17 @@ async function open({ address, limits, folder: own }: EngineStart): Promise<Engi
   // Lower the priority only now: on a busy machine, loading the engine would exceed the first query's timeout.
   lowerPriority(limits.niceness);
   const findSource = (topic: string): Promise<ScanSource> => channel.call('source', topic);
-  return { duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder, schemas) };
+  const store = linkFolder === null ? undefined : storeIn(linkFolder);
+  return { store, duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder, schemas) };
+}
+
+function storeIn(linkFolder: string): EngineParts['store'] {
+  return {
+    folder: linkFolder,
+    partitionsOf: (topic, topicId) => channel.call('storedPartitions', { topic, topicId }),
+    invalidate: (file) => void channel.call('invalidFile', file).catch(() => {}),
+    report: (problem) => void channel.call('storeProblem', problem).catch(() => {}),
+  };
 }
 
 /** On Linux each thread has its own priority, which new threads inherit. */
@@ -83,8 +93,11 @@ async function run(query: EngineQuery): Promise<void> {
   const file = join(folder, 'results', 'result.parquet');
   const watch = query.format === 'parquet' ? watchSize(file, query.bytesMax, controller) : undefined;
   try {
-    (await parts!).decoder.expireSchemas();
-    const end = await new QueryRun(await parts!, query, outbox, file, controller.signal).run();
+    const all = await parts!;
+    all.decoder.expireSchemas();
+    const end = await new QueryRun(all, query, outbox, file, controller.signal).run().finally(() => {
+      if (all.store !== undefined) rmSync(all.store.folder, { recursive: true, force: true });
+    });
     if (query.format === 'parquet') await outbox.sendAll(piecesOf(file));
     send({ kind: 'end', end });
   } catch (error) {

@@ -1,6 +1,7 @@
 import type { ChannelMessage } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
+import type { InvalidFile, StoredPartition } from '../columns/index.ts';
 import type { ScanSource } from '../scan/index.ts';
 
 /**
@@ -44,6 +45,8 @@ export interface EngineStart {
   readonly limits: EngineLimits;
   /** The process's private temporary folder. */
   readonly folder: string;
+  /** Its folder for links to files of the store; null if there is no store. */
+  readonly linkFolder: string | null;
 }
 
 export interface SqlColumn {
@@ -57,6 +60,8 @@ export interface SqlProgress {
   readonly scannedBytes: number;
   /** Offsets to read in all topics that have been opened so far. */
   readonly totalRecords: number;
+  /** Further offsets that need no scan, because the columns of searchable topics cover them. */
+  readonly indexedRecords?: number;
 }
 
 /** A query failure, described for the user. */
@@ -77,9 +82,15 @@ export interface SqlEnd {
 }
 
 /** Requests from the engine process to the web process. Responses are plain data. */
-export interface EngineQuestions extends SchemaMethods {
+export interface EngineQuestions extends SchemaMethods, StoreQuestions {
   /** Looks up the current location of a topic's records. */
   readonly source: (topic: string) => Promise<ScanSource>;
+}
+
+export interface StoreQuestions {
+  readonly storedPartitions: (topic: { topic: string; topicId: string }) => Promise<readonly StoredPartition[]>;
+  readonly invalidFile: (file: InvalidFile) => Promise<void>;
+  readonly storeProblem: (message: string) => Promise<void>;
 }
 
 /** From the web process to the engine process. */

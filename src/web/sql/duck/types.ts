@@ -1,5 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { Parameters, RowFormat, SqlColumn } from '../messages.ts';
+import type { Parameter, Parameters, RowFormat, SqlColumn } from '../messages.ts';
 
 /** Text if all keys or values of the topic are UTF-8, else bytes. */
 export type TextType = 'VARCHAR' | 'BLOB';
@@ -65,6 +65,8 @@ export interface DuckStart {
   readonly spillFolder: string;
   /** The only folder in which a query can write, and only by a statement of ours. */
   readonly outputFolder: string;
+  /** Has links to the columns that the current query may read. Only views of ours read there. */
+  readonly linkFolder: string | null;
   readonly signal: SharedArrayBuffer;
 }
 
@@ -80,7 +82,7 @@ export interface DuckRun {
 }
 
 export type ToDuck =
-  | { readonly kind: 'ask'; readonly id: number; readonly sql: string; readonly values: readonly string[] }
+  | { readonly kind: 'ask'; readonly id: number; readonly sql: string; readonly values: readonly Parameter[] }
   | { readonly kind: 'tables'; readonly tables: readonly ScanTable[] }
   | { readonly kind: 'run'; readonly run: DuckRun }
   | { readonly kind: 'taken' }

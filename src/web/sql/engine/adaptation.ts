@@ -1,3 +1,4 @@
+import { UNSTORED } from '../stored/stored-values.ts';
 import { type EngineFailure, nearest, readMismatch } from './failures.ts';
 import type { EngineParts } from './parts.ts';
 import type { Syntax } from './syntax.ts';
@@ -49,6 +50,16 @@ export class Adaptation {
       return true;
     }
     const topics = [...views.byId.values()];
+    const unstored = views.byId.get(Number(new RegExp(`${UNSTORED} (\\d+)`).exec(failure.message)?.[1]))?.read;
+    if (unstored?.usesColumns === true) {
+      unstored.needRecords();
+      return true;
+    }
+    const inColumns = topics.filter(({ read }) => read.usesColumns);
+    if (inColumns.length > 0 && failure.message.includes(this.#parts.store!.folder)) {
+      for (const { read } of inColumns) read.giveUp(failure.message);
+      return true;
+    }
     if (failure.message.startsWith('Malformed JSON')) {
       for (const table of this.#guessed) table.isDecoded = false;
       const unread = topics.map(({ table }) => table).filter((table) => !table.isDecoded);

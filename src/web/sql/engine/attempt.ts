@@ -8,7 +8,7 @@ import { NoDecimalError, NoTextError } from './page-builder.ts';
 import type { EngineParts } from './parts.ts';
 import type { Piece, RowOutbox } from './row-outbox.ts';
 import type { Syntax } from './syntax.ts';
-import type { Views } from './views.ts';
+import type { TopicView, Views } from './views.ts';
 
 const PROGRESS_MS = 250;
 
@@ -32,12 +32,14 @@ export async function attempt(
   const { duck, decoder, send } = parts;
   const over = new AbortController();
   const feeds = new Feeds(decoder, duck, AbortSignal.any([over.signal, signal]));
-  const interrupt = (): void => duck.interrupt();
-  signal.addEventListener('abort', interrupt, { once: true });
-  const timer = setInterval(() => send({ kind: 'progress', progress: feeds.progress }), PROGRESS_MS);
+  const indexedRecords = [...views.byId.values()].reduce((sum, { read }) => sum + read.indexedRecords, 0);
+  const sendProgress = (): void => send({ kind: 'progress', progress: { ...feeds.progress, indexedRecords } });
+  const timer = setInterval(sendProgress, PROGRESS_MS);
   try {
+    for (const each of views.byId.values()) noteStored(each, feeds);
     const [view, ...others] = views.byId.values();
-    if (view !== undefined && others.length === 0) await readOnlyNewest(syntax, view, parts, feeds);
+    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0)
+      await readOnlyNewest(syntax, view, parts, feeds);
     const outcome = Promise.withResolvers<SqlEnd | EngineFailure>();
     let columns: readonly SqlColumn[] = [];
     const pieces: Piece[] = [];
@@ -69,10 +71,22 @@ export async function attempt(
     return { rowCount, isTruncated, columns, pieces, warnings: [...new Set([...warnings, ...feeds.warnings])] };
   } finally {
     clearInterval(timer);
-    signal.removeEventListener('abort', interrupt);
     over.abort();
-    send({ kind: 'progress', progress: feeds.progress });
+    sendProgress();
   }
+}
+
+/** The warnings that a scan would give for the records that the columns stand for. */
+function noteStored({ topic, read, columns }: TopicView, feeds: Feeds): void {
+  const isDecoded = {
+    key: columns.decodedKey !== undefined,
+    value: columns.decodedValue !== undefined || columns.fields.size > 0,
+  };
+  for (const side of ['key', 'value'] as const) {
+    const first = isDecoded[side] ? read.undecoded(side) : undefined;
+    if (first !== undefined) feeds.noteUndecoded(topic, side, first.place, first.reason);
+  }
+  if (read.unresolved !== undefined && (isDecoded.key || isDecoded.value)) feeds.noteUnresolved(topic, read.unresolved);
 }
 
 function feedFailure(failure: Error, { failedSource }: Feeds, views: Views): EngineFailure {

@@ -2,6 +2,7 @@ import { type MessagePort, Worker } from 'node:worker_threads';
 import { workerFile } from '../../../base/index.ts';
 import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
 import { UTC_SQL, zoneSql } from '../duck/zone.ts';
+import type { Parameter } from '../messages.ts';
 import { unknownZone } from '../time-zone.ts';
 
 /** An error with the engine's original message. */
@@ -48,7 +49,7 @@ export class DuckThread {
   }
 
   /** Runs a short internal statement and returns its rows as strings. Throws DuckError. */
-  async ask(sql: string, values: readonly string[] = []): Promise<readonly (readonly (string | null)[])[]> {
+  async ask(sql: string, values: readonly Parameter[] = []): Promise<readonly (readonly (string | null)[])[]> {
     const id = ++this.#lastId;
     const answer = Promise.withResolvers<readonly (readonly (string | null)[])[]>();
     this.#answers.set(id, answer);

@@ -55,6 +55,15 @@ export class Feeds {
     return this.#warnings.values();
   }
 
+  noteUndecoded(topic: string, part: 'key' | 'value', place: string, reason: string): void {
+    const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
+    if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
+  }
+
+  noteUnresolved(topic: string, why: string): void {
+    this.#warnings.set(why, unresolvedWarning(topic, why));
+  }
+
   /** Sends all records of the source to a scan, until the query is over. */
   async feed(from: FeedSource, columns: readonly ScanColumn[], port: MessagePort): Promise<void> {
     let room = PAGES_MAX;
@@ -95,19 +104,15 @@ export class Feeds {
 
   async *#pages(from: FeedSource, columns: readonly ScanColumn[]): AsyncGenerator<Page, void> {
     const { topic, source, ranges, keyType, valueType, format, exact, projection } = from;
-    const onUndecoded: PageNeeds['onUndecoded'] = (part, place, reason) => {
-      const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
-      if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
-    };
-    const needs = {
+    const needs: PageNeeds = {
       columns: new Set(columns),
       keyType,
       valueType,
       format,
       exact,
       projection,
-      onUndecoded,
-      onUnresolved: (why: string) => void this.#warnings.set(why, unresolvedWarning(topic, why)),
+      onUndecoded: (part, place, reason) => this.noteUndecoded(topic, part, place, reason),
+      onUnresolved: (why) => this.noteUnresolved(topic, why),
       decoder: this.#decoder.forTopic(topic),
     };
     this.#totalRecords += ranges.reduce((sum, range) => sum + range.to - range.from, 0);

@@ -1,14 +1,14 @@
+import type { ScanRange } from '../../scan/index.ts';
 import type { FromDuck } from '../duck/types.ts';
-import { type Bounds, fromLeaves } from './bounds.ts';
-import type { Feeds } from './feeds.ts';
-import { constantOf, integerLike, isRowLimit, type SyntaxNode } from './nodes.ts';
+import type { Bounds } from './bounds.ts';
+import type { FeedSource, Feeds } from './feeds.ts';
+import { firstRowsOf } from './first-rows.ts';
+import type { SyntaxNode } from './nodes.ts';
 import type { EngineParts } from './parts.ts';
-import { isFilled, type Syntax, serialized, visit } from './syntax.ts';
-import type { TopicView } from './views.ts';
+import { type Syntax, serialized, visit } from './syntax.ts';
 
 /** For topics with fewer offsets, a full scan is as fast as searching for the start of the newest rows. */
 const WORTHWHILE_RECORDS = 20_000;
-const ROWS_MAX = 10_000;
 /** Initial number of records read from the end of each partition. */
 const FIRST_RECORDS = 5_000;
 const GROWTH = 10;
@@ -25,8 +25,13 @@ interface Newest {
  * that many rows. All records that are as new as the last of them are then read for the query itself, so its result is
  * exact also where times do not ascend.
  */
-export async function readOnlyNewest(syntax: Syntax, view: TopicView, parts: EngineParts, feeds: Feeds): Promise<void> {
-  const total = view.ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+export async function readOnlyNewest(
+  syntax: Syntax,
+  view: FeedSource & { readonly bounds: Bounds },
+  parts: EngineParts,
+  feeds: Feeds,
+): Promise<void> {
+  const total = offsetsIn(view.ranges);
   const newest = total < WORTHWHILE_RECORDS ? undefined : newestOf(syntax);
   if (newest === undefined) return;
   const { duck, catalog } = parts;
@@ -62,41 +67,32 @@ export async function readOnlyNewest(syntax: Syntax, view: TopicView, parts: Eng
   }
 }
 
-/** Recognizes a query for the newest rows. Each row must be one record, so that reading fewer cannot change a row. */
-function newestOf({ statement, tables, parts }: Syntax): Newest | undefined {
-  const [table] = tables;
-  if (statement.type !== 'SELECT_NODE' || tables.length !== 1 || parts.size > 0) return undefined;
-  const [leaf, ...others] = fromLeaves(statement['from_table'] as SyntaxNode);
-  if (leaf !== table!.node || others.length > 0 || leaf['sample'] != null || statement['sample'] != null)
-    return undefined;
-  const isPlain = (statement['group_expressions'] as readonly unknown[]).length === 0 && statement['having'] == null;
-  const [order, limit, ...rest] = statement['modifiers'] as readonly SyntaxNode[];
-  if (statement['aggregate_handling'] !== 'STANDARD_HANDLING' || isFilled(leaf['column_name_alias'])) return undefined;
-  if (!isPlain || statement['qualify'] != null || order?.type !== 'ORDER_MODIFIER' || rest.length > 0) return undefined;
-  if (limit === undefined || !isRowLimit(limit)) return undefined;
-  const [first] = order['orders'] as readonly SyntaxNode[];
+/** Whether `readOnlyNewest` would read only the end of these ranges. */
+export function readsOnlyNewest(syntax: Syntax, ranges: readonly ScanRange[]): boolean {
+  return offsetsIn(ranges) >= WORTHWHILE_RECORDS && newestOf(syntax) !== undefined;
+}
+
+function offsetsIn(ranges: readonly ScanRange[]): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+}
+
+/** Recognizes a query for the newest rows. */
+function newestOf(syntax: Syntax): Newest | undefined {
+  const found = firstRowsOf(syntax);
+  if (found === undefined) return undefined;
+  const [[first], [order, limit]] = [found.orders, found.modifiers];
   const expression = first!['expression'] as SyntaxNode;
   const column = (expression['column_names'] as readonly string[] | undefined)?.at(-1)?.toLowerCase();
   if (first!.type !== 'DESCENDING' || first!['null_order'] === 'NULLS_FIRST') return undefined;
   if (expression.type !== 'COLUMN_REF' || (column !== '_timestamp' && column !== '_offset')) return undefined;
-  const offset = limit['offset'] == null ? 0 : constantOf(limit['offset'] as SyntaxNode);
-  const count = constantOf(limit['limit'] as SyntaxNode);
-  if (count === undefined || offset === undefined || count + offset < 1 || count + offset > ROWS_MAX) return undefined;
-  let isSimple = true;
-  visit(statement['select_list'], (node) => {
-    const renames = isFilled(node['replace_list']) || isFilled(node['rename_list']);
-    // A record with an empty list has no row.
-    if (/^(unnest|unlist|generate_subscripts|regexp_split_to_table)$/i.test(String(node['function_name'])))
-      isSimple = false;
-    const isRenamed = String(node['alias'] ?? '').toLowerCase() === column;
-    if (node.class === 'WINDOW' || node.class === 'SUBQUERY' || renames || isRenamed) isSimple = false;
+  let hasParameters = false;
+  visit(syntax.statement, (node) => {
+    hasParameters ||= node.class === 'PARAMETER';
   });
-  visit(statement, (node) => {
-    if (node.class === 'PARAMETER') isSimple = false;
-  });
-  if (!isSimple) return undefined;
-  const rowCount = count + offset;
-  const limited = { ...limit, offset: null, limit: integerLike(limit['limit'] as SyntaxNode, rowCount) };
-  const narrowed = { ...statement, select_list: [expression], modifiers: [{ ...order, orders: [first!] }, limited] };
-  return { column, rowCount, statement: narrowed };
+  const statement = {
+    ...syntax.statement,
+    select_list: [expression],
+    modifiers: [{ ...order, orders: [first!] }, limit],
+  };
+  return hasParameters ? undefined : { column, rowCount: found.rowCount, statement };
 }

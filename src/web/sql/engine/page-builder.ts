@@ -1,10 +1,11 @@
 import { isUtf8 } from 'node:buffer';
-import { type Decoded, type Decoder, type Projection, toJson } from '../../../decoding/index.ts';
+import { type Decoder, type Projection, toJson } from '../../../decoding/index.ts';
 import { batchHeader, decompress, VarintCursor } from '../../../protocol/index.ts';
+import { headersJson, whyUndecoded } from '../../columns/index.ts';
 import type { Page, ScanColumn, TextColumn, TextType } from '../duck/types.ts';
 import { exactJson, MisfitError } from '../types/exact-json.ts';
 import type { FieldType } from '../types/field-type.ts';
-import { headersJson, type SchemaHeader, schemaHeaders } from './headers-json.ts';
+import { headersAt, type SchemaHeader, schemaHeaders } from './headers.ts';
 import { TextArena } from './text-arena.ts';
 
 /** A page is emitted at this many rows or bytes; a single batch may exceed the limits. */
@@ -155,7 +156,7 @@ export class PageBuilder {
           if (keyLength < 0) page.key.addNull(row);
           else page.key.add(row, bytes, keyStart, keyStart + keyLength);
         }
-        if (hasHeaders) page.headers.addText(row, headersJson(bytes, valueEnd, recordEnd));
+        if (hasHeaders) page.headers.addText(row, headersJson(headersAt(bytes, valueEnd, recordEnd)));
         if (hasJson || hasKeyJson) page.schemaHeaders[row] = schemaHeaders(bytes, valueEnd, recordEnd);
         page.valueStarts[row] = valueStart;
         page.valueLengths[row] = valueLength;
@@ -211,11 +212,6 @@ function wellFormed(json: string): string {
   return json.replace(/\\ud[89ab]..\\ud[c-f]..|\\(ud[89a-f]..)|\\\\/gi, (all, half) =>
     half === undefined ? all : '\\ufffd',
   );
-}
-
-function whyUndecoded({ format, value, reason }: Decoded): string | undefined {
-  if (format === 'binary') return reason ?? 'it is binary, or text that is not in UTF-8';
-  return format === 'text' && /^\s*\{\s*"/.test(value as string) ? 'it is no valid JSON' : undefined;
 }
 
 /** A page under construction. */

@@ -1,9 +1,21 @@
 import type { KafkaClient } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
+import type { InvalidFile, StoredPartition } from '../../columns/index.ts';
 import type { ScanSource } from '../../scan/index.ts';
 import type { FromEngine } from '../messages.ts';
 import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';
+
+/** The columns of searchable topics. */
+interface Store {
+  /** The only folder from which the engine can read them. It is empty between queries. */
+  readonly folder: string;
+  /** Returns none if the user may not read the topic. */
+  partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]>;
+  readonly invalidate: (file: InvalidFile) => void;
+  /** Writes to the server's log. */
+  report(problem: string): void;
+}
 
 /** Components shared by all queries of an engine process. */
 export interface EngineParts {
@@ -13,5 +25,7 @@ export interface EngineParts {
   readonly decoder: Decoder;
   /** Looks up the current location of a topic's records. */
   findSource(topic: string): Promise<ScanSource>;
+  /** Undefined on a node without a data folder. */
+  readonly store: Store | undefined;
   send(message: FromEngine): void;
 }

@@ -1,8 +1,8 @@
-import type { ScanRange } from '../../scan/index.ts';
 import type { DuckRun } from '../duck/types.ts';
 import type { EngineQuery, SqlEnd } from '../messages.ts';
 import { SqlError } from '../sql-error.ts';
 import { bareStatement } from '../statement-text.ts';
+import type { TopicRead } from '../stored/topic-read.ts';
 import { Adaptation } from './adaptation.ts';
 import { attempt, type Result, type RowTarget, tooLarge } from './attempt.ts';
 import { type EngineFailure, explainFailure, readMismatch } from './failures.ts';
@@ -45,8 +45,7 @@ export class QueryRun {
   readonly #adaptation: Adaptation;
   #syntax!: Syntax;
   #topics!: ReadonlyMap<string, NamedTopic>;
-  /** Offset ranges of each table, fixed in the first attempt, so that the query sees the data as of its start. */
-  readonly #ranges = new Map<string, readonly ScanRange[]>();
+  readonly #reads = new Map<string, TopicRead>();
   readonly #missing = new MissingPartitions();
   /** Insertions into the query text, the latest first. */
   readonly #insertions: Lengthened[] = [];
@@ -106,9 +105,12 @@ export class QueryRun {
       const { sql, parameters } = this.#withTimesInUtc(uses);
       const syntax = sql === this.#query.sql ? this.#syntax : await this.#parse(sql);
       const topics = syntax === this.#syntax ? this.#topics : await findTopics(syntax, this.#parts, this.#signal);
-      const views = new Views(this.#parts, this.#ranges, (topic, gap) => this.#missing.add(topic, gap));
+      const views = new Views(this.#parts, this.#reads, (topic, gap) => this.#missing.add(topic, gap));
+      // Creating a view may run a query in the columns.
+      const interrupt = (): void => this.#parts.duck.interrupt();
+      this.#signal.addEventListener('abort', interrupt, { once: true });
       try {
-        await views.create(topics, syntax, uses, this.#adaptation.concessions);
+        await views.create(topics, { syntax, parameters }, uses, this.#adaptation.concessions);
         if (!this.#query.allowsPartial && !READS_NO_RECORDS.test(sql)) this.#missing.assertNone();
         const sizes = [...views.byId.values()].map(
           ({ topic, ranges }) => [topic, ranges.reduce((sum, { from, to }) => sum + to - from, 0)] as const,
@@ -127,6 +129,7 @@ export class QueryRun {
         const canGoOn = count < ATTEMPTS_MAX && (await this.#adaptation.adapt(outcome, views, syntax));
         if (!canGoOn || 'outbox' in target) throw await this.#explain(outcome);
       } finally {
+        this.#signal.removeEventListener('abort', interrupt);
         await views.drop();
       }
     }

@@ -186,7 +186,10 @@ function limitOf(statement: SyntaxNode): number | undefined {
 }
 
 /** Serializes a syntax tree for the engine. Omits text positions, some of which exceed JavaScript's safe integers. */
-export function serialized(node: SyntaxNode): string {
+export function serialized(node: SyntaxNode, change = (each: SyntaxNode): SyntaxNode => each): string {
   const tree = { error: false, statements: [{ node, named_param_map: [] }] };
-  return JSON.stringify(tree, (key, value: unknown) => (key.startsWith('query_location') ? undefined : value));
+  return JSON.stringify(tree, (key, value: SyntaxNode | null) => {
+    if (key.startsWith('query_location')) return undefined;
+    return value?.class === undefined ? value : change(value);
+  });
 }

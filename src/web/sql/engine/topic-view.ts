@@ -17,16 +17,10 @@ export interface ViewColumns {
 }
 
 /**
- * Returns the SQL view for a topic. `id` is the table function's parameter. All fields are extracted in one pass over a
+ * Returns the query for a topic's scanned records. `id` is the table function's parameter. All fields are extracted in one pass over a
  * value, so `columns` should omit those that the query does not name.
  */
-export function topicView(
-  name: string,
-  id: number,
-  table: TopicTable,
-  columns: ViewColumns,
-  typed: TypedValues,
-): string {
+export function topicView(id: number, table: TopicTable, columns: ViewColumns, typed: TypedValues): string {
   const { fields, names, decodedKey, decodedValue, newFields } = columns;
   const json = table.isDecoded ? 'json' : "nullif(value, '')";
   const root = { root: 'value', path: [] } as const;
@@ -49,5 +43,5 @@ export function topicView(
       ? `chronik_topic(${id})`
       : `(select *, from_json(${json}, ${shape}) as fields from chronik_topic(${id}))`;
   const condition = newFields === 'in records' ? ` where ${known('true')}` : '';
-  return `create or replace view ${name} as select ${selected.join(',\n')} from ${source}${condition}`;
+  return `select ${selected.join(',\n')} from ${source}${condition}`;
 }

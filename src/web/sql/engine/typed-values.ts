@@ -93,10 +93,20 @@ export class TypedValues {
     return this.#value(type, isUnquoted(type) ? `(${json} ->> '$')` : `nullif(${json}::varchar, 'null')`, at);
   }
 
+  /** `text` is an expression for a string that may be a date or a time. */
+  ofText(type: FieldType, text: string, at: Check): string {
+    return this.#value(type, text, at);
+  }
+
+  /** An expression that fails, because the value here does not fit its type. */
+  misfit(at: Check): string {
+    return `${WIDEN_MACRO}(${this.#checkArguments(at)})`;
+  }
+
   /** An expression that yields `value`, and fails if the object has fields other than `names`. */
   withoutOthers(json: string, names: readonly string[], value: string, at: Check): string {
     const hasOthers = `not list_has_all([${names.map(literal).join(', ')}]::varchar[], json_keys(${json}))`;
-    return `case when ${hasOthers} then ${WIDEN_MACRO}(${this.#checkArguments(at)}) else ${value} end`;
+    return `case when ${hasOthers} then ${this.misfit(at)} else ${value} end`;
   }
 
   /** `text` is null for JSON's null, and a string without its quotes if the type `isUnquoted`. */
@@ -126,8 +136,7 @@ export class TypedValues {
   }
 
   #beginning(character: string, text: string, value: string, at: Check): string {
-    const misfit = `${WIDEN_MACRO}(${this.#checkArguments(at)})`;
-    return `case when ${text} is null then null when starts_with(${text}, '${character}') then ${value} else ${misfit} end`;
+    return `case when ${text} is null then null when starts_with(${text}, '${character}') then ${value} else ${this.misfit(at)} end`;
   }
 
   #struct({ fields, otherNames, isPart, synonyms }: UsedStruct, text: string, at: Check): string {

@@ -1,6 +1,8 @@
-import type { Gap, ScanRange } from '../../scan/index.ts';
+import type { Gap } from '../../scan/index.ts';
 import type { ScanTable } from '../duck/types.ts';
+import type { Parameters } from '../messages.ts';
 import { queryError } from '../sql-error.ts';
+import { TopicRead } from '../stored/topic-read.ts';
 import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
 import { type Bounds, boundsOf, NO_BOUNDS } from './bounds.ts';
 import type { FeedSource } from './feeds.ts';
@@ -27,6 +29,7 @@ export interface TopicView extends FeedSource {
   readonly bounds: Bounds;
   readonly columns: ColumnChoice;
   readonly checks: readonly Check[];
+  readonly read: TopicRead;
 }
 
 /** The topics that a query reads, by the names of their views. */
@@ -69,31 +72,36 @@ async function refuseUnquoted({ schema, name, node }: TableReference, topics: En
 export class Views {
   readonly byId = new Map<number, TopicView>();
   readonly #parts: EngineParts;
-  readonly #ranges: Map<string, readonly ScanRange[]>;
+  readonly #reads: Map<string, TopicRead>;
   readonly #onGap: (topic: string, gap: Gap) => void;
   readonly #names: string[] = [];
 
-  /** `ranges` stores each table's offset ranges for the next attempt. */
-  constructor(parts: EngineParts, ranges: Map<string, readonly ScanRange[]>, onGap: (topic: string, gap: Gap) => void) {
+  /** `reads` keeps each table's source for the next attempt. */
+  constructor(parts: EngineParts, reads: Map<string, TopicRead>, onGap: (topic: string, gap: Gap) => void) {
     this.#onGap = onGap;
     this.#parts = parts;
-    this.#ranges = ranges;
+    this.#reads = reads;
   }
 
   async create(
     topics: ReadonlyMap<string, NamedTopic>,
-    syntax: Syntax,
+    query: { readonly syntax: Syntax; readonly parameters: Parameters },
     uses: Uses,
     concessions: Concessions,
   ): Promise<void> {
     const { duck, catalog, findSource } = this.#parts;
+    const { syntax } = query;
     const scanTables: ScanTable[] = [];
     const statements: string[] = [];
     for (const [key, { table, references }] of topics) {
       const { topic, keyType, valueType } = table;
       const bounds = references.length === 1 ? await boundsOf(syntax.statement, references[0]!, duck) : NO_BOUNDS;
-      const ranges = this.#ranges.get(key) ?? (await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap)));
-      this.#ranges.set(key, ranges);
+      let read = this.#reads.get(key);
+      if (read === undefined) {
+        read = new TopicRead(await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap)), this.#parts);
+        await read.findStore(table, syntax);
+        this.#reads.set(key, read);
+      }
       const id = this.byId.size + 1;
       const value: FieldType = table.fields.size > 0 ? { kind: 'struct', fields: new Map(table.fields) } : table.value;
       table.isDecoded ||= hasDecimals(value);
@@ -106,9 +114,14 @@ export class Views {
       };
       const typed = new TypedValues(id);
       const { schema, name } = references[0]!;
-      if (schema !== '') statements.push(`create schema if not exists ${identifier(schema)}`);
-      statements.push(topicView(viewName(schema, name), id, table, columns, typed));
+      const definition = (rows: string): string => `create or replace view ${viewName(schema, name)} as ${rows}`;
+      if (schema !== '') await duck.ask(`create schema if not exists ${identifier(schema)}`);
       this.#names.push(viewName(schema, name));
+      const createView = async (rows: string): Promise<void> => void (await duck.ask(definition(rows)));
+      const stored = await read.storedRows({ id, table, columns, typed }, query, createView);
+      const { ranges } = read;
+      const scanned = stored !== undefined && ranges.length === 0 ? undefined : topicView(id, table, columns, typed);
+      statements.push(definition([stored, scanned].filter((each) => each !== undefined).join('\nunion all\n')));
       const source = await findSource(topic);
       this.byId.set(id, {
         topic,
@@ -123,6 +136,7 @@ export class Views {
         table,
         columns,
         checks: typed.checks,
+        read,
       });
       const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
       scanTables.push({ id, keyType, valueType, recordsEstimate });

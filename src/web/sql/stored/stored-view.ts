@@ -1,0 +1,100 @@
+import { columnName, type Shape } from '../../columns/index.ts';
+import { INSTANT_MACRO } from '../duck/zone.ts';
+import type { Syntax } from '../engine/syntax.ts';
+import { DECODED_KEY, DECODED_VALUE, type TopicTable } from '../engine/topic-table.ts';
+import type { ViewColumns } from '../engine/topic-view.ts';
+import { identifier, literal, namedValues, type TypedValues } from '../engine/typed-values.ts';
+import type { FieldType } from '../types/field-type.ts';
+import { isOnlyTestedForNull, lookedUpKeys } from './query-forms.ts';
+import type { StoredTopic } from './stored-topic.ts';
+import { type Stored, StoredValues, storedField } from './stored-values.ts';
+
+const ROW = 'chronik_row';
+
+export interface ViewParts {
+  readonly id: number;
+  readonly table: TopicTable;
+  readonly columns: ViewColumns;
+  readonly typed: TypedValues;
+}
+
+/**
+ * The rows of a topic's store, with the columns of `topicView`. Those that `syntax` does not name fail if they are
+ * used, which saves planning them and checking their files.
+ */
+export function storedRows(stored: StoredTopic, { id, table, columns, typed }: ViewParts, syntax: Syntax): string {
+  const values = new StoredValues(id, typed, (name) => lookedUpKeys(syntax, name));
+  const root: Stored = { shape: stored.shape, path: [], row: ROW };
+  const isNamed = (name: string): boolean => syntax.hasStar || syntax.words.has(name.toLowerCase());
+  const hasSynonyms = (columns.synonyms?.size ?? 0) > 0;
+  const value = storedField(root, 'value');
+  const fields = [...columns.fields].map(([name, type]) => {
+    const isUsed = hasSynonyms || isNamed(columns.names.get(name)!);
+    return values.value(type, isUsed ? storedField(value, name) : { ...value, shape: GAP }, !hasSynonyms);
+  });
+  const decoded = (side: 'key' | 'value', name: string, type: FieldType | undefined): string[] => {
+    if (type === undefined) return [];
+    const lacks = values.column(storedField(root, `_lacks_${side}`), 'boolean') ?? 'null';
+    const at = isNamed(name) ? storedField(root, side) : { ...value, shape: GAP };
+    return [`case when ${lacks} is null then ${values.value(type, at)} end as ${name}`];
+  };
+  const isKnown =
+    columns.newFields === 'ignored' || !syntax.hasStar ? 'true' : values.withoutOthers(value, [...table.fields.keys()]);
+  const topic = literal(table.topic);
+  const selected = [
+    ...namedValues(columns.fields, columns.names, fields, columns.synonyms).map(([name, each]) => `${each} as ${name}`),
+    ...Object.entries(recordColumns(values, root, table, syntax)).map(
+      ([name, [type, expression]]) => `${isNamed(name) ? expression() : `${values.unstored}::${type}`} as ${name}`,
+    ),
+    `${columns.newFields === 'in results' ? `case when ${isKnown} then ${topic} end` : topic} as _topic`,
+    ...decoded('key', DECODED_KEY, columns.decodedKey),
+    ...decoded('value', DECODED_VALUE, columns.decodedValue),
+  ];
+  // The checks of types name the record by these columns.
+  const [partition, offset] = ['_partition', '_offset'].map(
+    (name) => values.column(storedField(root, name), 'integer')!,
+  );
+  const rows = stored.source(values.used, identifier(columnName(['_offset'], 'integer')));
+  const source = `(select *, ${partition}::integer as partition, ${offset}::bigint as "offset" from (${rows}) ${ROW}) ${ROW}`;
+  return `select ${selected.join(',\n')} from ${source}${columns.newFields === 'in records' ? ` where ${isKnown}` : ''}`;
+}
+
+const GAP: Shape = { columns: {}, gap: 'all' };
+
+/** The type and the expression of each column that every topic has, in the order of `topicView`. */
+function recordColumns(
+  values: StoredValues,
+  root: Stored,
+  { keyType, valueType }: TopicTable,
+  syntax: Syntax,
+): Record<string, readonly [type: string, expression: () => string]> {
+  const column = (name: string, kind: Parameters<StoredValues['column']>[1]): string => {
+    const at = storedField(root, name);
+    return at.shape?.gap === undefined ? (values.column(at, kind) ?? 'null') : values.unstored;
+  };
+  const key = (): string => {
+    const [text, bytes] = [`${column('_key', 'string')}::varchar`, column('_key', 'bytes')];
+    if (keyType === 'BLOB') return `coalesce(encode(${text}), from_base64(${bytes}::varchar))`;
+    return bytes === 'null' ? text : `case when ${bytes} is null then ${text} else ${values.unstored} end`;
+  };
+  const anyValue = isOnlyTestedForNull(syntax, '_value') ? "''" : values.unstored;
+  const ms = (): string => `${column('_timestamp', 'integer')}::bigint`;
+  return {
+    _partition: ['integer', () => 'partition'],
+    _offset: ['bigint', () => '"offset"'],
+    _timestamp: ['timestamp', () => `${INSTANT_MACRO}(make_timestamp(case when ${ms()} >= 0 then ${ms()} * 1000 end))`],
+    _key: [keyType, key],
+    _value: [
+      valueType,
+      () => `(case when ${column('_is_tombstone', 'boolean')} is null then ${anyValue} end)::${valueType}`,
+    ],
+    _headers: [
+      'map(varchar, varchar)',
+      () => `from_json(coalesce(${column('_headers', 'string')}::varchar, '{}'), '"MAP(VARCHAR,VARCHAR)"')`,
+    ],
+    _timestamp_type: [
+      'varchar',
+      () => `case when ${column('_is_append_time', 'boolean')} is null then 'CreateTime' else 'LogAppendTime' end`,
+    ],
+  };
+}
