@@ -32,7 +32,15 @@ export async function searcherOf(
     if (!request.wanted.isEmpty) for (const document of documents) request.wanted.count(statistics, document);
     const task = { topic: TOPIC, body: toJson(body), nowMs: 0, statistics };
     const answer = (findings: Findings, isComplete: boolean): Json => {
-      const search = { request, failures: [], partitions: 1, isTimedOut: false, warnings: () => [], isComplete };
+      const search = {
+        request,
+        failures: [],
+        partitions: 1,
+        isTimedOut: false,
+        advice: { warnings: [] },
+        warnings: () => [],
+        isComplete,
+      };
       const merged = { ...search, findings: () => mergeFindings(request, [findings]) };
       return parseJson(answerOf(merged as unknown as RunningSearch, 0));
     };
