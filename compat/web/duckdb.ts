@@ -8,7 +8,7 @@ import { repositoryRoot } from '../../test/support/system/paths.ts';
 import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 
 const TESTS = [
-  'test/web/{sql,iceberg}/*.{test,long}.ts',
+  'test/web/{sql,iceberg,columns,store}/*.{test,long}.ts',
   'test/web/mcp/{partial,tools}.test.ts',
   'test/server/iceberg-*.test.ts',
   'test/cli/commands/sql.test.ts',

@@ -1,11 +1,9 @@
 #!/usr/bin/env bash
-# Records again what OpenSearch answers to the generated searches (test/data/opensearch-answers.json.br), which
-# test/web/search/opensearch.long.ts replays. Needs micromamba, which installs OpenSearch from conda-forge.
+# Runs a command with OpenSearch at $OPENSEARCH_URL. Needs micromamba, which installs OpenSearch from conda-forge.
 #
-#   compat/web/record-opensearch.sh [SEED]
+#   compat/web/with-opensearch.sh COMMAND...
 set -euo pipefail
 
-repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 work=$(mktemp -d)
 server=
 finish() {
@@ -39,13 +37,14 @@ if [ "$(id -u)" = 0 ]; then
   chown -R nobody "$run"
   as_user=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups)
 fi
-cd "$run"
+pushd "$run" > /dev/null
 "${as_user[@]}" env HOME="$run" OPENSEARCH_JAVA_HOME="$work/env/lib/jvm" OPENSEARCH_PATH_CONF="$run/config" \
-  OPENSEARCH_TMPDIR="$run/tmp" OPENSEARCH_JAVA_OPTS='-Xms512m -Xmx512m' "$home/bin/opensearch" > "$work/log" 2>&1 &
+  OPENSEARCH_TMPDIR="$run/tmp" OPENSEARCH_JAVA_OPTS='-Xms1g -Xmx1g' "$home/bin/opensearch" > "$work/log" 2>&1 &
 server=$!
+popd > /dev/null
 until [ -s "$run/logs/http.ports" ]; do
   kill -0 "$server" 2> /dev/null || { tail -n 40 "$work/log" >&2; exit 1; }
   sleep 1
 done
 
-"$repo/node_modules/.bin/node" "$repo/test/web/search/reference/record.ts" "http://$(head -n 1 "$run/logs/http.ports")" "${1:-1}"
+OPENSEARCH_URL="http://$(head -n 1 "$run/logs/http.ports")" "$@"

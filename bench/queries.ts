@@ -1,0 +1,196 @@
+/**
+ * Measures SQL and search over a searchable topic, beside DuckDB over a Parquet file of the same rows, and checks every
+ * answer. Prints a table for each data set.
+ *
+ *   node bench/queries.ts [--records 2000000] [--scan] [--memory MEBIBYTES] [DATA_SET...]
+ *
+ * --scan: the topic is not searchable. --memory: the node runs in a cgroup of this size, which needs root.
+ * `compat/web/with-opensearch.sh node bench/queries.ts` measures the searches in OpenSearch too.
+ */
+import { appendFileSync, globSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { DuckDBInstance } from '@duckdb/node-api';
+import { createTopics, KafkaClient, sendRecords } from '../src/client/index.ts';
+import { freePort } from '../test/support/free-port.ts';
+import { Cgroup } from '../test/support/system/cgroup.ts';
+import { describe } from '../test/support/system/describe.ts';
+import { equal, pause, until } from '../test/support/system/expect.ts';
+import { repositoryRoot } from '../test/support/system/paths.ts';
+import { ServerProcess } from '../test/support/system/server-process.ts';
+import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { median } from './metrics.ts';
+import { DATA_SETS, type DataSet, type Query } from './queries/data-sets.ts';
+
+const [PARTITIONS, BATCH_RECORDS, ROUNDS] = [6, 500, 5];
+const OPENSEARCH = process.env['OPENSEARCH_URL'];
+
+const { values: options, positionals } = parseArgs({
+  options: { records: { type: 'string', default: '2000000' }, scan: { type: 'boolean' }, memory: { type: 'string' } },
+  allowPositionals: true,
+});
+const records = Number(options.records);
+
+// biome-ignore lint/suspicious/noExplicitAny: the answers of three products
+async function ask(url: string, body?: object | string, method = 'POST'): Promise<any> {
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetch(url, {
+    method,
+    headers,
+    ...(body && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
+  });
+  if (!response.ok) throw new Error(`${url}: ${await response.text()}`);
+  return response.json();
+}
+
+/** CPU seconds of a process and all that it has started. */
+function cpuSeconds(pid: string): number {
+  const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8')
+    .replace(/^.*\) /s, '')
+    .split(' ')
+    .slice(11, 15);
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+  return [...ticks.map((each) => Number(each) / 100), ...children.map(cpuSeconds)].reduce((sum, each) => sum + each);
+}
+
+/** Writes the records to the topic `t`, to a file of JSON lines, and to OpenSearch. */
+async function load({ record, schema, encode }: DataSet, port: number, file: string): Promise<void> {
+  const kafka = new KafkaClient([{ host: '127.0.0.1', port }]);
+  const settings = [['searchable', String(options.scan !== true)]] as const;
+  await createTopics(kafka, [{ name: 't', partitions: PARTITIONS, replicationFactor: 1, settings }]);
+  const registered = schema && (await ask(`http://127.0.0.1:${port + 2_000}/subjects/t-value/versions`, schema));
+  const mark = registered === undefined ? Buffer.alloc(0) : Buffer.of(0, 0, 0, 0, registered.id);
+  for (let first = 0; first < records; first += BATCH_RECORDS * PARTITIONS) {
+    const all = Array.from({ length: Math.min(BATCH_RECORDS * PARTITIONS, records - first) }, (_, at) =>
+      record(first + at),
+    );
+    appendFileSync(file, all.map((each) => `${JSON.stringify(each)}\n`).join(''));
+    const inputs = all.map((each, at) => ({
+      key: Buffer.from(`k${first + at}`),
+      value: Buffer.concat([mark, encode(each)]),
+      timestamp: Date.now(),
+    }));
+    await Promise.all(
+      [...Map.groupBy(inputs, (_, at) => at % PARTITIONS)].map(([partition, own]) =>
+        sendRecords(kafka, { topic: 't', partition }, own),
+      ),
+    );
+    if (OPENSEARCH === undefined) continue;
+    const { errors } = await ask(
+      `${OPENSEARCH}/t/_bulk?filter_path=errors`,
+      all.map((each) => `{"index":{}}\n${JSON.stringify(each)}\n`).join(''),
+    );
+    equal(errors, false, 'errors of OpenSearch');
+  }
+  kafka.close();
+}
+
+async function searchRows(url: string, { search, shown }: Query, n: number): Promise<unknown[][]> {
+  const { hits, aggregations, timed_out } = await ask(`${url}/t/_search`, { ...search!(n), timeout: '10m' });
+  equal(timed_out, false, 'timed_out');
+  type Entry = Record<string, Record<string, unknown>>;
+  if (shown !== undefined)
+    return hits.hits.map(({ _source }: Entry) => [
+      String(((_source!['value'] ?? _source) as Entry)[shown]).slice(0, 19),
+    ]);
+  if (aggregations === undefined) return [[hits.total.value]];
+  return aggregations.by.buckets
+    .map(({ key, doc_count, sum }: Entry) => [key, doc_count, ...(sum ? [sum['value']] : [])])
+    .sort();
+}
+
+/** The median time of each side after some rounds to warm up. The first side has the right answer. */
+async function timesOf(sides: readonly ((n: number) => Promise<unknown[][]>)[], what: string): Promise<number[]> {
+  const times = sides.map((): number[] => []);
+  const [warmUps, rounds] = options.scan === true ? [1, 1] : [3, ROUNDS];
+  for (let n = 1; n <= warmUps + rounds; n++) {
+    let right: string | undefined;
+    for (const [at, side] of sides.entries()) {
+      const startMs = performance.now();
+      const rows = String(await side(n));
+      times[at]!.push(performance.now() - startMs);
+      right ??= rows;
+      equal(rows, right, `${what}, side ${at}`);
+    }
+  }
+  return times.map((each) => median(each.slice(warmUps)));
+}
+
+async function measure(name: string, set: DataSet, folder: string, port: number, pid: string): Promise<void> {
+  const url = `http://127.0.0.1:${port + 2_000}`;
+  if (OPENSEARCH !== undefined)
+    await ask(
+      `${OPENSEARCH}/t`,
+      { settings: { number_of_shards: 2, number_of_replicas: 0, refresh_interval: -1 } },
+      'PUT',
+    );
+  await load(set, port, join(folder, 'rows.json'));
+  if (OPENSEARCH !== undefined)
+    for (const step of ['_refresh', '_forcemerge', '_flush']) await ask(`${OPENSEARCH}/t/${step}`);
+  if (options.scan !== true)
+    await until(
+      3_600_000,
+      'the store',
+      async () =>
+        (await pause(1_000).then(() => ask(`${url}/_cat/indices/t?format=json`, undefined, 'GET')))[0]['index.lag'] ===
+        '0',
+    );
+  for (let before = -1; cpuSeconds(pid) - before > 0.2; await pause(3_000)) before = cpuSeconds(pid);
+  const megabytes = (pattern: string): string =>
+    (globSync(join(folder, 'data', pattern)).reduce((sum, path) => sum + statSync(path).size, 0) / 2 ** 20).toFixed(0);
+  console.log(`\n${name}: ${records} records in ${cpuSeconds(pid).toFixed(0)} CPU seconds`);
+  console.log(
+    `MB: log ${megabytes('**/t-[0-9]*/*.log')}, words ${megabytes('search/*/*.{db,db-wal}')}, columns ${megabytes('search/*/*.parquet')}\n`,
+  );
+  const instance = await DuckDBInstance.create(':memory:', { autoinstall_known_extensions: 'false' });
+  const duck = await instance.connect();
+  await duck.run(`copy (from read_json('${folder}/rows.json')) to '${folder}/rows.parquet'`);
+  await duck.run(`create view t as select *, '' as _value from '${folder}/rows.parquet'`);
+  console.log('| ms | Chronik | DuckDB on Parquet | OpenSearch |\n| --- | ---: | ---: | ---: |');
+  for (const query of set.queries) {
+    const inSql = async (n: number) =>
+      (await ask(`${url}/_sql`, { query: query.sql(n), timeout_secs: 600 })).rows.map(Object.values);
+    const searches = [url, ...(OPENSEARCH === undefined ? [] : [OPENSEARCH])].map(
+      (each) => (n: number) => searchRows(each, query, n),
+    );
+    const sides = [
+      async (n: number) => (await duck.runAndReadAll(query.sql(n))).getRows(),
+      ...(query.search ? searches : [inSql]),
+    ];
+    const title = `${query.search ? 'search' : 'SQL'}: ${query.name}`;
+    const [parquet, ours, other = ''] = (await timesOf(sides, title)).map((ms) => ms.toFixed(0));
+    console.log(`| ${title} | ${ours} | ${parquet} | ${other} |`);
+  }
+  instance.closeSync();
+  if (OPENSEARCH !== undefined) await ask(`${OPENSEARCH}/t`, undefined, 'DELETE');
+}
+
+for (const name of positionals.length > 0 ? positionals : Object.keys(DATA_SETS)) {
+  const set = DATA_SETS[name];
+  if (set === undefined)
+    throw new Error(`there is no data set ${name}: choose from ${Object.keys(DATA_SETS).join(', ')}`);
+  const folder = temporaryDirectory('queries');
+  const cgroup = options.memory === undefined ? undefined : new Cgroup(basename(folder.path));
+  const server = new ServerProcess(join(folder.path, 'node.log'));
+  const port = await freePort();
+  try {
+    cgroup?.create(Number(options.memory) * 2 ** 20);
+    const place = ['--bind-addr', '127.0.0.1', '--kafka-port', `${port}`, '--data-dir', join(folder.path, 'data')];
+    const [program, ...parameters] = [
+      ...(cgroup?.enter ?? []),
+      join(repositoryRoot, 'bin', 'chronik-server'),
+      ...place,
+    ];
+    server.spawn({ program: program!, parameters, environment: {} });
+    await until(60_000, 'the start', async () => (await describe('127.0.0.1', port)) !== undefined);
+    await measure(name, set, folder.path, port, String(server.pid));
+    if (cgroup !== undefined) equal(cgroup.kills, 0, 'processes killed by the kernel');
+  } catch (error) {
+    console.error(server.logTail());
+    throw error;
+  } finally {
+    await server.kill();
+    await cgroup?.remove();
+    folder.remove();
+  }
+}
