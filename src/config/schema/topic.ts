@@ -168,7 +168,7 @@ export const topicSettings: readonly Setting[] = [
   boolean(
     'searchable',
     false,
-    'Whether the topic has a full-text index, on every node with a replica. Without it, searches scan the topic.',
+    'Whether the topic has an index of its words and fields, on every node with a replica. Without it, search and SQL scan.',
   ),
   boolean(
     'columnar.enabled',

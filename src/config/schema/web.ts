@@ -19,7 +19,7 @@ export const webSettings: readonly Setting[] = [
   boolean(
     'default.searchable',
     false,
-    'Default of the topic setting searchable, which gives a topic a full-text index.',
+    'Default of the topic setting searchable, which gives a topic an index for search and SQL.',
     {
       update: 'cluster-wide',
     },

@@ -32,7 +32,9 @@ function connect(path: string, firstStatements: string): DatabaseSync {
   const database = new DatabaseSync(path, { timeout: 5_000 });
   try {
     // After a crash the file has a recent, consistent state; the rest is indexed again.
-    database.exec('pragma journal_mode = wal; pragma synchronous = normal; pragma cache_size = -2048');
+    database.exec(
+      'pragma journal_mode = wal; pragma synchronous = normal; pragma cache_size = -2048; pragma journal_size_limit = 1048576',
+    );
     database.exec(firstStatements);
     return database;
   } catch (error) {
