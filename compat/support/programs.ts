@@ -43,6 +43,7 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
   ['web/engines', "Spark, Polars, ClickHouse and Daft read tables, and Debezium's view equals PostgreSQL"],
   ['web/memory-limit', 'queries, searches and tables stay within a cgroup; needs root', 'MEBIBYTES [SERVER_FLAG...]'],
   ['web/record-opensearch', 'records the answers of OpenSearch for test/web/search/', '[SEED]'],
+  ['web/with-opensearch', 'runs a command with OpenSearch at $OPENSEARCH_URL', 'COMMAND...'],
 
   ['deployment/image', 'the Dockerfile builds, and the image runs; needs root', '[BUILD_FOLDER]'],
   ['deployment/chart-values', 'unusual values of the Helm chart have their effect or are refused', ''],
