@@ -50,9 +50,13 @@ export class Column {
     };
   }
 
+  get hasOneForEachRow(): boolean {
+    return this.#depth === 0 && this.#chunk.values === this.#rowCount;
+  }
+
   /** The values of a row are those from `starts[row]` up to `starts[row + 1]`. */
   get starts(): Int32Array {
-    if (this.#depth === 0 && this.#chunk.values === this.#rowCount) this.#starts ??= firstNumbers(this.#rowCount + 1);
+    if (this.hasOneForEachRow) this.#starts ??= firstNumbers(this.#rowCount + 1);
     if (this.#starts !== undefined) return this.#starts;
     const { repetitions, definitions } = this.levels();
     const defined = 2 * this.#depth + 1;

@@ -200,8 +200,8 @@ export class Texts {
   }
 }
 
-export function pageContent({ isCompressed }: Chunk, stored: Buffer): Buffer {
-  return isCompressed ? zstdDecompressSync(stored, { chunkSize: Math.max(64, stored.length * 4) }) : stored;
+export function pageContent({ isCompressed, uncompressedLength }: Chunk, stored: Buffer): Buffer {
+  return isCompressed ? zstdDecompressSync(stored, { chunkSize: Math.max(64, uncompressedLength) }) : stored;
 }
 
 export function decodePlain(type: PhysicalType, bytes: Buffer, count: number): Values {

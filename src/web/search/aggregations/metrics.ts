@@ -31,6 +31,13 @@ function addNumber(stats: Stats, value: number): void {
   if (value > stats.max) stats.max = value;
 }
 
+function addNumbers(stats: Stats, numbers: Int32Array | Float64Array, positions: Int32Array): void {
+  for (let index = 0; index < positions.length; index++) {
+    const value = numbers[positions[index]!]!;
+    if (Number.isFinite(value)) addNumber(stats, value);
+  }
+}
+
 /** A metric over numbers. For dates, results that are times are also formatted. Other text is ignored. */
 function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject): Aggregation {
   const addLeaf = (stats: Stats, leaf: Leaf): void => {
@@ -48,14 +55,10 @@ function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject
       const vectors = source.vectors(table);
       for (const vector of vectors ?? []) {
         const own = (source.field.isKeyword ? undefined : vector.times) ?? vector;
-        const [before, { starts }, numbers] = [stats.count, own.column, own.hasNumbers ? own.numbers : undefined];
-        for (let index = 0; index < rows.length; index++) {
-          for (let at = starts[rows[index]!]!, end = starts[rows[index]! + 1]!; at < end; at++) {
-            if (numbers === undefined) addLeaf(stats, own.leaf(at));
-            else if (Number.isFinite(numbers[at])) addNumber(stats, numbers[at]!);
-          }
-        }
-        if (own !== vector && stats.count > before) stats.hasDates = true;
+        const { positions } = own.valuesIn(rows);
+        if (own.hasNumbers) addNumbers(stats, own.numbers, positions);
+        else for (const at of positions) addLeaf(stats, own.leaf(at));
+        if (own !== vector && positions.length > 0) stats.hasDates = true;
       }
       return vectors !== undefined;
     },

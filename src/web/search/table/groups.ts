@@ -1,8 +1,10 @@
 import type { Leaf } from '../document/values.ts';
-import type { Rows } from './rows.ts';
+import { type Rows, union } from './rows.ts';
 import type { Vector } from './vector.ts';
 
-const [UNKNOWN, NO_GROUP] = [0, -1];
+/** The group of values without a key. The others are numbered from 1. */
+const NO_GROUP = 0;
+const UNKNOWN = -1;
 
 /** Gives the key of a value; undefined if it belongs to no group. */
 export interface Grouping<Key> {
@@ -11,78 +13,94 @@ export interface Grouping<Key> {
   readonly ofTime?: (ms: number) => Key;
 }
 
-/** Splits rows by the keys of their values, in the order of first appearance. A row is in each of its groups once. */
+/** Splits rows by the keys of their values. A row is in each of its groups once. */
 export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping: Grouping<Key>): Map<Key, Rows> {
-  /** Groups are numbered from 1. */
-  const numbers = new Map<Key, number>();
-  const [counts, lastRows] = [[0], [-1]];
-  const numberOf = (key: Key | undefined): number => {
-    if (key === undefined) return NO_GROUP;
-    const known = numbers.get(key);
-    if (known !== undefined) return known;
-    numbers.set(key, counts.length);
-    lastRows.push(-1);
-    return counts.push(0) - 1;
-  };
-  const own = vectors.map((vector) => (grouping.ofTime === undefined ? vector : (vector.times ?? vector)));
-  const groupers = own.map((vector, at) => grouperOf(vector, vector !== vectors[at], grouping, numberOf));
-  const allStarts = own.map(({ column }) => column.starts);
-  const size = valuesIn(allStarts, rows);
-  const [pairRows, pairGroups] = [new Int32Array(size), new Int32Array(size)];
-  let pairs = 0;
-  for (let index = 0; index < rows.length; index++) {
-    const row = rows[index]!;
-    for (let each = 0; each < groupers.length; each++) {
-      const starts = allStarts[each]!;
-      for (let at = starts[row]!, end = starts[row + 1]!; at < end; at++) {
-        const group = groupers[each]!(at);
-        if (group === NO_GROUP || lastRows[group] === row) continue;
-        lastRows[group] = row;
-        counts[group]!++;
-        pairRows[pairs] = row;
-        pairGroups[pairs++] = group;
-      }
+  const all = new Map<Key, Rows>();
+  for (const vector of vectors) {
+    const numbers = new Map<Key, number>();
+    const numberOf = (key: Key | undefined): number => {
+      if (key === undefined) return NO_GROUP;
+      return numbers.get(key) ?? numbers.set(key, numbers.size + 1).size;
+    };
+    const times = grouping.ofTime && vector.times;
+    const own = times ?? vector;
+    const { owners, positions } = own.valuesIn(rows);
+    const { codes, values } = own.column;
+    const ofNumber = times === undefined ? grouping.ofLeaf : grouping.ofTime!;
+    const groupAt = (at: number): number =>
+      numberOf(own.hasNumbers ? ofNumber(own.leaf(at) as number) : grouping.ofLeaf(own.leaf(at)));
+    let groups: Int32Array;
+    if (codes !== undefined) groups = groupsByCode(positions, codes, values.length, groupAt);
+    else if (own.hasNumbers) groups = groupsByNumber(positions, own.numbers, ofNumber, numberOf);
+    else groups = positions.map(groupAt);
+    if (owners !== rows) dropRepeats(owners, groups, numbers.size);
+    const ends = startsOf(groups, numbers.size);
+    const sorted = scatter(owners, groups, ends);
+    for (const [key, group] of numbers) {
+      const found = sorted.subarray(ends[group - 1], ends[group]);
+      all.set(key, all.has(key) ? union(all.get(key)!, found) : found);
     }
   }
-  const ends = new Int32Array(counts.length);
-  for (let group = 1; group < counts.length; group++) ends[group] = ends[group - 1]! + counts[group - 1]!;
-  const sorted = new Int32Array(pairs);
-  for (let at = 0; at < pairs; at++) sorted[ends[pairGroups[at]!]!++] = pairRows[at]!;
-  return new Map(
-    [...numbers].map(([key, group]) => [key, sorted.subarray(ends[group]! - counts[group]!, ends[group])]),
-  );
+  return all;
 }
 
-function valuesIn(allStarts: readonly Int32Array[], rows: Rows): number {
-  let count = 0;
-  for (const starts of allStarts)
-    for (let index = 0; index < rows.length; index++) count += starts[rows[index]! + 1]! - starts[rows[index]!]!;
-  return count;
-}
+// Each loop is a function of its own, which the compiler optimizes for just that loop.
 
-/** Returns a function from the position of a value to its group. It finds the key of equal values only once. */
-function grouperOf<Key>(
-  vector: Vector,
-  isTime: boolean,
-  { ofLeaf, ofTime }: Grouping<Key>,
-  numberOf: (key: Key | undefined) => number,
-): (at: number) => number {
-  const { codes, values } = vector.column;
-  const numbers = vector.hasNumbers && (isTime || codes === undefined) ? vector.numbers : undefined;
-  const keyAt = (at: number): Key | undefined =>
-    numbers === undefined ? ofLeaf(vector.leaf(at)) : isTime ? ofTime!(numbers[at]!) : ofLeaf(numbers[at]!);
-  if (codes === undefined) {
-    let [lastKey, lastGroup]: [Key | undefined, number] = [undefined, NO_GROUP];
-    return (at) => {
-      const key = keyAt(at);
-      if (key !== lastKey) [lastKey, lastGroup] = [key, numberOf(key)];
-      return lastGroup;
-    };
+/** Finds the key of equal values only once. */
+function groupsByCode(
+  positions: Int32Array,
+  codes: Uint8Array | Uint16Array,
+  codeCount: number,
+  groupAt: (at: number) => number,
+): Int32Array {
+  const byCode = new Int32Array(codeCount).fill(UNKNOWN);
+  const groups = new Int32Array(positions.length);
+  for (let index = 0; index < positions.length; index++) {
+    const code = codes[positions[index]!]!;
+    if (byCode[code] === UNKNOWN) byCode[code] = groupAt(positions[index]!);
+    groups[index] = byCode[code]!;
   }
-  const byCode = new Int32Array(values.length);
-  return (at) => {
-    const code = codes[at]!;
-    if (byCode[code] === UNKNOWN) byCode[code] = numberOf(keyAt(at));
-    return byCode[code]!;
-  };
+  return groups;
+}
+
+function groupsByNumber<Key>(
+  positions: Int32Array,
+  numbers: Int32Array | Float64Array,
+  keyOf: (value: number) => Key | undefined,
+  numberOf: (key: Key | undefined) => number,
+): Int32Array {
+  const groups = new Int32Array(positions.length);
+  let lastKey: Key | undefined;
+  let lastGroup = NO_GROUP;
+  for (let index = 0; index < positions.length; index++) {
+    const key = keyOf(numbers[positions[index]!]!);
+    if (key !== lastKey) lastGroup = numberOf(key);
+    lastKey = key;
+    groups[index] = lastGroup;
+  }
+  return groups;
+}
+
+function dropRepeats(owners: Int32Array, groups: Int32Array, groupCount: number): void {
+  const lastRows = new Int32Array(groupCount + 1).fill(-1);
+  for (let index = 0; index < groups.length; index++) {
+    const group = groups[index]!;
+    if (lastRows[group] === owners[index]) groups[index] = NO_GROUP;
+    lastRows[group] = owners[index]!;
+  }
+}
+
+/** Where each group begins among the sorted rows. */
+function startsOf(groups: Int32Array, groupCount: number): Int32Array {
+  const starts = new Int32Array(groupCount + 2);
+  for (let index = 0; index < groups.length; index++) starts[groups[index]! + 1]!++;
+  for (let group = 1; group < starts.length; group++) starts[group]! += starts[group - 1]!;
+  return starts;
+}
+
+/** Sorts rows by their groups, and moves each start to the end of its group. */
+function scatter(owners: Int32Array, groups: Int32Array, starts: Int32Array): Int32Array {
+  const sorted = new Int32Array(groups.length);
+  for (let index = 0; index < groups.length; index++) sorted[starts[groups[index]!]!++] = owners[index]!;
+  return sorted;
 }

@@ -67,7 +67,7 @@ export class Table implements StoredLeaves, Disposable {
 
   place(row: number): Place {
     const { topic, partition } = this.source;
-    return { topic, partition, offset: this.offsetOf(row), timestamp: this.#own('_timestamp').numbers[row]! };
+    return { topic, partition, offset: this.offsetOf(row), timestamp: this.#own('_timestamp').leaf(row) as number };
   }
 
   /** A document whose fields come from this table. It is valid until the table is closed. */

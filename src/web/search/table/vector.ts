@@ -17,7 +17,7 @@ export interface LeafTest {
 
 /** Testing each of this many different values is faster than looking up words. */
 const FEW_VALUES = 1_024;
-const [UNTESTED, NO, YES] = [0, 1, 2];
+const UNTESTED = 2;
 
 /** The values of one kind that a field has in a table. The column is read when it is first needed. */
 export class Vector {
@@ -62,7 +62,7 @@ export class Vector {
     if (this.#numbers !== undefined) return this.#numbers;
     const { codes } = this.column;
     let values = this.column.values as Int32Array | Float64Array;
-    if (this.kind === 'micros') values = (values as Float64Array).map((micros) => Math.floor(micros / 1_000));
+    if (this.kind === 'micros') values = inMilliseconds(values as Float64Array);
     this.#numbers = codes === undefined ? values : lookedUp(values, codes);
     return this.#numbers;
   }
@@ -77,7 +77,8 @@ export class Vector {
     const { codes } = this.column;
     if (codes === undefined) return this.#leafOf(at);
     const code = codes[at]!;
-    this.#known.length = this.column.values.length;
+    if (this.hasNumbers) return this.#leafOf(code);
+    if (this.#known.length === 0) this.#known.length = this.column.values.length;
     this.#known[code] ??= this.#leafOf(code);
     return this.#known[code];
   }
@@ -97,60 +98,114 @@ export class Vector {
     return hasFewValues || interval !== undefined || test.isAlwaysTrue === true;
   }
 
+  /** The positions of all values of these rows, and the row of each. */
+  valuesIn(rows: Rows): { readonly positions: Int32Array; readonly owners: Int32Array } {
+    return this.column.hasOneForEachRow ? { positions: rows, owners: rows } : spread(rows, this.column.starts);
+  }
+
   /** The rows that have a matching value. */
   select(test: LeafTest, rows: Rows): Rows {
     if (rows.length === 0 || this.count === 0) return NO_ROWS;
-    const isMatch = (at: number): boolean => test.matches(this.leaf(at));
-    if (this.times !== undefined && test.times !== undefined) return this.times.#within(test.times, isMatch, rows);
-    if (this.hasNumbers && test.numbers !== undefined) return this.#within(test.numbers, isMatch, rows);
-    if (test.isAlwaysTrue === true) return this.#where(rows, () => true);
+    if (this.times !== undefined && test.times !== undefined)
+      return this.times.#within(test.times, (ms) => test.matches(new Date(ms).toISOString()), rows);
+    if (this.hasNumbers && test.numbers !== undefined && this.bounds !== undefined)
+      return this.#within(test.numbers, test.matches, rows);
+    const { positions, owners } = this.valuesIn(rows);
     const { codes, values } = this.column;
-    if (codes === undefined) return this.#where(rows, isMatch);
-    const verdicts = new Uint8Array(values.length);
-    return this.#where(rows, (at) => {
-      const code = codes[at]!;
-      if (verdicts[code] === UNTESTED) verdicts[code] = test.matches(this.#leafOf(code)) ? YES : NO;
-      return verdicts[code] === YES;
-    });
+    const isMatch = (at: number): boolean => test.matches(this.leaf(at));
+    if (test.isAlwaysTrue === true) return distinct(owners, rows);
+    if (codes === undefined)
+      return distinct(
+        owners.filter((_, index) => isMatch(positions[index]!)),
+        rows,
+        owners,
+      );
+    return distinct(withCodes(positions, owners, codes, values.length, isMatch), rows, owners);
   }
 
-  #where(rows: Rows, isMatch: (at: number) => boolean): Rows {
-    const { starts } = this.column;
-    const found = new Int32Array(rows.length);
-    let count = 0;
-    for (let index = 0; index < rows.length; index++) {
-      const row = rows[index]!;
-      const end = starts[row + 1]!;
-      let at = starts[row]!;
-      while (at < end && !isMatch(at)) at++;
-      if (at < end) found[count++] = row;
-    }
-    return found.subarray(0, count);
-  }
-
-  #within([min, max]: Interval, isMatch: (at: number) => boolean, rows: Rows): Rows {
-    const [least, most] = this.bounds ?? [Number.NaN, Number.NaN];
+  #within([min, max]: Interval, matches: (value: number) => boolean, rows: Rows): Rows {
+    const [least, most] = this.bounds!;
     if (most < min || least > max) return NO_ROWS;
     if (least > min && most < max && this.#chunk.values === this.#chunk.entries) return rows;
-    const { numbers } = this;
-    const { starts } = this.column;
-    const found = new Int32Array(rows.length);
-    let count = 0;
-    for (let index = 0; index < rows.length; index++) {
-      const row = rows[index]!;
-      for (let at = starts[row]!, end = starts[row + 1]!; at < end; at++) {
-        const value = numbers[at]!;
-        if (value < min || value > max || !((value > min && value < max) || isMatch(at))) continue;
-        found[count++] = row;
-        break;
-      }
-    }
-    return found.subarray(0, count);
+    /** The end itself if it matches; otherwise NaN, which equals nothing. */
+    const included = (end: number): number => (end >= least && end <= most && matches(end) ? end : Number.NaN);
+    const { positions, owners } = this.valuesIn(rows);
+    return distinct(between(positions, owners, this.numbers, [min, max, included(min), included(max)]), rows, owners);
   }
+}
+
+// Each loop is a function of its own, which the compiler optimizes for just that loop. Conditions are added instead of
+// branched on, because the processor cannot predict them.
+
+function between(
+  positions: Int32Array,
+  owners: Int32Array,
+  numbers: Int32Array | Float64Array,
+  limits: readonly number[],
+): Int32Array {
+  const [min, max, first, last] = limits as [number, number, number, number];
+  const found = new Int32Array(positions.length);
+  let count = 0;
+  for (let index = 0; index < positions.length; index++) {
+    const value = numbers[positions[index]!]!;
+    found[count] = owners[index]!;
+    count += (Number(value > min) & Number(value < max)) | Number(value === first) | Number(value === last);
+  }
+  return found.subarray(0, count);
+}
+
+/** Tests equal values only once. */
+function withCodes(
+  positions: Int32Array,
+  owners: Int32Array,
+  codes: Uint8Array | Uint16Array,
+  codeCount: number,
+  isMatch: (at: number) => boolean,
+): Int32Array {
+  const verdicts = new Uint8Array(codeCount).fill(UNTESTED);
+  const found = new Int32Array(positions.length);
+  let count = 0;
+  for (let index = 0; index < positions.length; index++) {
+    const code = codes[positions[index]!]!;
+    if (verdicts[code] === UNTESTED) verdicts[code] = Number(isMatch(positions[index]!));
+    found[count] = owners[index]!;
+    count += verdicts[code]!;
+  }
+  return found.subarray(0, count);
+}
+
+function spread(rows: Rows, starts: Int32Array): { readonly positions: Int32Array; readonly owners: Int32Array } {
+  let count = 0;
+  for (let index = 0; index < rows.length; index++) count += starts[rows[index]! + 1]! - starts[rows[index]!]!;
+  const [positions, owners] = [new Int32Array(count), new Int32Array(count)];
+  count = 0;
+  for (let index = 0; index < rows.length; index++) {
+    const row = rows[index]!;
+    for (let at = starts[row]!; at < starts[row + 1]!; at++) {
+      positions[count] = at;
+      owners[count++] = row;
+    }
+  }
+  return { positions, owners };
+}
+
+/** Removes repeated rows in place. There are none if each value had a row of its own. */
+function distinct(found: Int32Array, rows: Rows, owners = found): Rows {
+  if (owners === rows) return found;
+  let count = 0;
+  for (let index = 0; index < found.length; index++)
+    if (count === 0 || found[index] !== found[count - 1]) found[count++] = found[index]!;
+  return found.subarray(0, count);
 }
 
 function lookedUp(values: Int32Array | Float64Array, codes: Uint8Array | Uint16Array): Float64Array {
   const numbers = new Float64Array(codes.length);
   for (let at = 0; at < codes.length; at++) numbers[at] = values[codes[at]!]!;
   return numbers;
+}
+
+function inMilliseconds(micros: Float64Array): Float64Array {
+  const all = new Float64Array(micros.length);
+  for (let at = 0; at < micros.length; at++) all[at] = Math.floor(micros[at]! / 1_000);
+  return all;
 }
