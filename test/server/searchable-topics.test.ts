@@ -71,7 +71,7 @@ test('topics with searchable=true and a replica on this node are indexed', () =>
     flushedOffset: -1,
     dataDir: null,
     epochs: [[1, 3]],
-    revision: '',
+    revision: '0.0',
     isExact: true,
   };
   assert.deepEqual(searchable.list(null), [partition]);

@@ -64,7 +64,7 @@ export class SearchableTopics {
       flushedOffset: log.flushedOffset,
       dataDir: this.#dataDir,
       epochs: log.epochsIn(from, to),
-      revision: isCompacted ? `${replicaId} ${log.revision} ${isExact}` : '',
+      revision: isCompacted ? `${replicaId} ${log.revision} ${isExact}` : log.revision,
     };
   }
 

@@ -25,7 +25,7 @@ export interface SearchablePartition {
   readonly dataDir: string | null;
   /** The leader epochs of the records, each with its first offset. */
   readonly epochs: readonly (readonly [epoch: number, offset: number])[];
-  /** Changes whenever compaction may have changed which records consumers get. Empty for a log that is not compacted. */
+  /** Changes whenever compaction or a repair may have changed which records consumers get. */
   readonly revision: string;
   /** False if compaction elsewhere can remove records without a change of `revision`: each node compacts by itself. */
   readonly isExact: boolean;

@@ -1,6 +1,6 @@
-/** The times that SQL takes for timestamps, within the years whose microseconds a double holds exactly. */
+/** The times that both SQL and searches take for times, within the years whose microseconds a double holds exactly. */
 const TIME =
-  /^(?:1[7-9]\d\d|2[01]\d\d)-\d\d-\d\d[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?(?:Z|[+-][01]\d(?::?[0-5]\d)?)$/;
+  /^(?:1[7-9]\d\d|2[01]\d\d)-\d\d-\d\d[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?(?:Z|[+-](?:0\d|1[0-7])(?::?[0-5]\d)?)$/;
 
 /** Parses strings as times; undefined if one of them is not a time with a zone. */
 export function timesOf(texts: readonly string[]): { readonly micros: number[]; readonly nanos: number[] } | undefined {

@@ -183,6 +183,25 @@ test('after compaction, the columns are not used until they have only the record
   assert.deepEqual(globSync(`${words}*`), []);
 });
 
+for (const isCompared of [true, false])
+  test(`a compaction that removed nothing ${isCompared ? 'leaves the file' : 'counts as a deletion until the file is compared'}`, async (t) => {
+    const { log, index, words } = await indexed(t);
+    log.facts = { revision: 'compacted' };
+    if (isCompared) await log.catchUp(index);
+    else index.update(log.partition);
+    index.update(log.partition, Date.now() + PURGE_MS + 60_000);
+    assert.equal(globSync(words).length, isCompared ? 1 : 0);
+  });
+
+test('records of a later epoch than the recovered log has do not show', async (t) => {
+  const { log, index, append, found } = await indexed(t);
+  append(10);
+  log.facts = { epochs: [[5, 50]] };
+  await log.catchUp(index);
+  log.facts = { epochs: [[4, 50]] };
+  assert.deepEqual(await found(), [50, 10]);
+});
+
 test('columns that lack a record of a new leader are built again', async (t) => {
   const { log, index, append, found } = await indexed(t);
   append(10);

@@ -80,5 +80,7 @@ export function hasDiverged(
   partition: SearchablePartition,
   part: Omit<Part, 'path'> & { readonly epoch: number },
 ): boolean {
-  return part.first < partition.to && epochAt(partition, Math.min(part.next, partition.to) - 1) > part.epoch;
+  if (part.first >= partition.to) return false;
+  const epoch = epochAt(partition, Math.min(part.next, partition.to) - 1);
+  return epoch > part.epoch || (part.next <= partition.to && epoch > 0 && epoch < part.epoch);
 }

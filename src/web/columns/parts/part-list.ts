@@ -14,7 +14,7 @@ const MERGED_MAX = 64;
 /** Replaced parts stay this long, for queries that have just listed them. */
 const REPLACED_MS = 2_000;
 
-export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision'> {
+export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision' | 'hasLostRows'> {
   readonly rowCount: number;
   readonly fileBytes: number;
   /** Its share of the limits of a part. */
@@ -58,7 +58,12 @@ export class PartList {
     const schemas = new Map<number | string, string>();
     for (const { description } of files) for (const each of description.schemas) noteSchema(schemas, ...each);
     const { next, epoch } = run.at(-1)!;
-    this.#replace(run, { first: run[0]!.first, next, epoch, revision, schemas: [...schemas] }, mergedRows(files));
+    const hasLostRows = run.some((part) => part.hasLostRows);
+    this.#replace(
+      run,
+      { first: run[0]!.first, next, epoch, revision, hasLostRows, schemas: [...schemas] },
+      mergedRows(files),
+    );
     return true;
   }
 
@@ -66,7 +71,12 @@ export class PartList {
   revise(part: KnownPart, revision: string, isKept: Uint8Array, undecoded: Rows['undecoded']): void {
     using file = new ColumnFile(part.path);
     const { first, next, epoch, schemas } = file.description;
-    this.#replace([part], { first, next, epoch, revision, schemas }, { ...mergedRows([file], isKept), undecoded });
+    const hasLostRows = part.hasLostRows || isKept.includes(0);
+    this.#replace(
+      [part],
+      { first, next, epoch, revision, hasLostRows, schemas },
+      { ...mergedRows([file], isKept), undecoded },
+    );
   }
 
   deleteReplaced(nowMs: number): void {
@@ -105,8 +115,8 @@ export class PartList {
 }
 
 function known(part: Part): KnownPart {
-  const { epoch, revision, rowCount, bytes } = describeFile(part.path);
+  const { epoch, revision, hasLostRows = false, rowCount, bytes } = describeFile(part.path);
   const weight = Math.max(1 / ROWS_MAX, rowCount / ROWS_MAX, bytes / BYTES_MAX);
   const { path, first, next } = part;
-  return { path, first, next, epoch, revision, rowCount, weight, fileBytes: statSync(path).size };
+  return { path, first, next, epoch, revision, hasLostRows, rowCount, weight, fileBytes: statSync(path).size };
 }

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { DamagedStoreError, type ListedFile, namesIn, newIndexFile, PartList } from '../../columns/index.ts';
 import { WordsWriter } from './words-writer.ts';
 
-/** An empty file whose time says since when an index file holds records that the log has deleted. */
+/** An empty file whose time says since when an index file may hold records that the log has deleted. */
 const STALE_SUFFIX = '.stale';
 
 /** The words and the columns of consecutive offsets. They are written together, and deleted as a whole. */
@@ -70,8 +70,14 @@ export class IndexFile {
     words?.close();
   }
 
-  markStale(): void {
-    if (this.staleSinceMs !== undefined) return;
+  /** Says whether the file may hold deleted records. */
+  setStale(isStale: boolean): void {
+    if (isStale === (this.staleSinceMs !== undefined)) return;
+    if (!isStale) {
+      rmSync(this.path + STALE_SUFFIX, { force: true });
+      this.staleSinceMs = undefined;
+      return;
+    }
     this.staleSinceMs = Date.now();
     try {
       writeFileSync(this.path + STALE_SUFFIX, '');

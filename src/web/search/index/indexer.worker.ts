@@ -16,6 +16,8 @@ import { PartitionIndex } from './partition-index.ts';
 
 /** Idle time after which files are closed. */
 const RELEASE_MS = 30_000;
+/** Maximum number of open index files. Each has three file handles and a cache of 2 MB. */
+const OPEN_MAX = 32;
 /** A partition that is not listed for this long has left this node, or no longer needs an index. */
 const FORGET_MS = 60_000;
 const PAUSE_WITHOUT_RECORDS_MS = 500;
@@ -24,8 +26,8 @@ const REPORT_MS = 1_000;
 
 interface Followed {
   readonly index: PartitionIndex;
+  readonly title: string;
   namedMs: number;
-  busyMs: number;
   /** End of the pause after an error. */
   pausedUntilMs: number;
 }
@@ -87,7 +89,7 @@ function open(partition: SearchablePartition, nowMs: number): void {
   const name = nameOf(partition);
   try {
     const index = new PartitionIndex(join(folder, name), partition, tools);
-    followed.set(name, { index, namedMs: nowMs, busyMs: nowMs, pausedUntilMs: 0 });
+    followed.set(name, { index, title: `${partition.topic}-${partition.partition}`, namedMs: nowMs, pausedUntilMs: 0 });
   } catch (error) {
     openAgainMs = nowMs + PAUSE_AFTER_ERROR_MS;
     const problem = `cannot open the search index in ${join(folder, name)}: ${(error as Error).message}`;
@@ -152,18 +154,40 @@ function report(): void {
     if (room === 'short' && roomFor(folder, bytes) === 'short') index.dropOldest();
 }
 
+/** The indexes whose words may be open, the longest idle first. */
+const opened = new Map<Followed, number>();
+
+function keepOpen(entry: Followed): void {
+  opened.delete(entry);
+  opened.set(entry, performance.now());
+}
+
+function closeIdle(): void {
+  for (const [entry, usedMs] of opened) {
+    if (opened.size <= OPEN_MAX && performance.now() - usedMs < RELEASE_MS) break;
+    opened.delete(entry);
+    entry.index.release();
+  }
+}
+
 /** One step for each partition that has something to do. Returns whether any had. */
 async function round(step: (entry: Followed) => Promise<boolean>): Promise<boolean> {
   let isBusy = false;
   for (const [name, entry] of followed) {
     takeMessages();
     attempt(report);
+    attempt(closeIdle);
     if (room !== 'enough' || !followed.has(name) || entry.pausedUntilMs > performance.now()) continue;
     try {
-      if (await step(entry)) isBusy = true;
+      if (!(await step(entry))) continue;
+      isBusy = true;
+      keepOpen(entry);
     } catch (error) {
       entry.pausedUntilMs = performance.now() + PAUSE_AFTER_ERROR_MS;
-      tell({ kind: 'problem', message: `the search index of ${name} does not advance: ${(error as Error).message}` });
+      tell({
+        kind: 'problem',
+        message: `the search index of ${entry.title} does not advance: ${(error as Error).message}`,
+      });
     }
   }
   return isBusy;
@@ -173,21 +197,15 @@ async function follow(entry: Followed): Promise<boolean> {
   // Each fetch from a deleted topic would hold up the other indexes until its retries end.
   if (!entry.index.isBehind || entry.namedMs < listedMs) return false;
   const hasAdvanced = await entry.index.follow(signal);
-  entry.busyMs = performance.now();
-  if (!hasAdvanced) entry.pausedUntilMs = entry.busyMs + PAUSE_WITHOUT_RECORDS_MS;
+  keepOpen(entry);
+  if (!hasAdvanced) entry.pausedUntilMs = performance.now() + PAUSE_WITHOUT_RECORDS_MS;
   return hasAdvanced;
-}
-
-async function tidy(entry: Followed): Promise<boolean> {
-  if (await entry.index.tidy()) return true;
-  if (performance.now() - entry.busyMs > RELEASE_MS) entry.index.release();
-  return false;
 }
 
 for (;;) {
   wake = Promise.withResolvers();
   takeMessages();
-  const isBusy = (await round(follow)) || (await round(tidy));
+  const isBusy = (await round(follow)) || (await round(({ index }) => index.tidy()));
   attempt(report);
   // Yield, because messages are received only between steps.
   await (isBusy ? sleep(0) : wake.promise);

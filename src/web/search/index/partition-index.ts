@@ -78,7 +78,8 @@ export class PartitionIndex {
       file.parts.deleteReplaced(performance.now());
       const last = file.parts.all.findLast(({ first }) => first < partition.to);
       const isGone = file.first < partition.from && file.next <= partition.from;
-      if (file.first < partition.from && !isGone) file.markStale();
+      const mayHoldDeleted = file.parts.all.some((part) => part.hasLostRows || part.revision !== partition.revision);
+      if (!isGone) file.setStale(file.first < partition.from || mayHoldDeleted);
       const isOverdue = nowMs - (file.staleSinceMs ?? nowMs) >= PURGE_MS;
       if (isGone || isOverdue || (last !== undefined && hasDiverged(partition, last))) this.#drop(file);
     }
@@ -150,10 +151,7 @@ export class PartitionIndex {
     const survivors = await survivingRows(part.path, from, pieces, this.#tools.decoder.forTopic(own.topic));
     if (survivors === 'unread') return false;
     if (survivors === 'lacking') this.#drop(file);
-    else {
-      if (survivors.isKept.includes(0)) file.markStale();
-      file.parts.revise(part, own.revision, survivors.isKept, survivors.undecoded);
-    }
+    else file.parts.revise(part, own.revision, survivors.isKept, survivors.undecoded);
     return true;
   }
 

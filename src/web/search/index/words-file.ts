@@ -1,4 +1,5 @@
 import { DatabaseSync } from 'node:sqlite';
+import { pathToFileURL } from 'node:url';
 import { DamagedStoreError } from '../../columns/index.ts';
 import { isRejectedStatement } from './damage.ts';
 
@@ -28,7 +29,7 @@ export interface WordsState {
   readonly isClosed: boolean;
 }
 
-function connect(path: string, firstStatements: string): DatabaseSync {
+function connect(path: string | URL, firstStatements: string): DatabaseSync {
   const database = new DatabaseSync(path, { timeout: 5_000 });
   try {
     // After a crash the file has a recent, consistent state; the rest is indexed again.
@@ -46,7 +47,8 @@ function connect(path: string, firstStatements: string): DatabaseSync {
 /** `isDamage` tells whether an error is due to the content of the file. */
 export function openWords(path: string): DatabaseSync {
   try {
-    return connect(path, PROBE);
+    // Without this mode, SQLite would create a file that was just deleted.
+    return connect(new URL(`${pathToFileURL(path)}?mode=rw`), PROBE);
   } catch (error) {
     if (!isRejectedStatement(error)) throw error;
     throw new DamagedStoreError(`${path} lacks the tables of an index file`, { cause: error });
