@@ -24,6 +24,8 @@ export interface Origin {
   readonly epoch: number;
   /** See SearchablePartition. */
   readonly revision: string;
+  /** Rows were removed from it, so its words still have those of deleted records. */
+  readonly hasLostRows?: boolean;
   /** The schemas that the records name, each with the fingerprint of what decoded them. */
   readonly schemas: readonly (readonly [key: number | string, fingerprint: string])[];
 }
@@ -38,8 +40,6 @@ export interface Description extends Origin {
   readonly rowCount: number;
   /** Estimated size of the values without compression. */
   readonly bytes: number;
-  /** A record has JSON that DuckDB reads differently, such as a name twice in an object. */
-  readonly isIrregular: boolean;
   /** The first key and value that could not be decoded. */
   readonly undecoded: Readonly<Partial<Record<'key' | 'value', Undecoded>>>;
   readonly shape: Shape<Chunk>;

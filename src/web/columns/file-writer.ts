@@ -14,7 +14,7 @@ type SchemaElement = Metadata['schema'][number];
 export const DRAFT_SUFFIX = '.draft';
 
 /** The rows for a new file. */
-export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'isIrregular' | 'undecoded'> {
+export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'undecoded'> {
   readonly shape: Shape<unknown>;
   dataOf(path: Path, kind: ValueKind): ColumnData;
 }
@@ -24,9 +24,9 @@ export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'isIrregu
  * be built again.
  */
 export function writeColumnFile(path: string, origin: Origin, rows: Rows): void {
-  const { rowCount, bytes, isIrregular, undecoded } = rows;
+  const { rowCount, bytes, undecoded } = rows;
   const layout = new Layout(rows);
-  const description: Description = { ...origin, rowCount, bytes, isIrregular, undecoded, ...layout.result };
+  const description: Description = { ...origin, rowCount, bytes, undecoded, ...layout.result };
   const text = Buffer.from(JSON.stringify(description));
   const footer = layout.footer(HEAD_BYTES + text.length);
   const head = Buffer.alloc(HEAD_BYTES);

@@ -11,7 +11,6 @@ export function mergedRows(files: readonly ColumnFile[], isKept?: Uint8Array): R
   return {
     rowCount,
     bytes: rowCount === 0 ? 0 : Math.ceil((all.reduce((sum, { bytes }) => sum + bytes, 0) * rowCount) / total),
-    isIrregular: all.some(({ isIrregular }) => isIrregular),
     undecoded: Object.fromEntries(all.toReversed().flatMap(({ undecoded }) => Object.entries(undecoded))),
     shape: commonShape(
       all.map(({ shape }) => shape),

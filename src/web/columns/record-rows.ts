@@ -20,13 +20,16 @@ export interface DecodedRecord {
 
 /**
  * The rows of records. `key`, `value` and `headers` have what searches see. `_partition`, `_offset`, `_timestamp`,
- * `_key` and `_headers` are as in SQL. `_is_append_time`, `_is_tombstone`, `_lacks_key` and `_lacks_value` are true or
- * missing; the last two say that SQL has NULL for the decoded key or value.
+ * `_key` and `_headers` are as in SQL. The other columns are true or missing:
+ *
+ * - `_is_append_time`, `_is_tombstone`, and `_is_binary` if the value is not UTF-8.
+ * - `_lacks_key`, `_lacks_value`: SQL has NULL for the decoded key or value.
+ * - `_is_irregular`: the record has JSON that DuckDB reads differently, so SQL scans it.
  */
 export class RecordRows extends RowBuilder implements Rows {
-  isIrregular = false;
   readonly undecoded: Partial<Record<'key' | 'value', Undecoded>> = {};
   readonly #partition: number;
+  #isIrregular = false;
 
   constructor(partition: number) {
     super();
@@ -39,9 +42,12 @@ export class RecordRows extends RowBuilder implements Rows {
     this.set('_timestamp', record.timestamp);
     if (isAppendTime) this.set('_is_append_time', true);
     if (record.value === null) this.set('_is_tombstone', true);
+    else if (value.format !== 'json' && !isUtf8(record.value)) this.set('_is_binary', true);
     if (record.key !== null) this.set('_key', isUtf8(record.key) ? record.key.toString() : record.key);
     this.#addSide('key', key, record.offset);
     this.#addSide('value', value, record.offset);
+    if (this.#isIrregular) this.set('_is_irregular', true);
+    this.#isIrregular = false;
     if (record.headers.length > 0) {
       this.set('_headers', headersJson(record.headers));
       this.set('headers', headers);
@@ -59,7 +65,7 @@ export class RecordRows extends RowBuilder implements Rows {
     else if (source === undefined) this.set(side, decoded.value);
     else {
       const { value, isIrregular } = inspectJson(source, decoded.value);
-      this.isIrregular ||= isIrregular;
+      if (isIrregular) this.#isIrregular = true;
       this.set(side, value);
     }
   }

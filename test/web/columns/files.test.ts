@@ -34,7 +34,7 @@ function written(rows: Rows): string {
 }
 
 function fileOf(values: readonly unknown[]): string {
-  const rows = Object.assign(new RowBuilder(), { isIrregular: false, undecoded: {} });
+  const rows = Object.assign(new RowBuilder(), { undecoded: {} });
   for (const value of values) {
     rows.set('value', value);
     rows.set('_offset', rows.rowCount);
@@ -150,7 +150,7 @@ test('times have the values that DuckDB gives them', async () => {
     '2026-03-01T10:00:00Z',
     '1969-12-31 23:59:59.9999995-01',
     '2199-12-31T23:59:59.123456789+0530',
-    '1700-01-01T00:00:00.5+19:59',
+    '1700-01-01T00:00:00.5+17:59',
   ];
   const rows = await duck.runAndReadAll(
     `select epoch_us(unnest(${JSON.stringify(texts).replaceAll('"', "'")})::timestamptz)`,

@@ -221,3 +221,50 @@ test('no query reads or writes the files of the store', async () => {
   assert.equal((await store.sql('select sum(id) from private')).source, 'store');
   assert.deepEqual(globSync(join(links, '*', '*')), []);
 });
+
+test('types widen alike when a filter excludes the only odd record, which the sample lacks', async () => {
+  const odd = {
+    text: [json({ id: 1_500, n: 'n/a' }), 'select max(n) from T where id < 13'],
+    fraction: [json({ id: 1_500, n: 19.5 }), 'select sum(n // 2) from T where id < 20'],
+    time: [json({ id: 1_500, ts: 'unknown' }), "select count(*) from T where id < 9 and ts >= '2027-01-01'"],
+    item: [json({ id: 1_500, list: [[1]] }), 'select list[1] + 0.5 from T where id = 5'],
+    field: [json({ id: 1_500, error: { code: 1 } }), 'select * from T where id = 5'],
+    nested: [json({ id: 1_500, error: { code: 1 } }), 'select id from T where error.code = 1'],
+    key: [json({ id: 1_500 }, { key: Buffer.of(255) }), 'select * from T where id = 5'],
+    value: [{ value: Buffer.of(255) }, 'select _value from T where id = 5'],
+    order: [json({ id: 1_500, n: 'abc' }), 'select n, _value from T where n > 8 or true order by n desc limit 1'],
+    twice: [json('{"id":1500,"n":7,"n":8}'), 'select sum(n) from T'],
+  } as const;
+  for (const [name, [record]] of Object.entries(odd)) {
+    await store.create(`odd_${name}`);
+    const usual = (id: number) => json({ id, n: id, ts: '2027-01-01T00:00:05+01:00', list: [id] });
+    await store.send(
+      `odd_${name}`,
+      numbers(0, 3_000).map((id) => (id === 1_500 ? record : usual(id))),
+    );
+  }
+  for (const [name, [, query]] of Object.entries(odd)) {
+    await store.covers(`odd_${name}`);
+    const { source, error } = await store.sql(query.replace(' T', ` odd_${name}`));
+    if (name !== 'item' && name !== 'order') assert.deepEqual([source === 'scan', error], [false, undefined], name);
+  }
+});
+
+test('fields that only old records have, and names that are data', async () => {
+  await store.create('names', 20);
+  for (const partition of numbers(0, 20))
+    await store.send(
+      'names',
+      numbers(0, 120).map((id) =>
+        json({ id, tags: [{ [`p${partition}`]: 1 }], ...(id === 60 && { [`only${partition}`]: 1 }) }),
+      ),
+      partition,
+    );
+  await store.covers('names');
+  assert.equal((await store.sql('select sum(id) from names')).source, 'store');
+  assert.deepEqual((await store.sql('select sum(len(tags)), sum(tags[1].p3) from names')).rows, [['2400', '120']]);
+  assert.equal(
+    (await store.sql('select max(len(json_keys(to_json(t)))) from (select * exclude (_value) from names) t')).error,
+    undefined,
+  );
+});

@@ -15,6 +15,8 @@ const GROWTH = 4;
 /** Number of newest records searched for a missing field; fewer if its name looks like a typo. */
 const SEARCHED_RECORDS = 1_000_000;
 const MISTYPED_RECORDS = 20_000;
+/** The engine takes the first name of `error.code` for a table if there is no such column. */
+const NO_COLUMN = /does not have a column|^Referenced table .* not found/;
 const NO_FIELD = /^(Could not find key|Cannot extract field)/;
 const TIME_AS_TEXT =
   /^(No function matches .*\((TIMESTAMP|DATE)|invalid (timestamp|date) field format|(timestamp|date) field value out of range)/;
@@ -69,7 +71,7 @@ export class Adaptation {
     }
     if (TIME_AS_TEXT.test(failure.message) && topics.length > 0 && this.#concede('hasTextTimes')) return true;
     if (failure.type !== 'Binder' || topics.length === 0) return false;
-    const isMissing = failure.subtype === 'COLUMN_NOT_FOUND' || failure.message.includes('does not have a column');
+    const isMissing = failure.subtype === 'COLUMN_NOT_FOUND' || NO_COLUMN.test(failure.message);
     const isAbsent = NO_FIELD.test(failure.message);
     if (isMissing && this.#concede('hasAllColumns')) return true;
     if (failure.message.includes('TIMESTAMP_NS') && this.#concede('hasNoNanos')) return true;
@@ -85,7 +87,7 @@ export class Adaptation {
   }
 
   async #widen(
-    { table, checks, ranges }: TopicView,
+    { table, checks, read }: TopicView,
     { check, partition, offset }: { readonly check: number; readonly partition: number; readonly offset: number },
   ): Promise<void> {
     const { catalog } = this.#parts;
@@ -93,7 +95,7 @@ export class Adaptation {
     await catalog.learn(table, [{ partition, from: offset, to: offset + 1 }], this.#signal);
     if (table.version === version && check < checks.length) table.widen(checks[check]!);
     // Partitions are read in order.
-    const next = ranges
+    const next = read.all
       .filter((range) => range.partition >= partition)
       .map((range) => (range.partition === partition ? { ...range, from: offset + 1 } : range));
     let left = this.#records;

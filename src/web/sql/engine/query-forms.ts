@@ -1,7 +1,7 @@
-// Recognizes forms of queries that decide how the store is used. Missing one only costs time.
-import { childrenOf, constantText, isRowLimit, type SyntaxNode } from '../engine/nodes.ts';
-import { isSubscript } from '../engine/origins.ts';
-import { isFilled, type Syntax, visit } from '../engine/syntax.ts';
+// Recognizes forms of queries that allow a faster way. Missing one only costs time.
+import { childrenOf, constantText, isRowLimit, type SyntaxNode } from './nodes.ts';
+import { isSubscript } from './origins.ts';
+import { isFilled, type Syntax, visit } from './syntax.ts';
 
 /** Whether the query shows `*` of its only table, which includes the original values. */
 export function showsWholeRecords({ statement, tables }: Syntax): boolean {

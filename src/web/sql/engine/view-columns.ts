@@ -5,12 +5,14 @@ import {
   type FieldType,
   hasDecimals,
   isNested,
+  isPossibleName,
   JSON_TEXT,
   MIXED,
   NULL,
   partsOf,
   TEXT,
 } from '../types/field-type.ts';
+import { lookedUpKeys } from './query-forms.ts';
 import { RenamedFields } from './renamed-fields.ts';
 import type { Syntax } from './syntax.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from './topic-table.ts';
@@ -48,6 +50,7 @@ export class ColumnChoice implements ViewColumns {
   readonly #topic: string;
   readonly #syntax: Syntax;
   readonly #renamed: RenamedFields;
+  readonly #hasFormerNames: boolean;
   readonly #uses: Uses;
   readonly #concessions: Concessions;
 
@@ -57,6 +60,7 @@ export class ColumnChoice implements ViewColumns {
     this.#uses = uses;
     this.#concessions = concessions;
     this.#renamed = new RenamedFields(table.topic, table.schemas.formerNames, syntax, uses);
+    this.#hasFormerNames = table.schemas.formerNames.size > 0;
     const { hasStar } = syntax;
     const { words } = this.#renamed;
     this.names = table.columnNames();
@@ -120,6 +124,11 @@ export class ColumnChoice implements ViewColumns {
     const isWhole = isInWhole || !this.#uses.isOnlyEntered(name);
     const written = this.#asWritten(path, name, type, isInWhole);
     if (written !== undefined) return written;
+    const keys = type.kind === 'map' && !isInWhole ? this.#lookedUpKeys(name, type.item) : undefined;
+    if (keys !== undefined && 'item' in type) {
+      const item = this.#used([...path, null], type.item, true);
+      return { kind: 'struct', fields: new Map(keys.map((key) => [key, item])), isPart: true } as UsedStruct;
+    }
     if ('item' in type) return { kind: type.kind, item: this.#used([...path, null], type.item, true) };
     const synonyms = type.kind === 'struct' ? this.#renamed.within(path, type.fields.keys()) : undefined;
     const absent = this.#absentFields(name, type, synonyms);
@@ -153,6 +162,15 @@ export class ColumnChoice implements ViewColumns {
       synonyms,
     };
     return struct;
+  }
+
+  /** A map in which the query only looks up constant keys is read as a struct of those, which is many times faster. */
+  #lookedUpKeys(name: string, item: FieldType): readonly string[] | undefined {
+    // Mixed values are JSON in a map, but text in a struct.
+    if (this.#hasFormerNames || (item.kind === 'text' && item.isMixed === true)) return undefined;
+    const keys = lookedUpKeys(this.#syntax, name);
+    const areNames = keys && [...sqlNames(keys)].every(([key, its]) => key === its && isPossibleName(key));
+    return areNames ? keys : undefined;
   }
 
   /** The fields that the query accesses under this name, but that the type lacks. */

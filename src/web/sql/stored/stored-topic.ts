@@ -6,20 +6,22 @@ import {
   commonShape,
   DamagedStoreError,
   type InvalidFile,
-  type Kind,
-  type Path,
   restOf,
   type Shape,
   shapeAt,
   type UsablePart,
 } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { literal } from '../engine/typed-values.ts';
+import { chunkOf, misfitOffsets, type Suspect } from './misfits.ts';
+import { parquetRows, type UsedColumn } from './parquet-rows.ts';
 
 /** Maximum number of checked columns that the process remembers. */
 const CHECKED_MAX = 200_000;
 
-/** DuckDB verifies no checksums, so each column is checked before the process first uses it. */
+/** Maximum number of stored records that a query scans because of their types. */
+export const MISFITS_MAX = 50;
+
+/** Columns whose checksum was right, which DuckDB does not verify, and columns whose values all fit a type. */
 const checked = new Set<string>();
 
 /** The columns cannot be used for this query, which scans instead. */
@@ -46,9 +48,7 @@ export class StoredTopic {
   ) {
     this.#onInvalid = onInvalid;
     mkdirSync(folder, { recursive: true });
-    const covered = found.filter(
-      (part) => isLikeRecords(part) && (part.description.rowCount === 0 || this.#link(part, folder)),
-    );
+    const covered = found.filter((part) => part.description.rowCount === 0 || this.#link(part, folder));
     this.parts = [...this.#links.keys()];
     this.shape = commonShape(
       this.parts.map(({ description }) => description.shape),
@@ -58,20 +58,34 @@ export class StoredTopic {
     this.offsetCount = covered.reduce((sum, { from, to }) => sum + to - from, 0);
   }
 
-  /** A query for the stored rows within the ranges. Throws UnusableError if one of the `used` columns is damaged. */
-  source(used: readonly { readonly path: Path; readonly kind: Kind }[], offset: string): string {
+  /**
+   * Some records in which a suspect does not fit; all of them if they are few. More are not needed, since each attempt
+   * widens the types by one. Throws UnusableError.
+   */
+  misfits(suspects: readonly Suspect[]): ScanRange[] {
+    const found: ScanRange[] = [];
+    for (const [part, link] of this.#links) {
+      for (const suspect of suspects) {
+        const chunk = found.length < MISFITS_MAX ? chunkOf(part.description.shape, suspect) : undefined;
+        if (chunk === undefined) continue;
+        const key = `${link} ${chunk.at} ${JSON.stringify(suspect.type)}`;
+        if (checked.has(key)) continue;
+        const offsets = this.#read(part, (file) =>
+          misfitOffsets(file, suspect, chunk, part.from, MISFITS_MAX - found.length),
+        );
+        if (offsets.length === 0 && part.from === part.description.first) checked.add(key);
+        for (const from of offsets) if (from < part.to) found.push({ partition: part.partition, from, to: from + 1 });
+      }
+    }
+    return found;
+  }
+
+  /** A query for these columns of the stored rows within the ranges. Throws UnusableError. */
+  source(used: readonly UsedColumn[]): string {
     for (const part of this.parts) this.#check(part, used);
-    const files = [...this.#links.values()].map(literal).join(', ');
-    const all = `select * from read_parquet([${files}], union_by_name = true, hive_partitioning = false)`;
-    const ofFile = (bound: 'from' | 'to'): string =>
-      `list_extract([${this.parts.map((part) => part[bound]).join(', ')}]::bigint[], file_index::bigint + 1)`;
-    const conditions = [
-      ...(this.parts.some(({ from, description }) => from > description.first)
-        ? [`${offset} >= ${ofFile('from')}`]
-        : []),
-      ...(this.parts.some(({ to, description }) => to < description.next) ? [`${offset} < ${ofFile('to')}`] : []),
-    ];
-    return conditions.length === 0 ? all : `${all} where ${conditions.join(' and ')}`;
+    const rows = parquetRows(this.#links, used);
+    if (rows === undefined) throw new UnusableError('the parts have too many different columns');
+    return rows;
   }
 
   /** Without an extension, the name of a link cannot be used as the name of a table. */
@@ -88,27 +102,27 @@ export class StoredTopic {
     return true;
   }
 
-  #check(part: UsablePart, used: readonly { readonly path: Path; readonly kind: Kind }[]): void {
+  #check(part: UsablePart, used: readonly UsedColumn[]): void {
     const link = this.#links.get(part)!;
     const chunks = used.flatMap(({ path, kind }) => shapeAt(part.description.shape, path)?.columns[kind] ?? []);
     const unchecked = new Set(chunks.filter(({ at }) => !checked.has(`${link} ${at}`)));
     if (unchecked.size === 0) return;
     if (checked.size > CHECKED_MAX) checked.clear();
-    try {
-      using file = new ColumnFile(link);
+    this.#read(part, (file) => {
       file.checkFooter();
       for (const chunk of unchecked) file.bytesOf(chunk);
-      for (const { at } of unchecked) checked.add(`${link} ${at}`);
+    });
+    for (const { at } of unchecked) checked.add(`${link} ${at}`);
+  }
+
+  #read<Result>(part: UsablePart, read: (file: ColumnFile) => Result): Result {
+    try {
+      using file = new ColumnFile(this.#links.get(part)!);
+      return read(file);
     } catch (error) {
       if (!(error instanceof DamagedStoreError)) throw error;
       this.#onInvalid({ kind: 'damaged', path: part.wordsPath });
       throw new UnusableError(error.message);
     }
   }
-}
-
-/** A part knows only its first undecodable record, so it cannot say whether there is one after that was deleted. */
-function isLikeRecords({ isExact, description, from }: UsablePart): boolean {
-  const { isIrregular, undecoded } = description;
-  return isExact && !isIrregular && (undecoded.value === undefined || undecoded.value.offset >= from);
 }

@@ -3,13 +3,13 @@ import { INSTANT_MACRO } from '../duck/zone.ts';
 import {
   type Check,
   identifier,
-  literal,
   namedValues,
   sqlNames,
   type TypedValues,
   type UsedStruct,
 } from '../engine/typed-values.ts';
 import { type FieldType, NULL } from '../types/field-type.ts';
+import type { UsedColumn } from './parquet-rows.ts';
 
 /** The error of a query that needs a value which the columns do not hold. The number of its view follows. */
 export const UNSTORED = 'chronik-unstored';
@@ -40,16 +40,13 @@ export function storedField({ shape, path, row }: Stored, name: string): Stored 
  */
 export class StoredValues {
   /** The columns that the expressions read. */
-  readonly used: { readonly path: Path; readonly kind: Kind }[] = [];
+  readonly used: UsedColumn[] = [];
   readonly unstored: string;
   readonly #typed: TypedValues;
-  readonly #keysOf: (name: string) => readonly string[] | undefined;
 
-  /** `keysOf`: the keys that the query looks up in a map, if it does nothing else with it. */
-  constructor(view: number, typed: TypedValues, keysOf: (name: string) => readonly string[] | undefined) {
+  constructor(view: number, typed: TypedValues) {
     this.unstored = `error('${UNSTORED} ${view}')`;
     this.#typed = typed;
-    this.#keysOf = keysOf;
   }
 
   column({ shape, path, row }: Stored, kind: Kind): string | undefined {
@@ -58,18 +55,17 @@ export class StoredValues {
     return `${row}.${identifier(columnName(path, kind))}`;
   }
 
-  /** `isEntered`: the query uses the objects around the value only through their fields. */
-  value(type: FieldType, at: Stored, isEntered = false): string {
+  value(type: FieldType, at: Stored): string {
     if (at.shape?.gap === 'all') return this.#typedAs(type, this.unstored, at);
     switch (type.kind) {
       case 'text':
         return this.#text(at);
       case 'struct':
-        if (type.fields.size > 0)
-          return this.#either(type, at, { object: (is) => this.#struct(type, at, is, isEntered) });
-        return this.#either(type, at, { object: (is) => this.#unstoredIf(is, type, at) });
       case 'map':
-        return this.#either(type, at, { object: (is) => this.#map(type, at, is, isEntered) });
+        // Columns know neither the order of an object's names nor its null values.
+        if (type.kind === 'map' || (type as UsedStruct).fields.size === 0)
+          return this.#either(type, at, { object: (is) => this.#unstoredIf(is, type, at) });
+        return this.#either(type, at, { object: (is) => this.#struct(type as UsedStruct, at, is) });
       case 'list':
         return this.#either(type, at, {}, (list) => this.#items(type.item, at, list));
       case 'json':
@@ -156,24 +152,13 @@ export class StoredValues {
     return nested.length === 0 ? value : `case when ${nested.join(' or ')} then ${this.unstored} else ${value} end`;
   }
 
-  #struct(type: UsedStruct, at: Stored, isObject: string, isEntered: boolean): string {
+  #struct(type: UsedStruct, at: Stored, isObject: string): string {
     const { fields, otherNames = [], isPart = false, synonyms } = type;
-    const hasOwnNames = synonyms === undefined || synonyms.size === 0;
-    const values = [...fields].map(([name, each]) =>
-      this.value(each, storedField(at, name), isEntered && isPart && hasOwnNames),
-    );
+    const values = [...fields].map(([name, each]) => this.value(each, storedField(at, name)));
     const packed = namedValues(fields, sqlNames(fields.keys()), values, synonyms).map((each) => each.join(' := '));
     const check = isPart ? 'true' : this.withoutOthers(at, [...fields.keys(), ...otherNames]);
     const condition = check === 'true' ? isObject : `case when ${isObject} then ${check} end`;
     return `case when ${condition} then struct_pack(${packed.join(', ')}) end`;
-  }
-
-  /** Columns know neither the order of an object's names nor its null values, so only look-ups work. */
-  #map(type: FieldType & { readonly item: FieldType }, at: Stored, isObject: string, isEntered: boolean): string {
-    const keys = isEntered ? this.#keysOf(at.path.at(-1)!) : undefined;
-    if (keys === undefined || keys.length === 0) return this.#unstoredIf(isObject, type, at);
-    const values = keys.map((key) => this.#item(type.item, storedField(at, key)));
-    return `case when ${isObject} then map([${keys.map(literal).join(', ')}], [${values.join(', ')}]) end`;
   }
 
   #items(type: FieldType, { shape, path }: Stored, list: string): string {

@@ -1,11 +1,12 @@
-import { columnName, type Shape } from '../../columns/index.ts';
+import type { Shape } from '../../columns/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
 import { INSTANT_MACRO } from '../duck/zone.ts';
+import { isOnlyTestedForNull } from '../engine/query-forms.ts';
 import type { Syntax } from '../engine/syntax.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from '../engine/topic-table.ts';
 import type { ViewColumns } from '../engine/topic-view.ts';
-import { identifier, literal, namedValues, type TypedValues } from '../engine/typed-values.ts';
+import { literal, namedValues, type TypedValues } from '../engine/typed-values.ts';
 import type { FieldType } from '../types/field-type.ts';
-import { isOnlyTestedForNull, lookedUpKeys } from './query-forms.ts';
 import type { StoredTopic } from './stored-topic.ts';
 import { type Stored, StoredValues, storedField } from './stored-values.ts';
 
@@ -20,17 +21,22 @@ export interface ViewParts {
 
 /**
  * The rows of a topic's store, with the columns of `topicView`. Those that `syntax` does not name fail if they are
- * used, which saves planning them and checking their files.
+ * used, which saves planning them and checking their files. `scanned`: single records to leave out.
  */
-export function storedRows(stored: StoredTopic, { id, table, columns, typed }: ViewParts, syntax: Syntax): string {
-  const values = new StoredValues(id, typed, (name) => lookedUpKeys(syntax, name));
+export function storedRows(
+  stored: StoredTopic,
+  { id, table, columns, typed }: ViewParts,
+  syntax: Syntax,
+  scanned: readonly ScanRange[],
+): string {
+  const values = new StoredValues(id, typed);
   const root: Stored = { shape: stored.shape, path: [], row: ROW };
   const isNamed = (name: string): boolean => syntax.hasStar || syntax.words.has(name.toLowerCase());
   const hasSynonyms = (columns.synonyms?.size ?? 0) > 0;
   const value = storedField(root, 'value');
   const fields = [...columns.fields].map(([name, type]) => {
     const isUsed = hasSynonyms || isNamed(columns.names.get(name)!);
-    return values.value(type, isUsed ? storedField(value, name) : { ...value, shape: GAP }, !hasSynonyms);
+    return values.value(type, isUsed ? storedField(value, name) : { ...value, shape: GAP });
   });
   const decoded = (side: 'key' | 'value', name: string, type: FieldType | undefined): string[] => {
     if (type === undefined) return [];
@@ -54,8 +60,12 @@ export function storedRows(stored: StoredTopic, { id, table, columns, typed }: V
   const [partition, offset] = ['_partition', '_offset'].map(
     (name) => values.column(storedField(root, name), 'integer')!,
   );
-  const rows = stored.source(values.used, identifier(columnName(['_offset'], 'integer')));
-  const source = `(select *, ${partition}::integer as partition, ${offset}::bigint as "offset" from (${rows}) ${ROW}) ${ROW}`;
+  const rows = stored.source(values.used);
+  const left = [...Map.groupBy(scanned, (each) => each.partition)].map(
+    ([number, own]) => `(${partition} <> ${number} or ${offset} not in (${own.map(({ from }) => from).join(', ')}))`,
+  );
+  const isLeft = ['true', ...left].join(' and ');
+  const source = `(select *, ${partition}::integer as partition, ${offset}::bigint as "offset" from (${rows}) ${ROW} where ${isLeft}) ${ROW}`;
   return `select ${selected.join(',\n')} from ${source}${columns.newFields === 'in records' ? ` where ${isKnown}` : ''}`;
 }
 

@@ -1,18 +1,20 @@
 import { isSystemError } from '../../../base/index.ts';
-import { usableParts } from '../../columns/index.ts';
+import { type UsablePart, usableParts } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { readsOnlyNewest } from '../engine/newest.ts';
 import type { EngineParts } from '../engine/parts.ts';
+import { endsEarly, showsWholeRecords } from '../engine/query-forms.ts';
 import type { Syntax } from '../engine/syntax.ts';
-import type { TopicTable } from '../engine/topic-table.ts';
+import { DECODED_KEY, type TopicTable } from '../engine/topic-table.ts';
 import type { Parameters } from '../messages.ts';
+import { chunkOf, type Suspect, suspectsIn } from './misfits.ts';
 import { joinedRanges, probedRanges, probeOf } from './narrowing.ts';
-import { endsEarly, showsWholeRecords } from './query-forms.ts';
-import { StoredTopic, UnusableError } from './stored-topic.ts';
+import { MISFITS_MAX, StoredTopic, UnusableError } from './stored-topic.ts';
 import { storedRows, type ViewParts } from './stored-view.ts';
 
 /** Opening more parts takes longer than a scan usually needs for the first matches. */
 const FEW_PARTS = 200;
+const IRREGULAR: Suspect = { path: ['_is_irregular'], kind: 'boolean' };
 
 /**
  * Where a query gets the records of one table, in all its attempts. It begins with the columns of the store. If it needs
@@ -23,28 +25,28 @@ export class TopicRead {
   ranges: readonly ScanRange[];
   /** Number of offsets that the store has saved from the scan. */
   indexedRecords = 0;
-  readonly #all: readonly ScanRange[];
+  /** All offsets of the query. */
+  readonly all: readonly ScanRange[];
   readonly #parts: EngineParts;
   #stored: StoredTopic | undefined;
   #needsRecords = false;
   #unresolved: string | undefined;
-  #used: StoredTopic | undefined;
 
   constructor(ranges: readonly ScanRange[], parts: EngineParts) {
-    this.#all = ranges;
+    this.all = ranges;
     this.ranges = ranges;
     this.#parts = parts;
   }
 
   get usesColumns(): boolean {
-    return this.#stored !== undefined;
+    return this.#stored !== undefined && !this.#needsRecords;
   }
 
-  async findStore({ topic, topicId, format }: TopicTable, syntax: Syntax): Promise<void> {
+  async findStore({ topic, topicId, format, hasEncodedKeys }: TopicTable, syntax: Syntax): Promise<void> {
     const { store, decoder } = this.#parts;
     const isBrief = endsEarly(syntax);
-    if (store === undefined || format !== undefined || syntax.isDescription || this.#all.length === 0) return;
-    if (isBrief && syntax.statement['where_clause'] == null) return;
+    if (store === undefined || format !== undefined || syntax.isDescription || this.all.length === 0) return;
+    if (syntax.statement['where_clause'] == null && (isBrief || readsOnlyNewest(syntax, this.all))) return;
     const own = decoder.forTopic(topic);
     const fingerprintOf = async (key: number | string): Promise<string> => {
       this.#unresolved = (await own.whyUnresolved(key)) ?? this.#unresolved;
@@ -52,9 +54,13 @@ export class TopicRead {
     };
     const partitions = await store.partitionsOf(topic, topicId);
     try {
-      const found = await usableParts(partitions, this.#all, { fingerprintOf, onInvalid: store.invalidate });
+      const found = await usableParts(partitions, this.all, { fingerprintOf, onInvalid: store.invalidate });
       if (found.length === 0 || (isBrief && found.length > FEW_PARTS)) return;
-      const stored = new StoredTopic(found, this.#all, store.folder, store.invalidate);
+      const needsKeys = syntax.words.has(DECODED_KEY) || (syntax.hasStar && hasEncodedKeys);
+      const irregular = found.map(({ description }) => chunkOf(description.shape, IRREGULAR)?.values ?? 0);
+      const areFew = irregular.reduce((sum, count) => sum + count) <= MISFITS_MAX;
+      const alike = found.filter((part, at) => isLikeRecords(part, needsKeys) && (areFew || irregular[at] === 0));
+      const stored = new StoredTopic(alike, this.all, store.folder, store.invalidate);
       if (readsOnlyNewest(syntax, stored.rest)) return;
       this.#use(stored);
       this.#needsRecords = showsWholeRecords(syntax);
@@ -73,7 +79,7 @@ export class TopicRead {
   giveUp(problem?: string): void {
     if (problem !== undefined)
       this.#parts.store!.report(`SQL cannot read the columns of a topic, and scans it: ${problem}`);
-    [this.#stored, this.#used, this.ranges, this.indexedRecords] = [undefined, undefined, this.#all, 0];
+    [this.#stored, this.ranges, this.indexedRecords] = [undefined, this.all, 0];
   }
 
   /**
@@ -88,17 +94,18 @@ export class TopicRead {
     const stored = this.#stored;
     if (stored === undefined) return undefined;
     try {
-      if (!this.#needsRecords) return storedRows(stored, view, syntax);
+      const misfits = stored.misfits(suspectsIn(stored.shape, view.table, view.columns, syntax));
+      const scanned = [...misfits, ...stored.misfits([IRREGULAR])];
+      this.ranges = joinedRanges([...scanned, ...stored.rest]);
+      if (!this.#needsRecords) return storedRows(stored, view, syntax, scanned);
       const { duck } = this.#parts;
+      // Each attempt probes again, since wider types can change the conditions and the order.
       const probe = await probeOf(syntax, parameters, duck);
-      if (probe !== undefined) await createView(storedRows(stored, view, probe.syntax));
+      if (probe !== undefined) await createView(storedRows(stored, view, probe.syntax, scanned));
       // If the probe fails, the query itself reports the error or adapts its columns.
       const found = probe && (await probedRanges(probe, stored.offsetCount, duck).catch(() => undefined));
       if (found === undefined) this.giveUp();
-      else {
-        this.#stored = undefined;
-        this.ranges = joinedRanges([...found, ...stored.rest]);
-      }
+      else this.ranges = joinedRanges([...found, ...this.ranges]);
     } catch (error) {
       if (!(error instanceof UnusableError)) throw error;
       this.giveUp();
@@ -108,7 +115,7 @@ export class TopicRead {
 
   /** The first undecodable record that the columns have stood for, with the reason. */
   undecoded(side: 'key' | 'value'): { readonly place: string; readonly reason: string } | undefined {
-    for (const { partition, to, description } of this.#used?.parts ?? []) {
+    for (const { partition, to, description } of this.#stored?.parts ?? []) {
       const { offset = to, reason = '' } = description.undecoded[side] ?? {};
       if (offset < to) return { place: `partition ${partition}, offset ${offset}`, reason };
     }
@@ -117,12 +124,19 @@ export class TopicRead {
 
   /** `Decoded.unresolved` of some of these records. */
   get unresolved(): string | undefined {
-    return this.#used && this.#unresolved;
+    return this.#stored && this.#unresolved;
   }
 
   #use(stored: StoredTopic): void {
     this.ranges = stored.rest;
     this.indexedRecords = stored.offsetCount;
-    if (stored.parts.length > 0) [this.#stored, this.#used] = [stored, stored];
+    if (stored.parts.length > 0) this.#stored = stored;
   }
+}
+
+/** A part knows only its first undecodable record, so it cannot say whether there is one after that. */
+function isLikeRecords({ isExact, description, from }: UsablePart, needsKeys: boolean): boolean {
+  const { key, value } = description.undecoded;
+  const firstOffsets = [value?.offset ?? from, (needsKeys ? key?.offset : undefined) ?? from];
+  return isExact && Math.min(...firstOffsets) >= from;
 }
