@@ -11,7 +11,7 @@ import { timesOf } from './times.ts';
 type Metadata = Parameters<typeof writeMetadata>[1];
 type SchemaElement = Metadata['schema'][number];
 
-export const DRAFT_SUFFIX = '.draft';
+const DRAFT_SUFFIX = '.draft';
 
 /** The rows for a new file. */
 export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'undecoded'> {

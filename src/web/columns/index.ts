@@ -7,9 +7,9 @@ export {
   type Origin,
   type Undecoded,
 } from './column-file.ts';
-export { DRAFT_SUFFIX, type Rows, writeColumnFile } from './file-writer.ts';
+export { type Rows, writeColumnFile } from './file-writer.ts';
 export { mergedRows } from './merge.ts';
-export { type Chunk, Texts } from './pages.ts';
+export type { Chunk } from './pages.ts';
 export {
   createdMs,
   epochAt,
