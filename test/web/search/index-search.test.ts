@@ -77,6 +77,15 @@ test('fields beyond the limits of columns are found by their words, and aggregat
   assert.equal(await answer(terms('labels.name1100')), 'scanned');
 });
 
+test('scores over many rare fields are left to the scan', async (t) => {
+  const { log } = await indexed(
+    t,
+    Array.from({ length: 600 }, (_, at) => ({ [`name${at % 300}`]: 'fox' })),
+  );
+  const covered = async (sort: string[]) => (await log.search({ query: { match: { '*': 'fox' } }, sort })).records;
+  assert.deepEqual([await covered([]), await covered(['_score'])], [600, 0]);
+});
+
 const changedBy = (statement: string) => (path: string) => {
   using database = new DatabaseSync(path, { defensive: false });
   database.exec(statement);

@@ -16,6 +16,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
 import { indexFiles } from '../../../src/web/columns/index.ts';
 import { roomOn } from '../../../src/web/search/index/disk-space.ts';
+import { searchIndexes } from '../../../src/web/search/index/index-search.ts';
 import { PURGE_MS } from '../../../src/web/search/index/partition-index.ts';
 import { WordsWriter } from '../../../src/web/search/index/words-writer.ts';
 import { MemoryLog } from './support/memory-log.ts';
@@ -264,4 +265,13 @@ test('what a leader does not know to be committed yet is not taken for missing',
 test('the store takes at most half of the disk, and gives way to the log', () => {
   const room = (freeBytes: number, storeBytes: number) => roomOn({ totalBytes: 1_000, freeBytes }, storeBytes);
   assert.deepEqual([room(400, 499), room(400, 500), room(50, 100), room(24, 100)], ['enough', 'none', 'none', 'short']);
+});
+
+test('offsets that only the leader still has are left to the scan', async (t) => {
+  const { log, index } = await indexed(t);
+  log.facts = { from: 40, revision: 'repaired' };
+  await log.catchUp(index);
+  const lookUp = { ...log.lookUp, ranges: [{ partition: 0, from: 0, to: 50 }] };
+  const { findings, rest } = await searchIndexes(lookUp, { topic: 'orders', body: '{}', nowMs: 0 }, log.tools);
+  assert.deepEqual([findings.total, rest], [10, [{ partition: 0, from: 0, to: 40 }]]);
 });

@@ -70,8 +70,9 @@ class IndexSearch {
   }
 
   #searchColumns({ from, to, isExact }: UsablePart, table: Table): boolean {
-    const { clause, needed } = this.#request;
+    const { clause, needed, hasScores } = this.#request;
     if (!isExact || (this.#gaps.areAvoided && needed.some((field) => table.lacks(field)))) return false;
+    if (hasScores && needed.some((field) => table.isSparse(field))) return false;
     let rows: Rows | undefined;
     try {
       rows = selectRows(clause, table, table.rowsIn(from, to));

@@ -66,10 +66,10 @@ export class Wanted {
     }
   }
 
-  /** Counts consecutive rows. Returns false, and counts nothing, if the table lacks one of the fields. */
+  /** Counts consecutive rows. Returns false, and counts nothing, if they are better scanned. */
   countRows(statistics: Statistics, table: Table, rows: Rows): boolean {
     const fields = [...this.#fields.values()];
-    if (fields.some((field) => table.lacks(field))) return false;
+    if (fields.some((field) => table.lacks(field) || table.isSparse(field))) return false;
     // Only the values tell which variants there are.
     if (this.#variants.size > 0 || rows.length === 0)
       for (const row of rows) this.count(statistics, table.document(row));

@@ -7,6 +7,8 @@ import { firstFrom, intersection, NO_ROWS, type Rows, union } from './rows.ts';
 import { type LeafTest, Vector } from './vector.ts';
 
 const NO_HEADERS = Object.freeze({});
+/** Looking into this many columns takes as long as decoding one value of a record. */
+const SPARSE_RATIO = 10;
 
 /** A table lacks values of a field, because they exceeded a limit of columns. */
 export class GapError extends Error {}
@@ -95,6 +97,13 @@ export class Table implements StoredLeaves, Disposable {
         !name.startsWith('_') &&
         (own.name.includes('*') || own.covers(name) || (isIn(name) && !known.some((each) => isIn(`${name}.${each}`)))),
     );
+  }
+
+  /** Whether rows have so few of a field's names that decoding a record is faster than to look into each column. */
+  isSparse(field: Field): boolean {
+    const vectors = (this.lacks(field) ? undefined : this.vectorsOf(field)) ?? [];
+    const valuesInRow = vectors.reduce((sum, { count }) => sum + count, 0) / this.source.description.rowCount;
+    return vectors.length > SPARSE_RATIO * (valuesInRow + 4);
   }
 
   names(field: FieldNames): readonly string[] {

@@ -62,10 +62,10 @@ export class StoredTopic {
    * Some records in which a suspect does not fit; all of them if they are few. More are not needed, since each attempt
    * widens the types by one. Throws UnusableError.
    */
-  misfits(suspects: readonly Suspect[]): ScanRange[] {
+  misfits(suspectsIn: (shape: Shape) => readonly Suspect[]): ScanRange[] {
     const found: ScanRange[] = [];
     for (const [part, link] of this.#links) {
-      for (const suspect of suspects) {
+      for (const suspect of suspectsIn(part.description.shape)) {
         const chunk = found.length < MISFITS_MAX ? chunkOf(part.description.shape, suspect) : undefined;
         if (chunk === undefined) continue;
         const key = `${link} ${chunk.at} ${JSON.stringify(suspect.type)}`;

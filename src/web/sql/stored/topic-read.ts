@@ -94,8 +94,8 @@ export class TopicRead {
     const stored = this.#stored;
     if (stored === undefined) return undefined;
     try {
-      const misfits = stored.misfits(suspectsIn(stored.shape, view.table, view.columns, syntax));
-      const scanned = [...misfits, ...stored.misfits([IRREGULAR])];
+      const misfits = stored.misfits((shape) => suspectsIn(shape, view.table, view.columns, syntax));
+      const scanned = [...misfits, ...stored.misfits(() => [IRREGULAR])];
       this.ranges = joinedRanges([...scanned, ...stored.rest]);
       if (!this.#needsRecords) return storedRows(stored, view, syntax, scanned);
       const { duck } = this.#parts;
