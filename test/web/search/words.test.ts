@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { namePattern } from '../../../src/base/index.ts';
 import type { Document } from '../../../src/web/search/document/document.ts';
 import { findField } from '../../../src/web/search/document/field.ts';
+import { compareScalars } from '../../../src/web/search/document/values.ts';
 import { wildcardTest } from '../../../src/web/search/query/patterns.ts';
 import { wordSpans, wordsOf } from '../../../src/web/search/text/words.ts';
 import { parseDateMath } from '../../../src/web/search/time/dates.ts';
@@ -71,4 +72,8 @@ test('patterns with * take time in proportion to the text', () => {
   assert.ok(performance.now() - startMs < 10_000);
   assert.equal(wildcardTest('A\\*?*', false)('A*b'), true);
   assert.equal(wildcardTest('a?c', true)('A😀C'), true);
+});
+
+test('NaN has a place among sorted values, so that it disturbs no others', () => {
+  assert.deepEqual([1.5, 'a', 2, Number.NaN, 3.5, 0.5].sort(compareScalars), [0.5, 1.5, 2, 3.5, Number.NaN, 'a']);
 });

@@ -92,7 +92,7 @@ export function scalarOf(leaf: Leaf): Scalar | undefined {
   return typeof leaf === 'string' || typeof leaf === 'boolean' ? leaf : numberOf(leaf);
 }
 
-/** Orders numbers before text, and false before true. */
+/** Orders numbers before text, NaN after the other numbers, and false before true. */
 export function compareScalars(a: Scalar, b: Scalar): number {
   if (typeof a === 'string' && typeof b === 'string') return compareTexts(a, b);
   return rank(a) - rank(b) || (a < b ? -1 : a > b ? 1 : 0);
@@ -107,5 +107,5 @@ export function compareTexts(a: string, b: string): number {
 }
 
 function rank(value: Scalar): number {
-  return typeof value === 'string' ? 2 : typeof value === 'boolean' ? 1 : 0;
+  return typeof value === 'string' ? 3 : typeof value === 'boolean' ? 2 : Number(Number.isNaN(value));
 }
