@@ -268,3 +268,15 @@ test('fields that only old records have, and names that are data', async () => {
     undefined,
   );
 });
+
+test('a name that means a field with other capitals has a warning', async () => {
+  await store.create('capitals');
+  await store.send('capitals', [json({ m: { K: 100 } }), json({ m: { k: 1 } })]);
+  await store.covers('capitals');
+  assert.match(
+    (await store.sql('select sum(m.k) from capitals')).warnings.join(),
+    /k in capitals means K; the field k is called k_2/,
+  );
+  const { rows, warnings } = await store.sql('select sum(m.k_2) from capitals');
+  assert.deepEqual([rows, warnings], [[['1']], []]);
+});

@@ -64,6 +64,7 @@ export class ColumnChoice implements ViewColumns {
     const { hasStar } = syntax;
     const { words } = this.#renamed;
     this.names = table.columnNames();
+    this.#warnOfCase(this.names);
     this.synonyms = this.#renamed.within([], this.names.values());
     for (const [field, name] of this.names) {
       if (hasStar || concessions.hasAllColumns || words.has(name.toLowerCase()))
@@ -135,6 +136,7 @@ export class ColumnChoice implements ViewColumns {
     if (type.kind !== 'struct' && absent.length === 0) return this.#scalar(path, name, type);
     const known = type.kind === 'struct' ? type.fields : new Map<string, FieldType>();
     const names = sqlNames(known.keys());
+    this.#warnOfCase(names);
     // The numeric suffix of a name depends on the other fields, so none can be omitted then.
     const isPart = !isWhole && [...names].every(([field, its]) => field === its);
     const fields = new Map<string, FieldType>();
@@ -162,6 +164,19 @@ export class ColumnChoice implements ViewColumns {
       synonyms,
     };
     return struct;
+  }
+
+  /** The engine ignores case, so the name of a field that has got a suffix means another field. */
+  #warnOfCase(names: ReadonlyMap<string, string>): void {
+    const { words } = this.#syntax;
+    for (const [field, name] of names) {
+      if (field === name || !words.has(field.toLowerCase()) || words.has(name.toLowerCase())) continue;
+      const other = [...names.keys()].find((each) => each !== field && each.toLowerCase() === field.toLowerCase());
+      if (other !== undefined)
+        this.warnings.add(
+          `names in SQL ignore case, so ${field} in ${this.#topic} means ${other}; the field ${field} is called ${name}`,
+        );
+    }
   }
 
   /** A map in which the query only looks up constant keys is read as a struct of those, which is many times faster. */
