@@ -60,7 +60,7 @@ export { Rates } from './rates.ts';
 export { SmallCopies } from './small-copies.ts';
 export { FairSteps, fairStepMs, runInSteps, Steps } from './steps.ts';
 export type { Symptom, SymptomKind } from './symptom.ts';
-export { lowerThreadPriority } from './thread-priority.ts';
+export { lowerThreadPriority, makeThreadIdle } from './thread-priority.ts';
 export { TokenBucket } from './token-bucket.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';
 export { newUuid, type Uuid, ZERO_UUID } from './uuid.ts';

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { Channel, lowerThreadPriority } from '../../../base/index.ts';
+import { Channel, makeThreadIdle } from '../../../base/index.ts';
 import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
@@ -50,7 +50,7 @@ const tools = {
     }),
 };
 const followed = new Map<string, Followed>();
-lowerThreadPriority();
+makeThreadIdle();
 const signal = new AbortController().signal;
 /** Time of the latest list of partitions. */
 let listedMs = 0;
