@@ -271,8 +271,13 @@ test('some check runs each program of compat/ and bench/, and each long test', (
   const scripts = globSync('.ci/checks/*').map((file) => readFileSync(file, 'utf8'));
   const commands = [...CHECKS.flatMap((check) => check.commands), ...scripts].join('\n');
   const started = [...commands.matchAll(/compat\/run\.ts (\S+)/g)].map(([, name]) => name);
-  // These programs record the answers of other servers for unit tests, and check nothing.
-  const recorders = ['protocol/record-acls', 'protocol/record-compression', 'web/record-opensearch'];
+  // These programs start other servers, or record their answers for unit tests, and check nothing.
+  const recorders = [
+    'protocol/record-acls',
+    'protocol/record-compression',
+    'web/record-opensearch',
+    'web/with-opensearch',
+  ];
   assert.deepEqual(new Set([...started, ...recorders]), new Set(PROGRAMS.keys()));
   const run = new Set(globSync(commands.match(/(bench|test)\/[\w/*.!(|)-]+\.ts/g) ?? []));
   const sources = globSync('{compat,bench}/**/*.ts', { exclude: ['**/node_modules'] });
