@@ -132,13 +132,16 @@ export class StoredValues {
   #text(at: Stored): string {
     const same = (column: string): string => column;
     const printed = (column: string): string => `${column}::varchar`;
+    // The engine prints a number in a field differently from one that is the whole value: 1e-07 and 1e-7.
+    const asText = (json: string): string =>
+      at.path.length === 1 ? `(${json} ->> '$')` : `from_json('[' || ${json} || ']', '["VARCHAR"]')[1]`;
     return this.#anyScalar(at, 'varchar', {
       string: same,
       bytes: same,
       integer: printed,
       boolean: printed,
-      double: (column) => `(${JSON_NUMBER(column)} ->> '$')`,
-      digits: (column) => `(${column}::json ->> '$')`,
+      double: (column) => asText(JSON_NUMBER(column)),
+      digits: (column) => asText(`${column}::json`),
     });
   }
 
