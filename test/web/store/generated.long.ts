@@ -1,6 +1,6 @@
 // Generated queries give the same answers with and without the store.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { afterEach, beforeEach, test } from 'node:test';
 import { SeededRandom } from '../../../sim/world/random.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { Dice, randomRecord, WORDS } from '../search/support/random-documents.ts';
@@ -13,10 +13,11 @@ const FIRST_MS = Date.UTC(2026, 2, 1);
 const FORMATS = ['json', 'avro', 'protobuf'] as const;
 
 let store: TestStore;
-before(async () => {
+// An engine that has grown over many queries is replaced, and then has narrower types than the other.
+beforeEach(async () => {
   store = await TestStore.start();
 });
-after(() => store[Symbol.asyncDispose]());
+afterEach(() => store[Symbol.asyncDispose]());
 
 function assertMostly(sources: readonly Source[], share: number): void {
   const count = sources.filter((each) => each === 'store').length;

@@ -38,8 +38,15 @@ export class TestStore implements AsyncDisposable {
     store.disk = store.#stack.use(await startDiskServer(store.folder, { settings: all }));
     for (const dataDir of [store.folder, null]) {
       const { facts, ask } = store.disk.services.node;
-      // With the default, a query gets a hundredth of a busy machine.
-      const own = { ...facts, dataDir, settings: [['sql.niceness', '0']] as const };
+      // With the default niceness, a query gets a hundredth of a busy machine. A second engine would have its own types.
+      const own = {
+        ...facts,
+        dataDir,
+        settings: [
+          ['sql.niceness', '0'],
+          ['sql.queries.max', '1'],
+        ] as const,
+      };
       const services = createServices({ facts: own, ask }, silentLogger);
       const web = await WebServer.create(services, MODULES);
       store.#stack.defer(() => web.close().finally(() => services.kafka.close()));
