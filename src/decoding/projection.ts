@@ -22,7 +22,7 @@ export class Projection {
     return this.fields?.size === 0;
   }
 
-  /** What is needed of a field. A name with dots is needed if its first part is, since searches read it as a path. */
+  /** The projection of a nested field. A dotted name is selected with its first segment: searches read it as a path. */
   part(name: string): Projection {
     if (this.fields === undefined) return Projection.WHOLE;
     const dot = name.indexOf('.');

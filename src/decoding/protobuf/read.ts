@@ -34,13 +34,13 @@ interface Slot {
   /** Index of the field in `Found`; `rivals` has the indexes of the other members of its oneof. */
   readonly index: number;
   readonly rivals: readonly number[];
-  /** What is needed of the field; if nothing, it is only checked. */
+  /** The field's projection. An unselected field is validated, but not decoded. */
   readonly part: Projection;
   readonly isWanted: boolean;
   readonly read: ReadScalar;
   readonly readKey: ReadScalar;
   readonly makeDefault: () => unknown;
-  /** Of a message field; set at its first use, since a message may contain itself. */
+  /** Layout of the nested message; built lazily, because message types can be recursive. */
   layout: Layout | undefined;
 }
 

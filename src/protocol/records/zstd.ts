@@ -37,7 +37,10 @@ export function* decodeZstd(input: Buffer, output: CodecOutput): Decoding {
 interface Frame {
   /** Behind the input if the frame is cut off. */
   readonly end: number;
-  /** It states its size and has a block larger than its window. Node.js 24 reads it, so it may be stored; 26 does not. */
+  /**
+   * The frame states its content size and has a block larger than its window.
+   * Node.js 24 accepts such frames, so logs may contain them; Node.js 26 rejects them.
+   */
   readonly needsLargerWindow: boolean;
 }
 

@@ -60,7 +60,7 @@ export interface NodeQuestions extends SessionQuestions, IcebergQuestions {
     readonly parameter: { readonly group: string | null; readonly afterMs: number };
     readonly answer: readonly (readonly [group: string, sinceMs: number])[];
   };
-  /** Those of the topics that could be searchable, but are not. */
+  /** Filters topic names to those that support a search index, but have it disabled. */
   readonly unsearchableTopics: { readonly parameter: readonly string[]; readonly answer: readonly string[] };
   /** A group's lag in the last hour, from all nodes that coordinated it. Includes topics that the user may not see. */
   readonly lagSamples: { readonly parameter: string; readonly answer: readonly LagSample[] };

@@ -13,7 +13,7 @@ const BULK_ROWS = 32;
 export interface Aggregation {
   readonly start: () => unknown;
   readonly add: (state: unknown, document: Document) => void;
-  /** The same as `add` for each row, a column at a time. Returns false if it cannot do that, and has added nothing. */
+  /** Adds rows to the state from their columns. Returns false, with the state unchanged, if columns do not suffice. */
   readonly addRows?: (state: unknown, table: Table, rows: Rows) => boolean;
   readonly merge: (into: unknown, from: unknown) => void;
   /** Returns the result in Elasticsearch's format. */

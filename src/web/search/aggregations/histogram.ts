@@ -137,7 +137,7 @@ export function keysOf(source: ValueSource, document: Document, startOf: Grid['s
   return new Set(leaves.flatMap((leaf) => timeIn(leaf) ?? []).map(startOf));
 }
 
-/** The same for rows; undefined if their documents are needed. */
+/** Groups rows by bucket key, using their columns; undefined if the documents must be decoded instead. */
 export function rowsByKey(
   source: ValueSource,
   table: Table,

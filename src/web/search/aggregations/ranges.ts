@@ -12,7 +12,7 @@ import { doubleText, timeIn, type ValueSource } from './source.ts';
 
 interface Part {
   readonly has: (document: Document) => boolean;
-  /** The same for rows; undefined if their documents are needed. */
+  /** Selects the bucket's rows from their columns; undefined if the documents must be decoded instead. */
   readonly select?: ((table: Table, rows: Rows) => Rows | undefined) | undefined;
   readonly key: string;
   /** The bucket's fields in the response, besides its count and sub-aggregations. */
