@@ -9,8 +9,9 @@ import { parse } from 'yaml';
 import { fileOf, PROGRAMS } from '../../compat/support/programs.ts';
 import type { Check } from '../../tools/ci/check.ts';
 import { CheckRunner } from '../../tools/ci/check-runner.ts';
+import { secondsOf } from '../../tools/ci/durations.ts';
 import { Inputs } from '../../tools/ci/inputs.ts';
-import { perform } from '../../tools/ci/perform.ts';
+import { perform, slowdownOf } from '../../tools/ci/perform.ts';
 import {
   BUDGET_SECONDS,
   durationOf,
@@ -106,9 +107,29 @@ for (const module of ['log', 'raft', 'replication']) {
     checkout.change(`src/${module}/index.ts`);
     const { required, optional, reused } = checkout.plan();
     for (const name of [...KILLS_CHAOS_UPGRADE, 'basics/long-tests', 'simulator/raft', 'simulator/cluster'])
-      assert.ok(namesOf(required).split(' ').includes(name), name);
+      assert.ok(
+        namesOf([...required, ...optional])
+          .split(' ')
+          .includes(name),
+        name,
+      );
     assert.ok(durationOf([...required, ...optional], checkout.records) <= BUDGET_SECONDS);
     assert.equal(reused.size, 0);
+  });
+}
+
+for (const [module, name] of [
+  ['server', 'basics/long-server-tests'],
+  ['tiering', 'basics/long-store-tests'],
+  ['web', 'basics/long-web-tests'],
+]) {
+  test(`a change of ${module}/ gets its slow tests, however often other checks were deferred`, () => {
+    const checkout = new Checkout();
+    checkout.pass();
+    for (const check of CHECKS.filter((each) => each.name !== name))
+      for (let run = 0; run < 11; run++) checkout.records.addDeferral(check.name);
+    checkout.change(`src/${module}/index.ts`);
+    assert.ok(namesOf(checkout.plan().optional).split(' ').includes(name!));
   });
 }
 
@@ -219,6 +240,15 @@ test('a run that is late defers optional checks, but no required one', onLinux, 
   assert.equal(checkout.records.of('some/optional').deferrals, 1);
 });
 
+test('a machine that is slower than recorded expects the same of the next check', () => {
+  const after = (times: number): number =>
+    slowdownOf([
+      { check: checkOf('setup'), seconds: 5000 },
+      { check: checkOf('basics/test'), seconds: times * secondsOf('basics/test') },
+    ]);
+  assert.deepEqual([after(0.5), after(2)], [1, 2]);
+});
+
 test('no pass is recorded if a file changes during the run', onLinux, async () => {
   const checkout = new Checkout();
   await checkout.run(planAll([checkOf('some/check', `touch ${checkout.root}/new`)], checkout.situation));
@@ -279,7 +309,7 @@ test('some check runs each program of compat/ and bench/, and each long test', (
     'web/with-opensearch',
   ];
   assert.deepEqual(new Set([...started, ...recorders]), new Set(PROGRAMS.keys()));
-  const run = new Set(globSync(commands.match(/(bench|test)\/[\w/*.!(|)-]+\.ts/g) ?? []));
+  const run = new Set(globSync(commands.match(/(bench|test)\/[\w/*.!@(|)-]+\.ts/g) ?? []));
   const sources = globSync('{compat,bench}/**/*.ts', { exclude: ['**/node_modules'] });
   const text = sources.map((file) => readFileSync(file, 'utf8')).join('\n');
   const isModule = (file: string): boolean => new RegExp(`from '\\.[./]*(bench/)?${file.split('/')[1]}'`).test(text);

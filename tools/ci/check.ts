@@ -9,8 +9,8 @@ export interface Check {
    * paths: when it fits into a default run, and sooner if a file below one of the paths has changed since it passed.
    */
   readonly when: 'quick' | 'always' | 'all' | readonly string[];
-  /** With a list of paths: after a change of these, the check is never deferred. */
-  readonly isRequired?: true;
+  /** With a list of paths: after a change of these, the check comes before others, however often they were deferred. */
+  readonly isUrgent?: true;
   /** Paths of the pages and test files that it reads. All other files count as inputs of every check. */
   readonly reads?: readonly string[];
   /** Bash commands, run until one fails. `$SEED` is the seed of the run. */

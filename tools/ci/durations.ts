@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { Check } from './check.ts';
 import type { Records } from './records.ts';
 
 const FILE = new URL('durations.json', import.meta.url);
@@ -13,6 +14,10 @@ const DURATIONS: Readonly<Record<string, number>> = JSON.parse(readFileSync(FILE
  */
 export function secondsOf(name: string): number {
   return DURATIONS[name] ?? UNKNOWN_SECONDS;
+}
+
+export function recordedSecondsOf(checks: readonly Check[]): number {
+  return checks.reduce((total, { name }) => total + secondsOf(name), 0);
 }
 
 /** Writes the duration of the last pass of each check to durations.json. Returns the names that have no pass. */

@@ -1,6 +1,6 @@
 import type { Check } from './check.ts';
 import type { CheckRunner, Result } from './check-runner.ts';
-import { secondsOf } from './durations.ts';
+import { recordedSecondsOf } from './durations.ts';
 import type { Inputs } from './inputs.ts';
 import { lanesOf, type Plan } from './plan.ts';
 import type { Records } from './records.ts';
@@ -20,6 +20,13 @@ export interface Surroundings {
   /** The time until the run should end. */
   readonly secondsLeft: () => number;
   readonly print: (text: string) => void;
+}
+
+/** How many times as long as recorded the checks have taken so far; at least 1. Installations have no recorded time. */
+export function slowdownOf(results: readonly Pick<Result, 'check' | 'seconds'>[]): number {
+  const checks = results.filter(({ check }) => check.name !== 'setup');
+  const seconds = checks.reduce((total, result) => total + result.seconds, 0);
+  return Math.max(1, seconds / recordedSecondsOf(checks.map(({ check }) => check)));
 }
 
 /** Runs a plan. Each verdict is recorded at once, so that the next run continues an interrupted one. */
@@ -48,7 +55,7 @@ export async function perform(plan: Plan, surroundings: Surroundings): Promise<O
     for (const check of lane) {
       // A check that runs alone also delays the required ones.
       const delayed = check.lane === 'alone' ? lanesOf(plan.required).foreground : [];
-      const seconds = [check, ...delayed].reduce((total, { name }) => total + secondsOf(name), 0);
+      const seconds = recordedSecondsOf([check, ...delayed]) * slowdownOf(results);
       if (plan.optional.includes(check) && seconds > secondsLeft()) deferred.push(check);
       else await run(check);
     }

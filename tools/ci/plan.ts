@@ -1,5 +1,5 @@
 import { type Check, UNIT_TESTS } from './check.ts';
-import { secondsOf } from './durations.ts';
+import { recordedSecondsOf, secondsOf } from './durations.ts';
 import type { Inputs } from './inputs.ts';
 import type { Pass, Records } from './records.ts';
 import { CLIENTS } from './suites/shared.ts';
@@ -48,12 +48,11 @@ export function needsOf(checks: readonly Check[]): string[] {
 
 /** Duration of a run of these checks, with the build and with what this machine has yet to install. */
 export function durationOf(checks: readonly Check[], records: Records): number {
-  const sum = (some: readonly Check[]): number => some.reduce((total, { name }) => total + secondsOf(name), 0);
   const { first, alone, foreground, background } = lanesOf(checks);
   const missing = needsOf(checks).filter((step) => !records.isInstalled(step));
   const installations = new Set(missing.map((step) => (CLIENTS.includes(step) ? 'clients' : step))).size;
-  const before = secondsOf('build') + installations * INSTALL_SECONDS + sum(first) + sum(alone);
-  return before + Math.max(sum(foreground), sum(background));
+  const before = secondsOf('build') + installations * INSTALL_SECONDS + recordedSecondsOf([...first, ...alone]);
+  return before + Math.max(recordedSecondsOf(foreground), recordedSecondsOf(background));
 }
 
 /** Plans to run each check that has no pass for its inputs. */
@@ -68,7 +67,8 @@ export function planAll(checks: readonly Check[], { inputs, records, isFresh, se
 
 /**
  * Plans a default run: the required checks, and then each other one that still fits into `seconds`. One that has failed
- * comes first, then those that were deferred most often, then the order of `checks` decides.
+ * comes first, then urgent ones whose paths have changed, then those that were deferred most often. Among equals, the
+ * order of `checks` decides.
  */
 export function planWithin(seconds: number, checks: readonly Check[], situation: Situation): Plan {
   const { inputs, records, isFresh } = situation;
@@ -79,11 +79,11 @@ export function planWithin(seconds: number, checks: readonly Check[], situation:
   };
   const urgencyOf = (check: Check): number => {
     const { failure, deferrals } = records.of(check.name);
-    return failure === undefined ? deferrals + (isConcerned(check) ? CONCERN_DEFERRALS : 0) : Number.MAX_VALUE;
+    if (failure !== undefined) return Number.MAX_VALUE;
+    if (!isConcerned(check)) return deferrals;
+    return check.isUrgent ? Number.MAX_SAFE_INTEGER : deferrals + CONCERN_DEFERRALS;
   };
-  const required = due.filter(
-    (check) => check.when === 'quick' || check.when === 'always' || (check.isRequired && isConcerned(check)),
-  );
+  const required = due.filter(({ when }) => when === 'quick' || when === 'always');
   const others = due.filter((check) => !required.includes(check) && check.when !== 'all');
   const optional: Check[] = [];
   const urgencies = new Map(others.map((check) => [check, urgencyOf(check)]));

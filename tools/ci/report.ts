@@ -29,8 +29,8 @@ export function failuresOf({ results, skipped }: Outcome): Check[] {
 
 /** The table of `--help`: every check, with when it runs and its recorded duration. */
 export function describeSuites(suites: readonly Suite[]): string {
-  const rowOf = ({ name, when, isRequired, shows }: Check): string => {
-    const runs = typeof when === 'string' ? when : isRequired ? 'changed' : 'in turn';
+  const rowOf = ({ name, when, isUrgent, shows }: Check): string => {
+    const runs = typeof when === 'string' ? when : isUrgent ? 'changed' : 'in turn';
     return `  ${name.padEnd(29)}${runs.padEnd(9)}${`${secondsOf(name)}`.padStart(4)} s  ${shows}`;
   };
   return [
@@ -38,7 +38,7 @@ export function describeSuites(suites: readonly Suite[]): string {
     '',
     'quick     every run needs a pass',
     'always    every run except --quick needs a pass',
-    'changed   needs a pass if its own paths have changed, otherwise in turn',
+    'changed   next if its own paths have changed, otherwise in turn',
     'in turn   if it fits into the run; first those whose own paths have changed or that were deferred most often',
     'all       only with --all, or by name',
   ].join('\n');

@@ -1,9 +1,16 @@
 import { suite } from '../check.ts';
-import { PAGES, tests, WEB } from './shared.ts';
+import { KAFKA, LINKS, PAGES, SECURITY, STORE, src, tests, WEB } from './shared.ts';
+
+// Folders of test/, as alternatives of a pattern.
+const CORE_FOLDERS = 'log|raft|replication|transport|metadata|cluster|broker|coordinator';
+const STORE_FOLDERS = 'tiering|backup|disaster-recovery';
+/** Those that `long-server-tests` leaves to other checks. */
+const OTHER_FOLDERS = `${CORE_FOLDERS}|${STORE_FOLDERS}|web|decoding|sim`;
 
 /** The runner has just made the bundle. */
 const slowTests = (listed: string, files: string): string =>
   `TEST_BUNDLED_WORKERS=true ${tests(`'--slow=${listed}' ${files}`)}`;
+const slowTestsOf = (folders: string): string => slowTests(`test/${folders}/**`, `'test/${folders}/**/*.long.ts'`);
 
 export const basics = suite('basics', 'the unit tests, the structure of the code, the package and the manual', [
   {
@@ -15,19 +22,41 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
   },
   {
     name: 'long-tests',
-    shows: 'the tests that `npm test` leaves out, except those of the web process',
+    shows: 'the tests of the log, Raft and the cluster that `npm test` leaves out',
     when: 'always',
     reads: ['test/'],
     lane: 'alone',
-    commands: [
-      slowTests('test/!(web|decoding)/**', "'test/!(sim|package|web|decoding)/**/*.long.ts' test/sim/clusters.long.ts"),
+    commands: [slowTestsOf(`@(${CORE_FOLDERS})`)],
+  },
+  {
+    name: 'long-server-tests',
+    shows: 'those of whole servers, commands and links',
+    when: [
+      ...KAFKA,
+      ...SECURITY,
+      ...LINKS,
+      ...src('server', 'cli', 'admin', 'audit', 'seed', 'diagnosis'),
+      ...['server', 'cli', 'client', 'links', 'seed', 'platforms'].map((folder) => `test/${folder}/`),
     ],
+    isUrgent: true,
+    reads: ['test/'],
+    lane: 'alone',
+    commands: [slowTests(`test/!(${OTHER_FOLDERS})/**`, `'test/!(${OTHER_FOLDERS}|package)/**/*.long.ts'`)],
+  },
+  {
+    name: 'long-store-tests',
+    shows: 'those of tiering, backups and restores',
+    when: [...STORE, ...src('backup'), ...STORE_FOLDERS.split('|').map((folder) => `test/${folder}/`)],
+    isUrgent: true,
+    reads: ['test/'],
+    lane: 'alone',
+    commands: [slowTestsOf(`@(${STORE_FOLDERS})`)],
   },
   {
     name: 'long-web-tests',
-    shows: 'the tests of the web process that `npm test` leaves out',
+    shows: 'those of the web process',
     when: [...WEB, 'test/web/', 'test/decoding/'],
-    isRequired: true,
+    isUrgent: true,
     lane: 'alone',
     commands: [
       slowTests(

@@ -29,7 +29,7 @@ export const simulator = suite('simulator', 'whole clusters on virtual time, and
     name: 'model',
     shows: 'every schedule of the Spin model',
     when: ['tools/model/'],
-    isRequired: true,
+    isUrgent: true,
     needs: ['debian'],
     commands: ['npm run --silent model'],
   },
@@ -37,7 +37,7 @@ export const simulator = suite('simulator', 'whole clusters on virtual time, and
     name: 'raft',
     shows: 'more seeds of Raft and the log',
     when: [...STORAGE, 'sim/', 'test/sim/'],
-    isRequired: true,
+    isUrgent: true,
     reads: ['test/log/', 'test/replication/'],
     lane: 'background',
     commands: [
@@ -51,7 +51,7 @@ export const simulator = suite('simulator', 'whole clusters on virtual time, and
     name: 'cluster',
     shows: 'more seeds of clusters, and saved plans',
     when: [...STORAGE, ...CLUSTER, ...KAFKA, 'sim/', 'test/sim/'],
-    isRequired: true,
+    isUrgent: true,
     lane: 'background',
     commands: [
       tests('test/sim/cluster-plans.long.ts'),
@@ -59,6 +59,14 @@ export const simulator = suite('simulator', 'whole clusters on virtual time, and
       furtherSeeds('balanced'),
       furtherSeeds('recovery'),
     ],
+  },
+  {
+    name: 'tests',
+    shows: "the simulator's own tests that `npm test` leaves out",
+    when: ['sim/', 'test/sim/', 'tools/sim'],
+    isUrgent: true,
+    lane: 'background',
+    commands: [tests("'--slow=test/sim/**' test/sim/clusters.long.ts")],
   },
   {
     name: 'store',
