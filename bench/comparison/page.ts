@@ -104,6 +104,24 @@ function latencyRows(name: string): Row[] {
   ];
 }
 
+/** The loads on one node whose CPU time is measured. */
+const ONE_NODE_LOADS = published.filter(({ setup, metrics }) => setup === 'one node' && 'cpu' in metrics);
+
+/** Geometric mean of a side's CPU time relative to Kafka's. A replay writes nothing, so its default stands for caching. */
+function meanCpu(results: Results, side: Side): string {
+  const logarithms = ONE_NODE_LOADS.map(({ name, sides }) =>
+    Math.log(
+      middle(results, name, 'cpu', sides.includes(side) ? side : 'chronik') / middle(results, name, 'cpu', 'kafka'),
+    ),
+  );
+  const mean = Math.exp(logarithms.reduce((sum, each) => sum + each) / logarithms.length);
+  if (Number.isNaN(mean)) return 'a broker fell behind';
+  const isUnsettled = ONE_NODE_LOADS.some(
+    ({ name }) => mark(results, name, 'cpu', 'kafka') + mark(results, name, 'cpu', side),
+  );
+  return `${show(100 * mean, 0)} %${isUnsettled ? ' †' : ''}`;
+}
+
 function replicationTable(results: Results): string {
   const of = (name: string, figure: string, side?: Side): number => middle(results, name, figure, side);
   const times = (producers: number): string =>
@@ -222,7 +240,12 @@ function readmeSection(results: Results): string {
       row('Sustained writes of 1 producer; by default only Chronik syncs first', 'sustained', 'throughput'),
       row(`The same on ${LIMITED_DISK}`, 'limited-disk', 'throughput'),
       row('Sustained writes if neither syncs before it acknowledges', 'sustained', 'throughput', ['caching', 'kafka']),
-      row('Their CPU time', 'sustained', 'cpu', ['caching', 'kafka']),
+      [
+        `CPU time over ${ONE_NODE_LOADS.length} loads on one node, geometric mean`,
+        meanCpu(results, 'chronik'),
+        '100 %',
+      ],
+      ['The same if neither syncs', meanCpu(results, 'caching'), '100 %'],
       row('A burst of 16 producers on three nodes', 'cluster-16', 'throughput'),
       row('The same if neither syncs', 'cluster-16', 'throughput', ['caching', 'kafka']),
       row('The same if both sync', 'cluster-16', 'throughput', ['chronik', 'flushing']),

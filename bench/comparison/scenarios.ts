@@ -67,7 +67,8 @@ const VOLUME: Metric = { unit: 'GB', digits: 1 };
 const PRODUCED = { throughput: THROUGHPUT, cpu: CPU, written: { unit: 'bytes per byte', digits: 1 } };
 
 const DEFAULTS: readonly Side[] = ['chronik', 'kafka'];
-const ALL_SETTINGS: readonly Side[] = [...DEFAULTS, 'caching', 'flushing'];
+const WITH_CACHING: readonly Side[] = [...DEFAULTS, 'caching'];
+const ALL_SETTINGS: readonly Side[] = [...WITH_CACHING, 'flushing'];
 const ONE: Producers = { producers: 1, partitions: 6 };
 const MANY: Producers = { producers: 16, partitions: 48, isKeyed: true };
 const STEADY: Producers = { producers: 1, partitions: 12 };
@@ -98,9 +99,9 @@ function compressed(name: string, setup: SetupName, producers: Producers): Scena
     name,
     title: `${setup}, 1 producer of JSON with ${producers.codec}`,
     setup,
-    sides: DEFAULTS,
+    sides: setup === 'one node' ? WITH_CACHING : DEFAULTS,
     metrics: { throughput: THROUGHPUT, cpu: CPU },
-    seconds: 35,
+    seconds: 45,
     warmUp: unthrottled((context) => produce(context, producers, 3)),
   };
 }
@@ -111,9 +112,9 @@ function fixedRate(name: string, setup: SetupName, load: Producers, megabytesPer
     name,
     title: `${nodes}, ${megabytesPerSecond} MB/s${load.codec === undefined ? '' : ` of JSON with ${load.codec}`}`,
     setup,
-    sides: DEFAULTS,
+    sides: setup === 'one node' ? WITH_CACHING : DEFAULTS,
     metrics: { p50: LATENCY, p99: LATENCY, p999: LATENCY, cpu: LOAD },
-    seconds: 50,
+    seconds: 60,
     // The higher percentiles of a short round vary too much to show a trend.
     warmUp: { settles: ['cpu', 'p50'], round: (context) => latency(context, load, megabytesPerSecond, 4) },
   };
@@ -188,7 +189,8 @@ export const scenarios: readonly Scenario[] = [
     ...ONE_NODE,
     name: 'tls',
     title: 'one node, 1 producer with TLS',
-    seconds: 35,
+    sides: WITH_CACHING,
+    seconds: 45,
     warmUp: unthrottled((context) => produce(context, { ...ONE, isEncrypted: true }, 3)),
   },
   {
@@ -213,7 +215,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'sustained',
     title: 'sustained',
     setup: 'one node',
-    sides: [...DEFAULTS, 'caching'],
+    sides: WITH_CACHING,
     metrics: { ...PRODUCED, memory: MEMORY, gigabytes: VOLUME },
     seconds: 120,
     warmUp: oneProducer.warmUp!,

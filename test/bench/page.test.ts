@@ -50,6 +50,15 @@ test('the page names the broker that is ahead: with more throughput, or with les
   assert.match(pageOf(results), /1 consumer\*\*, MB\/s .*\| Kafka \|.*\n\| CPU, s\/GB .*\| Chronik \|/);
 });
 
+test("the README's mean of the CPU time is geometric, and unknown if a broker fell behind", () => {
+  const results = completeResults();
+  results['lz4']!.sides.caching!.measured.fill({ throughput: 1, cpu: 2 / 2 ** 9 });
+  const readme = (): string => publishedFiles(results, read)['README.md']!;
+  assert.match(readme(), /over 9 loads .*\| 100 % \| 100 % \|\n\| The same if neither syncs \| 50 % \| 100 % \|/);
+  results['latency']!.sides.kafka!.measured[1] = { behind: 1 };
+  assert.match(readme(), /geometric mean \| a broker fell behind \|/);
+});
+
 test('a round that fell behind replaces the latencies, and a broker that had not settled is named', () => {
   const results = completeResults();
   results['latency']!.sides.kafka!.measured[1] = { behind: 1 };
