@@ -31,7 +31,7 @@ export async function foreignNames(
     refused.map(({ note, clusterId }) => [
       note.topic,
       new BackupError(
-        `${context.store.description} has ${note.topic} of the cluster ${clusterId}, and a restore would take the topic of this cluster (${note.clusterId}) instead. Use another folder, or add --new-cluster once if this cluster has replaced that one`,
+        `${context.store.description} has ${note.topic} of the cluster ${clusterId}, and a restore would take the topic of this cluster (${note.clusterId}) instead. Use another folder, or add --new-cluster once if this cluster has replaced that one, or if that one is only a restored copy`,
       ),
     ]),
   );
@@ -67,8 +67,9 @@ async function compareWith(
     let state: TargetState = 'empty';
     for (const target of targets.filter(({ partition }) => manifests[partition]!.segments.length > 0)) {
       const log = new RawPartition(client, target, note.topicId);
-      if ((await checkTarget(manifests[target.partition]!, log, target, context)) === 'same') return 'same';
-      state = 'unproven';
+      // Throws for other records. A partition that matches does not vouch for the others.
+      if ((await checkTarget(manifests[target.partition]!, log, target, context)) === 'same') state = 'same';
+      else if (state === 'empty') state = 'unproven';
     }
     return state;
   } catch (error) {

@@ -143,6 +143,20 @@ test('a cluster that was restored from a backup continues it, also where retenti
   await assert.rejects(first.save(), /--new-cluster/);
 });
 
+test('a partition with the saved records does not hide that another one has others', async (t) => {
+  const first = await setUp(t);
+  await done(first.cluster, 'topic create pair --partitions 2');
+  for (const partition of [0, 1]) await done(first.cluster, `produce pair --partition ${partition}`, 'a\n');
+  await first.save({ topics: ['pair'] });
+  const cluster = await startCluster(t, memoryStore());
+  const { save, restore } = backupsOf(t, cluster, first.store, 'pair');
+  await restore({ topics: ['pair'], as: undefined });
+  await done(cluster, 'produce pair --partition 1', 'of the successor\n');
+  await save();
+  await done(first.cluster, 'produce pair --partition 1', 'of the former cluster\n');
+  await assert.rejects(first.save({ topics: ['pair'] }), /--new-cluster/);
+});
+
 test('another cluster saves its other topics, and judges only its own as deleted', async (t) => {
   const first = await setUp(t);
   await first.save();
