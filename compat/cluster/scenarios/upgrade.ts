@@ -10,6 +10,7 @@ import { kafkaTool, type Run, runProgram } from '../../../test/support/system/to
 import { restart, restartGapMs, underLoad } from './failover.ts';
 import { refuses } from './refusals.ts';
 import { allInSync, ms, type Scenario } from './scenario.ts';
+import { searchUpgrade } from './search-upgrade.ts';
 
 /** A release in compat/releases/. */
 interface Release {
@@ -329,6 +330,7 @@ export const upgrades: Readonly<Record<string, Scenario>> = {
   'rolling-upgrade': rollingUpgrade(RELEASE_6),
   'rolling-upgrade-from-0.5': rollingUpgrade(RELEASE_5),
   'rolling-upgrade-from-0.4': { ...rollingUpgrade(RELEASE_4), isExtra: true },
+  'search-upgrade': searchUpgrade,
   'mixed-releases': mixedReleases(RELEASE_6),
   'mixed-releases-with-0.5': mixedReleases(RELEASE_5),
   'mixed-releases-with-0.4': { ...mixedReleases(RELEASE_4), isExtra: true },
