@@ -100,6 +100,28 @@ test('a change of a page runs only the checks that read it', () => {
   assert.deepEqual([namesOf(required), optional, deferred], ['basics/test basics/package basics/manual', [], []]);
 });
 
+for (const [file, readers] of [
+  ['sim/client/kafka-client.ts', ['simulator/seeds', 'simulator/cluster', 'basics/long-tests']],
+  ['bench/README.md', ['benchmarks/main']],
+  ['deploy/helm/chronik/values.yaml', ['deployment/image', 'deployment/kubernetes']],
+  ['ui/src/main.tsx', ['web/console', 'basics/package']],
+] as const) {
+  test(`a change of ${file} cancels only the passes of checks that read it`, () => {
+    const checkout = new Checkout();
+    checkout.pass();
+    checkout.change(file);
+    const again = namesOf(planAll(CHECKS, checkout.situation).required).split(' ');
+    assert.deepEqual(
+      readers.filter((name) => !again.includes(name)),
+      [],
+    );
+    assert.deepEqual(
+      again.filter((name) => /^(storage|cluster|protocol|releases)\//.test(name)),
+      [],
+    );
+  });
+}
+
 for (const module of ['log', 'raft', 'replication']) {
   test(`a change of ${module}/ gets kills, chaos, an upgrade and the simulator within the budget`, () => {
     const checkout = new Checkout();

@@ -11,7 +11,7 @@ export interface Check {
   readonly when: 'quick' | 'always' | 'all' | readonly string[];
   /** With a list of paths: after a change of these, the check comes before others, however often they were deferred. */
   readonly isUrgent?: true;
-  /** Paths of the pages and test files that it reads. All other files count as inputs of every check. */
+  /** Paths that it reads, beyond those in `when` and the inputs of every check; see `inputs.ts`. */
   readonly reads?: readonly string[];
   /** Bash commands, run until one fails. `$SEED` is the seed of the run. */
   readonly commands: readonly string[];
@@ -33,7 +33,12 @@ export interface Suite {
 /** The check with the README's test command. It runs first, and its passes are never reused. */
 export const UNIT_TESTS = 'basics/test';
 
-/** Makes a suite, and puts its name before those of its checks. */
-export function suite(name: string, shows: string, checks: readonly Check[]): Suite {
-  return { name, shows, checks: checks.map((check) => ({ ...check, name: `${name}/${check.name}` })) };
+/** Makes a suite, and puts its name before those of its checks. All of them read `reads`. */
+export function suite(name: string, shows: string, checks: readonly Check[], reads: readonly string[] = []): Suite {
+  const own = (check: Check): Check => ({
+    ...check,
+    name: `${name}/${check.name}`,
+    reads: [...reads, ...(check.reads ?? [])],
+  });
+  return { name, shows, checks: checks.map(own) };
 }

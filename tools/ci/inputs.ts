@@ -5,8 +5,11 @@ import { release } from 'node:os';
 import { join } from 'node:path';
 import type { Check } from './check.ts';
 
-/** Pages and test files, which are inputs only of the checks that name them. */
-const READ_BY_FEW = /^([A-Z]+\.md|docs\/.*\.md|docs\/images\/.*|test\/.*\.(test|long)\.ts|tools\/ci\/durations\.json)$/;
+/** Pages, test files and the folders that a server does not run: inputs only of the checks that name them. */
+const READ_BY_FEW =
+  /^([A-Z]+\.md|docs\/.*\.md|docs\/images\/.*|test\/.*\.(test|long)\.ts|tools\/ci\/durations\.json|(sim|bench|deploy|ui|examples|\.github)\/.*)$/;
+/** Many checks take their random numbers from the simulator. */
+const READ_BY_ALL = 'sim/world/random.ts';
 /** Variables that change what the server or a check does. */
 const VARIABLES =
   /^(CHRONIK_|KAFKA_|TEST_|COMPAT_|CONTRACT_|NODE_OPTIONS$|TZ$|CHROMIUM$|PARENT_CGROUP$)|(RELEASE|_SEEDS|_PROCEDURES)$/;
@@ -36,19 +39,21 @@ export class Inputs {
   of({ when, reads = [], commands }: Check): Fingerprint {
     const isBelow = (paths: readonly string[], file: string): boolean => paths.some((path) => file.startsWith(path));
     const paths = typeof when === 'string' ? [] : when;
-    const inputs = this.#files.filter(([file]) => !READ_BY_FEW.test(file) || isBelow([...reads, ...paths], file));
+    const inputs = this.#files.filter(
+      ([file]) => !READ_BY_FEW.test(file) || isBelow([READ_BY_ALL, ...reads, ...paths], file),
+    );
     return {
       inputs: hash('sha256', JSON.stringify([this.#machine, commands, inputs])),
       concerns: hash('sha256', JSON.stringify(inputs.filter(([file]) => file === '' || isBelow(paths, file)))),
     };
   }
+}
 
-  /** A seed that changes with the code, but not with a page, so that an interrupted run continues with the same one. */
-  get seed(): number {
-    const code = this.#files.filter(([file]) => !READ_BY_FEW.test(file));
-    // 28 bits, so that a range of seeds stays within the 31 bits that the clients' generators take.
-    return Number.parseInt(hash('sha256', JSON.stringify(code)).slice(0, 7), 16);
-  }
+/** The seed of --all. It changes with the release only, so that an edit keeps the passes of other checks. */
+export function seedOfRelease(root: string = '.'): number {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  // 28 bits, so that a range of seeds stays within the 31 bits that the clients' generators take.
+  return Number.parseInt(hash('sha256', version).slice(0, 7), 16);
 }
 
 /** What cannot be listed or read gets a random hash, and so counts as changed. */

@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Check } from './check.ts';
 import { CheckRunner } from './check-runner.ts';
 import { saveDurations } from './durations.ts';
-import { Inputs } from './inputs.ts';
+import { Inputs, seedOfRelease } from './inputs.ts';
 import { perform } from './perform.ts';
 import { BUDGET_SECONDS, durationOf, LIMIT_SECONDS, needsOf, type Plan, planAll, planWithin } from './plan.ts';
 import { Records } from './records.ts';
@@ -118,13 +118,13 @@ const command = new Command('.ci/run')
     addChecks,
   )
   .addOption(new Option('--quick', 'a verdict in 10 minutes, without Java, Go or root').conflicts('all'))
-  .option('--all', 'run every check, with new seeds; the same command continues an interrupted run')
+  .option('--all', 'run every check, with the seeds of this release; the same command continues an interrupted run')
   .option('--fit', 'of the named checks, run only those that a default run would choose if it had no others')
   .option('--fresh', 'ignore all recorded passes')
   .option('--plan', 'print the checks that would run, and end')
   .option(
     '--seed <number>',
-    `first seed of simulators and faults (default: ${FIXED_SEED}; with --all, from the hash of the code)`,
+    `first seed of simulators and faults (default: ${FIXED_SEED}; with --all, from the version)`,
     parseSeed,
   )
   .option('--without <name>', 'leave out a suite or check that cannot run on this machine; can be repeated', addChecks)
@@ -143,7 +143,7 @@ if (named.length > 0 && (options.all || options.quick || options.release || opti
   command.error('error: names cannot be combined with --quick, --all, --release or --save-durations');
 const records = new Records();
 const inputs = new Inputs();
-const wantedSeed = options.seed ?? (options.all ? inputs.seed : undefined);
+const wantedSeed = options.seed ?? (options.all ? seedOfRelease() : undefined);
 
 if (options.release) verifyRelease();
 else if (options.saveDurations) {

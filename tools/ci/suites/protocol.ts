@@ -6,6 +6,7 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
     name: 'some-clients',
     shows: 'one real client for each check, and raw requests with recorded answers',
     when: 'always',
+    reads: ['deploy/alerts.yaml'],
     needs: CLIENTS,
     commands: [
       'node compat/run.ts protocol/clients --jobs 3 --sample --skip java-tools,java-connect',
@@ -16,6 +17,7 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
     name: 'clients',
     shows: "all real clients, Kafka's tools and Kafka Connect",
     when: [...KAFKA, 'compat/clients/', 'compat/protocol/clients'],
+    reads: ['deploy/alerts.yaml'],
     needs: CLIENTS,
     commands: ['node compat/run.ts protocol/clients --jobs 3'],
   },

@@ -1,7 +1,7 @@
 import { suite } from '../check.ts';
 import { CLIENTS, CLUSTER, STORAGE, STORE, scenarios, src, WAY_BACK } from './shared.ts';
 
-const INTERFACE_PAGES = ['docs/command-reference.md', 'docs/metrics.md'];
+const INTERFACE_PAGES = ['docs/command-reference.md', 'docs/metrics.md', 'deploy/helm/chronik/values.schema.json'];
 
 export const releases = suite('releases', 'compatibility with earlier releases', [
   {
