@@ -99,9 +99,10 @@ export class KafkaClient {
       for (const { name, topicId, errorCode, partitions } of response.topics) {
         if (name === null || errorCode !== ErrorCode.NONE) continue;
         const known = this.topics.get(name);
-        const views: PartitionView[] = [];
+        // A node that is cut off can name fewer partitions than the topic has.
+        const views: PartitionView[] = known?.topicId === topicId ? [...known.partitions] : [];
         for (const { partitionIndex, leaderId, leaderEpoch, replicaNodes } of partitions) {
-          const before = known?.topicId === topicId ? known.partitions[partitionIndex] : undefined;
+          const before = views[partitionIndex];
           const isOlder = before !== undefined && leaderEpoch < before.leaderEpoch;
           views[partitionIndex] = isOlder ? before : { leaderId, leaderEpoch, replicas: replicaNodes };
         }
