@@ -123,7 +123,7 @@ export {
   partitionKey,
   type TopicPartition,
 } from './partitions/partition-offsets.ts';
-export { firstRecord, sendBatch, sendRecords } from './partitions/partition-records.ts';
+export { firstRecord, sendRecords } from './partitions/partition-records.ts';
 export { type PartitionSize, partitionSizes } from './partitions/partition-sizes.ts';
 export { type AbortedProducer, type RawBatches, RawPartition, requireRestore } from './partitions/raw-batches.ts';
 export {
@@ -145,3 +145,4 @@ export { Fetcher, LOAD_WAIT_MS } from './reading/fetcher.ts';
 export { gapStart, LONG_GAP_OFFSETS } from './reading/gap-start.ts';
 export type { ReadNetwork } from './reading/leaders.ts';
 export { type AbortedTransaction, TransactionBatches } from './reading/transaction-batches.ts';
+export { sendBatch } from './writing/batch-writer.ts';

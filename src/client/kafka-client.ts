@@ -150,10 +150,9 @@ export class KafkaClient {
       try {
         return await work();
       } catch (error) {
-        const isPassing = error instanceof KafkaError ? isRetriable(error.code) : isConnectionError(error);
         const allowedMs = error instanceof NobodyAnswersError ? Math.min(NOBODY_MS, timeoutMs) : timeoutMs;
         if (this.#closing.signal.aborted) throw error;
-        if (!isPassing || this.clock.monotonicMs() - startMs + delayMs > allowedMs) throw error;
+        if (!isTransient(error) || this.clock.monotonicMs() - startMs + delayMs > allowedMs) throw error;
         await sleep(this.clock, delayMs);
       }
     }
@@ -207,6 +206,11 @@ function firstToAnswer(
     };
     tryNext();
   });
+}
+
+/** Whether {@link KafkaClient.retry} tries again after this error. */
+export function isTransient(error: unknown): boolean {
+  return error instanceof KafkaError ? isRetriable(error.code) : isConnectionError(error);
 }
 
 export function isConnectionError(error: unknown): boolean {

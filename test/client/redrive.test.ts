@@ -13,10 +13,10 @@ import {
   KafkaClient,
   KafkaError,
   redriveDeadLetters,
+  sendBatch,
   sendRecords,
   visibleRecords,
 } from '../../src/client/index.ts';
-import { sendBatch } from '../../src/client/partitions/partition-records.ts';
 import { ApiKey, buildBatch, ErrorCode, type OffsetCommitRequest } from '../../src/protocol/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -149,7 +149,8 @@ test('progress applies to a copy that has the same letters in other batches', as
 test('progress without the checksum of a record applies to a copy with the same batch', async () => {
   await create('former');
   await create('former.dead');
-  const fill = () => sendRecords(kafka, { topic: 'former.dead', partition: 0 }, lettersFor('former', 'a'));
+  const batch = buildBatch(lettersFor('former', 'a'), { producerId: 78, producerEpoch: 0, baseSequence: 0 });
+  const fill = () => sendBatch(kafka, { topic: 'former.dead', partition: 0 }, batch);
   await fill();
   await redrive('former.dead');
   const restore = await replace('former.dead', (metadata) => metadata.split(' ').slice(0, 2).join(' '));

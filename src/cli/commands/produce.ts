@@ -1,10 +1,9 @@
 import type { Readable } from 'node:stream';
-import { Producer } from '@platformatic/kafka';
 import { type Command, Option } from 'commander';
-import { noPartition } from '../../client/index.ts';
+import { type KafkaClient, noPartition, sendBatch } from '../../client/index.ts';
+import { Compression as Codec } from '../../protocol/index.ts';
 import { acksOption, type Compression, compressionOption, nameValue, wholeNumber } from '../arguments.ts';
 import { registryOption } from '../connection/registry.ts';
-import { clientOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, explain, UsageError } from '../failure.ts';
 import { note, printJson } from '../output/output.ts';
@@ -14,10 +13,12 @@ import { delimiter, separator } from '../records/escapes.ts';
 import { checkedRecords, openInput, type ProduceInput } from '../records/produce-input.ts';
 import type { CodingOptions, RecordEncoder } from '../records/record-coding.ts';
 import { INPUT_FORMATS, type InputFormat, type InputOptions, type InputRecord } from '../records/record-input.ts';
-import { DELIVERY_MS, type Destination, type RecordProducer, RecordSender } from '../records/record-sender.ts';
+import { type Destination, RecordSender, type SendBatch } from '../records/record-sender.ts';
 import { checkEncoding } from '../records/text-input.ts';
 
-const RETRY_MS = 250;
+/** How long a batch is sent again, like Kafka's delivery.timeout.ms. */
+const DELIVERY_MS = 120_000;
+const CODECS = { none: Codec.None, gzip: Codec.Gzip, snappy: Codec.Snappy, lz4: Codec.Lz4, zstd: Codec.Zstd };
 /** Retries after which the reason is shown; an election needs fewer. */
 const SILENT_RETRIES = 4;
 
@@ -81,7 +82,7 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
     .addOption(registryOption())
     .addOption(compressionOption())
     .addOption(acksOption())
-    .option('--idempotent', 'never write a record twice, also when a request is sent again')
+    .option('--idempotent', 'store no record twice when a request is sent again; always on with --acks all')
     .addHelpText(
       'after',
       String.raw`
@@ -104,7 +105,7 @@ async function produce(topic: string, options: ProduceOptions, standardInput: Re
   if (options.idempotent === true && options.acks !== -1) throw new UsageError('--idempotent needs --acks all');
   const input = openInput(options.file, standardInput);
   if (input.kind === 'terminal') note('Type records, one a line; Ctrl-D ends the input.');
-  const sent = await produceAll(topic, options, input, inputOptions);
+  const sent = await withKafka(options, (client) => produceAll(client, topic, options, input, inputOptions));
   if (options.output === 'json') printJson({ topic, sent });
   else note(`sent ${sent} record${sent === 1 ? '' : 's'} to ${topic}`);
 }
@@ -151,6 +152,7 @@ function readingOptions(options: ProduceOptions): InputOptions {
 }
 
 async function produceAll(
+  client: KafkaClient,
   topic: string,
   options: ProduceOptions,
   input: ProduceInput,
@@ -158,20 +160,23 @@ async function produceAll(
 ): Promise<number> {
   let found: Promise<Destination> | undefined;
   const check = async (records: readonly InputRecord[]): Promise<void> => {
-    found ??= withKafka(options, (client) => findDestination(client, topic, options.acks));
+    found ??= findDestination(client, topic);
     checkRecords(records, await found, options);
   };
   const progress = new Progress('sent');
   let sent = 0;
-  let producer: RecordProducer | undefined;
   let sender: RecordSender | undefined;
   try {
     for await (const records of checkedRecords(input, inputOptions, check)) {
-      producer ??= createProducer(options);
-      sender ??= new RecordSender(producer, await found!, (more) => {
-        sent += more;
-        progress.count(more);
-      });
+      sender ??= new RecordSender(
+        batchSender(client, topic, options),
+        await found!,
+        CODECS[options.compression],
+        (more) => {
+          sent += more;
+          progress.count(more);
+        },
+      );
       for (const record of records) await sender.add(record);
     }
     await sender?.flush();
@@ -185,28 +190,26 @@ async function produceAll(
     throw error;
   } finally {
     progress.end();
-    await producer?.close();
   }
 }
 
-function createProducer(options: ProduceOptions): RecordProducer {
+/** Returns a function that sends batches, and says why if it has to keep trying. */
+function batchSender(client: KafkaClient, topic: string, { acks, bootstrap }: ProduceOptions): SendBatch {
   let shown = '';
-  const retryDelay = (_client: object, _operation: string, attempt: number, _retries: number, error: Error): number => {
-    const reason = attempt > SILENT_RETRIES ? explain(error, options.bootstrap) : shown;
-    if (reason !== shown) note(`${reason}; trying again for up to ${DELIVERY_MS / 1_000} seconds`);
-    shown = reason;
-    return RETRY_MS;
+  return (partition, batch) => {
+    let retries = 0;
+    const onRetry = (error: unknown): void => {
+      // Other partitions have the same trouble.
+      const reason =
+        ++retries > SILENT_RETRIES ? explain(error, bootstrap).replace(`${topic}-${partition}: `, '') : shown;
+      if (reason !== shown) note(`${reason}; trying again for up to ${DELIVERY_MS / 1_000} seconds`);
+      shown = reason;
+    };
+    return sendBatch(client, { topic, partition }, batch, { acks, retryMs: DELIVERY_MS, onRetry });
   };
-  return new Producer<Buffer, Buffer, Buffer, Buffer>({
-    ...clientOptions(options),
-    retries: DELIVERY_MS / RETRY_MS,
-    retryDelay,
-    compression: options.compression,
-    idempotent: options.idempotent ?? false,
-  });
 }
 
-/** Rejects oversized records, and nonexistent partitions, which the client library would map to other partitions. */
+/** Rejects oversized records and nonexistent partitions. */
 function checkRecords(
   records: readonly InputRecord[],
   { topic, partitions, batchBytesMax = Number.POSITIVE_INFINITY }: Destination,

@@ -16,7 +16,7 @@ const MESSAGES: Readonly<Record<number, string>> = {
 };
 
 /** Describes the topic once its partitions have leaders. A missing topic is created, if the broker does that. */
-export async function findDestination(client: KafkaClient, topic: string, acks: number): Promise<Destination> {
+export async function findDestination(client: KafkaClient, topic: string): Promise<Destination> {
   const request = { topics: [{ name: topic }], allowAutoTopicCreation: true };
   let unknowns = 0;
   const { isInternal, partitions } = await client.retry(async (): Promise<MetadataResponseTopic> => {
@@ -33,5 +33,5 @@ export async function findDestination(client: KafkaClient, topic: string, acks: 
   // A user with Write may lack DescribeConfigs. The broker checks the size then.
   const described = await describeSettings(client, [resource], ['max.message.bytes']).catch(() => undefined);
   const limit = described?.[0]?.find(({ name }) => name === 'max.message.bytes')?.value;
-  return { topic, partitions: partitions.length, acks, batchBytesMax: limit == null ? undefined : Number(limit) };
+  return { topic, partitions: partitions.length, batchBytesMax: limit == null ? undefined : Number(limit) };
 }

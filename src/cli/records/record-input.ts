@@ -176,9 +176,13 @@ function fieldReader(options: InputOptions): (line: Line) => RecordContent {
     throw new CommandError(`line ${number} is no ${options.encoding}: ${text.slice(0, 60)}`);
   };
   return (line) => {
-    const at = separator === undefined ? -1 : line.bytes.indexOf(separator);
-    if (at < 0) return { key: null, value: field(line.bytes, line), headers: [] };
-    const value = line.bytes.subarray(at + separator!.length);
+    if (separator === undefined) return { key: null, value: field(line.bytes, line), headers: [] };
+    const at = line.bytes.indexOf(separator);
+    if (at < 0)
+      throw new CommandError(
+        `line ${line.number} lacks the key separator ${JSON.stringify(options.keySeparator)}: check --key-separator; for a record without a key, write the text of --null as its key`,
+      );
+    const value = line.bytes.subarray(at + separator.length);
     return { key: field(line.bytes.subarray(0, at), line), value: field(value, line), headers: [] };
   };
 }

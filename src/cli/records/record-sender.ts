@@ -1,11 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { MessageToProduce, Producer } from '@platformatic/kafka';
-import { partitionForKey } from '../../protocol/index.ts';
-import { CommandError } from '../failure.ts';
+import { batchHeader, buildBatch, type Compression, partitionForKey } from '../../protocol/index.ts';
 import type { RecordContent } from './record.ts';
 
-export type RecordProducer = Producer<Buffer, Buffer, Buffer, Buffer>;
-type Message = MessageToProduce<Buffer, Buffer, Buffer, Buffer>;
+/** Resolves when the broker has acknowledged the batch. */
+export type SendBatch = (partition: number, batch: Buffer) => Promise<unknown>;
+type Message = RecordContent & { readonly timestamp: bigint };
 
 /** Maximum number of records in a batch. */
 const BATCH_RECORDS = 1_000;
@@ -15,21 +13,18 @@ const BATCH_BYTES = 512 * 1024;
 const BUFFERED_BYTES = 32 * 1024 * 1024;
 /** Delay before a partial batch is sent, in milliseconds. */
 const LINGER_MS = 10;
-/** Timeout for a batch including its retries, like Kafka's delivery.timeout.ms. */
-export const DELIVERY_MS = 120_000;
 const BATCH_HEADER_BYTES = 61;
 /** Upper bound for a record's lengths, offset, timestamp and attributes. */
 const RECORD_OVERHEAD_BYTES = 36;
 const HEADER_OVERHEAD_BYTES = 10;
-/** Maximum timestamp delta within a batch; the client library encodes larger ones wrongly. */
-const TIME_DIFFERENCE_MS_MAX = 2n ** 31n - 1n;
+/** A record with a timestamp beyond this gets a batch of its own, since the differences in a batch are numbers. */
+const TIMESTAMP_MS_MAX = 2n ** 51n;
 
 export interface Destination {
   readonly topic: string;
   readonly partitions: number;
   /** The topic's max.message.bytes, if it is known. */
   readonly batchBytesMax: number | undefined;
-  readonly acks: number;
 }
 
 /** The queued records of one partition; `sending` is the batch in flight. */
@@ -37,8 +32,6 @@ interface Queue {
   readonly partition: number;
   messages: Message[];
   bytes: number;
-  /** Timestamp of the first queued message. */
-  firstTimestamp: bigint;
   sending: Promise<void> | undefined;
 }
 
@@ -47,7 +40,8 @@ interface Queue {
  * and a leader change in one partition does not delay the others.
  */
 export class RecordSender {
-  readonly #producer: RecordProducer;
+  readonly #sendBatch: SendBatch;
+  readonly #compression: Compression;
   readonly #destination: Destination;
   readonly #onSent: (records: number) => void;
   readonly #queues = new Map<number, Queue>();
@@ -58,8 +52,14 @@ export class RecordSender {
   #linger: NodeJS.Timeout | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(producer: RecordProducer, destination: Destination, onSent: (records: number) => void) {
-    this.#producer = producer;
+  constructor(
+    sendBatch: SendBatch,
+    destination: Destination,
+    compression: Compression,
+    onSent: (records: number) => void,
+  ) {
+    this.#sendBatch = sendBatch;
+    this.#compression = compression;
     this.#destination = destination;
     this.#onSent = onSent;
     this.#batchBytes = Math.min(BATCH_BYTES, destination.batchBytesMax ?? BATCH_BYTES);
@@ -74,12 +74,12 @@ export class RecordSender {
     if (
       queue.messages.length >= BATCH_RECORDS ||
       BATCH_HEADER_BYTES + queue.bytes + bytes > this.#batchBytes ||
-      (queue.messages.length > 0 && isFar(timestamp, queue.firstTimestamp))
+      isExtreme(timestamp) ||
+      isExtreme(queue.messages[0]?.timestamp ?? 0n)
     ) {
       await this.#send(queue);
     }
-    if (queue.messages.length === 0) queue.firstTimestamp = timestamp;
-    queue.messages.push(this.#message(record, timestamp, queue.partition));
+    queue.messages.push({ ...record, timestamp });
     queue.bytes += bytes;
     this.#bufferedBytes += bytes;
     if (this.#bufferedBytes > BUFFERED_BYTES) await this.flush();
@@ -107,7 +107,7 @@ export class RecordSender {
     queue.messages = [];
     queue.bytes = 0;
     if (this.#failure !== undefined) return;
-    queue.sending = this.#deliver(messages)
+    queue.sending = this.#deliver(queue.partition, messages)
       .then(
         () => this.#onSent(messages.length),
         (error: unknown) => {
@@ -135,44 +135,27 @@ export class RecordSender {
   #queue(partition: number): Queue {
     let queue = this.#queues.get(partition);
     if (queue === undefined) {
-      queue = { partition, messages: [], bytes: 0, firstTimestamp: 0n, sending: undefined };
+      queue = { partition, messages: [], bytes: 0, sending: undefined };
       this.#queues.set(partition, queue);
     }
     return queue;
   }
 
-  /** Sends a batch with an overall timeout: the library only counts attempts, and each can take long. */
-  async #deliver(messages: Message[]): Promise<void> {
-    const { acks, topic } = this.#destination;
-    const late = new AbortController();
-    const limit = sleep(DELIVERY_MS, undefined, { signal: late.signal }).then(() => {
-      throw new CommandError(
-        `no acknowledgement from the leader of ${topic}-${messages[0]!.partition} in ${DELIVERY_MS / 1_000} seconds`,
-      );
-    });
-    try {
-      await Promise.race([this.#producer.send({ messages, acks }), limit]);
-    } finally {
-      late.abort();
-      limit.catch(() => undefined);
-    }
-  }
-
-  #message({ key, value, headers }: RecordContent, timestamp: bigint, partition: number): Message {
-    const message: Message = { topic: this.#destination.topic, partition, timestamp };
-    if (key !== null) message.key = key;
-    if (value !== null) message.value = value;
-    // Separate buffers as keys allow repeated header names. The library's encoder accepts null, unlike its type.
-    if (headers.length > 0) {
-      message.headers = new Map(headers.map(([name, content]) => [Buffer.from(name), content as Buffer]));
-    }
-    return message;
+  async #deliver(partition: number, messages: readonly Message[]): Promise<void> {
+    const records = messages.map(({ key, value, headers, timestamp }) => ({
+      key,
+      value,
+      headers: headers.map(([name, content]) => ({ key: name, value: content })),
+      timestamp: isExtreme(timestamp) ? 0 : Number(timestamp),
+    }));
+    const batch = buildBatch(records, { compression: this.#compression });
+    if (isExtreme(messages[0]!.timestamp)) batchHeader.setExactTimestamp(batch, messages[0]!.timestamp);
+    await this.#sendBatch(partition, batch);
   }
 }
 
-function isFar(a: bigint, b: bigint): boolean {
-  const difference = a - b;
-  return difference > TIME_DIFFERENCE_MS_MAX || difference < -TIME_DIFFERENCE_MS_MAX;
+function isExtreme(timestamp: bigint): boolean {
+  return timestamp > TIMESTAMP_MS_MAX || timestamp < -TIMESTAMP_MS_MAX;
 }
 
 /** Upper bound for a record's size in a batch. */

@@ -21,6 +21,7 @@ export interface ClusterAddress extends BrokerAddress {
 
 const CONNECT_TIMEOUT_MS = 5_000;
 const REQUEST_TIMEOUT_MS = 30_000;
+const NOTHING = Buffer.alloc(0);
 const READ_BYTES = 256 * 1024;
 /** Fraction of the session lifetime after which the client reauthenticates (KIP-368). */
 const LOGIN_PART = 0.8;
@@ -171,7 +172,10 @@ export class BrokerConnection {
     return version >= Math.max(theirs.minVersion, api.minVersion) ? version : undefined;
   }
 
-  /** Sends one request and resolves with the response. `versionMax` is the newest version that the caller can use. */
+  /**
+   * Sends one request and resolves with the response, or with nothing once a Produce with `acks` 0 is written.
+   * `versionMax` is the newest version that the caller can use.
+   */
   async ask<Request, Input, Response, Output>(
     api: Api<Request, Input, Response, Output>,
     body: Input,
@@ -245,12 +249,15 @@ export class BrokerConnection {
     writer.nullableString(this.#clientId);
     if (api.requestHeaderVersion(version) >= 2) writeHeaderTags(writer);
     api.writeRequest(writer, body, version);
+    const hasResponse = api.name !== 'Produce' || (body as { readonly acks: number }).acks !== 0;
     const timer = setTimeout(() => this.#fail('silent', `no answer in ${timeoutMs} ms`), timeoutMs);
     try {
       const answer = await new Promise<Buffer>((resolve, reject) => {
         this.#waiting.set(correlationId, { resolve, reject });
         for (const chunk of writer.takeFrame()) this.#socket.write(chunk);
+        if (!hasResponse) this.#socket.write(NOTHING, (error) => error ?? resolve(NOTHING));
       });
+      if (!hasResponse) return undefined as Response;
       const reader = new Reader(answer, { position: 4 });
       if (api.responseHeaderVersion(version) >= 1) reader.skipTags();
       return api.readResponse(reader, version);

@@ -1,19 +1,14 @@
-import { produceApi } from '../../protocol/generated/produce.ts';
 import { buildBatch, Compression, ErrorCode, type KafkaRecord, type RecordInput } from '../../protocol/index.ts';
-import type { KafkaConnection } from '../connection/broker-connection.ts';
 import { KafkaError, RefusedRecordsError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import { type ReadPosition, visibleRecords } from '../reading/fetched.ts';
 import { Fetcher } from '../reading/fetcher.ts';
-import { groupByLeader, partitionKey, type TopicPartition } from './partition-offsets.ts';
+import { sendBatch } from '../writing/batch-writer.ts';
+import type { TopicPartition } from './partition-offsets.ts';
 
 const FETCH_BYTES = 1024 * 1024;
 /** Limits the search for a record behind aborted transactions. */
 const FETCHES_MAX = 16;
-/** The last version that names topics instead of their ids. */
-const PRODUCE_VERSION_MAX = 12;
-const ACKS_ALL = -1;
-const PRODUCE_TIMEOUT_MS = 30_000;
 /** Maximum size of the keys, values and headers in a batch of several records. */
 const SENT_BYTES = 512 * 1024;
 
@@ -39,7 +34,7 @@ export async function firstRecord(
   return undefined;
 }
 
-/** Appends records to a partition and returns their offsets. A retry may write duplicates. */
+/** Appends records to a partition once, and returns their offsets. */
 export async function sendRecords(
   client: KafkaClient,
   to: TopicPartition,
@@ -119,33 +114,4 @@ function sizeOf({ key, value, headers = [] }: RecordInput): number {
 
 function isTooLarge(error: unknown): error is KafkaError {
   return error instanceof KafkaError && error.is(ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE);
-}
-
-/** Appends a batch and returns its first offset. A retry may write a duplicate. */
-export function sendBatch(client: KafkaClient, to: TopicPartition, records: Buffer): Promise<number> {
-  const { topic, partition } = to;
-  const request = {
-    acks: ACKS_ALL,
-    timeoutMs: PRODUCE_TIMEOUT_MS,
-    topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
-  };
-  return client.retry(async () => {
-    const leader = await leaderOf(client, to);
-    const { responses } = await leader.ask(produceApi, request, PRODUCE_VERSION_MAX);
-    const { errorCode, errorMessage, recordErrors, baseOffset } = responses[0]!.partitionResponses[0]!;
-    if (errorCode === ErrorCode.NONE) return baseOffset;
-    const subject = `${topic}-${partition}`;
-    if (recordErrors.length === 0) throw new KafkaError(errorCode, errorMessage, subject);
-    const faults = recordErrors.map(
-      (each) => [each.batchIndex, each.batchIndexErrorMessage ?? 'it is invalid'] as const,
-    );
-    throw new RefusedRecordsError(errorCode, errorMessage, subject, new Map(faults));
-  });
-}
-
-async function leaderOf(client: KafkaClient, partition: TopicPartition): Promise<KafkaConnection> {
-  const leaders = await groupByLeader(client, [partition], (_, { code }) => {
-    throw new KafkaError(code, undefined, partitionKey(partition));
-  });
-  return client.broker([...leaders.keys()][0]!);
 }

@@ -150,6 +150,13 @@ export function copyProducerId(from: Buffer, to: Buffer): void {
   updateCrc(to, 0);
 }
 
+/** For a batch of one record: sets a timestamp that a number cannot hold, and updates the CRC. */
+export function setExactTimestamp(batch: Buffer, timestampMs: bigint): void {
+  batch.writeBigInt64BE(timestampMs, 27);
+  batch.writeBigInt64BE(timestampMs, 35);
+  updateCrc(batch, 0);
+}
+
 /** Replaces the producer and updates the CRC; -1 for all: none. */
 export function setProducer(buffer: Buffer, at: number, id: number | bigint, epoch: number, sequence: number): void {
   if (typeof id === 'bigint') buffer.writeBigInt64BE(id, at + 43);

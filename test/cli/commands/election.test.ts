@@ -24,7 +24,7 @@ function find(...responses: (readonly [topic: number, ...partitions: number[]])[
     },
     open: async () => ({ isOpen: true, ask }) as unknown as KafkaConnection,
   });
-  return findDestination(client, 'orders', -1);
+  return findDestination(client, 'orders');
 }
 
 test('produce asks again while its topic is being created or a partition has no leader', async () => {

@@ -92,6 +92,15 @@ test('separators can be given as escape sequences', async () => {
   }
 });
 
+test('a line without the key separator is an error, and nothing of the input is sent', async () => {
+  await commands.produce(['keyless'], 'before\n');
+  await assert.rejects(
+    commands.produce(['keyless', '-K', '\\t'], 'a\t1\nb;2\n'),
+    /^CommandError: line 2 lacks the key separator "\\t"/,
+  );
+  assert.equal(await commands.text(['keyless']), 'before\n');
+});
+
 test('JSON that is not a record is rejected', async () => {
   for (const [line, message] of [
     ['{"orderId":7,"total":12.5}', /^line 1 has the field "orderId"/],

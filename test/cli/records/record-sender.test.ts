@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { type RecordProducer, RecordSender } from '../../../src/cli/records/record-sender.ts';
+import { RecordSender, type SendBatch } from '../../../src/cli/records/record-sender.ts';
+import { Compression, readRecords } from '../../../src/protocol/index.ts';
 
 interface Sent {
   readonly partitions: readonly (number | undefined)[];
@@ -10,27 +11,27 @@ interface Sent {
   readonly fail: (error: Error) => void;
 }
 
-function fakeProducer(): { readonly producer: RecordProducer; readonly sent: Sent[] } {
+function fakeProducer(): { readonly producer: SendBatch; readonly sent: Sent[] } {
   const sent: Sent[] = [];
-  const send = ({ messages }: Parameters<RecordProducer['send']>[0]): Promise<unknown> =>
+  const producer: SendBatch = (partition, batch) =>
     new Promise((resolve, reject) => {
       sent.push({
-        partitions: [...new Set(messages.map(({ partition }) => partition))],
-        values: messages.map(({ value }) => String(value)),
+        partitions: [partition],
+        values: [...readRecords(batch, 0, { uncompressedBytesMax: 1024 })].map(({ value }) => String(value)),
         acknowledge: () => resolve({}),
         fail: reject,
       });
     });
-  return { producer: { send } as unknown as RecordProducer, sent };
+  return { producer, sent };
 }
 
 const record = (value: string, partition: number) => ({ key: null, value: Buffer.from(value), headers: [], partition });
-const destination = { topic: 't', partitions: 2, batchBytesMax: undefined, acks: -1 };
+const destination = { topic: 't', partitions: 2, batchBytesMax: undefined };
 
 test('each partition has one batch in flight, independent of other partitions', async () => {
   const { producer, sent } = fakeProducer();
   let acknowledged = 0;
-  const sender = new RecordSender(producer, destination, (records) => {
+  const sender = new RecordSender(producer, destination, Compression.None, (records) => {
     acknowledged += records;
   });
   await sender.add(record('a', 0));
@@ -60,7 +61,7 @@ test('each partition has one batch in flight, independent of other partitions', 
 
 test('after a failure nothing more is sent, and each call rejects with its reason', async () => {
   const { producer, sent } = fakeProducer();
-  const sender = new RecordSender(producer, destination, () => undefined);
+  const sender = new RecordSender(producer, destination, Compression.None, () => undefined);
   await sender.add(record('a', 0));
   const flushed = assert.rejects(sender.flush(), /refused/);
   await setImmediate();
