@@ -30,6 +30,15 @@ export { HttpError } from './http-error.ts';
 export { IntervalTask } from './interval-task.ts';
 export { setIntervalTimer } from './interval-timer.ts';
 export { isObject } from './is-object.ts';
+export {
+  clockPattern,
+  type IsoTime,
+  isoTimeText,
+  parseIsoDate,
+  parseIsoMs,
+  parseIsoTime,
+  ZONE_PATTERN,
+} from './iso-time.ts';
 export { type JavaPattern, translateJavaPattern } from './java-pattern.ts';
 export { withoutComments } from './json-comments.ts';
 export { checkJsonLimits } from './json-limits.ts';

@@ -1,4 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { parseIsoMs } from '../base/index.ts';
 
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
@@ -60,19 +61,7 @@ export function moment(text: string, nowMs: number): number | undefined {
   const age = /^(\d+)(s|m|h|d)$/.exec(text);
   if (age !== null) return nowMs - Number(age[1]) * UNIT_MS[age[2] as keyof typeof UNIT_MS];
   if (/^\d{12,}$/.test(text)) return Number(text);
-  const date = /^(\d{4}-\d\d(?:-\d\d)?)(?:[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(Z|[+-]\d\d(?::?\d\d)?)?)?$/i.exec(
-    text,
-  );
-  if (date === null) return undefined;
-  const [, day, time, zone] = date;
-  // Reject invalid days: JavaScript would read February 31 as March 3.
-  const dayMs = Date.parse(day!);
-  if (Number.isNaN(dayMs) || !new Date(dayMs).toISOString().startsWith(day!)) return undefined;
-  const zoneText = (zone ?? 'Z')
-    .toUpperCase()
-    .replace(/^([+-]\d\d):?(\d\d)?$/, (_, hours, minutes) => `${hours}:${minutes ?? '00'}`);
-  const parsed = Date.parse(time === undefined ? day! : `${day}T${time.replace(',', '.')}${zoneText}`);
-  return Number.isNaN(parsed) ? undefined : parsed;
+  return parseIsoMs(/^\d{4}-\d\d$/.test(text) ? `${text}-01` : text);
 }
 
 const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };

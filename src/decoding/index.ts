@@ -14,6 +14,6 @@ export { type Decoded, FORMATS, type Format, type Side } from './types.ts';
 export { signedBytes, unscaled } from './values/big-numbers.ts';
 export { ByteReader } from './values/byte-reader.ts';
 export { bytesOf, describe, EncodeError, integerOf, isObject, numberText } from './values/byte-writer.ts';
-export { Decimal, exactNumber } from './values/decimal.ts';
+export { Decimal, exactNumber, NUMBER_PATTERN, quotedNumber } from './values/decimal.ts';
 export { parseJson, parseJsonAsWritten, toJson } from './values/json.ts';
-export { parseDate, parseMoment, parseTime } from './values/moments.ts';
+export { parseMoment, parseTime } from './values/moments.ts';

@@ -1,14 +1,5 @@
-import { HttpError } from '../base/index.ts';
-import {
-  bytesOf,
-  Decimal,
-  EncodeError,
-  isObject,
-  parseDate,
-  type RecordSides,
-  SIDE_FIELDS,
-  toJson,
-} from '../decoding/index.ts';
+import { HttpError, parseIsoMs } from '../base/index.ts';
+import { bytesOf, Decimal, EncodeError, isObject, type RecordSides, SIDE_FIELDS, toJson } from '../decoding/index.ts';
 import type { RecordInput } from '../protocol/index.ts';
 
 /** A record to send. */
@@ -105,8 +96,7 @@ function plainNumber(value: unknown): unknown {
 
 function timestampOf(value: unknown, fail: (message: string) => HttpError): number {
   if (value === undefined || value === null) return Date.now();
-  // Date.parse takes 30 February for a day in March, and finds a date in any text with a number.
-  const ms = typeof value === 'string' && parseDate(value.slice(0, 10)) !== undefined ? Date.parse(value) : value;
+  const ms = typeof value === 'string' ? parseIsoMs(value) : value;
   if (Number.isSafeInteger(ms)) return ms as number;
   throw fail('timestamp must be in milliseconds since 1970, or a date such as 2026-01-31T12:00:00Z');
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseIsoDate } from '../../src/base/index.ts';
 import { decimalOfBytes } from '../../src/decoding/avro/logical.ts';
-import { parseDate, parseMoment, signedBytes, unscaled } from '../../src/decoding/index.ts';
+import { parseMoment, signedBytes, unscaled } from '../../src/decoding/index.ts';
 import { scaled } from '../../src/decoding/values/big-numbers.ts';
 import { dateText, momentText } from '../../src/decoding/values/moments.ts';
 import { daysOf, microsOf } from '../../src/web/iceberg/columns/conversions.ts';
@@ -24,7 +25,7 @@ test('dates and times are written as Date writes them, and read back', () => {
     const text = momentText(micros, 1_000_000) as string;
     assert.deepEqual([microsOf(text), parseMoment(text, 1_000_000)], [micros, micros]);
     const date = `${random.between(1_000, 10_000)}-0${random.between(1, 10)}-${random.between(27, 33)}`;
-    assert.equal(daysOf(date), parseDate(date), date);
+    assert.equal(daysOf(date), parseIsoDate(date), date);
   }
 });
 

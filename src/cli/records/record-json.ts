@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { parseIsoMs } from '../../base/index.ts';
 import { jsonLine } from '../output/output.ts';
 import type { ConsumedRecord, Header, RecordContent } from './record.ts';
 
@@ -185,12 +186,16 @@ function partitionOf(source = 'null'): number | undefined {
  */
 function timestampOf(source = 'null'): bigint | undefined {
   if (source === 'null') return undefined;
+  const ms = source.startsWith('"') ? parseIsoMs(JSON.parse(source) as string) : undefined;
+  if (ms !== undefined) return BigInt(ms);
   const digits =
     Number.isSafeInteger(Number(source)) && !source.startsWith('"') && /[.e]/i.test(source)
       ? String(Number(source))
       : /^"?(-?\d{1,19})"?$/.exec(source)?.[1];
   if (digits === undefined || BigInt.asIntN(64, BigInt(digits)) !== BigInt(digits)) {
-    throw new RecordJsonError(`: timestamp must be a whole number, not ${source.slice(0, 60)}`);
+    throw new RecordJsonError(
+      `: timestamp must be a whole number, not ${source.slice(0, 60)}; or a time such as "2026-01-31T12:00:00Z"`,
+    );
   }
   return BigInt(digits);
 }

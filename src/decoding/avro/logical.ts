@@ -1,4 +1,5 @@
 // Converts the numbers and bytes of Avro's logical types to and from JSON.
+import { parseIsoDate } from '../../base/index.ts';
 import type { Logical } from '../../schemas/index.ts';
 import {
   decimalParts,
@@ -14,7 +15,6 @@ import { ByteWriter, integerOf, isObject, numberText } from '../values/byte-writ
 import {
   dateText,
   momentText,
-  parseDate,
   parseLocalMoment,
   parseMoment,
   parseTime,
@@ -33,7 +33,7 @@ export function fromInteger(value: number | bigint, { kind, units }: Logical): u
 
 /** Returns undefined if the text is not a valid date or time of this kind. */
 export function toInteger(text: string, { kind, units }: Logical): number | bigint | undefined {
-  if (kind === 'date') return parseDate(text);
+  if (kind === 'date') return parseIsoDate(text);
   if (kind === 'time') return parseTime(text, units);
   return kind === 'timestamp' ? parseMoment(text, units) : parseLocalMoment(text, units);
 }

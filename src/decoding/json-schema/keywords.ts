@@ -1,11 +1,13 @@
 // Exact versions of the JSON Schema keywords that compare numbers. Ajv uses doubles, so it finds that 19.99 is not a
 // multiple of 0.01, and that 2^63 equals 2^63 - 1.
+
 import { isIPv4, isIPv6 } from 'node:net';
 import type { FuncKeywordDefinition, SchemaValidateFunction } from 'ajv';
+import { parseIsoDate } from '../../base/index.ts';
 import { isNumber, isObject } from '../values/byte-writer.ts';
 import { type ExactNumber, normalized } from '../values/decimal.ts';
 import { toJson } from '../values/json.ts';
-import { parseDate, parseUuid } from '../values/moments.ts';
+import { parseUuid } from '../values/moments.ts';
 
 /** Maps the objects and arrays that `withDoubles` has created to their originals. */
 const originals = new WeakMap<object, Record<string, unknown>>();
@@ -108,7 +110,7 @@ export const exactKeywords: readonly Definition[] = [
   }),
 ];
 
-const isDate = (text: string): boolean => text.length === 10 && parseDate(text) !== undefined;
+const isDate = (text: string): boolean => text.length === 10 && parseIsoDate(text) !== undefined;
 const isTime = (text: string): boolean =>
   /^([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)(\.\d+)?(Z|[+-]([01]\d|2[0-3]):[0-5]\d)$/i.test(text);
 

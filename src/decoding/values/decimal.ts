@@ -51,3 +51,12 @@ export function normalized(text: string): string {
   if (significant === '') return '0';
   return `${sign}${significant}e${Number(exponent) - fraction.length + digits.length - significant.length}`;
 }
+
+/** A number as JSON writes it, also for DuckDB. `007` is none: its zeros may have a meaning. */
+export const NUMBER_PATTERN = String.raw`-?(?:0|[1-9]\d{0,37})(?:\.\d{1,38})?(?:[eE][+-]?\d{1,2})?`;
+const NUMBER = new RegExp(`^${NUMBER_PATTERN}$`);
+
+/** The number that a string has in quotes, if it is one. */
+export function quotedNumber(text: string): ExactNumber | undefined {
+  return NUMBER.test(text) ? exactNumber(text) : undefined;
+}

@@ -1,4 +1,5 @@
-/** Converts dates and times of binary formats to and from ISO 8601 text, keeping their precision. */
+// Converts dates and times of binary formats to and from ISO 8601 text, keeping their precision.
+import { parseIsoTime } from '../../base/index.ts';
 
 const DAY_SECONDS = 86_400;
 const DAY_MS = 86_400_000;
@@ -49,35 +50,22 @@ function twoDigits(value: number): string {
   return value < 10 ? `0${value}` : String(value);
 }
 
-const DATE = String.raw`(\d{4}|[+-]\d{4,6})-(\d\d)-(\d\d)`;
-const TIME = String.raw`([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?`;
-const ONLY_DATE = new RegExp(`^${DATE}$`);
-const ONLY_TIME = new RegExp(`^${TIME}$`);
-const MOMENT = /^([^Tt]+)[Tt]([\d:.]+)(?:[Zz]|([+-])([01]\d|2[0-3]):([0-5]\d))?$/;
+const ONLY_TIME = /^([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,9}))?)?$/;
 
 /**
  * Parses an ISO 8601 timestamp; undefined if the text is invalid or more precise than the unit. A time without a zone
  * is in UTC.
  */
 export function parseMoment(text: string, unitsPerSecond: number): bigint | undefined {
-  const [, date = '', time = '', sign, hours = '0', minutes = '0'] = MOMENT.exec(text) ?? [];
-  const [days, units] = [parseDate(date), parseTime(time, unitsPerSecond)];
-  if (days === undefined || units === undefined) return undefined;
-  const offset = (sign === '-' ? -60 : 60) * (60 * Number(hours) + Number(minutes));
-  return BigInt((days * DAY_MS) / 1_000 - offset) * BigInt(unitsPerSecond) + units;
+  const time = parseIsoTime(text);
+  if (time === undefined) return undefined;
+  const seconds = Math.floor(time.ms / 1_000);
+  const units = ((time.ms - seconds * 1_000) * 1e6 + time.nanos) / (1e9 / unitsPerSecond);
+  return Number.isInteger(units) ? BigInt(seconds) * BigInt(unitsPerSecond) + BigInt(units) : undefined;
 }
 
 export function parseLocalMoment(text: string, unitsPerSecond: number): bigint | undefined {
-  return /[Tt][\d:.]+$/.test(text.slice(-30)) ? parseMoment(text, unitsPerSecond) : undefined;
-}
-
-/** Days since 1970. */
-export function parseDate(text: string): number | undefined {
-  const [, year, month, day] = (ONLY_DATE.exec(text) ?? []).map(Number);
-  const date = new Date(0);
-  date.setUTCFullYear(year!, month! - 1, day);
-  // An invalid day overflows into the next month.
-  return date.getUTCMonth() === month! - 1 ? date.getTime() / DAY_MS : undefined;
+  return parseIsoTime(text)?.hasZone === false ? parseMoment(text, unitsPerSecond) : undefined;
 }
 
 export function parseTime(text: string, unitsPerSecond: number): bigint | undefined {

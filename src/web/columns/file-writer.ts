@@ -79,6 +79,7 @@ class Layout {
       add(kind, data);
       const times = kind === 'string' ? timesOf(data.values as string[]) : undefined;
       if (times !== undefined) add('micros', { ...data, values: times.micros });
+      if (times?.hasZones === true) shape.hasZones = true;
       if (times?.nanos.some((each) => each > 0) === true) add('nanos', { ...data, values: times.nanos });
     }
     if (fields !== undefined)
@@ -124,8 +125,26 @@ class Layout {
       created_by: 'Chronik',
       metadata_length: 0,
     });
-    return Buffer.concat([writer.getBytes(), Buffer.from(MAGIC)]);
+    // The library writes no `column_orders`. They go before the byte that ends the metadata, and its length.
+    const metadata = [writer.getBytes().subarray(0, -5), columnOrders(columns.length), Buffer.of(0)];
+    const length = Buffer.alloc(4);
+    length.writeUInt32LE(metadata.reduce((sum, bytes) => sum + bytes.length, 0));
+    return Buffer.concat([...metadata, length, Buffer.from(MAGIC)]);
   }
+}
+
+/**
+ * Field 7 of FileMetaData in Thrift's compact protocol, after field 6. It says that each column has the order of its
+ * type; without it, readers must ignore the bounds.
+ */
+function columnOrders(count: number): Uint8Array {
+  const [NEXT_FIELD, LIST, STRUCT, LONG_LIST, STOP] = [0x10, 9, 12, 0xf0, 0];
+  const writer = new ByteWriter();
+  writer.appendUint8(NEXT_FIELD | LIST);
+  writer.appendUint8((count < 15 ? count << 4 : LONG_LIST) | STRUCT);
+  if (count >= 15) writer.appendVarInt(count);
+  for (let column = 0; column < count; column++) writer.appendBytes(Uint8Array.of(NEXT_FIELD | STRUCT, STOP, STOP));
+  return writer.getBytes();
 }
 
 function columnMetadata(names: string[], chunk: Chunk, at: number): Metadata['row_groups'][number]['columns'][number] {

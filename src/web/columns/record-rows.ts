@@ -39,7 +39,7 @@ export class RecordRows extends RowBuilder implements Rows {
   add({ record, isAppendTime, key, value, headers }: DecodedRecord): void {
     this.set('_partition', this.#partition);
     this.set('_offset', record.offset);
-    this.set('_timestamp', record.timestamp);
+    this.setInteger('_timestamp', record.timestamp);
     if (isAppendTime) this.set('_is_append_time', true);
     if (record.value === null) this.set('_is_tombstone', true);
     else if (value.format !== 'json' && !isUtf8(record.value)) this.set('_is_binary', true);

@@ -2,6 +2,9 @@ import { Decimal } from '../../decoding/index.ts';
 import { type ColumnData, emptyLevels, type Levels, type Value } from './levels.ts';
 import { hasRoom, isVector, LIMITS, listDepth, type Path, type Shape, shapeAt, type ValueKind } from './shape.ts';
 
+/** The largest double that 64 bits hold. */
+const INT64_MAX = 2 ** 63 - 1_024;
+
 /** A whole number that was written with a fraction or an exponent. SQL takes it for a double. */
 export class WholeDouble {
   readonly value: number;
@@ -52,6 +55,12 @@ export class RowBuilder {
   set(name: string, value: unknown): void {
     if (value === null || value === undefined) return;
     this.#add(this.shape.byName.get(name) ?? this.#newField(this.shape, name), value, this.rowCount, 1);
+  }
+
+  /** As `set`, for a number that stays in the column `integer` even beyond 2^53, because readers expect it there. */
+  setInteger(name: string, value: number): void {
+    const field = this.shape.byName.get(name) ?? this.#newField(this.shape, name);
+    this.#addCell(field, 'integer', Math.min(value, INT64_MAX), this.rowCount);
   }
 
   dataOf(path: Path, kind: ValueKind): ColumnData {

@@ -6,7 +6,7 @@ import { Decimal } from '../../decoding/index.ts';
  * - `object`: true where the value is an object; its fields have columns of their own.
  * - `integer`: up to 2^53. `double`: other doubles, and whole ones that JSON wrote as `1.0`.
  * - `digits`: the text of a number that no double equals. `bytes`: in Base64.
- * - `micros`, `nanos`: the strings as times, if all of them are times with a zone. `nanos` has the remainder.
+ * - `micros`, `nanos`: the strings as times, if all of them are times. `nanos` has the remainder.
  */
 export type Kind = ValueKind | 'micros' | 'nanos';
 export type ValueKind = (typeof VALUE_KINDS)[number];
@@ -34,6 +34,8 @@ export interface Shape<Column = Digits> {
   isAltered?: true;
   /** One of its names has a dot, so a search can take it for a part of another. */
   hasDots?: true;
+  /** Some of the times in `micros` name their zone. */
+  hasZones?: true;
 }
 
 /** Limits of a file; they keep objects whose names are data from getting a column for each name. */

@@ -158,7 +158,16 @@ test('times have the values that DuckDB gives them', async () => {
   assert.deepEqual(timesOf(texts), {
     micros: rows.getRows().map(([micros]) => Number(micros)),
     nanos: [0, 500, 789, 0],
+    hasZones: true,
   });
-  for (const text of ['2026-02-30T10:00:00Z', '2026-13-01T10:00:00Z', '2026-03-01T10:00:00', '2026-03-01'])
+  for (const text of ['2026-02-30T10:00:00Z', '2026-13-01T10:00:00Z', '2026-03-01T10', '2026-03-01'])
     assert.equal(timesOf([text]), undefined);
+});
+
+test('a footer gives the order of each column, without which readers ignore its bounds', async () => {
+  for (const count of [2, 200]) {
+    const path = fileOf([Object.fromEntries(Array.from({ length: count }, (_, at) => [`f${at}`, at]))]);
+    const rows = await duck.runAndReadAll(`select len(column_orders) from parquet_file_metadata('${path}')`);
+    assert.equal(Number(rows.getRows()[0]![0]), count + 2);
+  }
 });

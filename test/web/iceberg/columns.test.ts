@@ -430,3 +430,17 @@ test('lists and maps have the logical types of Parquet, at any depth', async () 
     'MapType()',
   ]);
 });
+
+test('times in any notation, and numbers in quotes beside numbers, get typed columns', async () => {
+  const table = newTable();
+  table.send('{"seen":"2026-03-10T09:46+02:00","local":"2026-03-10 07:45:01,5","total":"2.5","zip":"10115"}');
+  table.send('{"seen":"2026-03-10 07:47:00","local":"2026-03-10T07:46","total":100,"zip":"80331"}');
+  await table.write();
+  assert.deepEqual(
+    (await table.rows()).map(({ seen, local, total, zip, _error }) => [seen, local, total, zip, _error]),
+    [
+      ['2026-03-10 07:46:00+00', '2026-03-10 07:45:01.5', 2.5, '10115', null],
+      ['2026-03-10 07:47:00+00', '2026-03-10 07:46:00', 100, '80331', null],
+    ],
+  );
+});

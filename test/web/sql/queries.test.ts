@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { DuckDBInstance } from '@duckdb/node-api';
 import { TestSql } from './support/sql.ts';
 
 let sql: TestSql;
@@ -149,6 +153,17 @@ test('answers come as JSON, lines, CSV, Parquet or events', async () => {
   assert.match(await text('events'), /\{"rows":\[\["1","paid","9007199254740993"\],\["2"/);
   assert.match(await text('parquet'), /^PAR1.*PAR1$/s);
   assert.equal(await sql.text(`select '=1+1' as a, '-5' as b`, 'csv'), "a,b\r\n'=1+1,'-5\r\n");
+});
+
+test('Parquet has all digits of large integers, at any depth', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'chronik-parquet-'));
+  context.after(() => rm(folder, { recursive: true }));
+  const query = `select n, [{'HUGEINT': n}] as "né" from (select 18446744073709551001::hugeint as n)`;
+  const answer = await fetch(`${sql.web.url}/_sql?format=parquet&query=${encodeURIComponent(query)}`);
+  await writeFile(join(folder, 'rows.parquet'), await answer.bytes());
+  const duck = await (await DuckDBInstance.create(':memory:')).connect();
+  const rows = await duck.runAndReadAll(`select n::text, "né"[1].HUGEINT::text from '${folder}/rows.parquet'`);
+  assert.deepEqual(rows.getRows(), [['18446744073709551001', '18446744073709551001']]);
 });
 
 test('a failure is JSON, whatever format was asked for', async () => {

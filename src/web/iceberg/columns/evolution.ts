@@ -3,7 +3,7 @@ import { type Field, type Primitive, scaleOf, type Type } from '../format/schema
 import type { Columns } from '../format/table-metadata.ts';
 import { isMap, withOtherNames } from './data-names.ts';
 import { RECORD_COLUMNS, valueFields } from './record-columns.ts';
-import { isNumeric, itemOf, type Shape, type StructShape } from './shape.ts';
+import { isNumeric, isQuoted, itemOf, type Shape, type StructShape, unquoted } from './shape.ts';
 
 /** Maximum number of field ids in a table, nested ones included. */
 export const FIELDS_MAX = 1_000;
@@ -75,7 +75,7 @@ class Evolution {
   /** Undefined while the shape has no known type, and at the limit. */
   #created(shape: Shape): Type | undefined {
     if (this.lastId >= FIELDS_MAX) return undefined;
-    if (typeof shape !== 'object') return shape;
+    if (typeof shape !== 'object') return isQuoted(shape) ? 'string' : shape;
     if (shape.kind === 'struct' && !isMap(shape)) {
       const fields = this.fields([], shape);
       return fields.length === 0 ? undefined : { type: 'struct', fields };
@@ -103,7 +103,7 @@ function isTaken(columns: readonly Field[], shape: Shape): boolean {
 function takes(type: Type, shape: Shape): boolean {
   if (shape === undefined) return true;
   if (type === 'string') return shape !== 'binary';
-  if (typeof type === 'string') return typeof shape === 'string' && holds(type, shape);
+  if (typeof type === 'string') return typeof shape === 'string' && holds(type, unquoted<Primitive>(shape));
   if (typeof shape === 'string') return false;
   if (type.type === 'struct') return shape.kind === 'struct';
   if ((type.type === 'list') !== (shape.kind === 'list')) return false;
@@ -113,6 +113,7 @@ function takes(type: Type, shape: Shape): boolean {
 function holds(type: Primitive, other: Primitive): boolean {
   if (type === other || (type === 'binary' && other === 'string') || (type === 'double' && other === 'long'))
     return true;
+  if (type === 'timestamptz' && other === 'timestamp') return true;
   const [scale, otherScale] = [scaleOf(type), other === 'long' ? 0 : scaleOf(other)];
   return scale !== undefined && otherScale !== undefined && scale >= otherScale;
 }

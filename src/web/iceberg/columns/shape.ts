@@ -1,9 +1,27 @@
-import { Decimal, isObject } from '../../../decoding/index.ts';
+import { parseIsoTime } from '../../../base/index.ts';
+import { Decimal, isObject, quotedNumber } from '../../../decoding/index.ts';
 import { DECIMAL_DIGITS, decimal, type Primitive, scaleOf } from '../format/schema.ts';
 import { daysOf, microsOf } from './conversions.ts';
 
 /** The type that a schema or some values call for, without field ids. Undefined: nothing is known yet. */
-export type Shape = Primitive | StructShape | { readonly kind: 'list' | 'map'; readonly item: Shape } | undefined;
+export type Shape =
+  | Primitive
+  | Quoted
+  | StructShape
+  | { readonly kind: 'list' | 'map'; readonly item: Shape }
+  | undefined;
+
+/** Numbers in quotes. Alone they are strings, such as ids; beside numbers they are numbers. */
+type Quoted = `"${Primitive}"`;
+
+/** The type of the numbers in quotes; any other shape as it is. */
+export function unquoted<Other extends Shape>(shape: Other | Quoted): Other | Primitive {
+  return (typeof shape === 'string' ? shape.replaceAll('"', '') : shape) as Other | Primitive;
+}
+
+export function isQuoted(shape: Shape): shape is Quoted {
+  return typeof shape === 'string' && shape.startsWith('"');
+}
 
 export interface StructShape {
   readonly kind: 'struct';
@@ -18,7 +36,6 @@ export const DEPTH_MAX = 12;
 export const ANY_DECIMAL = decimal(18);
 /** Programs print a double with up to this many digits. */
 const DOUBLE_DIGITS = 17;
-const ZONED_TIME = /^\d{4}-\d\d-\d\dT.{5,18}(Z|[+-]\d\d:\d\d)$/;
 /** An escape, a quote, or a number without its sign. */
 const JSON_TOKEN = /\\.|"|\d[\d.eE+-]*/g;
 
@@ -33,12 +50,14 @@ export function shapeOf(value: unknown, depth = 0): Shape {
   return { kind: 'struct', fields, isDeclared: false };
 }
 
-function scalarShape(value: unknown): Primitive {
+function scalarShape(value: unknown): Primitive | Quoted {
   if (typeof value === 'boolean') return 'boolean';
   if (typeof value === 'number') return Number.isSafeInteger(value) ? 'long' : 'double';
   if (typeof value === 'string') {
-    const isTime = ZONED_TIME.test(value) && microsOf(value) !== undefined;
-    return isTime ? 'timestamptz' : daysOf(value) === undefined ? 'string' : 'date';
+    const number = quotedNumber(value);
+    if (number !== undefined) return `"${scalarShape(number) as Primitive}"`;
+    if (microsOf(value) !== undefined) return parseIsoTime(value)!.hasZone ? 'timestamptz' : 'timestamp';
+    return daysOf(value) === undefined ? 'string' : 'date';
   }
   if (typeof value === 'bigint') {
     if (BigInt.asIntN(64, value) === value) return 'long';
@@ -50,7 +69,15 @@ function scalarShape(value: unknown): Primitive {
 }
 
 export function isNumeric(shape: Shape): boolean {
-  return shape === 'long' || shape === 'double' || (typeof shape === 'string' && scaleOf(shape) !== undefined);
+  return (
+    shape === 'long' ||
+    shape === 'double' ||
+    (typeof shape === 'string' && !isQuoted(shape) && scaleOf(shape) !== undefined)
+  );
+}
+
+function isTime(shape: Shape): boolean {
+  return shape === 'timestamp' || shape === 'timestamptz';
 }
 
 /** Whether a number is the text of a double, only not the shortest one. */
@@ -76,6 +103,11 @@ export function withFractions(json: string): string {
 /** A shape that takes the values of both. Strings take everything. May change `a`, and use parts of `b`. */
 export function common(a: Shape, b: Shape): Shape {
   if (a === undefined || b === undefined || a === b) return a ?? b;
+  if (isQuoted(a) || isQuoted(b)) {
+    const both = common(unquoted(a), unquoted(b));
+    return isQuoted(a) && isQuoted(b) ? `"${both as Primitive}"` : both;
+  }
+  if (isTime(a) && isTime(b)) return 'timestamptz';
   if (typeof a === 'string' || typeof b === 'string') return commonNumber(a, b) ?? commonNumber(b, a) ?? 'string';
   if (a.kind === 'struct' && b.kind === 'struct') {
     for (const [name, shape] of b.fields) a.fields.set(name, common(a.fields.get(name), shape));
@@ -85,7 +117,7 @@ export function common(a: Shape, b: Shape): Shape {
   return { kind: a.kind === 'list' ? 'list' : 'map', item: common(itemOf(a), itemOf(b)) };
 }
 
-function commonNumber(narrow: Shape, wide: Shape): Primitive | undefined {
+function commonNumber(narrow: Exclude<Shape, Quoted>, wide: Exclude<Shape, Quoted>): Primitive | undefined {
   if (typeof narrow !== 'string' || typeof wide !== 'string') return undefined;
   const scale = scaleOf(wide);
   if (narrow === 'long') return wide === 'double' || scale !== undefined ? wide : undefined;

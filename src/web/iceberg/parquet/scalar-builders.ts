@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
-import { Decimal, describe, integerOf, numberText, toJson, unscaled } from '../../../decoding/index.ts';
+import { Decimal, describe, integerOf, numberText, quotedNumber, toJson, unscaled } from '../../../decoding/index.ts';
 import type { Vector } from '../../duckdb/index.ts';
 import { daysOf, microsOf, timeOfDay, withoutNanos } from '../columns/conversions.ts';
-import { isDouble } from '../columns/shape.ts';
+import { isDouble, isNumeric } from '../columns/shape.ts';
 import { DECIMAL_DIGITS, type Primitive, scaleOf } from '../format/schema.ts';
 import type { Scalar } from '../format/single-values.ts';
 import { Slots, Strings, type Usage } from './vectors.ts';
@@ -145,7 +145,9 @@ class FixedBuilder implements ScalarBuilder {
     this.#type = type;
     this.#place = place;
     this.#context = context;
-    this.#layout = LAYOUTS[type] ?? decimalLayout(scaleOf(type)!);
+    const layout = LAYOUTS[type] ?? decimalLayout(scaleOf(type)!);
+    const exact = (value: unknown) => layout.exact(typeof value === 'string' ? (quotedNumber(value) ?? value) : value);
+    this.#layout = isNumeric(type) ? { ...layout, exact } : layout;
     this.#slots = new Slots(this.#layout.width, context);
   }
 

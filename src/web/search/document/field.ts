@@ -1,6 +1,6 @@
 import { type NameTest, namePattern } from '../../../base/index.ts';
 import { type Document, type FieldNames, idOf, type Place } from './document.ts';
-import { dateOf, eachLeaf, isLeaf, isText, type Leaf } from './values.ts';
+import { eachLeaf, isLeaf, isText, type Leaf } from './values.ts';
 
 /** What the index knows of a document without its record. */
 export type PlaceField = keyof Place;
@@ -116,7 +116,7 @@ export const OWN_EVENT_TIME = findField(`value.${EVENT_TIME}`);
 /** Log shippers put the event time into the value. Without one, the record's timestamp applies. */
 function eventTime(document: Document): readonly Leaf[] {
   const own = OWN_EVENT_TIME.leaves(document);
-  return own.length === 0 ? [document.timestamp] : own.map((leaf) => dateOf(leaf) ?? leaf);
+  return own.length === 0 ? [document.timestamp] : own;
 }
 
 /** Returns a test for whether a full field name is `name` or nested in it. */

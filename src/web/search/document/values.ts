@@ -30,7 +30,7 @@ export function isLeaf(value: NonNullable<unknown>): value is Leaf {
 
 /** The timestamp of a string that is a date with at least a day. */
 export function dateOf(leaf: Leaf): number | undefined {
-  if (typeof leaf !== 'string' || leaf.length < 10 || leaf.length > 36) return undefined;
+  if (typeof leaf !== 'string' || leaf.length < 10) return undefined;
   const sign = leaf.charCodeAt(4);
   return (sign === 0x2d || sign === 0x2f) && leaf.charCodeAt(7) === sign ? parseDate(leaf) : undefined;
 }

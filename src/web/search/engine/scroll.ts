@@ -1,4 +1,4 @@
-import { checkJsonLimits } from '../../../base/index.ts';
+import { checkJsonLimits, isoTimeText } from '../../../base/index.ts';
 import { Decimal, toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
@@ -102,9 +102,10 @@ export class Scroll {
     const last = hits.at(-1);
     if (last === undefined || hits.length < request.size) return { hits, next: { ...state, ranges: [] } };
     // The values are not those that a hit shows, which a format may have rounded. JSON has no word for infinity.
-    const values = last.sort.map((value) =>
-      value === Infinity || value === -Infinity ? new Decimal(`${Math.sign(value)}e999`) : value,
-    );
+    const values = last.sort.map((value) => {
+      if (typeof value === 'object') return value && isoTimeText(value);
+      return value === Infinity || value === -Infinity ? new Decimal(`${Math.sign(value)}e999`) : value;
+    });
     return { hits, next: { ...state, after: toJson([...values, idOf(last)]) } };
   }
 

@@ -5,7 +5,7 @@ import { DamagedStoreError } from '../../columns/index.ts';
 import { isRejectedStatement } from './damage.ts';
 
 /** Raise this when the tables, their words or the columns change. Index files of another format are built again. */
-const FORMAT = 7;
+const FORMAT = 8;
 /** Number of fields with their own column of words. One more column has the words of all other fields. */
 export const NAMED_COLUMNS = 47;
 export const REST_COLUMN = `c${NAMED_COLUMNS}`;

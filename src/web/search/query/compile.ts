@@ -136,7 +136,7 @@ const QUERIES: Readonly<Record<string, Compile>> = {
       options,
       () =>
         compiler.within(
-          { recordDates, needsStopWords: true },
+          { recordDates, isConsole: true },
           needsFilter ? { bool: { filter: clause, should: clause } } : clause,
         )[0]!,
     );

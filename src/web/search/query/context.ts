@@ -17,8 +17,11 @@ export interface QueryContext {
   readonly dates: DateStyle;
   readonly fields: RequestFields;
   readonly analyzer: Analyzer;
-  /** Stop words must occur as they are written. Otherwise they are left out, or stand for any word in a phrase. */
-  readonly needsStopWords?: boolean;
+  /**
+   * The query is in the console's syntax. Its stop words must occur as they are written; otherwise they are left out,
+   * or stand for any word in a phrase.
+   */
+  readonly isConsole?: boolean;
   /** Collects the values of the option `analyzer`, which must name that of the topic. */
   readonly askedAnalyzers?: Set<string>;
   /** Replaces `dates` for the record's timestamp. Times in values are shown as they are written, and read that way. */

@@ -1,11 +1,15 @@
+import { parseIsoTime } from '../../../base/index.ts';
+import { type AddressRange, parseAddress, versionRange } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { compareTexts, dateOf, type Leaf, numberOf } from '../document/values.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Interval, LeafTest } from '../table/vector.ts';
 import { type DateStyle, noDate } from '../time/date-style.ts';
+import { nanosOf } from '../time/dates.ts';
 import { type Clause, leafClause } from './clause.ts';
 import { type Bounds, UNKNOWN } from './prefilter.ts';
+import { addressClause } from './whole-values.ts';
 
 export interface RangeLimit {
   readonly value: unknown;
@@ -16,22 +20,29 @@ export interface RangeOptions {
   readonly min?: RangeLimit | undefined;
   readonly max?: RangeLimit | undefined;
   readonly dates: DateStyle;
+  /** `10:00` is that instant, as in SQL. Elasticsearch takes `> 10:00` and `<= 10:00` for the end of that minute. */
+  readonly hasExactTimes?: boolean | undefined;
 }
 
 /** One end of a range, parsed as each type that values can be compared with. */
 interface Limit {
   readonly number: number | bigint | undefined;
   readonly timeMs: number | undefined;
+  /** Nanoseconds after `timeMs`. */
+  readonly nanos: number;
   readonly text: string;
   readonly isIncluded: boolean;
 }
 
 /**
- * Compares numbers, dates, and other text by its characters. With `.keyword`, all text is compared by its characters.
+ * Compares numbers, dates, IP addresses, and other text by its characters. With `.keyword`, all text is compared by its
+ * characters.
  */
 export function rangeClause(field: Field, options: RangeOptions): Clause {
-  const min = options.min && limitOf(field, options.min, options.dates, !options.min.isIncluded);
-  const max = options.max && limitOf(field, options.max, options.dates, options.max.isIncluded);
+  const min = options.min && limitOf(field, options.min, options, !options.min.isIncluded);
+  const max = options.max && limitOf(field, options.max, options, options.max.isIncluded);
+  const addresses = field.isContent && !field.isKeyword ? addressRange(min, max) : undefined;
+  if (addresses !== undefined) return addressClause(field, [addresses]);
   if (field.place !== undefined && field.place !== 'topic') return placeRange(field, field.place, min, max);
   const isMatch = (leaf: Leaf): boolean => {
     const low = min === undefined ? 1 : compare(leaf, min, field.isKeyword);
@@ -44,6 +55,18 @@ export function rangeClause(field: Field, options: RangeOptions): Clause {
   return leafClause(field, { matches: isMatch, numbers, times }, UNKNOWN);
 }
 
+/** Undefined unless all limits are addresses. An open end stays within the version of the other. */
+function addressRange(min: Limit | undefined, max: Limit | undefined): AddressRange | undefined {
+  const [low, high] = [min, max].map((limit) => limit && parseAddress(limit.text));
+  const known = low ?? high;
+  if (known === undefined || (min && low === undefined) || (max && high === undefined)) return undefined;
+  const [first, last] = versionRange(known);
+  return [
+    low === undefined ? first : low + BigInt(!min!.isIncluded),
+    high === undefined ? last : high - BigInt(!max!.isIncluded),
+  ];
+}
+
 function intervalOf(
   min: Limit | undefined,
   max: Limit | undefined,
@@ -54,35 +77,38 @@ function intervalOf(
   return low === undefined || high === undefined ? undefined : [low, high];
 }
 
-function limitOf(field: Field, { value, isIncluded }: RangeLimit, dates: DateStyle, roundsUp: boolean): Limit {
+function limitOf(field: Field, { value, isIncluded }: RangeLimit, options: RangeOptions, isEnd: boolean): Limit {
+  const { dates, hasExactTimes = false } = options;
   const text = String(value);
+  const time = parseIsoTime(text);
+  const roundsUp = isEnd && (time === undefined || !(hasExactTimes || time.fractionDigits > 0));
   const number = numberOf(typeof value === 'string' ? value.trim() : (value as Leaf));
   // For dates in a value, 2026 is a year.
   const timeMs = field.isKeyword && !field.isTime ? undefined : dates.read(field.isTime ? value : text, roundsUp);
   // An invalid date, such as 30 February, would otherwise be compared as text.
-  const looksLikeDate = !field.isKeyword && /^\d{4}-\d\d-\d\d(?:$|T\d)/.test(text);
+  const looksLikeDate = !field.isKeyword && /^\d{4}-\d\d-\d\d(?:$|[T ]\d)/.test(text);
   if (timeMs === undefined && (field.isTime || looksLikeDate || (dates.hasFormat && number === undefined)))
     throw noDate(value, dates);
-  return { number: field.isTime ? undefined : number, timeMs, text, isIncluded };
+  const nanos = roundsUp ? 999_999 : (time?.nanos ?? 0);
+  return { number: field.isTime ? undefined : number, timeMs, nanos, text, isIncluded };
 }
 
 /** Negative if the leaf is below the limit; undefined if the two can't be compared. */
-function compare(leaf: Leaf, { number, timeMs, text }: Limit, isKeyword: boolean): number | undefined {
+function compare(leaf: Leaf, { number, timeMs, nanos, text }: Limit, isKeyword: boolean): number | undefined {
   if (typeof leaf === 'boolean') return /^(?:true|false)$/.test(text) ? compareTexts(String(leaf), text) : undefined;
   if (typeof leaf === 'string' && isKeyword) return compareTexts(leaf, text);
   const own = numberOf(leaf);
   if (number !== undefined && own !== undefined) return own < number ? -1 : own > number ? 1 : 0;
   const ownMs = own ?? dateOf(leaf);
-  if (timeMs !== undefined) return ownMs === undefined ? undefined : Number(ownMs) - timeMs;
+  if (timeMs !== undefined) return ownMs === undefined ? undefined : Number(ownMs) - timeMs || nanosOf(leaf) - nanos;
   return typeof leaf === 'string' && number === undefined ? compareTexts(leaf, text) : undefined;
 }
 
 /** Offsets, partitions and times are integers, so both limits can be inclusive. */
 function placeRange(field: Field, place: Bounds['field'], low: Limit | undefined, high: Limit | undefined): Clause {
   const numberAt = (limit: Limit): number => {
-    const number = place === 'timestamp' ? limit.timeMs : Number(limit.number);
-    if (number === undefined || Number.isNaN(number))
-      throw new SearchError(`[range] needs numbers for [${field.asked}]`);
+    const number = place === 'timestamp' ? limit.timeMs! + (limit.nanos > 0 ? 0.5 : 0) : Number(limit.number);
+    if (Number.isNaN(number)) throw new SearchError(`[range] needs numbers for [${field.asked}]`);
     return number;
   };
   const min = low === undefined ? Number.NEGATIVE_INFINITY : above(numberAt(low), low.isIncluded);

@@ -1,3 +1,4 @@
+import { parseNetwork } from '../document/addresses.ts';
 import type { Field } from '../document/field.ts';
 import { wordsOfLeaf } from '../document/values.ts';
 import { bestField, rarity, type ScoredText, weightOf } from '../score/bm25.ts';
@@ -14,12 +15,12 @@ import { typedClause, wholeClause } from './whole-values.ts';
 export function phraseClause(
   field: Field,
   words: readonly string[],
-  { scoring, analyzer, needsStopWords = false }: QueryContext,
+  { scoring, analyzer, isConsole = false }: QueryContext,
   isPrefix = false,
 ): Clause {
   const last = words.length - 1;
   const isLast = (word: string): boolean => (isPrefix ? word.startsWith(words[last]!) : word === words[last]);
-  const isGap = words.map((word) => !needsStopWords && isStopWord(word));
+  const isGap = words.map((word) => !isConsole && isStopWord(word));
   const countIn = (found: readonly string[]): number => {
     let count = 0;
     for (let at = 0; at + last < found.length; at++) {
@@ -72,13 +73,9 @@ function gapsPrefilter({ name }: Field, words: readonly string[], isPrefix: bool
 }
 
 /** The words of a query's text, without the stop words that do not count. */
-export function askedWords(
-  text: string,
-  { analyzer, needsStopWords }: QueryContext,
-  isPhrase = false,
-): readonly string[] {
+export function askedWords(text: string, { analyzer, isConsole }: QueryContext, isPhrase = false): readonly string[] {
   const words = analyzer.words(text);
-  const counts = (word: string): boolean => needsStopWords === true || !isStopWord(word);
+  const counts = (word: string): boolean => isConsole === true || !isStopWord(word);
   return isPhrase ? words.slice(words.findIndex(counts), words.findLastIndex(counts) + 1) : words.filter(counts);
 }
 
@@ -117,7 +114,8 @@ export function textClause(
     return isSimilar ? similarClause(field, text, fuzziness, context) : wholeClause(field, [text], context);
   }
   const words = askedWords(text, context, isPhrase);
-  if (words.length === 0) return undefined;
+  const isNetwork = !isPrefix && parseNetwork(text) !== undefined;
+  if (words.length === 0) return isNetwork ? typedClause(field, [text], context) : undefined;
   const endsWithPrefix = isPrefix && !isStopWord(context.analyzer.words(text).at(-1)!);
   const wordClause = (word: string, at: number): Clause => {
     if (endsWithPrefix && at === words.length - 1) return startClause(field, word, context);
@@ -125,7 +123,8 @@ export function textClause(
       ? phraseClause(field, [word], context)
       : similarClause(field, word, fuzziness, context);
   };
-  const inText = isPhrase ? phraseClause(field, words, context, isPrefix) : listClause(words.map(wordClause), isAnd);
+  const inText =
+    isPhrase || isNetwork ? phraseClause(field, words, context, isPrefix) : listClause(words.map(wordClause), isAnd);
   const typed = isPrefix || options.hasOnlyWords === true ? NOTHING : typedClause(field, [text], context);
   if (typed === NOTHING) return withMinimum(inText, minimum);
   const either = (each: string | undefined): Clause => bestOf([withMinimum(inText, each), typed]);

@@ -1,4 +1,5 @@
-import { namePattern } from '../../../base/index.ts';
+import { namePattern, parseIsoTime } from '../../../base/index.ts';
+import { type AddressRange, addressesIn, parseAddress, parseNetwork } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
@@ -6,6 +7,7 @@ import { askedValueWord, DATE_MARK, dateOf, type Leaf, VALUE_MARK, valueWord } f
 import { bestField, weightOf } from '../score/bm25.ts';
 import { NO_ROWS } from '../table/rows.ts';
 import { noDate } from '../time/date-style.ts';
+import { nanosOf } from '../time/dates.ts';
 import { type Clause, leafClause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf } from './combine.ts';
 import { datesFor, type QueryContext } from './context.ts';
@@ -17,29 +19,68 @@ import { ALL, and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilt
  */
 const MAY_BE_DATE = /^(?:\d{4}[-/]\d\d|\d{12,13}$|now[+-]\d+[yMwdhHms](?:\/[yMwdhHms])?$|now\/[yMwdhHms]$)/;
 
-/** The first and the last millisecond of a date, which without a time is a whole day. */
-type Span = readonly [fromMs: number, toMs: number];
+/** The first and the last millisecond of a date, which without a time is a whole day, and any finer digits. */
+type Span = readonly [fromMs: number, toMs: number, nanos?: number];
 
 function spanOf(text: string, { dates }: QueryContext): Span | undefined {
   const fromMs = dates.read(text);
-  return fromMs === undefined ? undefined : [fromMs, dates.read(text, true)!];
+  if (fromMs === undefined) return undefined;
+  const time = parseIsoTime(text);
+  return time !== undefined && time.fractionDigits > 3
+    ? [fromMs, fromMs, time.nanos]
+    : [fromMs, dates.read(text, true)!];
 }
 
-function spanTest(spans: readonly Span[]): (ms: number | undefined) => boolean {
-  const moments = new Set(spans.filter(([from, to]) => from === to).map(([from]) => from));
+/** `leaf` has the digits that are finer than milliseconds. */
+function spanTest(spans: readonly Span[]): (ms: number | undefined, leaf?: Leaf) => boolean {
+  const moments = Map.groupBy(
+    spans.filter(([from, to]) => from === to),
+    ([from]) => from,
+  );
   const longer = spans.filter(([from, to]) => from !== to);
-  return (ms) => ms !== undefined && (moments.has(ms) || longer.some(([from, to]) => ms >= from && ms <= to));
+  return (ms, leaf) =>
+    ms !== undefined &&
+    (moments.get(ms)?.some(([, , nanos]) => nanos === undefined || nanos === nanosOf(leaf)) === true ||
+      longer.some(([from, to]) => ms >= from && ms <= to));
 }
 
-/** Matches numbers, booleans and dates that equal one of the texts. {@link NOTHING} if no text is such a value. */
+/**
+ * Matches numbers, booleans and dates that equal one of the texts, and the addresses of networks. {@link NOTHING} if no
+ * text is such a value.
+ */
 export function typedClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
+  const networks = comparesMeaning(field, context) ? texts.map(parseNetwork).filter((each) => each !== undefined) : [];
+  const equal = equalClause(field, texts, context);
+  if (networks.length === 0) return equal;
+  return equal === NOTHING ? addressClause(field, networks) : bestOf([equal, addressClause(field, networks)]);
+}
+
+/** `.keyword` compares text as it is written. But `==` in the console's syntax, which becomes one, compares values. */
+function comparesMeaning({ isKeyword, isSingle }: Field, { isConsole }: QueryContext): boolean {
+  return !isKeyword || (isConsole === true && !isSingle);
+}
+
+/** Matches texts that have an address within one of the ranges. */
+export function addressClause(field: Field, ranges: readonly AddressRange[]): Clause {
+  const isWithin = (address: bigint): boolean => ranges.some(([first, last]) => address >= first && address <= last);
+  const addressesOf = (text: string) => (field.isKeyword ? [parseAddress(text) ?? -1n] : addressesIn(text));
+  return leafClause(
+    field,
+    { matches: (leaf) => typeof leaf === 'string' && addressesOf(leaf).some(isWithin) },
+    UNKNOWN,
+  );
+}
+
+function equalClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
   const words = new Set(texts.flatMap((text) => askedValueWord(text) ?? []));
-  const dates = field.isKeyword ? [] : texts.filter((text) => MAY_BE_DATE.test(text));
+  const dates = texts.filter((text) =>
+    field.isKeyword ? comparesMeaning(field, context) && parseIsoTime(text) !== undefined : MAY_BE_DATE.test(text),
+  );
   const spans = dates.map((text) => spanOf(text, context)).filter((span) => span !== undefined);
   if (words.size + spans.length === 0) return NOTHING;
   const isInSpan = spanTest(spans);
   const isMatch = (leaf: Leaf): boolean => {
-    if (typeof leaf === 'string') return spans.length > 0 && isInSpan(dateOf(leaf));
+    if (typeof leaf === 'string') return spans.length > 0 && isInSpan(dateOf(leaf), leaf);
     return !(leaf instanceof Uint8Array) && words.has(valueWord(leaf));
   };
   const prefilter = or([
@@ -125,10 +166,10 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
   });
   if (spans.length === 0) return NOTHING;
   const isInSpan = spanTest(spans);
-  const test = { matches: (leaf: Leaf) => isInSpan(Number(leaf)) };
+  const test = { matches: (leaf: Leaf) => isInSpan(dateOf(leaf) ?? Number(leaf), leaf) };
   if (place === undefined) return leafClause(field, test, UNKNOWN);
   const matches = (at: Place): boolean => isInSpan(at[place]);
-  const bounds: Bounds = { field: place, ...extremesOf(spans.flat()) };
+  const bounds: Bounds = { field: place, ...extremesOf(spans.flatMap((span) => [span[0], span[1]])) };
   return leafClause(field, test, { kind: 'place', field: place, matches, bounds });
 }
 

@@ -50,7 +50,7 @@ function readerOf(
   const name = field.asked;
   const shown = (leaf: Leaf): Leaf => {
     if (typeof leaf === 'number') return field.isTime || dates.hasFormat ? dates.print(leaf) : leaf;
-    const ms = field.isKeyword || (isText(leaf) && !dates.hasFormat) ? undefined : dateOf(leaf);
+    const ms = field.isKeyword || (isText(leaf) && !dates.hasFormat && !field.isTime) ? undefined : dateOf(leaf);
     return ms === undefined ? leaf : dates.print(ms);
   };
   const keyOf = (leaf: Leaf): Scalar => (field.isKeyword ? undefined : dateOf(leaf)) ?? scalarOf(leaf) ?? '';

@@ -1,3 +1,5 @@
+import { type IsoTime, isoTimeText } from '../../../base/index.ts';
+import { compareAddresses } from '../document/addresses.ts';
 import type { Document, Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
@@ -6,15 +8,21 @@ import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Interval, LeafTest } from '../table/vector.ts';
 import { dateStyle } from '../time/date-style.ts';
+import { nanosOf } from '../time/dates.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 
+/** A time with digits that are finer than milliseconds, which no double holds. */
+type FineTime = Pick<IsoTime, 'ms' | 'nanos'>;
+
 /** Null: the document has no such value. */
-export type SortValue = Exclude<Scalar, boolean> | null;
+export type SortValue = Exclude<Scalar, boolean> | FineTime | null;
 
 export interface SortKey {
   readonly name: string;
   readonly isDescending: boolean;
+  /** The ascending order. */
+  readonly compare: (a: NonNullable<SortValue>, b: NonNullable<SortValue>) => number;
   readonly valueOf: (document: Document, score: number) => SortValue;
   /** Converts a value for the response. */
   readonly shown: (value: SortValue) => SortValue;
@@ -73,12 +81,15 @@ function sortKey(asked: string, options: Options, nowMs: number, fields: Request
   const read = (given: unknown): SortValue => {
     if (given === null || given === undefined) return null;
     if (!isLeaf(given)) throw new SearchError('[search_after] and [missing] need single values');
-    const isDate = typeof given === 'string' && (dates.hasFormat || field.isTime);
+    const isDate = typeof given === 'string' && (dates.hasFormat || field.isTime) && nanosOf(given) === 0;
     return (isDate ? dates.read(given) : undefined) ?? sortValueOf(given, field) ?? null;
   };
-  const shown = (value: SortValue): SortValue =>
-    dates.hasFormat && typeof value === 'number' ? dates.print(value) : value;
-  const shared = { isDescending, isMissingFirst: missing === '_first', read, shown };
+  const shown = (value: SortValue): SortValue => {
+    // Whatever the format, `search_after` needs all digits.
+    if (typeof value === 'object') return value && isoTimeText(value);
+    return dates.hasFormat && typeof value === 'number' ? dates.print(value) : value;
+  };
+  const shared = { isDescending, compare: orderOf(field), isMissingFirst: missing === '_first', read, shown };
   if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score };
   const { place, name } = fields.need(field);
   const narrow: SortKey['narrow'] = (table, rows, limit) =>
@@ -90,14 +101,27 @@ function sortKey(asked: string, options: Options, nowMs: number, fields: Request
   return { ...shared, name, valueOf: ofDocument, narrow: isOwnValue ? narrow : undefined };
 }
 
+const coarse = (value: NonNullable<SortValue>): Scalar => (typeof value === 'object' ? value.ms : value);
+const finer = (value: NonNullable<SortValue>): number => (typeof value === 'object' ? value.nanos : 0);
+
+/** IP addresses come before other text, in their own order, unless they are requested as `.keyword`. */
+function orderOf({ isKeyword }: Field): SortKey['compare'] {
+  return (a, b) =>
+    (typeof a === 'string' && typeof b === 'string' && !isKeyword ? compareAddresses(a, b) : 0) ||
+    compareScalars(coarse(a), coarse(b)) ||
+    finer(a) - finer(b);
+}
+
 /** Tests for values that are at least as good as `limit`. */
 function ranksWith(limit: NonNullable<SortValue>, field: Field, isDescending: boolean): LeafTest {
+  const compare = orderOf(field);
   const matches = (leaf: Leaf): boolean => {
     const value = sortValueOf(leaf, field);
-    return value !== undefined && compareScalars(value, limit) * (isDescending ? 1 : -1) >= 0;
+    return value !== undefined && compare(value, limit) * (isDescending ? 1 : -1) >= 0;
   };
   if (typeof limit === 'string') return { matches };
-  const numbers: Interval = isDescending ? [Number(limit), Infinity] : [-Infinity, Number(limit)];
+  const end = Number(coarse(limit));
+  const numbers: Interval = isDescending ? [end, Infinity] : [-Infinity, end];
   return { matches, numbers, times: field.isKeyword ? undefined : numbers };
 }
 
@@ -106,15 +130,18 @@ function sortValueOf(leaf: Leaf, { isKeyword, place }: Field): NonNullable<SortV
   if (typeof leaf === 'boolean') return Number(leaf);
   if (typeof leaf !== 'string') return Number.isNaN(leaf) ? undefined : numberOf(leaf);
   if (isKeyword && (place === undefined || place === 'topic')) return leaf;
-  return dateOf(leaf) ?? (/^-?0\d|e/i.test(leaf) ? undefined : numberOf(leaf)) ?? leaf;
+  const ms = dateOf(leaf);
+  if (ms === undefined) return (/^-?0\d|e/i.test(leaf) ? undefined : numberOf(leaf)) ?? leaf;
+  const nanos = nanosOf(leaf);
+  return nanos === 0 ? ms : { ms, nanos };
 }
 
 function chosen(field: Field, document: Document, mode: (typeof MODES)[number]): SortValue | undefined {
   const leaves = field.leaves(document);
   if (leaves.length === 1) return sortValueOf(leaves[0]!, field);
-  const values = leaves.flatMap((leaf) => sortValueOf(leaf, field) ?? []).sort(compareScalars);
+  const values = leaves.flatMap((leaf) => sortValueOf(leaf, field) ?? []).sort(orderOf(field));
   if (mode === 'min' || mode === 'max') return values.at(mode === 'min' ? 0 : -1);
-  const all = values.filter((value) => typeof value !== 'string').map(Number);
+  const all = values.filter((value) => typeof value !== 'string').map((value) => Number(coarse(value)));
   if (all.length === 0) return undefined;
   const numbers = mode === 'median' ? all.slice((all.length - 1) >> 1, (all.length >> 1) + 1) : all;
   return numbers.reduce((sum, number) => sum + number, 0) / (mode === 'sum' ? 1 : numbers.length);
@@ -130,9 +157,9 @@ export function compareValues(keys: readonly SortKey[], a: readonly SortValue[],
     const left = a[at]!;
     const right = b[at]!;
     if (left === right) continue;
-    const { isDescending, isMissingFirst } = keys[at]!;
+    const { isDescending, isMissingFirst, compare } = keys[at]!;
     if (left === null || right === null) return (left === null) === isMissingFirst ? -1 : 1;
-    const order = compareScalars(left, right);
+    const order = compare(left, right);
     if (order !== 0) return isDescending ? -order : order;
   }
   return 0;

@@ -132,7 +132,7 @@ export class Table implements StoredLeaves, Disposable {
     if (!field.isTime) return undefined;
     const [own, ...others] = this.names(OWN_EVENT_TIME).flatMap((name) => this.#vectors.get(name)!);
     if (own === undefined) return [this.#own('_timestamp')];
-    return others.length === 0 ? own.times?.inEachRow(this.source.description.rowCount) : undefined;
+    return others.length === 0 ? own.inEachRow(this.source.description.rowCount) : undefined;
   }
 
   /** The rows in which a value of the field passes the test. The words of `prefilter` are a faster way to most of them. */

@@ -1,7 +1,7 @@
 import { exactNumber } from '../../../decoding/index.ts';
 import type { Chunk, Column, Kind } from '../../columns/index.ts';
 import type { Leaf } from '../document/values.ts';
-import { NO_ROWS, type Rows } from './rows.ts';
+import { NO_ROWS, type Rows, union } from './rows.ts';
 
 export type Interval = readonly [min: number, max: number];
 
@@ -106,8 +106,13 @@ export class Vector {
   /** The rows that have a matching value. */
   select(test: LeafTest, rows: Rows): Rows {
     if (rows.length === 0 || this.count === 0) return NO_ROWS;
-    if (this.times !== undefined && test.times !== undefined)
-      return this.times.#within(test.times, (ms) => test.matches(new Date(ms).toISOString()), rows);
+    const { times } = this;
+    if (times !== undefined && test.times !== undefined) {
+      // In the first and the last millisecond, the finer digits of the text decide.
+      const atEnds = test.times.map((ms) => times.#within([ms, ms], () => true, rows)).reduce(union);
+      const inside = times.#within(test.times, () => false, rows);
+      return union(inside, this.select({ matches: test.matches }, atEnds));
+    }
     if (this.hasNumbers && test.numbers !== undefined && this.bounds !== undefined)
       return this.#within(test.numbers, test.matches, rows);
     const { positions, owners } = this.valuesIn(rows);

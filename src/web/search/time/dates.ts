@@ -1,8 +1,10 @@
+import { parseIsoTime } from '../../../base/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { added, calendarGrid, type Unit } from './calendar.ts';
 import { fromLocal, parseOffset, UTC, type Zone } from './zone.ts';
 
-const ISO =
+/** Elasticsearch also takes a year, a month or an hour alone, and times without colons. */
+const SHORTENED =
   /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::?(\d\d)(?::?(\d\d)(?:[.,](\d{1,9}))?)?)?\s?(Z|[+-]\d\d(?::?\d\d)?)?)?)?)?$/;
 const WITH_SLASHES = /^(\d{4})\/(\d\d)\/(\d\d)(?: (\d\d):(\d\d):(\d\d))?$/;
 const MATH = /([+-]\d*|\/)([yMwdhHms])/y;
@@ -36,10 +38,20 @@ export function timeOf(parts: DateParts, zone: Zone, roundsUp: boolean): number 
 
 /** ISO 8601, and `2026/01/31 12:00:00`: the forms in which Elasticsearch recognizes dates by itself. */
 export function parseDate(text: string, zone: Zone = UTC, roundsUp = false): number | undefined {
-  const found = ISO.exec(text) ?? WITH_SLASHES.exec(text);
+  const time = parseIsoTime(text);
+  if (time !== undefined) {
+    const ms = time.ms + (!roundsUp || time.fractionDigits > 0 ? 0 : time.hasSeconds ? 999 : 59_999);
+    return time.hasZone ? ms : fromLocal(ms, zone);
+  }
+  const found = SHORTENED.exec(text) ?? WITH_SLASHES.exec(text);
   if (found === null) return undefined;
   const [, year, month, day, hour, minute, second, fraction, offset] = found;
   return timeOf({ year, month, day, hour, minute, second, fraction, offset }, zone, roundsUp);
+}
+
+/** The digits of a time that `parseDate` leaves out, in nanoseconds. */
+export function nanosOf(value: unknown): number {
+  return typeof value === 'string' && value.length > 23 ? (parseIsoTime(value)?.nanos ?? 0) : 0;
 }
 
 export interface DateOptions {

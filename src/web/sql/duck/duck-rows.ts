@@ -1,4 +1,5 @@
 import type { DuckDBConnection, DuckDBDataChunk, DuckDBResult, DuckDBType } from '@duckdb/node-api';
+import { identifier } from '../engine/typed-values.ts';
 import type { RowFormat } from '../messages.ts';
 import { boundValues } from './bound-values.ts';
 import { rowWriter } from './rows.ts';
@@ -54,7 +55,7 @@ export class DuckRows {
       else if (run.format === 'none') await this.#compute(run);
       else await this.#sendRows(run, run.format);
     } catch (error) {
-      this.#tell({ kind: 'failed', error: (error as Error).message, prefixBytes: this.#prefix.length });
+      this.#tell({ kind: 'failed', error: (error as Error).message, prefixBytes: Buffer.byteLength(this.#prefix) });
     } finally {
       this.#closeResult();
     }
@@ -67,7 +68,12 @@ export class DuckRows {
   }
 
   async #writeFile({ sql, parameters, file, rowsMax }: DuckRun): Promise<void> {
-    this.#prefix = 'copy (from (';
+    this.#prefix = 'from (';
+    const empty = await this.#connection.run(`${this.#prefix}${sql}) limit 0`, ...boundValues(parameters));
+    const columns = empty
+      .columnNames()
+      .map((name, at) => `${exactInParquet(`#${at + 1}`, empty.columnType(at))} as ${identifier(name)}`);
+    this.#prefix = `copy (select ${columns.join(', ')} from (`;
     const copy = `${this.#prefix}${sql})${limitClause(rowsMax)}) to '${file.replaceAll("'", "''")}' (format parquet, row_group_size ${this.#groupRows})`;
     const reader = await this.#connection.runAndReadAll(copy, ...boundValues(parameters));
     this.#tell({ kind: 'end', rowCount: Number(reader.getRows()[0]![0]), isTruncated: false });
@@ -162,6 +168,14 @@ export class DuckRows {
 function rowsBeforeEnd(chunk: DuckDBDataChunk, column: number): number {
   const last = chunk.rowCount - 1;
   return chunk.getColumnVector(column).getItem(last) === true ? last : chunk.rowCount;
+}
+
+/** The engine would write integers of 128 bits as doubles. The cast fails for those of 39 digits. */
+function exactInParquet(column: string, type: DuckDBType): string {
+  const exact = String(type).replace(/"[^"]*"|'[^']*'|\bU?HUGEINT\b/g, (token) =>
+    /^["']/.test(token) ? token : 'DECIMAL(38,0)',
+  );
+  return exact === String(type) ? column : `${column}::${exact}`;
 }
 
 function limitClause(rowCount: number): string {

@@ -9,7 +9,7 @@ import {
   storeStrings,
   type Vector,
 } from '../../duckdb/index.ts';
-import type { Page, ScanColumn, TextColumn } from './types.ts';
+import { type Page, type ScanColumn, type TextColumn, TIMESTAMP_MS_MAX } from './types.ts';
 
 /** Rows of a chunk: the size of the engine's vectors. */
 export const CHUNK_ROWS = 2048;
@@ -46,19 +46,20 @@ function fillPartition(vector: Vector, partition: number, count: number): void {
 
 /**
  * Writes 64-bit integers, each multiplied by `factor`. Negative values become null: offsets are never negative, and a
- * timestamp of -1 means none.
+ * timestamp of -1 means none. So do timestamps that the engine cannot hold, such as those written in nanoseconds.
  */
 function fillNumbers(vector: Vector, values: Float64Array, factor: number, from: number, to: number): void {
+  const isNull = (row: number): boolean => values[row]! < 0 || values[row]! > TIMESTAMP_MS_MAX;
   let hasNull = false;
   for (let row = from, at = 0; row < to; row++, at += 2) {
     const value = values[row]! * factor;
     const high = Math.floor(value / 0x100000000);
     numbers[at] = value - high * 0x100000000;
     numbers[at + 1] = high;
-    if (value < 0) hasNull = true;
+    if (isNull(row)) hasNull = true;
   }
   copyValues(vector, numbers.buffer, (to - from) * 8);
-  if (hasNull) writeNulls(vector, from, to, (row) => values[row]! < 0);
+  if (hasNull) writeNulls(vector, from, to, isNull);
 }
 
 const CREATE_TIME = new TextEncoder().encode('CreateTime');

@@ -1,4 +1,5 @@
-import { timePattern } from '../types/times.ts';
+import { clockPattern, ZONE_PATTERN } from '../../../base/index.ts';
+import { NUMBER_PATTERN } from '../../../decoding/index.ts';
 import { INSTANT_MACRO, UTC_SQL } from './zone.ts';
 
 /**
@@ -15,41 +16,66 @@ export const COLUMNS_MAX = 100_000;
 const macro = (name: string, cases: string): string =>
   `create macro chronik_${name}(t, c, p, o) as case when t is null then null ${cases} else ${WIDEN_MACRO}(c, p, o) end;`;
 
-const exact = (type: string): string => `when try_cast(t as ${type})::varchar = t then try_cast(t as ${type})`;
+/** `cases` for a number, and then for one in quotes. */
+const number = (cases: (text: string) => string): string =>
+  `${cases('t')} ${cases(`(case when regexp_full_match(t, '"${NUMBER_PATTERN}"') then trim(t, '"') end)`)}`;
+const exact = (type: string) => (text: string) =>
+  `when try_cast(${text} as ${type})::varchar = ${text} then try_cast(${text} as ${type})`;
+const double = (text: string): string => `try_cast(${text} as double)`;
 /** Binary formats have non-finite numbers, which JSON represents as strings. */
 const NOT_FINITE = `when t in ('"NaN"', '"Infinity"', '"-Infinity"') then (t ->> '$')::double`;
-const time = (fraction: string, type: string, value: string): string =>
-  `when regexp_full_match(t, '${timePattern(fraction)}') and try_cast(t as ${type}) is not null then ${INSTANT_MACRO}(${value})`;
-/** A cast to TIMESTAMP would drop the UTC offset, and a cast to TIMESTAMPTZ is slower. */
-const micros = (fraction: string): string =>
-  time(
-    fraction,
-    'timestamp',
-    "case when ends_with(t, 'Z') then t::timestamp else make_timestamp(epoch_us(t::timestamptz)) end",
-  );
-/** A cast to TIMESTAMP_NS applies the UTC offset in DuckDB 1.5, and drops it in 2.0. */
-const NANOS = `case when ends_with(t, 'Z') then t::timestamp_ns
-  else make_timestamp_ns(epoch_us(t::timestamptz) * 1000 + (epoch_ns(t::timestamp_ns) % 1000 + 1000) % 1000) end`;
+
+const DATE = String.raw`\d{4}-\d\d-\d\d`;
+const AFTER_CLOCK = String.raw`^.{16}[\d:.,]* ?`;
+/** The engine's casts differ between its versions, and read only some of the notations, so they never see a zone. */
+const CLOCK = String.raw`left(t, 10) || ' ' || replace(regexp_extract(t, '^.{11}([\d:.,]+)', 1), ',', '.')`;
+const offsetPart = (pattern: string): string =>
+  `coalesce(try_cast(regexp_extract(t, '${AFTER_CLOCK}${pattern}', 1) as bigint), 0)`;
+const OFFSET_MINUTES = `(60 * ${offsetPart(String.raw`[+-](\d\d)`)} + ${offsetPart(String.raw`[+-]\d\d:?(\d\d)`)})
+  * case when regexp_matches(t, '${AFTER_CLOCK}-') then -1 else 1 end`;
+
+/** The macros for times with any zone, and for those without one. Most times are in UTC, which a cast reads faster. */
+function times(name: string, fraction: string, type: 'timestamp' | 'timestamp_ns'): string {
+  const clock = `try_cast(${CLOCK} as ${type})`;
+  const inUtc =
+    type === 'timestamp'
+      ? `make_timestamp(epoch_us(${clock}) - 60000000 * ${OFFSET_MINUTES})`
+      : `make_timestamp_ns(epoch_ns(${clock}) - 60000000000 * ${OFFSET_MINUTES})`;
+  const cases = (plainZone: string, zone: string, typed: (time: string) => string): string =>
+    String.raw`when regexp_full_match(t, '${DATE}[T ](?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.${fraction})?${plainZone}')
+      and try_cast(t as ${type}) is not null then ${typed(`t::${type}`)}
+    when regexp_full_match(t, '${DATE}${clockPattern(fraction)}${zone}') and ${clock} is not null then ${typed(inUtc)}`;
+  return `${macro(
+    name,
+    cases('Z?', `(?:${ZONE_PATTERN})?`, (time) => `${INSTANT_MACRO}(${time})`),
+  )}
+${macro(
+  `local_${name}`,
+  cases('', '', (time) => time),
+)}`;
+}
 
 export const functionsSql = `
 create schema chronik;
 ${UTC_SQL}
 create macro ${WIDEN_MACRO}(c, p, o) as error('${WIDEN} ' || c || ' ' || p || ' ' || o);
 ${macro('null', 'when false then t')}
-${macro('bigint', exact('bigint'))}
-${macro('hugeint', exact('hugeint'))}
-${macro('date', exact('date'))}
+${macro('bigint', number(exact('bigint')))}
+${macro('hugeint', number(exact('hugeint')))}
+${macro('date', exact('date')('t'))}
 ${macro(
   'double',
-  `when abs(try_cast(t as double)) < 9007199254740992 then try_cast(t as double)
-  when isfinite(try_cast(t as double)) and (contains(t, '.') or contains(t, 'e')) then try_cast(t as double) ${NOT_FINITE}`,
+  `${number(
+    (text) => `when abs(${double(text)}) < 9007199254740992 then ${double(text)}
+    when isfinite(${double(text)}) and regexp_matches(${text}, '[.eE]') then ${double(text)}`,
+  )} ${NOT_FINITE}`,
 )}
-${macro('rounded', `when isfinite(try_cast(t as double)) then try_cast(t as double) ${NOT_FINITE}`)}
+${macro('rounded', `${number((text) => `when isfinite(${double(text)}) then ${double(text)}`)} ${NOT_FINITE}`)}
 ${macro('boolean', "when t = 'true' then true when t = 'false' then false")}
 ${macro('string', `when starts_with(t, '"') then t ->> '$'`)}
-${macro('timestamp', micros(String.raw`\d{1,6}0{0,3}`))}
-${macro('cut_timestamp', micros(String.raw`\d{1,9}`))}
-${macro('timestamp_ns', time(String.raw`\d{1,9}`, 'timestamp_ns', NANOS))}
+${times('timestamp', String.raw`\d{1,6}0{0,3}`, 'timestamp')}
+${times('cut_timestamp', String.raw`\d{1,9}`, 'timestamp')}
+${times('timestamp_ns', String.raw`\d{1,9}`, 'timestamp_ns')}
 create macro decode_utf8(x) as case when typeof(x) = 'BLOB' then try(decode(x::blob)) else x::varchar end;
 create macro decode_base64(x) as try(from_base64(x));
 create macro json_extract_int(x, path) as try_cast(json_extract_string(x, path) as bigint);

@@ -107,3 +107,6 @@ export type FromDuck =
   | { readonly kind: 'end'; readonly rowCount: number; readonly isTruncated: boolean }
   /** Error positions count from the start of the statement, in which `prefixBytes` precede the query. */
   | { readonly kind: 'failed'; readonly error: string; readonly prefixBytes: number };
+
+/** The latest timestamp of a record that SQL shows: the last that JavaScript can print. */
+export const TIMESTAMP_MS_MAX = 8_640_000_000_000_000;

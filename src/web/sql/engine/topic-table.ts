@@ -135,6 +135,13 @@ export class TopicTable {
   widen({ root, path }: Check): void {
     const wider = (type: FieldType): FieldType => {
       if (type.kind === 'integer') return commonType(type, DOUBLE);
+      if (
+        type.kind === 'double' &&
+        type.isLarge !== true &&
+        type.isRounded !== true &&
+        (root === 'key' || this.isDecoded)
+      )
+        return { ...type, isLarge: true };
       // The engine accepts more as JSON than the decoder does, and uses the first of two fields with the same name.
       return root === 'key' || this.isDecoded ? MIXED : type;
     };

@@ -1,5 +1,5 @@
 import { COLUMNS_MAX, WIDEN_MACRO } from '../duck/functions.ts';
-import type { FieldPath, FieldType, StructType } from '../types/field-type.ts';
+import { type FieldPath, type FieldType, isNumeral, type StructType } from '../types/field-type.ts';
 
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
@@ -120,17 +120,19 @@ export class TypedValues {
     const macro = (name: string): string => `chronik_${name}(${text}, ${this.#checkArguments(at)})`;
     switch (type.kind) {
       case 'text':
-        return text;
+        return isNumeral(type) ? macro('string') : text;
       case 'json':
         return `${text}::json`;
       case 'integer':
         return macro(type.bits === 128 ? 'hugeint' : 'bigint');
       case 'double':
-        return macro(type.isRounded === true ? 'rounded' : 'double');
+        return macro(type.isRounded === true || type.isLarge === true ? 'rounded' : 'double');
       case 'decimal':
         return `${macro('string')}::decimal(${Math.max(1, type.whole + type.scale)}, ${type.scale})`;
-      case 'timestamp':
-        return macro(type.hasNanos ? (type.isFar ? 'cut_timestamp' : 'timestamp_ns') : 'timestamp');
+      case 'timestamp': {
+        const name = type.hasNanos ? (type.isFar ? 'cut_timestamp' : 'timestamp_ns') : 'timestamp';
+        return macro(type.isLocal ? `local_${name}` : name);
+      }
       case 'struct':
         return this.#beginning('{', text, this.#struct(type, text, at), at);
       case 'list':
@@ -179,6 +181,6 @@ export class TypedValues {
   }
 }
 
-function isUnquoted({ kind }: FieldType): boolean {
-  return kind === 'text' || kind === 'timestamp' || kind === 'date';
+function isUnquoted(type: FieldType): boolean {
+  return (type.kind === 'text' && !isNumeral(type)) || type.kind === 'timestamp' || type.kind === 'date';
 }

@@ -1,5 +1,5 @@
+import { isoTimeText, parseIsoTime } from '../../../base/index.ts';
 import type { Parameter, Parameters } from '../messages.ts';
-import { parseTime } from '../types/times.ts';
 import { positionIn } from './failures.ts';
 import { castTarget, childrenOf, constantText, type SyntaxNode } from './nodes.ts';
 import { aliasesOf, functionName, originOf, sidesOf } from './origins.ts';
@@ -44,7 +44,7 @@ export function withTimesInUtc(query: Statement, statement: SyntaxNode, timestam
         const value = constantText(side);
         const at = positionIn(sql, Number(side['query_location']));
         const [old, utc] = [`'${value}'`, inUtc(value)];
-        if (utc !== undefined && at !== undefined && sql.startsWith(old, at))
+        if (utc !== undefined && utc.length <= value!.length && at !== undefined && sql.startsWith(old, at))
           sql = sql.slice(0, at) + `'${utc}'`.padEnd(old.length) + sql.slice(at + old.length);
       }
     }
@@ -67,7 +67,8 @@ function isTimestamp(node: SyntaxNode, names: ReadonlySet<string>): boolean {
 
 /** Converts a time with a UTC offset to UTC; undefined for any other value. */
 function inUtc(value: unknown): string | undefined {
-  const time = typeof value === 'string' && !value.endsWith('Z') ? parseTime(value) : undefined;
-  if (time === undefined) return undefined;
-  return `${new Date(time.ms).toISOString().slice(0, -5)}${time.fraction === '' ? '' : `.${time.fraction}`}Z`;
+  const time = typeof value === 'string' ? parseIsoTime(value) : undefined;
+  if (time?.hasZone !== true) return undefined;
+  // Without its Z, and without seconds if it had none, the text is no longer than before.
+  return isoTimeText(time).slice(0, time.hasSeconds ? -1 : -4);
 }

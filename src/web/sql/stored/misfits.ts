@@ -14,7 +14,7 @@ import type { Syntax } from '../engine/syntax.ts';
 import type { TopicTable } from '../engine/topic-table.ts';
 import type { ViewColumns } from '../engine/topic-view.ts';
 import type { UsedStruct } from '../engine/typed-values.ts';
-import { type FieldType, NULL } from '../types/field-type.ts';
+import { type FieldType, isNumeral, NULL } from '../types/field-type.ts';
 import { fitValue } from '../types/fit-value.ts';
 
 /** A column whose values may not fit: all of them, or those that do not fit `type`. */
@@ -27,12 +27,12 @@ export interface Suspect {
 /** The kinds of values that always fit a type, and those that fit depending on the value. */
 const KINDS: Readonly<Partial<Record<FieldType['kind'], readonly [readonly string[], readonly string[]]>>> = {
   boolean: [['boolean'], []],
-  integer: [['integer'], ['digits']],
+  integer: [['integer'], ['digits', 'string']],
   double: [
     ['integer', 'double'],
     ['digits', 'string'],
   ],
-  decimal: [[], ['integer', 'double', 'digits']],
+  decimal: [[], ['integer', 'double', 'digits', 'string']],
   date: [[], ['string']],
   timestamp: [[], ['string']],
   text: [['string', 'bytes'], []],
@@ -63,7 +63,11 @@ export function suspectsIn(
 
 function misfitsOf(type: FieldType, shape: Shape | undefined, path: Path): Suspect[] {
   const isItem = path.at(-1) === null;
-  if (shape === undefined || type.kind === 'json' || (type.kind === 'text' && (!isItem || type.isMixed === true)))
+  if (
+    shape === undefined ||
+    type.kind === 'json' ||
+    (type.kind === 'text' && !isNumeral(type) && (!isItem || type.isMixed === true))
+  )
     return [];
   const [always, sometimes] = KINDS[type.kind] ?? [[], []];
   const kinds = [...VALUE_KINDS.filter((kind) => kind in shape.columns), ...(shape.item ? (['list'] as const) : [])];
@@ -92,11 +96,10 @@ export function chunkOf(root: Shape<Chunk>, { path, kind, type }: Suspect): Chun
   const chunk = kind === 'list' ? shape?.item?.columns.object : shape?.columns[kind];
   if (chunk === undefined || (kind !== 'list' && chunk.values === 0)) return undefined;
   const { whole = 0, scale = 0 } = chunk;
-  if (type?.kind === 'decimal' && whole <= type.whole && scale <= type.scale) return undefined;
+  if (type?.kind === 'decimal' && kind !== 'string' && whole <= type.whole && scale <= type.scale) return undefined;
   const { micros, nanos } = shape!.columns;
-  return type?.kind === 'timestamp' && micros !== undefined && (nanos === undefined || type.hasNanos)
-    ? undefined
-    : chunk;
+  if (type?.kind !== 'timestamp' || micros === undefined) return chunk;
+  return (nanos === undefined || type.hasNanos) && !(type.isLocal && shape!.hasZones) ? undefined : chunk;
 }
 
 /** The offsets of the first `countMax` records from `from` on in which the suspect does not fit. */

@@ -94,12 +94,17 @@ export class StoredValues {
       case 'boolean':
         return { boolean: (column) => column };
       case 'integer':
-        return { integer: (column) => `${column}::${type.bits === 128 ? 'hugeint' : 'bigint'}`, digits };
+        return { integer: (column) => `${column}::${type.bits === 128 ? 'hugeint' : 'bigint'}`, digits, string };
       case 'double':
         return { integer: (column) => `${column}::double`, double: (column) => column, digits, string };
       case 'decimal': {
         const exact = (kind: ValueKind) => (column: string) => this.#decimal(type, at, kind, column);
-        return { integer: exact('integer'), double: exact('double'), digits: exact('digits') };
+        return {
+          integer: exact('integer'),
+          double: exact('double'),
+          digits: exact('digits'),
+          string: (text) => this.#unstoredIf(`${text} is not null`, type, at),
+        };
       }
       case 'date':
         return { string: (text) => this.#typed.ofText(type, text, checkOf(at)) };
@@ -199,8 +204,9 @@ export class StoredValues {
     if (micros === undefined || (at.shape!.columns.nanos !== undefined && !type.hasNanos))
       return this.#typed.ofText(type, this.column(at, 'string')!, checkOf(at));
     const time = `${micros}::timestamp`;
-    if (!type.hasNanos || type.isFar) return `${INSTANT_MACRO}(${time})`;
-    return `${INSTANT_MACRO}(make_timestamp_ns(epoch_us(${time}) * 1000 + coalesce(${this.column(at, 'nanos') ?? 0}, 0)))`;
+    const nanos = (): string =>
+      `make_timestamp_ns(epoch_us(${time}) * 1000 + coalesce(${this.column(at, 'nanos') ?? 0}, 0))`;
+    return `${type.isLocal ? '' : INSTANT_MACRO}(${type.hasNanos && !type.isFar ? nanos() : time})`;
   }
 
   #hasValue(at: Stored): string {

@@ -1,5 +1,6 @@
 import type { Shape } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { TIMESTAMP_MS_MAX } from '../duck/types.ts';
 import { INSTANT_MACRO } from '../duck/zone.ts';
 import { isOnlyTestedForNull } from '../engine/query-forms.ts';
 import type { Syntax } from '../engine/syntax.ts';
@@ -91,7 +92,11 @@ function recordColumns(
   const anyValue = isOnlyTestedForNull(syntax, '_value') ? "''" : values.unstored;
   const ms = (): string => `${column('_timestamp', 'integer')}::bigint`;
   return {
-    _timestamp: ['timestamp', () => `${INSTANT_MACRO}(make_timestamp(case when ${ms()} >= 0 then ${ms()} * 1000 end))`],
+    _timestamp: [
+      'timestamp',
+      () =>
+        `${INSTANT_MACRO}(make_timestamp(case when ${ms()} between 0 and ${TIMESTAMP_MS_MAX} then ${ms()} * 1000 end))`,
+    ],
     _key: [keyType, key],
     _value: [
       valueType,

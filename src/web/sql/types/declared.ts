@@ -16,6 +16,7 @@ import {
   decimalType,
   type FieldType,
   INTEGER,
+  LOCAL_TIMESTAMP,
   NULL,
   objectType,
   TIMESTAMP,
@@ -121,6 +122,7 @@ function avroScalar(
   const { kind, logical } = type;
   if (logical?.kind === 'date') return DATE;
   if (logical?.kind === 'timestamp') return TIMESTAMP;
+  if (logical?.kind === 'local-timestamp') return LOCAL_TIMESTAMP;
   if (logical?.kind === 'decimal') {
     const declared = decimalType(logical.precision! - logical.scale, logical.scale);
     // Infer an oversized decimal's digits from the values, which rarely use the full precision.

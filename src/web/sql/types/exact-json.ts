@@ -1,4 +1,4 @@
-import { toJson } from '../../../decoding/index.ts';
+import { quotedNumber, toJson } from '../../../decoding/index.ts';
 import { type FieldType, NULL } from './field-type.ts';
 import { type Digits, digitsOf, isNumeric, isObject } from './fit-value.ts';
 
@@ -12,7 +12,8 @@ export class MisfitError extends Error {}
 export function exactJson(value: unknown, type: FieldType): string {
   if (value === null || value === undefined) return 'null';
   if (type.kind === 'decimal') {
-    const digits = isNumeric(value) ? digitsOf(value) : undefined;
+    const number = typeof value === 'string' ? quotedNumber(value) : value;
+    const digits = isNumeric(number) ? digitsOf(number) : undefined;
     if (digits === undefined || digits.whole > type.whole || digits.scale > type.scale) throw new MisfitError();
     return `"${Number(value) < 0 ? '-' : ''}${withoutExponent(digits)}"`;
   }

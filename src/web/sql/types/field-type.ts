@@ -5,15 +5,21 @@ export type FieldType =
   | { readonly kind: 'boolean' }
   /** `bits` is 53 while a double holds every value. */
   | { readonly kind: 'integer'; readonly bits: 53 | 64 | 128 }
-  /** `isRounded`: some values have more digits than a double or a decimal holds. */
-  | { readonly kind: 'double'; readonly isRounded?: boolean }
+  /**
+   * `isRounded`: some values have more digits than a double or a decimal holds. `isLarge`: some are doubles beyond 2^53,
+   * whose JSON looks like an integer.
+   */
+  | { readonly kind: 'double'; readonly isRounded?: boolean; readonly isLarge?: boolean }
   /** Digits before and after the point. */
   | { readonly kind: 'decimal'; readonly whole: number; readonly scale: number }
   | { readonly kind: 'date' }
-  /** `isFar`: some values are outside the range of nanosecond timestamps. */
-  | { readonly kind: 'timestamp'; readonly hasNanos: boolean; readonly isFar: boolean }
-  /** Holds any value: strings unchanged, everything else as JSON text. */
-  | { readonly kind: 'text'; readonly isMixed?: boolean }
+  /** `isFar`: some values are outside the range of nanosecond timestamps. `isLocal`: none names its zone. */
+  | { readonly kind: 'timestamp'; readonly hasNanos: boolean; readonly isFar: boolean; readonly isLocal: boolean }
+  /**
+   * Holds any value: strings unchanged, everything else as JSON text. But `isNumeral` holds only strings: those that
+   * were seen are numbers in quotes, so a number among them makes the field numeric.
+   */
+  | { readonly kind: 'text'; readonly isMixed?: boolean; readonly isNumeral?: boolean }
   /** A mix of objects and arrays, or a value that exceeds the limits. */
   | { readonly kind: 'json' }
   | StructType
@@ -30,7 +36,9 @@ export const INTEGER: FieldType = { kind: 'integer', bits: 53 };
 export const DOUBLE: FieldType = { kind: 'double' };
 export const ROUNDED: FieldType = { kind: 'double', isRounded: true };
 export const DATE: FieldType = { kind: 'date' };
-export const TIMESTAMP: FieldType = { kind: 'timestamp', hasNanos: false, isFar: false };
+export const TIMESTAMP: FieldType = { kind: 'timestamp', hasNanos: false, isFar: false, isLocal: false };
+export const LOCAL_TIMESTAMP: FieldType = { ...TIMESTAMP, isLocal: true };
+export const NUMERAL: FieldType = { kind: 'text', isNumeral: true };
 export const TEXT: FieldType = { kind: 'text' };
 export const MIXED: FieldType = { kind: 'text', isMixed: true };
 export const JSON_TEXT: FieldType = { kind: 'json' };
@@ -60,15 +68,21 @@ export function commonType(a: FieldType, b: FieldType): FieldType {
 
 function commonScalar(a: FieldType, b: FieldType): FieldType {
   if (isNumber(a) && isNumber(b)) return commonNumber(a, b);
+  if (isNumeral(a) && isNumber(b)) return b;
+  if (isNumber(a) && isNumeral(b)) return a;
   if (a.kind === 'timestamp' && b.kind === 'timestamp')
-    return { kind: 'timestamp', hasNanos: a.hasNanos || b.hasNanos, isFar: a.isFar || b.isFar };
-  if (isString(a) && isString(b)) return a.kind === b.kind ? a : TEXT;
+    return { ...a, hasNanos: a.hasNanos || b.hasNanos, isFar: a.isFar || b.isFar, isLocal: a.isLocal && b.isLocal };
+  if (isString(a) && isString(b)) return a.kind === b.kind && isNumeral(a) === isNumeral(b) ? a : TEXT;
   return a.kind === b.kind && a.kind !== 'text' ? a : MIXED;
 }
 
 type NumberType = FieldType & { readonly kind: 'integer' | 'double' | 'decimal' };
 
-function isNumber(type: FieldType): type is NumberType {
+export function isNumeral(type: FieldType): boolean {
+  return type.kind === 'text' && type.isNumeral === true;
+}
+
+export function isNumber(type: FieldType): type is NumberType {
   return type.kind === 'integer' || type.kind === 'double' || type.kind === 'decimal';
 }
 
@@ -80,7 +94,8 @@ function commonNumber(a: NumberType, b: NumberType): FieldType {
   if (a.kind === 'integer' && b.kind === 'integer') return a.bits >= b.bits ? a : b;
   const both = [a, b];
   if (both.some((each) => each.kind === 'double' && each.isRounded === true)) return ROUNDED;
-  if (both.every((each) => each.kind === 'double' || (each.kind === 'integer' && each.bits === 53))) return DOUBLE;
+  if (both.every((each) => each.kind === 'double' || (each.kind === 'integer' && each.bits === 53)))
+    return both.find((each) => each.kind === 'double' && each.isLarge === true) ?? DOUBLE;
   // The digits that doubles need are unknown here; the type is widened when their values are read.
   const whole = both.map((each) =>
     each.kind === 'integer' ? INTEGER_DIGITS[each.bits] : each.kind === 'decimal' ? each.whole : 1,

@@ -1,4 +1,5 @@
-import { Decimal } from '../../../decoding/index.ts';
+import { parseIsoDate, parseIsoTime } from '../../../base/index.ts';
+import { Decimal, quotedNumber } from '../../../decoding/index.ts';
 import {
   BOOLEAN,
   commonType,
@@ -7,13 +8,15 @@ import {
   decimalType,
   type FieldType,
   INTEGER,
+  isNumber,
+  isNumeral,
   JSON_TEXT,
   MIXED,
   NULL,
+  NUMERAL,
   objectType,
   TEXT,
 } from './field-type.ts';
-import { isDate, parseTime } from './times.ts';
 
 const INT64_MAX = 2n ** 63n - 1n;
 const INT128_MAX = 2n ** 127n - 1n;
@@ -79,13 +82,17 @@ function integerType(value: bigint): FieldType {
 }
 
 function stringType(text: string, known: FieldType): FieldType {
-  if (known.kind === 'text') return TEXT;
+  if (known.kind === 'text' && !isNumeral(known)) return TEXT;
+  const number = quotedNumber(text);
+  if (number !== undefined) return isNumber(known) ? scalarType(number, known) : NUMERAL;
   if (known.kind === 'double' && /^(NaN|-?Infinity)$/.test(text)) return DOUBLE;
-  if (known.kind === 'date' && isDate(text)) return known;
-  const time = parseTime(text);
+  // The engine reads only years of four digits.
+  if (!/^\d/.test(text)) return TEXT;
+  if (known.kind === 'date' && parseIsoDate(text) !== undefined) return known;
+  const time = parseIsoTime(text);
   if (time === undefined) return TEXT;
-  const hasNanos = /[1-9]/.test(time.fraction.slice(6));
-  return { kind: 'timestamp', hasNanos, isFar: time.ms < NANOS_FROM_MS || time.ms >= NANOS_TO_MS };
+  const isFar = time.ms < NANOS_FROM_MS || time.ms >= NANOS_TO_MS;
+  return { kind: 'timestamp', hasNanos: time.nanos % 1_000 > 0, isFar, isLocal: !time.hasZone };
 }
 
 export interface Digits {
