@@ -18,6 +18,10 @@ import { NodeFile, reasonOf, toDiskError } from './node-file.ts';
 import { FolderInUse, LockedFolder } from './node-lock.ts';
 import { WindowsRenames } from './windows-renames.ts';
 
+/** Records, password hashes and secret settings are for the server's account only. */
+const FOLDER_MODE = 0o700;
+const FILE_MODE = 0o600;
+
 const NO_FOLDER_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
 const HANDLE_RETRY_MS = 100;
 
@@ -219,18 +223,18 @@ class NodeDisk implements Disk {
 
 async function makeFolders(path: string): Promise<void> {
   try {
-    await fs.promises.mkdir(path, { recursive: true });
+    await fs.promises.mkdir(path, { recursive: true, mode: FOLDER_MODE });
   } catch (error) {
     // With `recursive`, Node also reports ENOENT for a file system that cannot be written, instead of
     // the actual reason.
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    await fs.promises.mkdir(path);
+    await fs.promises.mkdir(path, FOLDER_MODE);
   }
 }
 
 async function makeOneFolder(path: string): Promise<void> {
   try {
-    await fs.promises.mkdir(path);
+    await fs.promises.mkdir(path, FOLDER_MODE);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || !(await fs.promises.stat(path)).isDirectory())
       throw error;
@@ -239,7 +243,7 @@ async function makeOneFolder(path: string): Promise<void> {
 
 function openDescriptor(path: string, flags: number): Promise<number> {
   return new Promise((resolve, reject) => {
-    fs.open(path, flags, 0o644, (error, descriptor) => (error === null ? resolve(descriptor) : reject(error)));
+    fs.open(path, flags, FILE_MODE, (error, descriptor) => (error === null ? resolve(descriptor) : reject(error)));
   });
 }
 

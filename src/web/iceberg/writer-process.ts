@@ -90,6 +90,6 @@ function emptyFolder(dataDir: string | null): string {
   if (dataDir === null) return mkdtempSync(join(tmpdir(), 'chronik-iceberg-'));
   const folder = join(dataDir, FOLDER);
   rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder);
+  mkdirSync(folder, 0o700);
   return folder;
 }
