@@ -12,7 +12,7 @@
 
   <properties>
     <chronik.group>io.chronik</chronik.group>
-    <chronik.version>0.7.0</chronik.version>
+    <chronik.version>0.8.0</chronik.version>
     <!-- What `npm run release` has built. -->
     <chronik.repository>${project.baseUri}../../release/maven</chronik.repository>
   </properties>
