@@ -1,5 +1,6 @@
 # Three nodes on one machine: docker compose -f deploy/compose.yaml up --build
-# Clients on this machine use localhost:9092,localhost:9192,localhost:9292. For clients elsewhere set CHRONIK_HOST to this machine's name.
+# Clients on this machine use localhost:9092,localhost:9192,localhost:9292. For clients elsewhere, set CHRONIK_HOST to this
+# machine's name and CHRONIK_PUBLISH to 0.0.0.0.
 # The console is at http://localhost:11092.
 x-node: &node
   image: chronik
@@ -43,7 +44,13 @@ services:
       <<: *environment
       CHRONIK_NODE_ID: "1"
       CHRONIK_KAFKA_PORT: "9092"
-    ports: ["9092:9092", "9093:9093", "10092:10092", "127.0.0.1:11092:11092"]
+    ports:
+      [
+        "${CHRONIK_PUBLISH:-127.0.0.1}:9092:9092",
+        "127.0.0.1:9093:9093",
+        "127.0.0.1:10092:10092",
+        "127.0.0.1:11092:11092",
+      ]
     volumes: ["node1:/data"]
   node2:
     <<: *node
@@ -51,7 +58,13 @@ services:
       <<: *environment
       CHRONIK_NODE_ID: "2"
       CHRONIK_KAFKA_PORT: "9192"
-    ports: ["9192:9192", "9193:9193", "10192:10192", "127.0.0.1:11192:11192"]
+    ports:
+      [
+        "${CHRONIK_PUBLISH:-127.0.0.1}:9192:9192",
+        "127.0.0.1:9193:9193",
+        "127.0.0.1:10192:10192",
+        "127.0.0.1:11192:11192",
+      ]
     volumes: ["node2:/data"]
   node3:
     <<: *node
@@ -59,7 +72,13 @@ services:
       <<: *environment
       CHRONIK_NODE_ID: "3"
       CHRONIK_KAFKA_PORT: "9292"
-    ports: ["9292:9292", "9293:9293", "10292:10292", "127.0.0.1:11292:11292"]
+    ports:
+      [
+        "${CHRONIK_PUBLISH:-127.0.0.1}:9292:9292",
+        "127.0.0.1:9293:9293",
+        "127.0.0.1:10292:10292",
+        "127.0.0.1:11292:11292",
+      ]
     volumes: ["node3:/data"]
 
 volumes:

@@ -15,6 +15,7 @@ import { Session } from '../promise/session.ts';
 import { brokenLines } from '../promise/upper-bounds.ts';
 import { writeArchive } from '../promise/writers.ts';
 import { readFlags } from '../support/flags.ts';
+import { restartInNamespaces } from '../support/namespaces.ts';
 import { printTotals } from '../support/verdict.ts';
 
 const SNAPSHOT = join(import.meta.dirname, '../promise/interface.txt');
@@ -53,18 +54,7 @@ function isWanted({ name }: Archive): boolean {
 function runInNamespaces(): number {
   // The empty folder stays: its removal would also unmount the archive of another run.
   mkdirSync(FOLDER, { recursive: true });
-  const namespaces = [
-    ...(process.getuid!() === 0 ? [] : ['--map-root-user']),
-    '--net',
-    '--mount',
-    '--pid',
-    '--fork',
-    '--mount-proc',
-    '--kill-child',
-  ];
-  const command = [process.execPath, ...process.argv.slice(1), '--inside'];
-  const { status } = spawnSync('unshare', [...namespaces, ...command], { stdio: 'inherit' });
-  return status ?? 1;
+  return restartInNamespaces();
 }
 
 async function check(name: string, run: () => Promise<void>): Promise<void> {

@@ -31,6 +31,7 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
   ['protocol/hostile', 'damaged requests and floods do not disturb an ordinary client'],
   ['protocol/client-pipeline', 'a dictionary passes through Java, librdkafka and Go, with restarts and kills'],
   ['protocol/access', 'generated security settings let in the same clients as Apache Kafka, as the same users'],
+  ['protocol/ports', 'with each kind of configuration, a stranger reaches what --check says, and nothing else'],
   ['protocol/logins', 'nine clients encrypt and log in, with every protocol and mechanism'],
   ['protocol/delegation-tokens', "Kafka's tool manages delegation tokens, and a Java client logs in with them"],
   ['protocol/record-acls', "records the decisions of Kafka's authorizer for test/security/acls.test.ts"],

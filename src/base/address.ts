@@ -8,3 +8,8 @@ export function plainAddress(address: string | undefined): string {
   if (address === undefined) return '';
   return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address;
 }
+
+/** Whether a host name or an address without brackets always means this machine. */
+export function isLoopback(host: string): boolean {
+  return /^((.+\.)?localhost|::1|(::ffff:)?127(\.\d{1,3}){3})$/i.test(host);
+}

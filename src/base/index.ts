@@ -1,6 +1,6 @@
 import './node-version.ts';
 
-export { formatAddress, plainAddress } from './address.ts';
+export { formatAddress, isLoopback, plainAddress } from './address.ts';
 export { AssertionError, assert } from './assert.ts';
 export type { Lane } from './background/lane.ts';
 export { BackgroundScheduler } from './background/scheduler.ts';
@@ -45,6 +45,7 @@ export { checkJsonLimits } from './json-limits.ts';
 export { KeyedQueue } from './keyed-queue.ts';
 export { Limiter } from './limiter.ts';
 export { DEFAULT_LIMITS, type Limits } from './limits.ts';
+export { type Listening, listenOn } from './listening.ts';
 export { keptItems, NO_ITEMS, withItem } from './lists.ts';
 export { isLogLevel, type LogLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';
 export { LogThrottle } from './log-throttle.ts';

@@ -1,4 +1,4 @@
-export { parseBootstrap, parseClusterPeers, parseHostPort, parseRaftPeers } from './addresses.ts';
+export { isWildcard, parseBootstrap, parseClusterPeers, parseHostPort, parseRaftPeers } from './addresses.ts';
 export { type AnalyzerName, analyzerName } from './analyzer-name.ts';
 export { awsEnvironment } from './aws-environment.ts';
 export { type ConnectWorker, parseConnectWorkers } from './connect-workers.ts';
@@ -17,7 +17,14 @@ export { jaasFileOf } from './java-options.ts';
 export { type ListenerOptions, protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listeners.ts';
 export { ServerConfig, withListenerSettings } from './live.ts';
 export { codecThreadsMax, memoryPlan } from './memory-plan.ts';
-export { ConfigError, canonicalName, isSecretSetting, listenerSettingName, nearestName } from './names.ts';
+export {
+  ConfigError,
+  canonicalName,
+  isSecretSetting,
+  listenerSettingName,
+  nearestName,
+  variableName,
+} from './names.ts';
 export { type OffsetReset, parseOffsetReset } from './offset-reset.ts';
 export { type ParsedCommand, parseServerOptions, type ServerOptions } from './options.ts';
 export { readProperties } from './properties.ts';

@@ -48,10 +48,14 @@ export function controllerListener(given: Given): Address | undefined {
   return listener === undefined ? undefined : { host: listener.host, port: listener.port };
 }
 
-/** All listeners for clients. `first` is the resolved address of the first one, to which other settings contribute. */
+/**
+ * All listeners for clients. `first` is the resolved address of the first one, to which other settings contribute.
+ * `boundHost` is the host of those that name none.
+ */
 export function allListeners(
   given: Given,
   first: Pick<ListenerOptions, 'address' | 'advertised'>,
+  boundHost = '*',
 ): readonly ListenerOptions[] {
   const [own, ...others] = clientListeners(given, 'listeners') ?? [];
   const firstName = own?.name ?? 'PLAINTEXT';
@@ -73,7 +77,12 @@ export function allListeners(
       }
       const bound = { host: isWildcard(host) ? first.advertised.host : host, port: port || null };
       const told = named === undefined ? bound : { host: named.host, port: named.port };
-      return { name, protocol: protocolOf(given, name), address: { host, port }, advertised: told };
+      return {
+        name,
+        protocol: protocolOf(given, name),
+        address: { host: host === '*' ? boundHost : host, port },
+        advertised: told,
+      };
     }),
   ];
 }

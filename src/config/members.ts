@@ -1,3 +1,4 @@
+import { isLoopback } from '../base/index.ts';
 import {
   type Address,
   isWildcard,
@@ -7,6 +8,7 @@ import {
   parseHostPort,
   parseRaftPeers,
 } from './addresses.ts';
+import { defaultRaftHost } from './default-hosts.ts';
 import type { Given } from './given.ts';
 import { advertisedListener, controllerListener } from './listeners.ts';
 import { ConfigError } from './names.ts';
@@ -64,7 +66,7 @@ export function resolveMembers(given: Given, peers: readonly Peer[], hostName: s
     throw new ConfigError(`Node id ${nodeId} is not in ${given.label('cluster.peers')}${idsOf(given, peers)}`);
   }
   const others = peers.filter((peer) => peer.nodeId !== nodeId);
-  const raft = raftAddress(given, own);
+  const raft = raftAddress(given, own, others);
   const host = own?.host ?? hostOfOwn(given, raft, others, hostName);
   const sharesHost = others.some((peer) => onOneHost(peer.host, host));
   const firstId = nodeId === 0 || others.some((peer) => peer.nodeId === 0) ? 0 : 1;
@@ -97,11 +99,7 @@ export function onOneHost(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase() || (isLoopback(one) && isLoopback(other));
 }
 
-function isLoopback(host: string): boolean {
-  return host.toLowerCase() === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
-}
-
-function raftAddress(given: Given, own: Peer | undefined): Address {
+function raftAddress(given: Given, own: Peer | undefined, others: readonly Peer[]): Address {
   const address = given.text('raft.addr');
   const port = given.number('raft.port');
   if (address !== null) {
@@ -119,27 +117,15 @@ function raftAddress(given: Given, own: Peer | undefined): Address {
     return parsed;
   }
   const controller = controllerListener(given);
-  if (controller !== undefined && port === null && controller.port !== 0) return controller;
-  const found = port ?? own?.raftPort;
+  const listener = port === null && controller?.port !== 0 ? controller : undefined;
+  if (listener !== undefined && listener.host !== '*') return listener;
+  const found = port ?? listener?.port ?? own?.raftPort;
   if (found === undefined) {
     throw new ConfigError(
       'A member of a cluster needs an address for its peers: set CHRONIK_CLUSTER_PEERS with all members, or --raft-addr HOST:PORT and --peers.',
     );
   }
-  return { host: boundHost(given) ?? '*', port: found };
-}
-
-/**
- * The host in bind.addr, without brackets; undefined when that is not set. Throws ConfigError if it has a port, because
- * kafka.port sets the port.
- */
-export function boundHost(given: Given): string | undefined {
-  const text = given.text('bind.addr');
-  if (text === null) return undefined;
-  const label = given.label('bind.addr');
-  const { host, port } = parseHost(text, label);
-  if (port === null) return host;
-  throw new ConfigError(`Invalid value "${text}" for ${label}: it must be an address without a port. Set kafka.port.`);
+  return { host: defaultRaftHost(given, own?.host ?? advertisedHost(given), others), port: found };
 }
 
 /** The configured host at which clients reach this node; undefined when there is none. */

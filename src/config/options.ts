@@ -2,6 +2,7 @@ import { formatAddress } from '../base/index.ts';
 import { type Address, isWildcard, type Peer, parseHost } from './addresses.ts';
 import { contradictions } from './contradictions.ts';
 import { dataFolder, doubtfulFolder } from './data-folder.ts';
+import { boundHost, defaultClientHost } from './default-hosts.ts';
 import { readEnvironment, variablesOfKafka } from './environment.ts';
 import { type FileSettings, readFileSettings } from './file.ts';
 import { Given } from './given.ts';
@@ -21,7 +22,7 @@ import {
   type ListenerOptions,
 } from './listeners.ts';
 import { loneMember } from './lone-member.ts';
-import { advertisedHost, boundHost, type Members, namedPeers, onOneHost, ownId, resolveMembers } from './members.ts';
+import { advertisedHost, type Members, namedPeers, onOneHost, ownId, resolveMembers } from './members.ts';
 import { withMemoryDefaults } from './memory-plan.ts';
 import { ConfigError } from './names.ts';
 import { brokerSchema } from './schema/index.ts';
@@ -36,7 +37,9 @@ export interface ServerOptions {
   readonly owner?: number;
   /** The number of event loops that the node runs. Missing: 1. */
   readonly loops?: number;
-  /** The address to listen on for Kafka clients; host '*' means all IPv4 and IPv6 addresses, port 0 any free port. */
+  /** See LoopKey; only for a standalone node with further event loops whose clients must log in. */
+  readonly loopKey?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
+  /** The address to listen on for Kafka clients; host '*' means all addresses, port 0 any free port. */
   readonly kafka: Address;
   /** The address that clients get; port null means the port that was bound. */
   readonly advertised: { readonly host: string; readonly port: number | null };
@@ -172,14 +175,16 @@ function resolveOptions(
   checkTimes(given);
   const members = clustered ? resolveMembers(given, peers, hostName) : undefined;
   const nodeId = members?.nodeId ?? ownId(given) ?? 1;
-  const kafka = kafkaAddress(given, members);
-  const advertised = advertisedAddress(given, kafka, members);
+  const named = kafkaAddress(given, members);
+  const advertised = advertisedAddress(given, named, members);
+  const isNamed = given.has('bind.addr') || given.has('listeners');
+  const kafka = isNamed ? named : { ...named, host: defaultClientHost(given, advertised.host, members?.others ?? []) };
   const options: ServerOptions = {
     mode: clustered ? 'cluster' : 'standalone',
     nodeId,
     kafka,
     advertised,
-    listeners: allListeners(given, { address: kafka, advertised }),
+    listeners: allListeners(given, { address: kafka, advertised }, boundHost(given)),
     dataDir: dataFolder(given, members),
     metricsPort: derivedPort(given, 'metrics.port', kafka.port, 1000),
     searchPort: derivedPort(given, 'search.port', kafka.port, 2000),

@@ -1,6 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { plainAddress } from '../base/index.ts';
+import { hostRefusal } from '../security/index.ts';
 
 /**
  * Result of checking a name and password. 'forbidden': authenticated but not authorized. 'later': cannot be checked
@@ -8,8 +9,12 @@ import { plainAddress } from '../base/index.ts';
  */
 type LoginResult = 'accepted' | 'wrong' | 'forbidden' | 'later';
 
-/** Authentication for the metrics endpoint. Without `token` and `logIn`, everyone has access. */
+/** Authentication for the metrics endpoint. */
 export interface HttpAccess {
+  /** Whether access is refused even without `token` and `logIn`. */
+  readonly needsLogin?: boolean;
+  /** Names by which browsers may know a port that needs no login. */
+  readonly hostNames?: readonly string[];
   /** The token that programs send as `Authorization: Bearer …`. */
   readonly token?: string | undefined;
   /** Checks a name and a password (HTTP Basic) that came from `host`. */
@@ -23,15 +28,22 @@ interface Refusal {
   readonly challenges: readonly string[];
 }
 
+const NO_WAY =
+  'metrics need a login, as Kafka clients do: set metrics.token on the server, or add METRICS:SASL_SSL to listener.security.protocol.map';
 const FORBIDDEN = 'metrics need the permission to describe the cluster';
 
 /** Returns undefined if the request is allowed. */
 export async function refusalOf(
-  { headers: { authorization }, socket }: IncomingMessage,
-  { token, logIn }: HttpAccess,
+  { headers, socket }: IncomingMessage,
+  { needsLogin = false, hostNames = [], token, logIn }: HttpAccess,
 ): Promise<Refusal | undefined> {
-  if (token === undefined && logIn === undefined) return undefined;
-  const [, scheme = '', value = ''] = /^(\w+) +(.*)$/.exec(authorization ?? '') ?? [];
+  const hasWay = token !== undefined || logIn !== undefined;
+  if (!needsLogin && !hasWay) {
+    const reason = hostRefusal(headers, hostNames);
+    return reason === undefined ? undefined : { status: 403, reason, challenges: [] };
+  }
+  if (!hasWay) return { status: 403, reason: NO_WAY, challenges: [] };
+  const [, scheme = '', value = ''] = /^(\w+) +(.*)$/.exec(headers.authorization ?? '') ?? [];
   if (token !== undefined && scheme.toLowerCase() === 'bearer' && isEqual(value, token)) return undefined;
   if (logIn !== undefined && scheme.toLowerCase() === 'basic') {
     const [, user = '', password = ''] = /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? [];

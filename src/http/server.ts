@@ -1,6 +1,5 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { type Logger, METRICS_CONTENT_TYPE, systemClock } from '../base/index.ts';
+import { type Logger, listenOn, METRICS_CONTENT_TYPE, systemClock } from '../base/index.ts';
 import { setCertificates } from '../security/index.ts';
 import { refusalOf } from './access.ts';
 import { type MetricsQuery, parseMetricsQuery } from './metrics-query.ts';
@@ -61,32 +60,27 @@ export async function startHttp(options: HttpOptions): Promise<HttpServer> {
     }
   };
 
-  const server = serverFor(tls, (request, response) => {
+  const onRequest: RequestListener = (request, response) => {
     answer(request, response).catch((error: unknown) => {
       logger.error({ err: error }, 'cannot answer an HTTP request');
       if (response.headersSent) response.destroy();
       else sendJson(response, 500, { error: 'Internal Server Error', statusCode: 500 });
     });
+  };
+  const { address, servers, close } = await listenOn({ host, port }, () => {
+    const server = serverFor(tls, onRequest);
+    server.maxConnections = CONNECTIONS_MAX;
+    server.requestTimeout = REQUEST_TIMEOUT_MS;
+    server.headersTimeout = REQUEST_TIMEOUT_MS;
+    return server;
   });
-  server.maxConnections = CONNECTIONS_MAX;
-  server.requestTimeout = REQUEST_TIMEOUT_MS;
-  server.headersTimeout = REQUEST_TIMEOUT_MS;
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    // Without a host, Node listens on all addresses of the address families that the system has.
-    server.listen(host === '*' ? { port } : { host, port }, () => {
-      server.off('error', reject);
-      resolve();
-    });
-  });
-
-  const renewal = tls === undefined ? undefined : renewCertificate(server as never, tls, logger);
+  const renewals = tls === undefined ? [] : servers.map((server) => renewCertificate(server as never, tls, logger));
   return {
-    port: (server.address() as AddressInfo).port,
-    async close() {
-      clearInterval(renewal);
-      server.closeAllConnections();
-      await new Promise<void>((resolve) => server.close(() => resolve()));
+    port: address.port,
+    close() {
+      for (const renewal of renewals) clearInterval(renewal);
+      for (const server of servers) server.closeAllConnections();
+      return close();
     },
   };
 }

@@ -17,6 +17,7 @@ export { type AclPolicy, aclPolicy, superUsersOf } from './acls/acl-policy.ts';
 export { ACL_PRESETS, type AclPreset, presetAcls, schemasWarning } from './acls/acl-presets.ts';
 export { AclSet, UNKNOWN_GROUPS } from './acls/acl-set.ts';
 export { entryName, patternName, readAcls } from './acls/stored-acl.ts';
+export { hostRefusal, knownHostNames } from './host-names.ts';
 export { addressKey } from './ip-network.ts';
 export { OIDC_CALLBACK_PATH, type OidcSettings, oidcSettings } from './oidc-settings.ts';
 export {
@@ -66,6 +67,7 @@ export { isSecureFolder, noteBootstrap, secureNode, secureSettings } from './set
 export { certificateOwner } from './tls/certificate-owner.ts';
 export { type CertificateCheck, clientCertificateCheck, ownCertificateRefusal } from './tls/client-certificates.ts';
 export { certificateEndMs, EXPIRY_WARNING_MS } from './tls/expiry.ts';
+export { createLoopKey, loopEncryption } from './tls/loop-encryption.ts';
 export { type NodeEncryption, nodeEncryption, nodeListener } from './tls/node-encryption.ts';
 export { protocolOf } from './tls/port-protocol.ts';
 export { setCertificates } from './tls/secure-server.ts';

@@ -13,6 +13,7 @@ import { createTopics } from './node/create-topics.ts';
 import { loadAhead } from './node/load-ahead.ts';
 import { checkPort } from './node/port-check.ts';
 import type { ChronikTopic } from './options.ts';
+import type { PortReview } from './review/port.ts';
 import { reviewSecurity } from './review/review.ts';
 import type { WebAnswers } from './web/process.ts';
 
@@ -36,6 +37,8 @@ export interface Server {
   readonly webPort: number | undefined;
   /** Whether the web port requires HTTPS and authentication. */
   readonly isWebEncrypted: boolean;
+  /** Who can use each port. Empty for a further event loop. */
+  readonly ports: readonly PortReview[];
   /** The operations behind the admin commands. */
   readonly admin: ClusterAdmin;
   /** Handlers for the requests of the web process. */
@@ -109,6 +112,7 @@ async function assemble(context: NodeContext): Promise<Server> {
     isHttpEncrypted: cluster.endpoint.isEncrypted,
     webPort: web.port,
     isWebEncrypted: web.isEncrypted,
+    ports: review?.ports ?? [],
     admin,
     answers: web.answers,
     parts,

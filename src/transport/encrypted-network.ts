@@ -7,6 +7,7 @@ import {
   type ConnectionEvents,
   formatAddress,
   type Logger,
+  listenOn,
   type Network,
   type NetworkAddress,
   type NetworkListener,
@@ -86,7 +87,7 @@ function renewed<Value>(encryption: NodeEncryption, read: () => Value, logger: L
 }
 
 async function listen(
-  { host, port }: NetworkAddress,
+  wanted: NetworkAddress,
   accept: (connection: Connection) => ConnectionEvents,
   encryption: NodeEncryption,
   logger: Logger,
@@ -116,24 +117,16 @@ async function listen(
     if (refusal === undefined) serve(socket);
     else refuse(socket, refusal);
   });
-  const server = createServer({ noDelay: true }, (socket) => {
+  const onConnection = (socket: Socket): void => {
     if (options() !== used) {
       used = options();
       setCertificates(tls, used);
     }
     if (encryption.isOptional) void acceptEither(socket, tls, serve);
     else tls.emit('connection', socket);
-  });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    // Without a host, Node listens on all IPv4 and IPv6 addresses that the system has.
-    server.listen(host === '*' ? { port } : { host, port }, resolve);
-  });
-  server.removeAllListeners('error');
-  // An error while accepting one connection must not stop the listener.
-  server.on('error', () => {});
-  const address = server.address();
-  return { port: typeof address === 'object' && address !== null ? address.port : port, close: () => server.close() };
+  };
+  const { address, close } = await listenOn(wanted, () => createServer({ noDelay: true }, onConnection));
+  return { port: address.port, close: () => void close() };
 }
 
 /** Peeks at the first byte to tell whether the peer uses TLS. */

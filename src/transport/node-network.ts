@@ -1,6 +1,13 @@
 import { lookup as lookupName } from 'node:dns';
 import { connect as connectSocket, createServer, type LookupFunction, Socket } from 'node:net';
-import type { Connection, ConnectionEvents, Network, NetworkAddress, NetworkListener } from '../base/index.ts';
+import {
+  type Connection,
+  type ConnectionEvents,
+  listenOn,
+  type Network,
+  type NetworkAddress,
+  type NetworkListener,
+} from '../base/index.ts';
 
 /** Size of the buffer that all connections share for reading, unless the reader names its own (`readTarget`). */
 const READ_BYTES = 128 * 1024;
@@ -26,27 +33,17 @@ export function createNodeNetwork(lookup: LookupFunction = lookupName): Network 
   };
 }
 
-function listen(
-  { host, port }: NetworkAddress,
+async function listen(
+  wanted: NetworkAddress,
   accept: (connection: Connection) => ConnectionEvents,
   shared: Buffer,
 ): Promise<NetworkListener> {
-  return new Promise((resolve, reject) => {
-    const server = createServer({ noDelay: true, allowHalfOpen: false }, (socket) => {
-      const connection = new NodeConnection(shared, socket.remoteAddress ?? '');
-      connection.accepted(socket, accept);
-    });
-    server.once('error', reject);
-    // Without a host, Node listens on all IPv4 and IPv6 addresses that the system has.
-    server.listen(host === '*' ? { port } : { host, port }, () => {
-      server.removeListener('error', reject);
-      // An error while accepting one connection must not stop the listener.
-      server.on('error', () => {});
-      const address = server.address();
-      const bound = typeof address === 'object' && address !== null ? address.port : port;
-      resolve({ port: bound, close: () => server.close() });
-    });
-  });
+  const { address, close } = await listenOn(wanted, () =>
+    createServer({ noDelay: true, allowHalfOpen: false }, (socket) =>
+      new NodeConnection(shared, socket.remoteAddress ?? '').accepted(socket, accept),
+    ),
+  );
+  return { port: address.port, close: () => void close() };
 }
 
 class NodeConnection implements Connection {

@@ -560,9 +560,9 @@ describe('listening', () => {
       await isServed(await WireClient.connect(broker.port, '::1'));
   });
 
-  test('without a host all addresses are served, and IPv4 clients have an IPv4 address', async () => {
+  test('with the host * all addresses are served, and IPv4 clients have an IPv4 address', async () => {
     await start({
-      address: { host: undefined, port: 0 },
+      address: { host: '*', port: 0 },
       settings: { 'max.connections.per.ip.overrides': '127.0.0.1:0' },
     });
     const client = await WireClient.connect(broker.port, '127.0.0.1');

@@ -66,7 +66,7 @@ describe('cluster members', () => {
     const { mode, nodeId, kafka, advertised, raft, metricsPort, peers: known } = options('standalone', environment);
     assert.deepEqual([mode, nodeId, kafka.port, metricsPort], ['cluster', 2, 9192, 10192]);
     assert.deepEqual(advertised, { host: 'localhost', port: 9192 });
-    assert.deepEqual(raft, { host: '*', port: 9193 });
+    assert.deepEqual(raft, { host: 'localhost', port: 9193 });
     assert.deepEqual(
       known.map(({ nodeId: id, kafkaPort, raftPort }) => [id, kafkaPort, raftPort]),
       [

@@ -67,8 +67,8 @@ describe('deploy/compose.yaml', () => {
         ...environment,
         CHRONIK_ADVERTISED_ADDR: 'localhost',
       });
-      const listened = [kafka.port, raft!.port, metricsPort].map((port) => `${port}:${port}`);
-      assert.deepEqual(ports, [...listened, `127.0.0.1:${searchPort}:${searchPort}`]);
+      const local = [raft!.port, metricsPort, searchPort].map((port) => `127.0.0.1:${port}:${port}`);
+      assert.deepEqual(ports, [`\${CHRONIK_PUBLISH:-127.0.0.1}:${kafka.port}:${kafka.port}`, ...local]);
       assert.equal(peers.find((peer) => peer.nodeId === nodeId)!.host, name);
     }
   });

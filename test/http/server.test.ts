@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { get } from 'node:http';
 import { connect } from 'node:net';
 import { test } from 'node:test';
 import { familyText, HistogramCounts, type MetricFamily, silentLogger } from '../../src/base/index.ts';
@@ -140,6 +142,26 @@ test('an invalid query is explained, and a failure during the generation of a pa
       assert.equal((await fetch(`${base}/metrics`)).status, 500);
     },
   );
+});
+
+test('metrics that need a login, but offer none, are refused with the remedy', async () => {
+  await withServer({ access: { needsLogin: true } }, async (base) => {
+    const response = await fetch(`${base}/metrics`);
+    assert.deepEqual([response.status, /set metrics.token/.test(await response.text())], [403, true]);
+    assert.equal((await fetch(`${base}/health`)).status, 200);
+  });
+});
+
+test('open metrics refuse a browser that knows the server by a foreign name', async () => {
+  await withServer({ access: { hostNames: ['kafka.example'] } }, async (base) => {
+    const statusOf = async (host: string, agent: string): Promise<number> => {
+      const [response] = await once(get(`${base}/metrics`, { headers: { host, 'user-agent': agent } }), 'response');
+      return response.resume().statusCode;
+    };
+    assert.equal(await statusOf('other.example', 'Mozilla/5.0'), 403);
+    assert.equal(await statusOf('kafka.example:10092', 'Mozilla/5.0'), 200);
+    assert.equal(await statusOf('other.example', 'Prometheus/3'), 200);
+  });
 });
 
 test('metrics can ask for a token; health checks need none', async () => {

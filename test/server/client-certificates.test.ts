@@ -67,7 +67,7 @@ test('a listener refuses keys that may not sign, and issuers that are no authori
 });
 
 /** Status and body of a request with a login that has to reach the leader of a partition. */
-async function consoleAnswer(settings: Readonly<Record<string, string>>): Promise<string> {
+async function consoleAnswer(settings: Readonly<Record<string, string>>, browser?: KeyedCertificate): Promise<string> {
   await using chronik = await Chronik.start({
     topics: ['orders'],
     consolePort: 0,
@@ -79,16 +79,32 @@ async function consoleAnswer(settings: Readonly<Record<string, string>>): Promis
     },
   });
   const url = `${chronik.consoleUrl}/_api/topics/orders/records`;
-  const [response] = await once(request(url, { auth: 'admin:root', rejectUnauthorized: false }).end(), 'response');
+  const [response] = await once(
+    request(url, {
+      auth: 'admin:root',
+      rejectUnauthorized: false,
+      key: browser?.key,
+      cert: browser?.certificate,
+    }).end(),
+    'response',
+  );
   return `${response.statusCode} ${await text(response)}`;
 }
 
 test('the console works, or says what to do, if its listener asks for certificates of another authority', async () => {
+  const browser = await issueCertificate(clients, 'browser', []);
   const answer = (clientAuth: string, ...trusted: readonly KeyedCertificate[]) =>
-    consoleAnswer({ 'listener.name.sasl_ssl.ssl.client.auth': clientAuth, ...stores(server, ...trusted) });
+    consoleAnswer({ 'listener.name.sasl_ssl.ssl.client.auth': clientAuth, ...stores(server, ...trusted) }, browser);
   assert.match(await answer('required', clients), /^503 .*refuses its own.*add that certificate/);
   assert.match(await answer('required', clients, server), /^200/);
   assert.match(await answer('requested', clients), /^200/);
+});
+
+test('the console needs a client certificate only if its listener does', async () => {
+  const answer = (clientAuth: string) =>
+    consoleAnswer({ 'listener.name.sasl_ssl.ssl.client.auth': clientAuth, ...stores(server, clients, server) });
+  await assert.rejects(answer('required'), /certificate required/);
+  assert.match(await answer('requested'), /^200/);
 });
 
 test('the own certificate of a listener is refused if it is for servers only', async () => {

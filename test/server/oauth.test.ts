@@ -21,11 +21,16 @@ test('clients log in with the access tokens of an issuer', async (t) => {
       listeners: `PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:${port}`,
       'sasl.enabled.mechanisms': 'OAUTHBEARER',
       'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(join(folder, 'keys.json')).href,
+      'sasl.oauthbearer.expected.audience': 'kafka',
+      'sasl.oauthbearer.expected.issuer': 'issuer',
       'connection.failed.authentication.delay.ms': 1,
     },
   });
   const send = async (expiration: string): Promise<void> => {
-    const token = new SignJWT({}).setProtectedHeader({ alg: 'ES256' }).setSubject('alice').setIssuedAt();
+    const token = new SignJWT({ aud: 'kafka', iss: 'issuer' })
+      .setProtectedHeader({ alg: 'ES256' })
+      .setSubject('alice')
+      .setIssuedAt();
     const value = await token.setExpirationTime(expiration).sign(privateKey);
     const kafka = new Kafka({
       brokers: [`127.0.0.1:${port}`],

@@ -188,6 +188,8 @@ test('the console warns of a listener that accepts tokens for any audience', asy
       'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER',
       'sasl.jaas.config': 'PlainLoginModule required user_a="b";',
       'sasl.oauthbearer.jwks.endpoint.url': 'file:/nonexistent',
+      'sasl.oauthbearer.allow.unverified.audience': true,
+      'sasl.oauthbearer.expected.issuer': 'issuer',
     },
   });
   const response = await fetch(`${chronik.consoleUrl}/_api/overview`, {

@@ -22,6 +22,10 @@ const TOKENS = {
   'sasl.enabled.mechanisms': 'OAUTHBEARER',
   'sasl.oauthbearer.jwks.endpoint.url': 'file:/keys.json',
 };
+const UNVERIFIED = {
+  'sasl.oauthbearer.allow.unverified.audience': 'true',
+  'sasl.oauthbearer.allow.unverified.issuer': 'true',
+};
 const CLUSTER = { 'cluster.enabled': 'true', 'node.id': '1', 'cluster.peers': 'a:9092:9093,b:9092:9093' };
 
 const optionsOf = (settings: Settings, environment = {}, files = {}) =>
@@ -95,10 +99,6 @@ describe('a security setting is used, or named', () => {
       { ...SSL, 'ssl.cipher.suites': 'TLS_AES_128_GCM_SHA256,TLS_RSA_WITH_RC9' },
       /RC9 in ssl.cipher.suites/,
     ],
-    'encryption between brokers but not between nodes': [
-      { ...SSL, ...CLUSTER, 'security.inter.broker.protocol': 'SSL' },
-      /Nodes neither encrypt/,
-    ],
     'a key without its certificate': [{ ...SSL, 'ssl.keystore.key': 'x' }, /no effect without the other/],
     'a key store with two keys': [
       { ...SSL, 'ssl.keystore.location': stored('two-keys.jks') },
@@ -116,7 +116,7 @@ describe('a security setting is used, or named', () => {
       { 'schema.registry.users': 'a:b' },
       /schema.registry.users has no effect/,
     ],
-    'tokens for any audience': [TOKENS, /any other application.*every issuer/],
+    'tokens for any audience': [{ ...TOKENS, ...UNVERIFIED }, /any other application.*every issuer/],
   };
   for (const [what, [settings, expected]] of Object.entries(named))
     test(what, () => assert.match(warningsOf(settings).join(), expected));
@@ -181,56 +181,108 @@ describe('a security setting is used, or named', () => {
 
   test('a restriction that cannot be applied stops the start', () => {
     assert.throws(() => warningsOf({ 'listener.security.protocol.map': 'METRICS:TLS' }), /protocol of METRICS/);
+    assert.throws(() => warningsOf(TOKENS), /must verify the audience/);
     assert.throws(
-      () => warningsOf({ ...TOKENS, 'sasl.oauthbearer.allow.unverified.audience': 'false' }),
-      /must verify the audience/,
+      () => warningsOf({ ...TOKENS, 'sasl.oauthbearer.expected.audience': 'kafka' }),
+      /must verify the issuer/,
     );
     assert.throws(() => warningsOf({ ...SSL, 'ssl.enabled.protocols': 'TLSv1.1' }), /No connection is possible/);
   });
 });
 
-describe('a way around the restrictions of listeners is named', () => {
-  const outer = (listeners: string, inner: string): string =>
-    warningsOf({
-      ...{ ...KEY_STORE, ...TRUST_STORE, ...PASSWORDS, listeners },
-      'listener.security.protocol.map': `EXT:SSL,INT:${inner}`,
-      'listener.name.ext.ssl.client.auth': 'required',
-    }).join();
+const portsOf = (settings: Settings) => reviewSecurity(optionsOf(settings)).ports;
+const portNamed = (name: string, settings: Settings) => portsOf(settings).find((port) => port.name.startsWith(name))!;
 
-  test('a console with the logins of an inner listener at an outer address', () => {
-    const apart = 'EXT://0.0.0.0:9092,INT://127.0.0.1:9093';
-    assert.match(
-      outer(apart, 'SASL_PLAINTEXT'),
-      /logins of INT .* without encryption or a client certificate: name INT first/,
+describe('a port listens on the loopback address, unless a setting opens it', () => {
+  const MEMBER = { 'cluster.enabled': 'true', 'node.id': '1' };
+  const LOCAL = { ...MEMBER, 'cluster.peers': 'localhost:9092:9093,127.0.0.1:9192:9193' };
+  const TWO = {
+    listeners: 'A://:9092,B://:9094,CONTROLLER://:9093',
+    'listener.security.protocol.map': 'A:PLAINTEXT,B:PLAINTEXT',
+  };
+  // The hosts of the Kafka listeners, the Raft port, metrics and the console.
+  const rows: readonly (readonly [Settings, string])[] = [
+    [{}, 'localhost localhost localhost'],
+    [{ 'advertised.addr': '127.0.0.1' }, 'localhost localhost localhost'],
+    [{ 'advertised.addr': '127.0.0.2' }, '127.0.0.2 127.0.0.2 127.0.0.2'],
+    [{ 'advertised.addr': 'kafka.example' }, '* * *'],
+    [{ 'advertised.listeners': 'PLAINTEXT://kafka.example:9092' }, '* * *'],
+    [{ 'bind.addr': '0.0.0.0' }, '0.0.0.0 0.0.0.0 0.0.0.0'],
+    [{ listeners: 'PLAINTEXT://:9092' }, '* * *'],
+    [{ container: 'true' }, '* * *'],
+    [LOCAL, 'localhost localhost localhost localhost'],
+    [{ ...LOCAL, 'advertised.addr': 'kafka.example' }, '* localhost * *'],
+    [{ ...LOCAL, ...TWO }, '* * localhost * *'],
+    [CLUSTER, '* * * *'],
+    [{ ...CLUSTER, ...TWO, 'bind.addr': '10.0.0.1' }, '10.0.0.1 10.0.0.1 10.0.0.1 10.0.0.1 10.0.0.1'],
+    [{ ...MEMBER, bootstrap: 'true', 'raft.port': '9093' }, 'localhost localhost localhost localhost'],
+    [{ ...MEMBER, 'raft.addr': '10.0.0.1:9093', bootstrap: 'true' }, '* 10.0.0.1 * *'],
+    [{ ...MEMBER, 'raft.addr': '0.0.0.0:9093', 'raft.peers': '2@b:9093' }, '* 0.0.0.0 * *'],
+  ];
+  for (const [settings, hosts] of rows)
+    test(JSON.stringify(settings), () =>
+      assert.equal(
+        portsOf(settings)
+          .map(({ address }) => address.replace(/:\d+$/, ''))
+          .join(' '),
+        hosts,
+      ),
     );
-    assert.match(outer(apart, 'SASL_SSL'), /logins of INT .* without a client certificate/);
-    assert.match(outer('EXT://:9092,INT://:9093', 'SASL_PLAINTEXT'), /without encryption/);
-    assert.equal(outer('EXT://:9092,INT://:9093', 'SASL_SSL'), '');
-    assert.equal(outer('INT://127.0.0.1:9093,EXT://0.0.0.0:9092', 'SASL_PLAINTEXT'), '');
-  });
+});
 
-  test('event loops that do not know each other by certificates', () => {
-    for (const settings of [AUTHORIZER, PASSWORDS])
-      assert.match(
-        warningsOf({ ...settings, cores: '2' }).join(),
-        /every program on this machine .* Set CONTROLLER:SSL/,
+describe('no port is a way around the logins and ACLs of the listeners', () => {
+  const CERTIFICATES = { ...KEY_STORE, ...TRUST_STORE, listeners: 'SSL://:9092', 'ssl.client.auth': 'required' };
+  const INSIDE = { ...PASSWORDS, listeners: 'SASL_PLAINTEXT://:9092,PLAINTEXT://127.0.0.1:9094' };
+
+  test('a node with an open Raft port does not start, unless that is accepted', () => {
+    for (const settings of [PASSWORDS, CERTIFICATES, AUTHORIZER, INSIDE]) {
+      assert.throws(
+        () => portsOf({ ...CLUSTER, ...settings }),
+        /Raft port \*:9093 .* CONTROLLER:SSL .* raft.ssl.optional=true/,
       );
-    assert.deepEqual(warningsOf({ cores: '2' }), []);
-    assert.deepEqual(warningsOf(AUTHORIZER), []);
-    assert.match(reviewSecurity(optionsOf({ cores: '2' })).ports[1]!.anonymous, /^on this machine may/);
+      assert.deepEqual(warningsOf({ ...CLUSTER, ...settings, 'raft.ssl.optional': 'true' }), []);
+    }
   });
 
-  test('a console without client certificates, unless its listener refuses it', () => {
+  test('a node starts with an open Raft port if a listener beside it is as open', () => {
+    const beside = { ...CLUSTER, ...PASSWORDS, listeners: 'SASL_PLAINTEXT://:9092,PLAINTEXT://:9094' };
+    for (const settings of [beside, { ...beside, ...AUTHORIZER, 'super.users': 'User:ANONYMOUS' }])
+      assert.equal(portNamed('Other nodes', settings).anonymous, 'may read and change everything');
+    assert.throws(() => portsOf({ ...beside, ...AUTHORIZER }), /Raft port/);
+  });
+
+  test('the event loops of a standalone server have a key', () => {
+    for (const settings of [AUTHORIZER, PASSWORDS])
+      assert.equal(portNamed('Event loops', { ...settings, cores: '2' }).anonymous, 'are refused');
+    assert.equal(portNamed('Event loops', { cores: '2' }).encryption, 'none');
+  });
+
+  test('metrics need a login, and take passwords only with the encryption of their listener', () => {
+    const encrypted = { ...KEY_STORE, listeners: 'SASL_SSL://:9092' };
+    for (const settings of [PASSWORDS, CERTIFICATES, AUTHORIZER, INSIDE, encrypted])
+      assert.equal(portNamed('Metrics', settings).anonymous, 'may read /health');
+    assert.match(portNamed('Metrics', PASSWORDS).logins.join(), /^password/);
+    assert.match(portNamed('Metrics', encrypted).logins.join(), /^none.* set metrics.token/);
+    const chosen = { ...PASSWORDS, 'listener.security.protocol.map': 'METRICS:PLAINTEXT' };
+    assert.equal(portNamed('Metrics', chosen).anonymous, 'may read /metrics and /health');
+  });
+
+  test('the console is in no wider network than the listener that it uses, or than the first one', () => {
+    const addressOf = (listeners: string): string => portNamed('Console', { ...CERTIFICATES, listeners }).address;
+    assert.equal(addressOf('SSL://:9092,PLAINTEXT://127.0.0.1:9093'), '127.0.0.1:11092');
+    assert.equal(addressOf('SSL://:9092,SASL_PLAINTEXT://10.0.0.1:9093'), '10.0.0.1:11092');
+    assert.equal(addressOf('PLAINTEXT://127.0.0.1:9092,SASL_SSL://:9093'), '127.0.0.1:11092');
+  });
+
+  test('the console needs a client certificate if its listener does', () => {
     const settings = {
       ...KEY_STORE,
       ...PASSWORDS,
       listeners: 'SASL_SSL://:9092',
       'listener.name.sasl_ssl.ssl.client.auth': 'required',
     };
-    const trusting = { 'ssl.truststore.location': stored('keystore.p12'), 'ssl.truststore.password': 'secret1' };
-    assert.match(warningsOf({ ...settings, ...trusting }).join(), /^The console takes the passwords/);
+    assert.match(portNamed('Console', settings).logins.join(), /also need a client certificate/);
     assert.match(warningsOf(settings).join(), /Nobody can log in to the console: .* add that certificate/);
-    assert.doesNotMatch(warningsOf(settings).join(), /takes the passwords/);
   });
 });
 

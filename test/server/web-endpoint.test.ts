@@ -33,7 +33,11 @@ async function open(change: Partial<NodeFacts>, idleMs?: number) {
     logger,
     idleMs,
   );
-  const port = await endpoint.start(options, new ServerConfig(options.settings));
+  const port = await endpoint.start(
+    options,
+    { host: '127.0.0.1', listener: 0, hasLogin: false },
+    new ServerConfig(options.settings),
+  );
   return { endpoint, lines, starts: () => starts, url: `http://127.0.0.1:${port}` };
 }
 

@@ -6,6 +6,7 @@ import { Load } from '../../../test/support/system/load.ts';
 import { expectWithinPromise, slowness } from '../../../test/support/system/machine.ts';
 import { repositoryRoot } from '../../../test/support/system/paths.ts';
 import { unpackRelease } from '../../../test/support/system/releases.ts';
+import { Secured } from '../../../test/support/system/secured.ts';
 import { kafkaTool, type Run, runProgram } from '../../../test/support/system/tools.ts';
 import { restart, restartGapMs, underLoad } from './failover.ts';
 import { refuses } from './refusals.ts';
@@ -24,7 +25,7 @@ const RELEASE_2: Release = { version: '0.2.0', level: 5 };
 const RELEASE_3: Release = { version: '0.3.0', level: 6 };
 const RELEASE_4: Release = { version: '0.4.0', level: 7 };
 const RELEASE_5: Release = { version: '0.5.0', level: 8 };
-const RELEASE_6: Release = { version: '0.6.0', level: 9 };
+const RELEASE_7: Release = { version: '0.7.0', level: 9 };
 
 /** An older release refuses the format or the feature level, whichever it finds raised first. */
 const TOO_OLD = /format says .* use the program that wrote it|supports feature levels .* its cluster uses level/;
@@ -121,6 +122,48 @@ function rollingUpgrade(from: Release, to?: Release): Scenario {
     },
   };
 }
+
+const upgradeWithLogins: Scenario = {
+  shows:
+    'nodes with SASL and an open Raft port are upgraded under load, and then get certificates: no error, nothing lost',
+  chronikOnly: true,
+  run: async (stage) => {
+    const older = unpackRelease(RELEASE_7.version, join(stage.directory, RELEASE_7.version));
+    const secured = await Secured.create(join(stage.directory, 'secure'), []);
+    const cluster = await stage.plan({
+      settings: secured.settings,
+      describe: (...asked) => secured.describe(...asked),
+    });
+    const open = { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT' };
+    const accepted = { 'raft.ssl.optional': 'true' };
+    for (const node of cluster.nodes) Object.assign(node, { program: older, settings: open });
+    await cluster.launch();
+    const first = cluster.node(1);
+    await secured.createUser(first.address.host, first.address.kafkaPort);
+    const upgrade = async (): Promise<void> => {
+      await first.stop();
+      first.program = undefined;
+      await refuses(stage, first, /Raft port .* raft.ssl.optional=true/);
+      first.program = older;
+      await cluster.launch();
+      await allInSync(cluster, 60_000);
+      for (const settings of [{ ...open, ...accepted }, accepted, {}]) {
+        for (const node of cluster.nodes) {
+          node.settings = settings;
+          await replace(node, cluster, undefined);
+        }
+      }
+    };
+    // The programs of the load take their login from these variables.
+    Object.assign(process.env, secured.environment);
+    try {
+      const { errors } = await underLoad(stage, cluster, upgrade, Math.round(100 / slowness()));
+      equal(errors, [], 'errors at clients');
+    } finally {
+      for (const name of Object.keys(secured.environment)) delete process.env[name];
+    }
+  },
+};
 
 function chronik(cluster: Cluster, parameters: readonly string[], input = ''): Promise<Run> {
   return runProgram(join(repositoryRoot, 'bin', 'chronik'), [...parameters, '-b', cluster.bootstrap], { input });
@@ -327,11 +370,12 @@ function mixedReleases({ version }: Release): Scenario {
 }
 
 export const upgrades: Readonly<Record<string, Scenario>> = {
-  'rolling-upgrade': rollingUpgrade(RELEASE_6),
+  'rolling-upgrade': rollingUpgrade(RELEASE_7),
+  'rolling-upgrade-with-logins': upgradeWithLogins,
   'rolling-upgrade-from-0.5': rollingUpgrade(RELEASE_5),
   'rolling-upgrade-from-0.4': { ...rollingUpgrade(RELEASE_4), isExtra: true },
   'search-upgrade': searchUpgrade,
-  'mixed-releases': mixedReleases(RELEASE_6),
+  'mixed-releases': mixedReleases(RELEASE_7),
   'mixed-releases-with-0.5': mixedReleases(RELEASE_5),
   'mixed-releases-with-0.4': { ...mixedReleases(RELEASE_4), isExtra: true },
   // Release 0.6.0 has the same feature level as this one, so there is nothing to hold.

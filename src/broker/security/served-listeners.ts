@@ -58,7 +58,7 @@ export class ServedListeners {
     if (protocol !== 'PLAINTEXT' && this.#timer === undefined) this.#scheduleCheck();
     return {
       name,
-      address: { host: address.host === '*' ? undefined : address.host, port: address.port },
+      address,
       ...(isEncrypted ? this.#encryption(name, rules) : { tls: undefined, principalOf: undefined }),
       login: hasLogin ? this.#login(name) : undefined,
     };

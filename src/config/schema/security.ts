@@ -51,7 +51,7 @@ export const securitySettings: readonly Setting[] = [
   boolean(
     'raft.ssl.optional',
     false,
-    'Also allow unencrypted connections between nodes, while a cluster switches to TLS node by node.',
+    'Accept unencrypted connections without a login on the Raft port, although clients must log in: in a private network, or while a cluster switches to TLS node by node.',
     { importance: 'low' },
   ),
   list(
@@ -66,23 +66,28 @@ export const securitySettings: readonly Setting[] = [
     'Where the public keys are with which OAUTHBEARER tokens are checked (JWKS): http:, https:, or file: with a path.',
     { importance: 'medium' },
   ),
-  list('sasl.oauthbearer.expected.audience', '', 'Tokens must be for one of these audiences (aud). Empty: for any.', {
-    importance: 'low',
-  }),
-  string('sasl.oauthbearer.expected.issuer', null, 'Tokens must have this issuer (iss). If not set: any.', {
+  list(
+    'sasl.oauthbearer.expected.audience',
+    '',
+    'Tokens must be for one of these audiences (aud). OAUTHBEARER needs it.',
+    {
+      importance: 'low',
+    },
+  ),
+  string('sasl.oauthbearer.expected.issuer', null, 'Tokens must have this issuer (iss). OAUTHBEARER needs it.', {
     importance: 'low',
   }),
   boolean(
     'sasl.oauthbearer.allow.unverified.audience',
-    true,
-    'Start with a warning, instead of refusing to start, if no audience is expected. True by default, so that existing configurations keep working.',
-    { kafkaDefault: 'false', importance: 'low' },
+    false,
+    'Accept tokens of any audience if none is expected, instead of refusing to start.',
+    { importance: 'low' },
   ),
   boolean(
     'sasl.oauthbearer.allow.unverified.issuer',
-    true,
-    'Start with a warning, instead of refusing to start, if no issuer is expected. True by default, so that existing configurations keep working.',
-    { kafkaDefault: 'false', importance: 'low' },
+    false,
+    'Accept tokens of any issuer if none is expected, instead of refusing to start.',
+    { importance: 'low' },
   ),
   string('sasl.oauthbearer.sub.claim.name', 'sub', 'The claim of a token that names the user.', { importance: 'low' }),
   int('sasl.oauthbearer.clock.skew.seconds', 30, 'How far the clocks of issuer and server may differ.', {

@@ -13,11 +13,16 @@ export const serverSettings: readonly Setting[] = [
       min: 0,
     },
   ),
-  string('bind.addr', '*', 'Address to listen on: an IP address, a host name, or * for all IPv4 and IPv6 addresses.', {
-    importance: 'high',
-    placeholder: 'ADDRESS',
-    aliases: ['bind', 'kafka.bind'],
-  }),
+  string(
+    'bind.addr',
+    null,
+    'Address to listen on: an IP address, a host name, or * for all IPv4 and IPv6 addresses. If not set: localhost, but * in the container image, with secure, or with an advertised address or peer on another machine.',
+    {
+      importance: 'high',
+      placeholder: 'ADDRESS',
+      aliases: ['bind', 'kafka.bind'],
+    },
+  ),
   string(
     'advertised.addr',
     null,
@@ -64,7 +69,7 @@ export const serverSettings: readonly Setting[] = [
   password(
     'metrics.token',
     null,
-    'Bearer token that /metrics requires (authorization.credentials in Prometheus). If not set, none is needed.',
+    'Bearer token for /metrics (authorization.credentials in Prometheus). If set, /metrics needs a login even if Kafka clients do not.',
   ),
   int(
     'search.port',

@@ -99,7 +99,7 @@ function tokenRules(text: (name: string) => string, listener: string): AccessTok
     const value = text(setting);
     if (value === '' && text(exemption) === 'false')
       throw new ConfigError(
-        `The listener ${listener} must verify the ${claim} of tokens (${exemption}=false): set ${setting}.`,
+        `The listener ${listener} must verify the ${claim} of tokens: set ${setting}. To accept tokens of any ${claim}, set ${exemption}=true.`,
       );
     return value;
   };

@@ -39,6 +39,7 @@ export async function issueCertificate(
   authority: KeyedCertificate,
   name: string,
   hosts: readonly string[],
+  days = CERTIFICATE_DAYS,
 ): Promise<KeyedCertificate> {
   const x509 = await load();
   const issuer = new x509.X509Certificate(authority.certificate);
@@ -52,7 +53,7 @@ export async function issueCertificate(
     publicKey: keys.publicKey,
     signingKey,
     signingAlgorithm: ALGORITHM,
-    ...period(CERTIFICATE_DAYS),
+    ...period(days),
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),

@@ -80,7 +80,7 @@ export async function joinCluster(
     () => cluster.waitingFor,
     () => cluster.outOfService ?? dependencies.further?.notReady,
   );
-  const httpPort = await endpoint.start(options, config, loggerOf('http'), clock);
+  const httpPort = await endpoint.start(options, context.ports.metrics, config, loggerOf('http'), clock);
   disposers.defer(() => endpoint.close());
   dependencies.hooks?.onJoin?.(() => cluster.close());
   const node = await orStartError(cluster.start());

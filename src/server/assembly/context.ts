@@ -24,6 +24,7 @@ import type { Disk, LogManagerOptions } from '../../log/index.ts';
 import type { Controller } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
+import { type PortPlan, planPorts } from '../ports/port-plan.ts';
 
 /** Lets the test mode and the seed intervene in a node. Other servers have none. */
 export interface NodeHooks {
@@ -99,6 +100,7 @@ export interface NodeContext {
   readonly dependencies: ServerDependencies;
   readonly nodeId: number;
   readonly config: ServerConfig;
+  readonly ports: PortPlan;
   readonly clock: Clock;
   readonly time: MajorityClock;
   readonly random: Random;
@@ -135,6 +137,7 @@ export function nodeContext(options: ServerOptions, dependencies: ServerDependen
     dependencies,
     nodeId: options.nodeId,
     config,
+    ports: planPorts(options, config),
     clock,
     time: new MajorityClock(options.nodeId, clock),
     random,

@@ -8,7 +8,7 @@ import { icebergFamilies } from '../metrics/iceberg-metrics.ts';
 import { metricsText } from '../metrics/metrics.ts';
 import { metricsLogin } from '../metrics/metrics-login.ts';
 import { ProcessMetrics } from '../metrics/process-metrics.ts';
-import { webAddress } from '../web/access.ts';
+import { webAddress } from '../web/address.ts';
 import { groupProgress } from '../web/group-progress.ts';
 import type { WebService } from '../web/service.ts';
 import { openWebService } from '../web/service.ts';
@@ -22,7 +22,7 @@ export interface NodeParts extends StoragePart, ClusterPart, ServicesPart, Kafka
 
 /** Serves /metrics, and lets the health checks report the node as ready. */
 export function serveMetrics(
-  { options, dependencies, nodeId, config, clock, time, disposers }: NodeContext,
+  { options, dependencies, nodeId, config, ports, clock, time, disposers }: NodeContext,
   {
     logs,
     tiering,
@@ -76,7 +76,7 @@ export function serveMetrics(
   endpoint.ready(
     further === undefined ? scrape : async (query) => joinedMetrics(await scrape(query), await further.metrics(query)),
     (instanceId) => clientsPage(broker.telemetry, clock, instanceId),
-    metricsLogin(broker, config),
+    metricsLogin(broker, ports.metrics?.passwordsOf),
     restartGate(nodeId, metadata, config),
     () => hungParts(metadata, replicas, transport, clock),
   );
@@ -85,7 +85,7 @@ export function serveMetrics(
 
 /** Opens the port of the console, search, SQL and the schema registry. `alerts` are security warnings. */
 export async function serveWeb(
-  { options, dependencies, config, clock, loggerOf, disposers }: NodeContext,
+  { options, dependencies, config, ports, clock, loggerOf, disposers }: NodeContext,
   parts: NodeParts,
   alerts: readonly string[],
 ): Promise<WebService> {
@@ -95,6 +95,7 @@ export async function serveWeb(
   const web = await openWebService(
     {
       options,
+      plan: ports.web,
       config,
       metadata,
       partitions: replicas,
@@ -110,7 +111,7 @@ export async function serveWeb(
       logger: loggerOf('web'),
       audit: parts.audit,
       auditLogger: () => loggerOf('audit'),
-      address: () => webAddress(options, config, addresses, listeners),
+      address: () => webAddress(options, ports.web!, config, addresses, listeners),
       advertisedHost: listeners[0]!.host,
       isPersistent: dataDir !== undefined,
       metricsPort: httpPort,

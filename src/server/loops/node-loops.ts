@@ -1,9 +1,11 @@
 import { join } from 'node:path';
-import type { ServerOptions } from '../../config/index.ts';
+import { ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { MetricsQuery } from '../../http/index.ts';
+import { createLoopKey } from '../../security/index.ts';
 import type { ServerDependencies } from '../assembly/context.ts';
 import { withOwnerAdvice } from '../node/folder-owner.ts';
 import { listFolder } from '../node/list-folder.ts';
+import { planPorts } from '../ports/port-plan.ts';
 import { type Server, startServer } from '../server.ts';
 import { firstLoopOptions, furtherLoopOptions, LOOPS_FOLDER } from './loop-options.ts';
 import { LoopProcess } from './loop-process.ts';
@@ -33,10 +35,12 @@ export async function startNode(options: ServerOptions, dependencies: ServerDepe
     dependencies.logger.warn({}, `the folder of an event loop is missing in ${join(options.dataDir, LOOPS_FOLDER)}`);
     await server.stop();
   }
+  const needsKey = planPorts(options, new ServerConfig(options.settings)).nodes === 'own key';
+  const loopKey = needsKey ? await createLoopKey() : undefined;
   const { port, release } = await reservePort();
   const further = new FurtherLoops([...loops].sort((a, b) => a - b));
   try {
-    const first = firstLoopOptions(options, loops.size + 1, port);
+    const first = firstLoopOptions({ ...options, loopKey }, loops.size + 1, port);
     const server = await startServer(first, { ...dependencies, further, beforeRaftListens: release });
     try {
       await settleRemovals(server, further, options, cores, dependencies.logger);

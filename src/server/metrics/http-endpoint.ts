@@ -1,16 +1,11 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import type { LiveConfig, ServerOptions } from '../../config/index.ts';
 import { type HttpAccess, type HttpOptions, type HttpServer, startHttp } from '../../http/index.ts';
-import { protocolOf, tlsFilesVersion, tlsOptions } from '../../security/index.ts';
+import { knownHostNames, tlsFilesVersion, tlsOptions } from '../../security/index.ts';
 import type { hungParts } from '../health/hung-parts.ts';
 import { checkNotServed } from '../node/port-check.ts';
+import { METRICS_LISTENER, type MetricsPlan } from '../ports/port-plan.ts';
 import { addressError } from '../start-error.ts';
-
-/**
- * Listener name of this port in listener.security.protocol.map and listener.name.…, which set its encryption and
- * authentication.
- */
-export const METRICS_LISTENER = 'METRICS';
 
 /** Serves /health and /metrics, from early in the start until the node has stopped. */
 export class HttpEndpoint {
@@ -38,15 +33,15 @@ export class HttpEndpoint {
 
   /** Returns the port, or undefined if it is switched off. Throws StartError and ConfigError. */
   async start(
-    { kafka, metricsPort, settings }: ServerOptions,
+    { advertised, metricsPort, settings }: ServerOptions,
+    plan: MetricsPlan | undefined,
     config: LiveConfig,
     logger: Logger,
     clock: Clock,
   ): Promise<number | undefined> {
-    if (metricsPort === null) return undefined;
-    const { host } = kafka;
-    const protocol = protocolOf(config, METRICS_LISTENER);
-    this.#isEncrypted = protocol.endsWith('SSL');
+    if (metricsPort === null || plan === undefined) return undefined;
+    const { host, needsLogin, passwordsOf } = plan;
+    this.#isEncrypted = plan.isEncrypted;
     const tls = {
       options: () => tlsOptions(config, METRICS_LISTENER),
       version: () => tlsFilesVersion(config, METRICS_LISTENER),
@@ -59,8 +54,10 @@ export class HttpEndpoint {
         host,
         port: metricsPort,
         access: {
+          needsLogin,
+          hostNames: knownHostNames(config, advertised.host),
           token: settings.get('metrics.token') || undefined,
-          logIn: protocol.startsWith('SASL') ? async (...login) => this.#logIn?.(...login) ?? 'later' : undefined,
+          logIn: passwordsOf === undefined ? undefined : async (...login) => this.#logIn?.(...login) ?? 'later',
         },
         tls: this.#isEncrypted ? tls : undefined,
         metrics: (query) => this.#metrics?.(query),

@@ -15,7 +15,7 @@ import type { Disk } from '../../log/index.ts';
 import { OLDEST_PEER_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from '../../replication/index.ts';
-import { nodeEncryption } from '../../security/index.ts';
+import { loopEncryption, nodeEncryption } from '../../security/index.ts';
 import {
   createEncryptedNetwork,
   createNodeNetwork,
@@ -68,7 +68,7 @@ export class NodeLink {
     this.peers = new Map(options.peers.map(({ nodeId, host, raftPort }) => [nodeId, { host, port: raftPort }]));
     if (options.raft === null) return;
     const { host, port } = options.raft;
-    const network = effects.network ?? nodeNetwork(config, logger);
+    const network = effects.network ?? nodeNetwork(options, config, logger);
     // Followers of a silent leader hold elections at once.
     const silentAfterMs = Math.max(defaultLimits.silentAfterMs, config.number('raft.election.timeout.ms'));
     const transport: Transport = createTransport({
@@ -148,8 +148,8 @@ export class NodeLink {
 }
 
 /** Creates the network between nodes, with TLS if configured. Throws ConfigError. */
-function nodeNetwork(config: ServerConfig, logger: Logger): Network {
-  const encryption = nodeEncryption(config);
+function nodeNetwork({ loopKey }: ServerOptions, config: ServerConfig, logger: Logger): Network {
+  const encryption = loopKey === undefined ? nodeEncryption(config) : loopEncryption(loopKey);
   return encryption === undefined ? createNodeNetwork() : createEncryptedNetwork(encryption, logger);
 }
 

@@ -1,5 +1,5 @@
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
+import { listenOn } from '../../base/index.ts';
 import { addressError } from '../start-error.ts';
 
 const CONNECT_MS = 200;
@@ -36,13 +36,9 @@ export async function checkNotServed(host: string, port: number): Promise<void> 
 
 /** Returns the IP address that was bound. */
 async function bindBriefly(host: string, port: number): Promise<string> {
-  const server = createServer((socket) => socket.destroy());
-  try {
-    await once(server.listen(host === '*' ? { port } : { host, port }), 'listening');
-    return (server.address() as AddressInfo).address;
-  } finally {
-    await new Promise((resolve) => server.close(resolve));
-  }
+  const { address, close } = await listenOn({ host, port }, () => createServer((socket) => socket.destroy()));
+  await close();
+  return address.address;
 }
 
 function accepts(host: string, port: number): Promise<boolean> {

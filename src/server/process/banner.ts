@@ -1,14 +1,13 @@
 import { join } from 'node:path';
 import { formatAddress, version } from '../../base/index.ts';
 import type { Server } from '../server.ts';
+import { accessSummary } from './access-summary.ts';
 
 interface BannerOptions {
   readonly dataDir: string;
   /** Time from the start of the process until the server is ready. */
   readonly startMs: number;
   readonly color: boolean;
-  /** Who can connect. */
-  readonly access: string;
   /** The folder named by the setting `secure`. */
   readonly secureFolder?: string | undefined;
 }
@@ -21,7 +20,6 @@ export function banner(server: Server, options: BannerOptions): string {
   const secure = options.secureFolder;
   const rows = [
     ['Kafka clients', bootstrap],
-    ['Access', options.access],
     ['Console', webPort === undefined ? 'off' : `${isWebEncrypted ? 'https' : 'http'}://localhost:${webPort}`],
     ['Data', options.dataDir],
     [
@@ -35,6 +33,7 @@ export function banner(server: Server, options: BannerOptions): string {
         ]),
     ['Try', `kcat ${secure === undefined ? '' : `-F ${join(secure, 'admin.kcat')} `}-b ${bootstrap} -L`],
     ['Stop', 'Ctrl-C'],
+    ['Access', accessSummary(server).join(`\n${' '.repeat(17)}`)],
   ];
   const title = `${bold(`Chronik ${version()}`)}, node ${nodeId} of cluster ${clusterId}, ready in ${Math.round(options.startMs)} ms`;
   return `\n${title}\n\n${rows.map(([name, value]) => `  ${name!.padEnd(15)}${value}\n`).join('')}\n`;

@@ -71,12 +71,11 @@ export async function runServer(options: ServerOptions): Promise<void> {
         dataDir,
         startMs: performance.now(),
         color,
-        access: accessSummary(options),
         secureFolder: options.settings.get('secure') || undefined,
       }),
     );
   } else {
-    logger.info({ ...facts(server, dataDir), access: accessSummary(options) }, 'started');
+    logger.info({ ...facts(server, dataDir), access: accessSummary(server).join('; ') }, 'started');
   }
 }
 

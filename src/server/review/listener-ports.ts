@@ -1,4 +1,3 @@
-import { formatAddress } from '../../base/index.ts';
 import { listenerLimits } from '../../broker/index.ts';
 import type { ListenerOptions } from '../../config/index.ts';
 import {
@@ -8,10 +7,10 @@ import {
   loginSettings,
   tlsOptions,
 } from '../../security/index.ts';
-import { encryptionOf, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
+import { encryptionOf, ofEachLoop, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
 
 /** Reviews a listener for clients of Kafka. Throws ConfigError. */
-export function reviewListener(context: ReviewContext, { name, protocol, address }: ListenerOptions): PortReview {
+export function reviewListener(context: ReviewContext, { name, protocol, address }: ListenerOptions): PortReview[] {
   const { config, warn } = context;
   listenerLimits(config, name);
   const tls = protocol.endsWith('SSL') ? tlsOptions(config, name, warn) : undefined;
@@ -28,13 +27,12 @@ export function reviewListener(context: ReviewContext, { name, protocol, address
   }
   if (protocol === 'SASL_SSL' && config.ownListenerText(name, 'ssl.client.auth') === undefined)
     warnOfClientAuth(context, name);
-  return {
+  return ofEachLoop(context, address, {
     name: `Kafka listener ${name}`,
-    address: formatAddress(address.host, address.port),
     ...encryptionOf(tls),
     logins,
     anonymous: hasLogin || tls?.rejectUnauthorized === true ? REFUSED : anonymousRights(context),
-  };
+  });
 }
 
 /** Warns if `ssl.client.auth` has no effect. Reads the static settings, since the config would mark it as used. */

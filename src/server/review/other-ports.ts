@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { formatAddress } from '../../base/index.ts';
-import { ConfigError, type ListenerOptions } from '../../config/index.ts';
+import type { ListenerOptions } from '../../config/index.ts';
 import {
   configuredPasswords,
   nodeEncryption,
@@ -8,35 +8,27 @@ import {
   protocolOf,
   tlsOptions,
 } from '../../security/index.ts';
-import { METRICS_LISTENER } from '../metrics/http-endpoint.ts';
-import { type WebAccess, webAccess } from '../web/access.ts';
+import { METRICS_LISTENER } from '../ports/port-plan.ts';
 import { passwordOwners, warnOfClientAuth } from './listener-ports.ts';
-import { encryptionOf, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
+import { encryptionOf, ofEachLoop, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
 import { refuseSingleSignOn, reviewSingleSignOn } from './single-sign-on.ts';
 
-const EVERY_ADDRESS = ['*', '0.0.0.0', '::'];
-const OWN_MACHINE = ['127.0.0.1', '::1', 'localhost'];
-
-/** Reviews the port for other nodes, or for the event loops of a standalone node. Throws ConfigError. */
-export function reviewNodePort({ options, config, policy, warn }: ReviewContext): PortReview[] {
-  const isAlone = options.mode === 'standalone';
-  // A node keeps further event loops that still have partitions, and then has this port whatever `cores` says.
+/** Reviews the ports for other nodes, or for the event loops of a standalone node. Throws ConfigError. */
+export function reviewNodePort(context: ReviewContext): PortReview[] {
+  const { options, config } = context;
+  if (options.mode === 'cluster')
+    return ofEachLoop(context, options.raft!, { name: 'Other nodes', ...nodeAccess(context) });
+  // A node keeps further event loops that still have partitions, and then has these ports whatever `cores` says.
   if (options.raft === null && config.number('cores') === 1) return [];
-  const port = isAlone
-    ? { name: 'Event loops', address: '127.0.0.1:0' }
-    : { name: 'Other nodes', address: formatAddress(options.raft!.host, options.raft!.port) };
-  const everything = `${isAlone ? 'on this machine ' : ''}may read and change everything`;
-  const encryption = nodeEncryption(config, warn);
-  if (encryption === undefined) {
-    if (policy !== undefined || options.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT')) {
-      warn(
-        isAlone
-          ? 'Event loops neither encrypt nor log in among each other: through their ports on 127.0.0.1, every program on this machine may read and change everything, whatever logins and ACLs say. Set CONTROLLER:SSL in listener.security.protocol.map, with a certificate for 127.0.0.1, or use --secure or cores=1.'
-          : `Nodes neither encrypt nor log in among each other, whatever inter.broker.listener.name and security.inter.broker.protocol say: whoever reaches ${port.address} ${everything}. Set CONTROLLER:SSL in listener.security.protocol.map.`,
-      );
-    }
-    return [{ ...port, ...encryptionOf(undefined), logins: [], anonymous: everything }];
-  }
+  return [{ name: 'Event loops', address: '127.0.0.1:0', ...nodeAccess(context) }];
+}
+
+function nodeAccess({ config, plan, policy, warn }: ReviewContext): Omit<PortReview, 'name' | 'address'> {
+  const everything = 'may read and change everything';
+  if (plan.nodes === 'everyone') return { ...encryptionOf(undefined), logins: [], anonymous: everything };
+  if (plan.nodes === 'own key')
+    return { encryption: 'TLSv1.3', certificates: [], logins: ['a key that only this node has'], anonymous: REFUSED };
+  const encryption = nodeEncryption(config, warn)!;
   const tls = encryption.server();
   const hosts = encryption.client().checkServerIdentity === undefined ? '' : '; the hosts in it are not checked';
   const refusal = encryption.refusal({ getPeerX509Certificate: () => new X509Certificate(String(tls.cert)) });
@@ -44,25 +36,32 @@ export function reviewNodePort({ options, config, policy, warn }: ReviewContext)
   const login =
     trustedIssuers(tls, 'The port for other nodes', warn) + (policy === undefined ? '' : ' of a super user');
   const anonymous = encryption.isOptional ? `${everything} (raft.ssl.optional)` : REFUSED;
-  return [{ ...port, ...encryptionOf(tls), logins: [login + hosts], anonymous }];
+  return { ...encryptionOf(tls), logins: [login + hosts], anonymous };
 }
 
 /** Reviews the port of /metrics and /health. Throws ConfigError. */
 export function reviewMetricsPort(context: ReviewContext): PortReview[] {
-  const { options, config, warn } = context;
-  if (options.metricsPort === null) return [];
-  const protocol = protocolOf(config, METRICS_LISTENER);
-  const tls = protocol.endsWith('SSL') ? tlsOptions(config, METRICS_LISTENER, warn) : undefined;
+  const { options, config, plan, warn } = context;
+  if (plan.metrics === undefined) return [];
+  const { host, isEncrypted, needsLogin, passwordsOf } = plan.metrics;
+  const tls = isEncrypted ? tlsOptions(config, METRICS_LISTENER, warn) : undefined;
   const logins = config.string('metrics.token') === '' ? [] : ['the token in metrics.token'];
-  if (protocol.startsWith('SASL')) {
-    const owners = passwordOwners(configuredPasswords(config, METRICS_LISTENER, warn));
+  if (passwordsOf !== undefined) {
+    const owners = passwordOwners(configuredPasswords(config, passwordsOf, warn));
     logins.push(`password, for those who may describe the cluster: ${owners}`);
   }
-  const anonymous = logins.length === 0 ? 'may read /metrics and /health' : 'may read /health';
+  const anonymous = needsLogin ? 'may read /health' : 'may read /metrics and /health';
+  if (needsLogin && logins.length === 0)
+    logins.push(
+      'none, so nobody can read /metrics: set metrics.token, or METRICS:SASL_SSL in listener.security.protocol.map',
+    );
   if (tls?.rejectUnauthorized === true) logins.push(`all need ${trustedIssuers(tls, 'The metrics port', warn)}`);
-  else if (protocol === 'SASL_SSL' && config.ownListenerText(METRICS_LISTENER, 'ssl.client.auth') === undefined)
+  else if (
+    protocolOf(config, METRICS_LISTENER) === 'SASL_SSL' &&
+    config.ownListenerText(METRICS_LISTENER, 'ssl.client.auth') === undefined
+  )
     warnOfClientAuth(context, METRICS_LISTENER);
-  const address = formatAddress(options.kafka.host, options.metricsPort);
+  const address = formatAddress(host, options.metricsPort!);
   return [
     {
       name: 'Metrics',
@@ -76,73 +75,38 @@ export function reviewMetricsPort(context: ReviewContext): PortReview[] {
 
 /** Reviews the ports of console, search, SQL and the schema registry. Throws ConfigError. */
 export function reviewWebPorts(context: ReviewContext): PortReview[] {
-  const { options, config } = context;
-  const access = options.searchPort === null ? undefined : accessOf(context);
-  if (access === undefined) return [];
-  const review = access.hasLogin ? webWithLogin(context, access) : openWeb(context);
+  const {
+    options,
+    config,
+    plan: { web },
+  } = context;
+  if (web === undefined) return [];
+  const review = web.hasLogin ? webWithLogin(context, options.listeners[web.listener]!) : openWeb(context);
   const ports = [options.searchPort!, config.string('schema.registry.port')].filter((port) => port !== '');
   return ports.map((port) => ({
     name: 'Console, search, SQL, schema registry',
-    address: formatAddress(options.kafka.host, port),
+    address: formatAddress(web.host, port),
     ...review,
   }));
 }
 
-/** Returns the console's access mode; undefined if the port stays closed, which WebEndpoint logs. */
-function accessOf({ options, config }: ReviewContext): WebAccess | undefined {
-  try {
-    return webAccess(options, config);
-  } catch (error) {
-    if (error instanceof ConfigError) return undefined;
-    throw error;
-  }
-}
-
-function webWithLogin(context: ReviewContext, access: WebAccess): Omit<PortReview, 'name' | 'address'> {
-  const { options, config, warn } = context;
-  const listener = options.listeners[access.listener]!;
-  const { name, protocol } = listener;
+function webWithLogin(
+  context: ReviewContext,
+  { name, protocol }: ListenerOptions,
+): Omit<PortReview, 'name' | 'address'> {
+  const { config, warn } = context;
   const tls = protocol === 'SASL_SSL' ? tlsOptions(config, name) : undefined;
   const refusal = tls === undefined ? undefined : ownCertificateRefusal(name, tls);
   if (refusal !== undefined) warn(`Nobody can log in to the console: ${refusal}.`);
-  else if (tls?.rejectUnauthorized === true)
-    warn(
-      `The console takes the passwords of the listener ${name} without a client certificate: to close it, set search.port=-1.`,
-    );
-  warnOfWiderConsole(context, listener);
-  const encryption = encryptionOf(tls === undefined ? undefined : { ...tls, requestCert: false });
+  const needsCertificate = tls?.rejectUnauthorized === true;
   const logins = [`password or access token, as on the listener ${name}`, ...reviewSingleSignOn(context)];
-  return { ...encryption, logins, anonymous: REFUSED };
-}
-
-/**
- * Warns if the console is more exposed than `login`: it binds the first listener's host, but uses the authentication
- * and encryption of `login`, which may be meant for an internal network.
- */
-function warnOfWiderConsole({ options, warn }: ReviewContext, login: ListenerOptions): void {
-  const first = options.listeners[0]!;
-  const { host } = options.kafka;
-  if (login === first || OWN_MACHINE.includes(host)) return;
-  const isWider = login.address.host !== host && !EVERY_ADDRESS.includes(login.address.host);
-  const isEncrypted = login.protocol === 'SASL_SSL';
-  if (!isWider && (isEncrypted || first.protocol !== 'SSL')) return;
-  const [own, theirs] = [
-    formatAddress(host, options.searchPort!),
-    formatAddress(login.address.host, login.address.port),
-  ];
-  warn(
-    `The console at ${own} has the host of the listener ${first.name}, but takes the logins of ${login.name} (${theirs}), without ${isEncrypted ? '' : 'encryption or '}a client certificate: name ${login.name} first in listeners to move the console to its host, or close it with search.port=-1.`,
-  );
+  if (needsCertificate) logins.push('all also need a client certificate, as on that listener');
+  return { ...encryptionOf(tls && { ...tls, requestCert: needsCertificate }), logins, anonymous: REFUSED };
 }
 
 function openWeb(context: ReviewContext): Omit<PortReview, 'name' | 'address'> {
-  const { options, config, warn } = context;
+  const { config } = context;
   refuseSingleSignOn(context);
-  const [first] = options.listeners;
-  if (first!.protocol !== 'PLAINTEXT')
-    warn(
-      `The console listens at the address of the listener ${first!.name}, but without encryption or a login: to close it, set search.port=-1.`,
-    );
   const users = config.boolean('schema.registry.auth.enabled') ? config.list('schema.registry.users') : undefined;
   return {
     ...encryptionOf(undefined),

@@ -1,7 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import type { TlsOptions } from 'node:tls';
+import { formatAddress } from '../../base/index.ts';
 import type { LiveConfig, ServerOptions } from '../../config/index.ts';
 import { type AclPolicy, certificateEndMs, type Warn } from '../../security/index.ts';
+import { portOf } from '../loops/loop-options.ts';
+import type { PortPlan } from '../ports/port-plan.ts';
 
 /** Who can use a port, in words. */
 export interface PortReview {
@@ -26,6 +29,7 @@ export interface CertificateFacts {
 export interface ReviewContext {
   readonly options: ServerOptions;
   readonly config: LiveConfig;
+  readonly plan: PortPlan;
   /** Undefined without an authorizer. */
   readonly policy: AclPolicy | undefined;
   readonly warn: Warn;
@@ -34,6 +38,19 @@ export interface ReviewContext {
 }
 
 export const REFUSED = 'are refused';
+
+/** Repeats the review of a port for each event loop of the node. */
+export function ofEachLoop(
+  { config }: ReviewContext,
+  { host, port }: { readonly host: string; readonly port: number },
+  review: Omit<PortReview, 'address'>,
+): PortReview[] {
+  return Array.from({ length: config.number('cores') }, (_, index) => ({
+    ...review,
+    name: index === 0 ? review.name : `${review.name} (event loop ${index + 1})`,
+    address: formatAddress(host, portOf(port, index + 1)),
+  }));
+}
 
 export function encryptionOf(tls: TlsOptions | undefined): Pick<PortReview, 'encryption' | 'certificates'> {
   if (tls === undefined) return { encryption: 'none', certificates: [] };

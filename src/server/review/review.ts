@@ -1,6 +1,6 @@
 import { protocolMap, type ServerOptions, splitList, TrackedConfig } from '../../config/index.ts';
 import { aclPolicy, nodeListener, protocolOf, warnOfUnusedSections } from '../../security/index.ts';
-import { METRICS_LISTENER } from '../metrics/http-endpoint.ts';
+import { METRICS_LISTENER, planPorts } from '../ports/port-plan.ts';
 import { reviewListener } from './listener-ports.ts';
 import { reviewMetricsPort, reviewNodePort, reviewWebPorts } from './other-ports.ts';
 import type { PortReview, ReviewContext } from './port.ts';
@@ -26,12 +26,13 @@ export function reviewSecurity(options: ServerOptions): SecurityReview {
   const context: ReviewContext = {
     options,
     config,
+    plan: planPorts(options, config),
     policy: aclPolicy(config),
     warn: (sentence) => void warnings.add(sentence),
     alert: (sentence) => void alerts.add(sentence),
   };
   const ports = [
-    ...options.listeners.map((listener) => reviewListener(context, listener)),
+    ...options.listeners.flatMap((listener) => reviewListener(context, listener)),
     ...reviewNodePort(context),
     ...reviewMetricsPort(context),
     ...reviewWebPorts(context),

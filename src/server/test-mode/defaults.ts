@@ -1,21 +1,28 @@
+import { protocolMap } from '../../config/index.ts';
 import type { Seed } from '../../seed/index.ts';
 import type { ChronikOptions } from '../options.ts';
 import { HOST } from './port-pool.ts';
 
 const HEARTBEAT_MS = 200;
 
-/** The settings that the test mode changes, unless the user sets them. */
+/** The settings that the test mode changes, unless the user sets them. `count`: of nodes; undefined if standalone. */
 export function testSettings(
   seed: Seed,
-  nodes: number,
+  count: number | undefined,
   options: ChronikOptions,
   hasKafkaLimits: boolean,
 ): Record<string, string | number | boolean> {
+  const nodes = count ?? 1;
   const heartbeats = ['consumer', 'share', 'streams'].flatMap((type) => [
     [`group.${type}.heartbeat.interval.ms`, HEARTBEAT_MS],
     ...(hasKafkaLimits ? [] : [[`group.${type}.min.heartbeat.interval.ms`, 1]]),
   ]);
-  const given = new Set([...seed.settings.map(({ name }) => name), ...Object.keys(options.settings ?? {})]);
+  const given = new Map([
+    ...seed.settings.map(({ name, value }) => [name, value] as const),
+    ...Object.entries(options.settings ?? {}),
+  ]);
+  const protocols = protocolMap(String(given.get('listener.security.protocol.map') ?? ''));
+  const hasNodeCertificates = given.has('secure') || protocols.get('CONTROLLER') === 'SSL';
   return {
     ...Object.fromEntries(heartbeats),
     'group.streams.initial.rebalance.delay.ms': 0,
@@ -38,6 +45,8 @@ export function testSettings(
         listeners: `SASL_PLAINTEXT://${options.host ?? HOST}:0`,
         'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
       }),
+    // The test routes control every node without a login, on the same address.
+    ...(count !== undefined && !hasNodeCertificates && { 'raft.ssl.optional': true }),
     ...(seed.acls.length > 0 && {
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     }),

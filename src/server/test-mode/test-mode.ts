@@ -180,7 +180,7 @@ export function urlOf(
 }
 
 /** The settings of the seed become those of the start, so that it can have any. Throws InputError and ConfigError. */
-async function resolveSeed({ seed: given, nodes = 1, kafkaLimits = false, options }: TestModeOptions) {
+async function resolveSeed({ seed: given, nodes, kafkaLimits = false, options }: TestModeOptions) {
   const own = serverOptions({ settings: options.settings ?? {} });
   if (own.settings.has('seed.file'))
     throw new ConfigError('Name the seed with --seed or the option seed, not as a setting.');
@@ -197,7 +197,7 @@ async function resolveSeed({ seed: given, nodes = 1, kafkaLimits = false, option
   // A seed that was written for three nodes also works on one.
   const topics = seed.topics.map((topic) => ({
     ...topic,
-    replicationFactor: topic.replicationFactor && Math.min(topic.replicationFactor, nodes),
+    replicationFactor: topic.replicationFactor && Math.min(topic.replicationFactor, nodes ?? 1),
   }));
   return { seed: { ...seed, topics, settings: [] }, settings };
 }

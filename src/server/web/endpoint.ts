@@ -1,10 +1,10 @@
-import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
-import { backoffMs, formatAddress, type Logger, version } from '../../base/index.ts';
+import { createServer, type Socket } from 'node:net';
+import { backoffMs, formatAddress, type Listening, type Logger, listenOn, version } from '../../base/index.ts';
 import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { NodeFacts, WebUser } from '../../web/api/index.ts';
 import { checkNotServed } from '../node/port-check.ts';
+import type { WebPlan } from '../ports/port-plan.ts';
 import { addressError } from '../start-error.ts';
-import { webAccess } from './access.ts';
 import { type WebAnswers, WebProcess } from './process.ts';
 import { refuse } from './refusal.ts';
 
@@ -32,7 +32,7 @@ export class WebEndpoint {
   /** Version of the files that this server was started from. */
   #version = '';
   #heapMegabytes = 0;
-  readonly #listeners: Server[] = [];
+  readonly #listeners: Listening[] = [];
   #process: WebProcess | undefined;
   #startedMs = 0;
   #failures = 0;
@@ -64,20 +64,22 @@ export class WebEndpoint {
   }
 
   /** Returns the port, or undefined if there is none. Throws StartError if a port that was set is not free. */
-  async start(options: ServerOptions, config: ServerConfig): Promise<number | undefined> {
-    const { searchPort, kafka, settings } = options;
+  async start(
+    { searchPort, settings }: ServerOptions,
+    plan: WebPlan | undefined,
+    config: ServerConfig,
+  ): Promise<number | undefined> {
     if (searchPort === null) return undefined;
-    try {
-      webAccess(options, config);
-    } catch (error) {
-      this.#logger.warn({}, `no console, search, SQL and schema registry: ${(error as Error).message}`);
+    if (plan === undefined) {
+      const need = 'they need a listener where users log in with a password: SASL_SSL or SASL_PLAINTEXT';
+      this.#logger.warn({}, `no console, search, SQL and schema registry: ${need}`);
       return undefined;
     }
     this.#version = version();
     this.#heapMegabytes = memoryPlan(config).heapMegabytes;
-    const port = await this.#listen(kafka.host, searchPort, 'search.port', settings.has('search.port'));
+    const port = await this.#listen(plan.host, searchPort, 'search.port', settings.has('search.port'));
     const registryPort = config.string('schema.registry.port');
-    if (registryPort !== '') await this.#listen(kafka.host, Number(registryPort), 'schema.registry.port', true);
+    if (registryPort !== '') await this.#listen(plan.host, Number(registryPort), 'schema.registry.port', true);
     return port;
   }
 
@@ -89,27 +91,26 @@ export class WebEndpoint {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const listener of this.#listeners) listener.close();
+    for (const listener of this.#listeners) void listener.close();
     await this.#process?.close();
   }
 
   async #listen(host: string, port: number, setting: string, isRequired: boolean): Promise<number | undefined> {
-    // Nothing is read here: the web process gets the connection as the client opened it.
-    const listener = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket));
-    listener.maxConnections = CONNECTIONS_MAX;
     try {
       await checkNotServed(host, port);
-      await new Promise<void>((resolve, reject) => {
-        listener.once('error', reject);
-        listener.listen(host === '*' ? { port } : { host, port }, resolve);
+      const listening = await listenOn({ host, port }, () => {
+        // Nothing is read here: the web process gets the connection as the client opened it.
+        const server = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket));
+        server.maxConnections = CONNECTIONS_MAX;
+        return server;
       });
+      this.#listeners.push(listening);
+      return listening.address.port;
     } catch (error) {
       if (isRequired) throw addressError(error, 'console', host, port, setting);
       this.#logger.warn({}, `no console: ${formatAddress(host, port)} is taken; choose another port with ${setting}`);
       return undefined;
     }
-    this.#listeners.push(listener);
-    return (listener.address() as AddressInfo).port;
   }
 
   #accept(socket: Socket): void {

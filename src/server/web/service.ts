@@ -6,10 +6,11 @@ import { type GroupCoordinator, isDeletedGroup, measureLags } from '../../coordi
 import type { Metadata } from '../../metadata/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import type { NodeFacts } from '../../web/api/index.ts';
+import { hasIndexes, type NodeFacts } from '../../web/api/index.ts';
 import { ClusterHistory } from '../history/cluster-history.ts';
 import { LagRecorder } from '../history/lag-recorder.ts';
 import { HistoryRecorder } from '../history/node-history.ts';
+import type { WebPlan } from '../ports/port-plan.ts';
 import { type WebSources, webAnswers } from './answers.ts';
 import { ClusterQuestions, type QuestionSources } from './cluster-questions.ts';
 import { WebEndpoint } from './endpoint.ts';
@@ -17,11 +18,13 @@ import { answerUser } from './permissions.ts';
 import type { WebAnswers } from './process.ts';
 import { SearchableTopics } from './searchable-topics.ts';
 import { endOutdatedSessions, sessionAnswers } from './sessions.ts';
+import { deleteUnusedIndexes } from './unused-indexes.ts';
 
 interface Parts
   extends Omit<WebSources, 'history' | 'nodes' | 'searchable'>,
     Pick<QuestionSources, 'tiering' | 'clock'> {
   readonly options: ServerOptions;
+  readonly plan: WebPlan | undefined;
   readonly config: ServerConfig;
   readonly metadata: Metadata;
   readonly partitions: ReplicaManager;
@@ -79,7 +82,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     (user) => (user === undefined ? answers : answerUser(answers, broker, user, (id) => metadata.topicById(id)?.name)),
     logger,
   );
-  const port = listens ? await endpoint.start(options, config) : undefined;
+  const port = listens ? await endpoint.start(options, parts.plan, config) : undefined;
   // A further event loop has no port, but tells the first one what to index.
   const isAsked = port !== undefined || options.owner !== undefined;
   const forgetSearchable = isAsked ? searchable.onNeeded(() => endpoint.wake()) : () => {};
@@ -97,11 +100,13 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       measure: (limits) => measureLags(parts.groups, partitions, limits),
       isDeleted: (group) => isDeletedGroup(parts.groups, group),
     });
-  const close = (): Promise<void> => {
+  const isUnused = listens && !isAsked && dataDir !== null && hasIndexes(dataDir);
+  const deletion = isUnused ? deleteUnusedIndexes(dataDir, metadata, clock, logger) : undefined;
+  const close = async (): Promise<void> => {
     lags?.stop();
     forgetSearchable();
     forgetTables();
-    return endpoint.close();
+    await Promise.all([endpoint.close(), deletion?.close()]);
   };
   if (port === undefined) return { port, isEncrypted: false, answers, close };
   const { login } = parts.address();

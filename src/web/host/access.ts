@@ -1,4 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { isLoopback } from '../../base/index.ts';
+import { hostRefusal } from '../../security/index.ts';
 import type { RouteAccess } from '../api/index.ts';
 
 export interface Requester {
@@ -16,17 +18,11 @@ export interface AccessRules {
   readonly isContainer?: boolean;
 }
 
-const LOOPBACK = /^(::1$|(::ffff:)?127\.)/;
-const IP_ADDRESS = /^(\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/i;
-
 /** Returns why a request is refused, in a sentence for the person who sent it; undefined if it is allowed. */
 export function refusalOf(requester: Requester, access: RouteAccess, rules: AccessRules): string | undefined {
   const { headers } = requester;
-  // A page of another site can make its own name point to this machine, and would then count as a page of this server.
-  const host = hostName(headers.host);
-  if (isBrowser(headers) && !isKnown(host, rules.hostNames)) {
-    return `this server does not know that it is called ${host}: add the name to console.host.names, or use its IP address`;
-  }
+  const refusal = hostRefusal(headers, rules.hostNames);
+  if (refusal !== undefined) return refusal;
   if (isFromOtherSite(headers) && !isLink(requester)) return 'a web page of another site may only link to this server';
   if (access === 'read') return undefined;
   if (access === 'program' || rules.changes === 'all') return undefined;
@@ -40,22 +36,7 @@ export function refusalOf(requester: Requester, access: RouteAccess, rules: Acce
 /** Behind a proxy on this machine everyone seems to be here; proxies name the client in a header. */
 function isLocal({ address, headers }: Requester): boolean {
   const isForwarded = headers['x-forwarded-for'] !== undefined || headers['forwarded'] !== undefined;
-  return address !== undefined && LOOPBACK.test(address) && !isForwarded;
-}
-
-/**
- * Scripts can change User-Agent and Accept-Language, but not leave them out, and none of the headers that begin with
- * Sec-. Node's `fetch` sends Accept-Language too, with Sec-Fetch-Mode; a browser sends that only together with
- * Sec-Fetch-Site.
- */
-function isBrowser(headers: IncomingHttpHeaders): boolean {
-  if (headers['user-agent']?.startsWith('Mozilla/') === true || headers['sec-fetch-site'] !== undefined) return true;
-  return headers['accept-language'] !== undefined && headers['sec-fetch-mode'] === undefined;
-}
-
-function isKnown(host: string, names: readonly string[]): boolean {
-  if (host === 'localhost' || host.endsWith('.localhost') || IP_ADDRESS.test(host)) return true;
-  return names.some((name) => name.toLowerCase() === host);
+  return address !== undefined && isLoopback(address) && !isForwarded;
 }
 
 /** Browsers say in Sec-Fetch-Site where a request comes from; over plain HTTP only Origin tells it. */
@@ -71,9 +52,4 @@ function isFromOtherSite(headers: IncomingHttpHeaders): boolean {
 /** The user follows a link to a view. */
 function isLink({ method, headers }: Requester): boolean {
   return method === 'GET' && headers['sec-fetch-mode'] === 'navigate';
-}
-
-/** `Kafka-1:11092` is kafka-1. */
-function hostName(host = ''): string {
-  return host.replace(/:\d*$/, '').toLowerCase();
 }

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
-import { hostname } from 'node:os';
 import type { Server as TlsServer } from 'node:tls';
 import { type FastifyInstance, type FastifyRequest, fastify } from 'fastify';
 import { KafkaError } from '../../client/index.ts';
 import { memoryPlan } from '../../config/index.ts';
+import { knownHostNames } from '../../security/index.ts';
 import {
   type MakeWebModule,
   type RouteAccess,
@@ -159,10 +159,9 @@ function guard(app: FastifyInstance, { config, facts }: WebHost): (request: Fast
   const setting = config.string('console.changes');
   // For authenticated users, the ACLs decide, wherever they connect from.
   const changes = facts.login !== undefined && setting === 'local' ? 'all' : setting;
-  const ownName = URL.parse(config.string('console.url'))?.hostname ?? facts.advertisedHost;
   const refusalFor = (request: FastifyRequest, access: RouteAccess): string | undefined => {
     const requester = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
-    const hostNames = [hostname(), facts.advertisedHost, ownName, ...config.list('console.host.names')];
+    const hostNames = knownHostNames(config, facts.advertisedHost);
     return refusalOf(requester, access, { changes, hostNames, isContainer: config.boolean('container') });
   };
   app.addHook('onRequest', async (request, reply) => {

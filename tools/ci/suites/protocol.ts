@@ -14,6 +14,14 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
     ],
   },
   {
+    name: 'ports',
+    shows: 'what a stranger can reach, compared with --check',
+    when: [...SECURITY, ...src('server', 'http', 'web/host'), 'compat/protocol/ports'],
+    isUrgent: true,
+    needs: ['debian'],
+    commands: ['node compat/run.ts protocol/ports'],
+  },
+  {
     name: 'clients',
     shows: "all real clients, Kafka's tools and Kafka Connect",
     when: [...KAFKA, 'compat/clients/', 'compat/protocol/clients'],

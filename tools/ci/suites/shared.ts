@@ -22,4 +22,4 @@ export const scenarios = (names: string): string => `node compat/run.ts cluster/
 // Scenarios that have a check of their own.
 export const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
 export const WAY_BACK =
-  'held-upgrade,held-upgrade-standalone,mixed-releases,mixed-releases-with-0.5,rolling-upgrade-from-0.5,search-upgrade,upgrade-during-move';
+  'held-upgrade,held-upgrade-standalone,mixed-releases,mixed-releases-with-0.5,rolling-upgrade-with-logins,rolling-upgrade-from-0.5,search-upgrade,upgrade-during-move';
