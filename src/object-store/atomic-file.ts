@@ -8,32 +8,33 @@ const ATTEMPTS = 20;
 
 /**
  * Writes a file that appears at `path` complete and on disk, or not at all. `write` fills it under the name
- * `unfinished`, which must be on the same file system.
+ * `unfinished`, which must be on the same file system. New folders get `folderMode`, and the file the same rights.
  */
 export async function writeAtomically(
   path: string,
   unfinished: string,
+  folderMode: number,
   write: (file: FileHandle) => Promise<void>,
 ): Promise<void> {
   try {
-    const file = await open(unfinished, 'wx');
+    const file = await open(unfinished, 'wx', folderMode & 0o666);
     try {
       await write(file);
       await syncHandle(file);
     } finally {
       await file.close();
     }
-    await moveInto(path, unfinished);
+    await moveInto(path, unfinished, folderMode);
   } catch (error) {
     await rm(unfinished, { force: true });
     throw error;
   }
 }
 
-async function moveInto(path: string, unfinished: string): Promise<void> {
+async function moveInto(path: string, unfinished: string, mode: number): Promise<void> {
   const folder = dirname(path);
   for (let attempt = 1; ; attempt++) {
-    const created = await mkdir(folder, { recursive: true });
+    const created = await mkdir(folder, { recursive: true, mode });
     try {
       await rename(unfinished, path);
     } catch (error) {

@@ -8,10 +8,14 @@ import { checkKey, isKey } from './keys.ts';
 import { errorOfCaller, exactly, marked } from './parts.ts';
 import { type ByteRange, type ObjectStore, ObjectStoreError, type StoredObject } from './types.ts';
 
-/** Objects are written here first. No key leads here. */
+/**
+ * Objects are written here first. No key leads here. New objects get the rights of this folder, so a store that its
+ * owner has opened to others stays open.
+ */
 const UNFINISHED = '.~unfinished';
 /** Files of processes that ended meanwhile. Others, on this machine or another, may still write younger ones. */
 const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000;
+const OWNER_ONLY = 0o700;
 
 /** Objects as files of a folder, which several nodes may share. The first write creates the folder. */
 export class FolderStore implements ObjectStore {
@@ -106,7 +110,8 @@ export class FolderStore implements ObjectStore {
         throw error;
       });
       const unfinished = join(this.#root, UNFINISHED, this.#random.bytes(16).toString('hex'));
-      await writeAtomically(this.#path(key), unfinished, async (file) => {
+      const { mode } = await stat(dirname(unfinished));
+      await writeAtomically(this.#path(key), unfinished, mode & 0o777, async (file) => {
         await write(file, unfinished);
         this.#throwIfEnded(signal);
       });
@@ -145,7 +150,7 @@ export class FolderStore implements ObjectStore {
   async #prepare(): Promise<void> {
     const folder = join(this.#root, UNFINISHED);
     // A folder that was there before must not be created again below an unmounted disk.
-    if (!this.#hasFolder) await mkdir(folder, { recursive: true });
+    if (!this.#hasFolder) await mkdir(folder, { recursive: true, mode: OWNER_ONLY });
     this.#hasFolder = true;
     for (const name of await readdir(folder)) {
       const path = join(folder, name);

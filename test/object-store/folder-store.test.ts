@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -23,6 +23,20 @@ describe('an object store in a folder', () => {
     await rejects(store.list('a/')[Symbol.asyncIterator]().next(), 'unreachable');
     await rejects(store.remove(['a/b']), 'unreachable');
   });
+
+  it('belongs to its owner alone, until that opens it to others', { skip: process.platform === 'win32' }, () =>
+    withFolder(async (folder) => {
+      const store = await openObjectStore(join(folder, 'store'));
+      const modes = (...paths: string[]) =>
+        Promise.all(paths.map(async (path) => (await stat(join(folder, 'store', path))).mode & 0o777));
+      await store.put('a/b', Buffer.from('x'));
+      await store.copy('a/b', 'a/c');
+      assert.deepEqual(await modes('', 'a', 'a/b', 'a/c'), [0o700, 0o700, 0o600, 0o600]);
+      await chmod(join(folder, 'store', '.~unfinished'), 0o750);
+      await store.put('d/e', Buffer.from('x'));
+      assert.deepEqual(await modes('d', 'd/e'), [0o750, 0o640]);
+    }),
+  );
 
   it('creates no folder for reading, and leaves none that is empty', async () => {
     const { folder, store } = await openTemporary();
