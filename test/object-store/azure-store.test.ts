@@ -50,6 +50,15 @@ function failure(status: number, code: string): Answer {
       .end(`<Error><Code>${code}</Code><Message>${url!.replaceAll('&', '&amp;')}</Message></Error>`);
 }
 
+function listing(names: readonly string[], more = ''): Answer {
+  const properties = `<Last-Modified>Mon, 04 Jan 2027 10:00:00 GMT</Last-Modified><Content-Length>1</Content-Length>${more}`;
+  const blobs = names.map((name) => `<Blob><Name>${name}</Name><Properties>${properties}</Properties></Blob>`);
+  return (response) =>
+    response
+      .writeHead(200, { 'content-type': 'application/xml' })
+      .end(`<EnumerationResults><Blobs>${blobs.join('')}</Blobs></EnumerationResults>`);
+}
+
 /** Without the thread, which takes longer to start than a test. */
 function open(access: AzureAccess = SAS, stallMs = 60_000): ObjectStore {
   const limits = { attempts: 2, backoffMs: 1, backoffMsMax: 2, stallMs };
@@ -124,15 +133,40 @@ describe('the client of Azure', () => {
     await assert.rejects(open().put('a', BYTE), /hierarchical namespace/);
     assert.equal(requests.length, 0);
     answers.account = failure(403, 'AuthorizationPermissionMismatch');
-    const properties = '<Last-Modified>Mon, 04 Jan 2027 10:00:00 GMT</Last-Modified><Content-Length>1</Content-Length>';
-    const blobs = ['a/b', 'a-b'].map(
-      (name) => `<Blob><Name>${name}</Name><Properties>${properties}</Properties></Blob>`,
-    );
-    answers.other = (response) =>
-      response
-        .writeHead(200, { 'content-type': 'application/xml' })
-        .end(`<EnumerationResults><Blobs>${blobs.join('')}</Blobs></EnumerationResults>`);
+    answers.other = listing(['a/b', 'a-b']);
     await assert.rejects(keys(open(), ''), /hierarchical namespace/);
+  });
+
+  it('refuses such an account at its first object, if the identity may not ask for the kind of account', async () => {
+    answers.account = failure(403, 'AuthorizationPermissionMismatch');
+    answers.other = listing(['a'], '<ResourceType>file</ResourceType>');
+    await assert.rejects(keys(open(), ''), /hierarchical namespace/);
+  });
+
+  it('keeps the dots at the end of names and their order, and reads what has lost them', async () => {
+    const blobs = new Map([['old/x', 'earlier']]);
+    answers.other = (response, request, body) => {
+      const { pathname, searchParams } = new URL(request.url!, origin);
+      const name = decodeURIComponent(pathname.slice('/shop/events/'.length)).replace(/\.+(?=\/|$)/g, '');
+      const listed = [...blobs.keys()].sort().filter((each) => each.startsWith(searchParams.get('prefix') ?? ''));
+      if (searchParams.has('comp')) return listing(listed)(response, request, body);
+      if (request.method === 'PUT') return blobs.set(name, body) && created(response, request, body);
+      if (!blobs.has(name)) return failure(404, 'BlobNotFound')(response, request, body);
+      if (request.method === 'DELETE') return blobs.delete(name) && response.writeHead(202).end();
+      return response.writeHead(200, { etag: '"1"', 'content-length': blobs.get(name)!.length }).end(blobs.get(name));
+    };
+    const store = open();
+    const names = ['a-/x', 'a.-/x', 'a../x', 'a..z/x', 'a./x', 'a./x.', 'a./x.-', 'a.0/x', 'a/x'];
+    for (const name of names) await store.put(name, Buffer.from(name));
+    for (const prefix of ['a', 'a.', 'a..', 'a./', 'a./x.'])
+      assert.deepEqual(
+        await keys(store, prefix),
+        names.filter((name) => name.startsWith(prefix)),
+      );
+    for (const name of names) assert.equal(String(await store.get(name)), name);
+    assert.equal(String(await store.get('old./x')), 'earlier');
+    await store.remove([...names, 'old./x']);
+    assert.equal(blobs.size, 0);
   });
 
   it('exchanges the newest token of the pod for its own, and explains a refusal', () =>

@@ -4,6 +4,7 @@ import type { ContainerClient, ContainerListBlobFlatSegmentResponse } from '@azu
 import type { BucketInput, ObjectPage } from '../bucket/messages.ts';
 import { readBody } from '../bucket/read-body.ts';
 import { isKey } from '../keys.ts';
+import { blobName, blobPrefix, keyOfBlob } from './blob-names.ts';
 import { AnswerError, BEYOND_END, codeOf, HIERARCHICAL } from './explain.ts';
 
 /** The context of one attempt of a request. */
@@ -20,7 +21,7 @@ export const operations = {
   /** Fails for an account that is known to list in another order. */
   async GetAccountInformation(_: object, { client, abortSignal }: Sending): Promise<void> {
     const account = await client.getAccountInfo({ abortSignal }).catch((error: { readonly statusCode?: number }) => {
-      // Not all credentials may ask this. Listings are checked too.
+      // The role Storage Blob Data Contributor may not ask this. Listings are checked too.
       if (error.statusCode !== 403) throw error;
     });
     if (account?.isHierarchicalNamespaceEnabled === true) throw new AnswerError(HIERARCHICAL);
@@ -29,13 +30,14 @@ export const operations = {
   /** Returns whether the account keeps versions of its objects. */
   async PutBlob({ key, bytes }: BucketInput<'PutObject'>, { client, abortSignal }: Sending): Promise<boolean> {
     const options = { abortSignal, blobHTTPHeaders: { blobContentMD5: md5(bytes) } };
-    const { versionId } = await client.getBlockBlobClient(key).upload(bufferOf(bytes), bytes.length, options);
+    const { versionId } = await client.getBlockBlobClient(blobName(key)).upload(bufferOf(bytes), bytes.length, options);
     return versionId !== undefined;
   },
 
   async GetBlob({ key, range }: BucketInput<'GetObject'>, { client, abortSignal }: Sending): Promise<Uint8Array> {
     const count = range && range.to - range.from;
-    const blob = await client.getBlobClient(key).download(range?.from, count, { abortSignal, maxRetryRequests: 0 });
+    const options = { abortSignal, maxRetryRequests: 0 };
+    const blob = await read(key, (name) => client.getBlobClient(name).download(range?.from, count, options));
     const [stream, length] = [blob.readableStreamBody as Readable, blob.contentLength!];
     // Azurite answers a range that begins at the end with no bytes.
     if (count !== undefined && (length === 0 || length > count)) {
@@ -47,7 +49,7 @@ export const operations = {
 
   /** Returns the size. */
   async GetBlobProperties({ key }: { readonly key: string }, { client, abortSignal }: Sending): Promise<number> {
-    return known((await client.getBlobClient(key).getProperties({ abortSignal })).contentLength);
+    return known((await read(key, (name) => client.getBlobClient(name).getProperties({ abortSignal }))).contentLength);
   },
 
   async ListBlobs(
@@ -55,24 +57,33 @@ export const operations = {
     { client, abortSignal }: Sending,
   ): Promise<ObjectPage> {
     const pages = client
-      .listBlobsFlat({ prefix, abortSignal, ...(after === undefined ? {} : { startFrom: after }) })
+      .listBlobsFlat({
+        prefix: blobPrefix(prefix),
+        abortSignal,
+        ...(after === undefined ? {} : { startFrom: blobName(after) }),
+      })
       .byPage({ maxPageSize: OBJECTS_PER_PAGE, ...(from === undefined ? {} : { continuationToken: from }) });
-    const { segment, continuationToken }: ContainerListBlobFlatSegmentResponse = (await pages.next()).value;
+    const { segment, continuationToken, _response }: ContainerListBlobFlatSegmentResponse = (await pages.next()).value;
+    // Only such accounts tell files from directories. The client drops that element.
+    if (_response.bodyAsText.includes('<ResourceType>')) throw new AnswerError(HIERARCHICAL);
     const objects = segment.blobItems.map(({ name, properties }) => ({
-      key: name,
+      key: keyOfBlob(name),
       sizeBytes: known(properties.contentLength),
       modifiedMs: properties.lastModified.getTime(),
     }));
     const keys = objects.map(({ key }) => key).filter(isKey);
     if (keys.some((key, place) => place > 0 && key < keys[place - 1]!)) throw new AnswerError(HIERARCHICAL);
     // `startFrom` includes its key.
-    return { objects: objects.filter(({ key }) => key > (after ?? '')), next: continuationToken || undefined };
+    const wanted = objects.filter(({ key }) => key > (after ?? '') && key.startsWith(prefix));
+    return { objects: wanted, next: continuationToken || undefined };
   },
 
   async DeleteBlob({ key }: { readonly key: string }, { client, abortSignal }: Sending): Promise<void> {
-    await client.deleteBlob(key, { abortSignal }).catch((error: unknown) => {
-      if (codeOf(error) !== 'BlobNotFound') throw error;
-    });
+    for (const name of new Set([blobName(key), key])) {
+      await client.deleteBlob(name, { abortSignal }).catch((error: unknown) => {
+        if (codeOf(error) !== 'BlobNotFound') throw error;
+      });
+    }
   },
 
   async PutBlock(
@@ -80,7 +91,7 @@ export const operations = {
     { client, abortSignal }: Sending,
   ): Promise<void> {
     const options = { abortSignal, transactionalContentMD5: md5(bytes) };
-    await client.getBlockBlobClient(key).stageBlock(id, bufferOf(bytes), bytes.length, options);
+    await client.getBlockBlobClient(blobName(key)).stageBlock(id, bufferOf(bytes), bytes.length, options);
   },
 
   /** Can be repeated after a lost response, because it also finds blocks that are committed. */
@@ -88,9 +99,17 @@ export const operations = {
     { key, ids }: { readonly key: string; readonly ids: string[] },
     { client, abortSignal }: Sending,
   ): Promise<void> {
-    await client.getBlockBlobClient(key).commitBlockList(ids, { abortSignal });
+    await client.getBlockBlobClient(blobName(key)).commitBlockList(ids, { abortSignal });
   },
 };
+
+/** Releases up to 0.7.0 have stored each object under its key. */
+function read<Result>(key: string, request: (name: string) => Promise<Result>): Promise<Result> {
+  return request(blobName(key)).catch((error: unknown) => {
+    if (blobName(key) === key || codeOf(error) !== 'BlobNotFound') throw error;
+    return request(key);
+  });
+}
 
 function known(sizeBytes: number | undefined): number {
   if (sizeBytes === undefined) throw new AnswerError(['invalid', 'it does not tell the size of an object']);
