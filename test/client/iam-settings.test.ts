@@ -46,6 +46,7 @@ test('options for IAM that would have no effect are refused with the line to cha
   assert.throws(() => securityOf('awsMskRegionProvider="a.B"'), /remove it .* add the line sasl\.aws\.region=/);
   assert.throws(() => securityOf('awsRoleSecretAccessKey="s"'), /awsRoleSecretAccessKey .* needs awsRoleArn/);
   assert.throws(() => securityOf('awsRoleArn="r" awsRoleAccessKeyId="a"'), /needs both/);
+  assert.throws(() => securityOf('awsMaxRetries=many'), /awsMaxRetries .* must be a whole number/);
   assert.throws(() => securityOf('awsRoleArn="r" awsProfileName="p"'), /remove one of them/);
   assert.throws(() => securityOf('', { 'sasl.aws.credentials': 'role' }), /must be files or instance/);
   assert.throws(() => securityOf('', { 'sasl.mechanism': 'OAUTHBEARER' }), /write sasl\.mechanism=AWS_MSK_IAM/);

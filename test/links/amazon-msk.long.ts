@@ -153,6 +153,18 @@ test('the role of a container is used only if the file says so', () =>
     assert.match((await run('topic list')).stdout, /orders/);
   }));
 
+test('a failed request for keys is repeated as often as awsMaxRetries says', () =>
+  withMsk(async ({ keys, configure, run }) => {
+    keys.use({ AWS_CONTAINER_CREDENTIALS_FULL_URI: keys.url });
+    const codeWith = async (options: string): Promise<number | null> => {
+      keys.failures = 5;
+      await configure(`${ownMechanism(`awsMaxBackOffTimeMs=1 ${options}`)}\nsasl.aws.credentials=instance`);
+      return (await run('topic list')).code;
+    };
+    assert.notEqual(await codeWith('awsMaxRetries=0'), 0);
+    assert.equal(await codeWith(''), 0);
+  }));
+
 test('a wrong key and a refused role are explained', () =>
   withMsk(async ({ here, keys, from, configure, run }) => {
     keys.use({ ...ANN, AWS_SECRET_ACCESS_KEY: secretOf('bob') });

@@ -16,9 +16,18 @@ const ROLE_OPTIONS = [
   'awsRoleSecretAccessKey',
   'awsRoleSessionToken',
 ];
-/** They concern logging, retries, and the fallback to other keys, which never happens here. */
-const HARMLESS_OPTIONS = ['awsDebugCreds', 'awsMaxRetries', 'awsMaxBackOffTimeMs', 'awsAddDefaultProviders'];
-const OPTIONS = ['awsProfileName', 'awsRoleArn', 'awsStsRegion', ...ROLE_OPTIONS, ...HARMLESS_OPTIONS];
+/** With the defaults of Amazon's library. */
+const RETRY_OPTIONS = { awsMaxRetries: 3, awsMaxBackOffTimeMs: 5_000 };
+/** They concern logging, and the fallback to other keys, which never happens here. */
+const HARMLESS_OPTIONS = ['awsDebugCreds', 'awsAddDefaultProviders'];
+const OPTIONS = [
+  'awsProfileName',
+  'awsRoleArn',
+  'awsStsRegion',
+  ...ROLE_OPTIONS,
+  ...Object.keys(RETRY_OPTIONS),
+  ...HARMLESS_OPTIONS,
+];
 const REPLACEMENTS: Readonly<Record<string, string>> = {
   awsMskRegionProvider: ', and add the line sasl.aws.region=REGION',
   awsShouldUseFips: ', and set the variable AWS_USE_FIPS_ENDPOINT=true if you need it',
@@ -68,7 +77,21 @@ function identityOf(text: Texts, options: ReadonlyMap<string, string>): IamIdent
   // Amazon's library would use the profile and ignore the role.
   if (profile !== undefined && role !== undefined)
     throw new ClientSettingsError('sasl.jaas.config has awsProfileName and awsRoleArn: remove one of them');
-  return { profile, role, stsRegion: options.get('awsStsRegion'), mayAskInstance: source === 'instance' };
+  return {
+    profile,
+    role,
+    stsRegion: options.get('awsStsRegion'),
+    mayAskInstance: source === 'instance',
+    retriesMax: retryOption(options, 'awsMaxRetries'),
+    backoffMsMax: retryOption(options, 'awsMaxBackOffTimeMs'),
+  };
+}
+
+function retryOption(options: ReadonlyMap<string, string>, name: keyof typeof RETRY_OPTIONS): number {
+  const text = options.get(name);
+  if (text === undefined) return RETRY_OPTIONS[name];
+  if (/^\d{1,9}$/.test(text)) return Number(text);
+  throw new ClientSettingsError(`the option ${name} in sasl.jaas.config must be a whole number`);
 }
 
 function roleOf(options: ReadonlyMap<string, string>): IamRole | undefined {

@@ -1,4 +1,5 @@
 // Signs one token for Amazon MSK, and ends.
+import { setTimeout } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { fromIni, fromNodeProviderChain, fromTemporaryCredentials } from '@aws-sdk/credential-providers';
 import { generateAuthTokenFromCredentialsProvider } from 'aws-msk-iam-sasl-signer-js';
@@ -6,6 +7,7 @@ import type { TokenAnswer, TokenRequest } from './types.ts';
 
 /** MSK refuses to renew a session for another principal, and the library's own name for a session contains the time. */
 const SESSION_NAME = process.env['AWS_ROLE_SESSION_NAME'] || 'chronik';
+const FIRST_BACKOFF_MS = 500;
 
 function keysOf({ profile, role, region, stsRegion }: TokenRequest): ReturnType<typeof fromIni> {
   // Other modes than this one may ask the machine's metadata service.
@@ -20,9 +22,27 @@ function keysOf({ profile, role, region, stsRegion }: TokenRequest): ReturnType<
   return fromTemporaryCredentials({ clientConfig, params, masterCredentials: keys ?? found });
 }
 
+/** Repeats a failed request as Amazon's library for Java does: after a random part of a pause that doubles. */
+async function fetchKeys(request: TokenRequest): ReturnType<ReturnType<typeof keysOf>> {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await keysOf(request)();
+    } catch (error) {
+      if (retries === request.retriesMax || isFinal(error as Error, request)) throw error;
+    }
+    await setTimeout(Math.random() * Math.min(request.backoffMsMax, FIRST_BACKOFF_MS * 2 ** retries));
+  }
+}
+
+/** Whether a service has refused the request, or the keys were only looked for in variables and files. */
+function isFinal(error: Error & { $metadata?: { httpStatusCode?: number } }, request: TokenRequest): boolean {
+  if (error.name === 'CredentialsProviderError') return !request.mayAskInstance;
+  return error.$metadata?.httpStatusCode !== undefined;
+}
+
 async function sign(request: TokenRequest): Promise<TokenAnswer> {
   // For keys that expire soon, the signer would write a fraction of seconds into the token.
-  const { expiration, ...keys } = await keysOf(request)();
+  const { expiration, ...keys } = await fetchKeys(request);
   const { token, expiryTime } = await generateAuthTokenFromCredentialsProvider({
     region: request.region,
     awsCredentialsProvider: async () => keys,

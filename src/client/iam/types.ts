@@ -8,6 +8,9 @@ export interface IamIdentity {
   readonly stsRegion: string | undefined;
   /** Whether keys may come from the metadata service of the machine or container. */
   readonly mayAskInstance: boolean;
+  /** How often a failed request for keys is repeated, and the longest pause before that. */
+  readonly retriesMax: number;
+  readonly backoffMsMax: number;
 }
 
 export interface IamRole {

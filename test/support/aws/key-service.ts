@@ -19,8 +19,11 @@ export class KeyService {
   readonly requests: KeyRequest[] = [];
   validMs = 3_600_000;
   isRefusing = false;
+  /** So many of the next requests lose their connection. */
+  failures = 0;
   readonly #before = { ...process.env };
   readonly #server = createServer(async (request, response) => {
+    if (this.failures > 0 && this.failures--) return void response.destroy();
     const [status, text] = this.#answer(request, String(Buffer.concat(await request.toArray())));
     response.writeHead(status).end(text);
   });
