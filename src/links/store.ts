@@ -35,6 +35,7 @@ export interface NewMirror {
 }
 
 type Values = ReadonlyMap<string, string>;
+type Changes = readonly (readonly [key: string, value: string | null])[];
 
 /** Reads and changes links in the metadata. Changes reject with ApiError. */
 export class LinkStore {
@@ -204,11 +205,13 @@ export class LinkStore {
    * is given and is no longer the value.
    */
   async setValue(name: string, key: string, value: string | null, before?: string | null): Promise<boolean> {
+    return this.setValues(name, [[key, value]], before === undefined ? [] : [[key, before]]);
+  }
+
+  /** Like `setValue`, for several values in one atomic change. */
+  async setValues(name: string, changes: Changes, before: Changes = []): Promise<boolean> {
     const text = this.value(name, LINK_KEY);
-    if (text === undefined) return false;
-    const basis = new Map<string, string | null>([[LINK_KEY, text]]);
-    if (before !== undefined) basis.set(key, before);
-    return this.#store.swap(name, basis, [[key, value]]);
+    return text !== undefined && this.#store.swap(name, [[LINK_KEY, text], ...before], changes);
   }
 
   /** Returns an immutable snapshot of all values stored for a link. */

@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { systemClock } from '../../src/base/index.ts';
 import {
   alterLink,
+  changeQuotas,
+  deleteAcls,
   deleteTopics,
   describeLinks,
   describeSettings,
@@ -129,7 +131,7 @@ test('a copy has the settings of its source, also the defaults of its brokers, u
   assert.equal((await ownSettings(here, 'orders'))['max.message.bytes'], '5000');
 });
 
-test('ACLs of the link are added and never removed; rights on the cluster and users are reported', async () => {
+test('ACLs of the link are added and removed with those of the source; rights on the cluster and users are reported', async () => {
   await using pair = await linkedPair(AUTHORIZER, AUTHORIZER);
   const { source, here } = pair;
   const acls = async (): Promise<string[]> => (await listAcls(here.client)).map(aclText).sort();
@@ -145,13 +147,41 @@ test('ACLs of the link are added and never removed; rights on the cluster and us
   await here.reports(/^acl Allow User:ann Read on Topic sh\*: it also covers names outside the link/);
   await here.reports(/^user ann: passwords cannot be copied/);
   await source.done('acl remove --group billing');
+  await eventually(async () => (await acls()).length === 2, 'the removal');
   await source.done('acl add --principal User:zoe --operation Read --topic shop.a');
-  await eventually(async () => (await acls()).length === 4, 'the new ACL');
-  assert.deepEqual((await acls()).slice(0, 3), copied);
+  await eventually(async () => (await acls()).length === 3, 'the new ACL');
+  assert.deepEqual(
+    (await acls()).slice(0, 2),
+    copied.filter((each) => !each.includes('Group')),
+  );
   await here.done('link promote move --quiet-seconds 0');
+  await source.done('acl remove --principal User:zoe');
   await source.done('acl add --principal User:late --operation Read --topic shop.a');
   await here.reports(/^acl Allow User:late .*: the link is promoted/);
-  assert.equal((await acls()).length, 4);
+  assert.equal((await acls()).length, 3);
+});
+
+test('a link revokes neither the ACLs that were added here, nor what the clients of promoted topics need', async () => {
+  await using pair = await linkedPair(AUTHORIZER, AUTHORIZER);
+  const { source, here } = pair;
+  const acls = async (): Promise<string[]> => (await listAcls(here.client)).map(aclText).sort();
+  for (const topic of ['shop.a', 'shop.b']) await source.topic(topic);
+  for (const side of [source, here]) await side.done('acl add --principal User:own --operation Read --topic shop.b');
+  for (const resource of ['--topic shop.a', '--topic shop.b', '--group billing'])
+    await source.done(`acl add --principal User:ann --operation Read ${resource}`);
+  await source.done('acl add --principal User:app --operation Write --topic shop. --prefixed');
+  await source.done('acl add --deny --principal User:eve --operation Read --topic shop.b');
+  await pair.create('--topics shop.*');
+  await here.done('link promote move --topics shop.a --quiet-seconds 0');
+  assert.equal((await acls()).length, 6);
+  await deleteAcls(source.client, {});
+  await here.reports(/^acl Allow User:ann Read on Group billing: the source no longer has it/);
+  assert.deepEqual(await acls(), [
+    'Allow User:ann Read on Group billing',
+    'Allow User:ann Read on Topic shop.a',
+    'Allow User:app Write on Topic shop.a',
+    'Allow User:own Read on Topic shop.b',
+  ]);
 });
 
 test('an ACL for all topics gives no rights on a topic that this cluster has of its own', async () => {
@@ -204,6 +234,9 @@ test('quotas are copied and follow the source; one that was set here stays and i
   await here.reports(/^quota user bob: producer_byte_rate is 1000 at the source/);
   await source.done('quota set --user ann producer_byte_rate=2000');
   await eventually(async () => (await quotas()) === 'ann=2000 bob=5', 'the new quota');
+  for (const user of ['bob', 'ann'])
+    await changeQuotas(source.client, { user }, new Map([['producer_byte_rate', null]]));
+  await eventually(async () => (await quotas()) === 'bob=5', 'the removal of the quota');
 });
 
 test('a promotion waits while quotas or settings of groups cannot be read, unless a right is missing', async (t) => {

@@ -87,17 +87,50 @@ test('a group that goes back does not skip the late writes at the source', async
   assert.deepEqual([await values(source), await source.offset('billing')], ['a,b,x,c,', 2]);
 });
 
-test('the way back warns that fetched late writes arrive at the source a second time', async () => {
+const late = (value: string, key: string | null = null) => [
+  { key: key === null ? null : Buffer.from(key), value: Buffer.from(value), timestamp: LATE_MS },
+];
+const ORDERS = { topic: 'orders', partition: 0 };
+const LATE_MS = Date.now() - 1_000;
+
+test('the way back does not send fetched late writes again, and no group skips or repeats them', async () => {
   await using pair = await promoted();
   const { source, here } = pair;
-  await write(source, 'x');
-  await here.reports(/^late-writes/);
-  await sendRecords(here.client, { topic: 'orders', partition: 0 }, [
-    { key: null, value: Buffer.from('x'), timestamp: 1 },
-  ]);
-  const { stdout, stderr } = await here.done('link return move --yes');
-  assert.match(stderr, /gets a second copy of any that you have fetched: orders/);
-  assert.match(stdout, /there twice now/);
+  for (const value of 'xy') await sendRecords(source.client, ORDERS, late(value));
+  await write(here, 'c');
+  for (const value of 'xyx') await sendRecords(here.client, ORDERS, late(value));
+  await write(here, 'd');
+  await here.commit('billing', 'orders', 3);
+  await here.commit('audit', 'orders', 7);
+  for (let run = 0; run < 2; run++) {
+    await here.done('link return move --yes');
+    assert.equal(await values(source), 'a,b,x,y,c,x,d,');
+    assert.deepEqual([await source.offset('billing'), await source.offset('audit')], [2, 7]);
+  }
+});
+
+test('a late write that is fetched after a return is not sent by the next one', async () => {
+  await using pair = await promoted();
+  const { source, here } = pair;
+  await sendRecords(source.client, ORDERS, late('x'));
+  await write(here, 'c');
+  await here.done('link return move --yes');
+  await sendRecords(here.client, ORDERS, late('x'));
+  await here.done('link return move --yes');
+  assert.equal(await values(source), 'a,b,x,c,');
+});
+
+test('a fetched late write stays the last value of its key in a compacted topic', async () => {
+  await using pair = await linkedPair();
+  const { source, here } = pair;
+  await source.topic('orders', 0, { 'cleanup.policy': 'compact' });
+  await pair.create();
+  await here.done('link promote move --quiet-seconds 0');
+  await sendRecords(source.client, ORDERS, late('late', 'k'));
+  await put(here, 'k', 'new');
+  await sendRecords(here.client, ORDERS, late('late', 'k'));
+  await here.done('link return move --yes');
+  assert.deepEqual(await state(source), { k: 'late' });
 });
 
 test('the way back sends nothing while some groups have no coordinator', async (t) => {

@@ -28,6 +28,8 @@ const LEFT_OUT = 'only ACLs for topics, groups and transactional ids are copied:
 const NARROWED =
   'it also covers names outside the link, and is not copied for those: add it with "chronik acl add" if it should apply to them';
 const PROMOTED = 'which is promoted: add it with "chronik acl add" if it should apply there';
+const MAY_BE_NEEDED =
+  'the source no longer has it, but clients of promoted topics may need it here: "chronik acl remove" removes it';
 
 /**
  * Limits the source's ACLs to the link's topics and groups. Cluster ACLs are never mirrored, since the source's
@@ -74,7 +76,29 @@ export function chooseAcls(
   return { copied: [...copied.values()].sort((a, b) => Number(isDenial(b)) - Number(isDenial(a))), findings };
 }
 
-function isDenial({ permission }: AclRule): boolean {
+/**
+ * Finds the ACLs that the link has `added`, and would not add now. Applications that have moved lose their rights at the
+ * source and need them here, so `remainders` replace the revoked ones for promoted topics.
+ */
+export function revokedAcls(theirs: readonly AclRule[], added: readonly AclRule[], scope: Scope, topics: TopicsHere) {
+  const { promoted = [] } = topics;
+  const mirrored = chooseAcls(theirs, [], scope, { ...topics, promoted: [] }).copied;
+  const wanted = new Set([...mirrored, ...chooseAcls(theirs, [], scope, topics).copied].map(aclKey));
+  const [revoked, remainders, findings] = [[] as AclRule[], [] as AclRule[], [] as Finding[]];
+  for (const acl of added.filter((each) => !wanted.has(aclKey(each)))) {
+    if (acl.resourceType !== AclResource.Topic && promoted.length > 0) {
+      findings.push({ kind: 'acl', subject: aclText(acl), message: MAY_BE_NEEDED });
+      continue;
+    }
+    const spared = promoted.filter((name) => covers(acl, name));
+    if (spared.length > 0 && prefixOf(acl) === undefined) continue;
+    revoked.push(acl);
+    for (const name of spared) remainders.push(literal(acl, name));
+  }
+  return { revoked, remainders, findings };
+}
+
+export function isDenial({ permission }: AclRule): boolean {
   return permission === AclPermission.Deny;
 }
 

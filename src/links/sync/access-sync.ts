@@ -1,23 +1,28 @@
-import { changeQuotas, changeSettings, createAcls, KafkaError, listQuotas } from '../../client/index.ts';
+import { changeQuotas, changeSettings, createAcls, deleteAcls, KafkaError, listQuotas } from '../../client/index.ts';
 import { ConfigSource, describedValue, invalidGroupConfigs, ResourceType } from '../../config/index.ts';
 import { unsupportedSetting } from '../../metadata/index.ts';
 import { ErrorCode, errorInfo } from '../../protocol/index.ts';
-import { AclPermission, type AclRule, entityName, type QuotaEntity } from '../../security/index.ts';
-import { chooseAcls } from '../source/acl-choice.ts';
+import { type AclRule, aclKey, type QuotaEntity } from '../../security/index.ts';
+import { chooseAcls, isDenial, revokedAcls } from '../source/acl-choice.ts';
 import type { Finding } from '../source/scope.ts';
 import { aclsOf, aclsWithoutAuthorizer, aclText, unlessMissing } from '../source/source-access.ts';
 import { settingsOf } from '../source/source-settings.ts';
+import { copiedAcls, copiedQuotas, type Quota, quotaKey } from './copied-access.ts';
 import { deadLettersWithoutTopic } from './dead-letters.ts';
 import type { Sides } from './sides.ts';
 
 const ACLS_PER_REQUEST = 500;
 const ENDED = 'the link is promoted';
 
-/** Adds the source's ACLs that are missing here; never removes one. After the promotion, only reports them. */
+/**
+ * Adds the source's ACLs that are missing here, and removes those that it has added and the source no longer has. After
+ * the promotion, only reports missing ones.
+ */
 export async function syncAcls(sides: Sides): Promise<Finding[]> {
   const { source, here, scope, services } = sides;
-  const theirs = scope.acls ? ((await aclsOf(source)) ?? []) : [];
-  if (theirs.length === 0) return [];
+  const records = copiedAcls(sides);
+  const theirs = scope.acls ? await aclsOf(source) : undefined;
+  if (theirs === undefined || theirs.length + records.all().length === 0) return [];
   const ours = await aclsOf(here);
   const copies = sides.topics();
   const others = Array.from(services.metadata.topics(), ({ name }) => name).filter((name) => !copies.has(name));
@@ -27,13 +32,17 @@ export async function syncAcls(sides: Sides): Promise<Finding[]> {
   );
   const topics = { copies: [...copies.keys()], others, promoted: promoted.map(({ name }) => name) };
   const { copied, findings: uncopied } = chooseAcls(theirs, ours ?? [], scope, topics);
-  if (copied.length + uncopied.length === 0) return [];
-  if (ours === undefined) return [aclsWithoutAuthorizer(theirs.length)];
+  if (ours === undefined) return copied.length + uncopied.length === 0 ? [] : [aclsWithoutAuthorizer(theirs.length)];
   if (hasEnded)
     return [
       ...copied.map((acl) => ({ kind: 'acl', subject: aclText(acl), message: `it is not copied: ${ENDED}` })),
       ...uncopied,
     ];
+  const present = new Set(ours.map(aclKey));
+  const added = records.all().filter((acl) => present.has(aclKey(acl)));
+  // Somebody has removed these here, and may add them again as their own.
+  await records.forget(records.all().filter((acl) => !present.has(aclKey(acl))));
+  const { revoked, remainders, findings: kept } = revokedAcls(theirs, added, scope, topics);
   const findings: Finding[] = [];
   const add = async (acls: readonly AclRule[]): Promise<void> => {
     try {
@@ -44,20 +53,35 @@ export async function syncAcls(sides: Sides): Promise<Finding[]> {
       else for (const acl of acls) await add([acl]);
     }
   };
-  for (const permission of [AclPermission.Deny, AclPermission.Allow]) {
-    const missing = copied.filter((acl) => acl.permission === permission);
-    // Without a denial, the permissions would allow more than they do at the source.
-    if (findings.length > 0 && missing.length > 0)
-      findings.push({ kind: 'acl', subject: 'ACLs', message: `${missing.length} permissions wait for those denials` });
-    else
-      for (let at = 0; at < missing.length; at += ACLS_PER_REQUEST) await add(missing.slice(at, at + ACLS_PER_REQUEST));
-  }
-  return [...findings, ...uncopied];
+  const addAll = async (acls: readonly AclRule[]): Promise<void> => {
+    await records.record(acls);
+    for (let at = 0; at < acls.length; at += ACLS_PER_REQUEST) await add(acls.slice(at, at + ACLS_PER_REQUEST));
+  };
+  const remove = async (acls: readonly AclRule[]): Promise<void> => {
+    for (const acl of acls) await deleteAcls(here, acl);
+    await records.forget(acls);
+  };
+  const missing = [...copied, ...remainders.filter((acl) => !present.has(aclKey(acl)))];
+  const permissions = missing.filter((acl) => !isDenial(acl));
+  await addAll(missing.filter(isDenial));
+  // Without a denial, the permissions would allow more than they do at the source.
+  if (findings.length > 0 && permissions.length > 0)
+    findings.push({
+      kind: 'acl',
+      subject: 'ACLs',
+      message: `${permissions.length} permissions wait for those denials`,
+    });
+  else await addAll(permissions);
+  await remove(revoked.filter((acl) => !isDenial(acl)));
+  // A refused denial may be the successor of one of these.
+  if (findings.length === 0) await remove(revoked.filter(isDenial));
+  return [...findings, ...uncopied, ...kept];
 }
 
 /**
  * Mirrors values that the operators of this cluster may also set: quotas, and the settings of groups. A value is
- * written if there is none here, or if it has changed at the source; another difference is reported. None is removed.
+ * written if there is none here, or if it has changed at the source; another difference is reported. A quota
+ * that the link has added goes with that of the source, unless it was changed here.
  */
 export class ValueSync {
   readonly #sides: Sides;
@@ -70,22 +94,28 @@ export class ValueSync {
 
   async quotas(): Promise<Finding[]> {
     const { source, here, scope } = this.#sides;
-    const theirs = scope.quotas ? ((await unlessMissing(listQuotas(source))) ?? []) : [];
-    if (theirs.length === 0) return [];
-    const ours = new Map((await listQuotas(here)).map(({ entity, values }) => [entityName(entity), values]));
+    const records = copiedQuotas(this.#sides);
+    const listed = scope.quotas ? await unlessMissing(listQuotas(source)) : undefined;
+    if (listed === undefined || listed.length + records.all().length === 0) return [];
+    const [theirs, ours] = [quotasByKey(listed), quotasByKey(await listQuotas(here))];
+    const change = ({ entity, name }: Quota, value: number | null) =>
+      changeQuotas(here, entity, new Map([[name, value]]));
+    const copied = new Map(records.all().map((each) => [quotaKey(each), each]));
     const [findings, seen] = [[] as Finding[], new Map<string, number>()];
-    for (const { entity, values } of theirs) {
-      for (const [name, value] of values) {
-        const key = JSON.stringify([entityName(entity), name]);
-        const own = ours.get(entityName(entity))?.get(name);
-        const message = await this.#follow(name, value, own, this.#quotas.get(key), () =>
-          changeQuotas(here, entity, new Map([[name, value]])),
-        );
-        seen.set(key, message === undefined ? value : (this.#quotas.get(key) ?? value));
-        if (message !== undefined) findings.push({ kind: 'quota', subject: entityText(entity), message });
-      }
+    for (const [key, quota] of theirs) {
+      const { entity, name, value } = quota;
+      const [own, before] = [ours.get(key)?.value, this.#quotas.get(key) ?? copied.get(key)?.value];
+      const message = await this.#follow(name, value, own, before, async () => {
+        if (own === undefined || copied.has(key)) await records.record([quota]);
+        await change(quota, value);
+      });
+      seen.set(key, message === undefined ? value : (before ?? value));
+      if (message !== undefined) findings.push({ kind: 'quota', subject: entityText(entity), message });
     }
     this.#quotas = seen;
+    const removed = [...copied].filter(([key]) => !theirs.has(key) && this.#sides.link.ending !== 'ended');
+    for (const [key, quota] of removed) if (ours.get(key)?.value === quota.value) await change(quota, null);
+    await records.forget(removed.map(([, quota]) => quota));
     return findings;
   }
 
@@ -174,6 +204,13 @@ export class ValueSync {
 function refusalOf(error: unknown): string {
   if (error instanceof KafkaError && errorInfo.get(error.code)?.retriable !== true) return error.message;
   throw error;
+}
+
+function quotasByKey(entries: Awaited<ReturnType<typeof listQuotas>>): Map<string, Quota> {
+  const quotas = entries.flatMap(({ entity, values }) =>
+    Array.from(values, ([name, value]) => ({ entity, name, value })),
+  );
+  return new Map(quotas.map((each) => [quotaKey(each), each]));
 }
 
 function entityText(entity: QuotaEntity): string {

@@ -9,6 +9,7 @@ import { groupsNotListed, mayOnCluster, missingUsers } from '../source/source-ac
 import type { LinkStore } from '../store.ts';
 import type { Link, LinkedTopic, LinkProblem, LinkServices, LinkSync, TopicStatus } from '../types.ts';
 import { syncAcls, ValueSync } from './access-sync.ts';
+import { isCopiedKey } from './copied-access.ts';
 import { GroupSync } from './group-sync.ts';
 import { lateWrites } from './late-writes.ts';
 import { isMoveKey } from './move.ts';
@@ -62,8 +63,9 @@ class Sync implements LinkSync {
     this.#values = new ValueSync(this.#sides);
     const intervalMs = (): number => config.number('link.sync.interval.ms');
     this.#task = new IntervalTask({ clock, intervalMs, run: () => this.#oneAtATime.run(() => this.#round()) });
-    // Ignore moves: a group that moves does not require a full round.
-    const settings = (): string => [...store.values(link.name)].filter(([key]) => !isMoveKey(key)).join();
+    // Neither a group that moves, nor what a round has recorded itself, requires a full round.
+    const settings = (): string =>
+      [...store.values(link.name)].filter(([key]) => !isMoveKey(key) && !isCopiedKey(key)).join();
     let known = { link, settings: settings() };
     this.#stopListening = metadata.onChange(() => {
       const before = known;

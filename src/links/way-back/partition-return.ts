@@ -3,11 +3,14 @@ import { EARLIEST, findOffsets, type KafkaClient, sendRecords, type TopicPartiti
 import { batchHeader, type KafkaRecord } from '../../protocol/index.ts';
 import { BatchCursor, recordsOf } from '../inspect/batch-cursor.ts';
 import type { Side } from '../inspect/compare.ts';
+import { LateRecords } from './late-records.ts';
 
 /** Batch size; well below the usual max.message.bytes, since the batches are not compressed. */
 const BATCH_BYTES = 256 * 1024;
 /** An upper bound for the lengths, the offset and the timestamp of a record, or for the lengths of a header. */
 const FIELD_BYTES = 32;
+const TOO_MANY =
+  'the source has more than a million late writes, too many to find their copies here: leave the topic out with --topics';
 
 export interface ReturnedPartition extends TopicPartition {
   readonly clients: Readonly<Record<Side, KafkaClient>>;
@@ -43,6 +46,8 @@ export interface Matching {
   readonly others: number;
   /** Compaction or retention at the source has removed records of an earlier return. */
   readonly isPartlyRemoved: boolean;
+  /** The records that the source lacks. Can be read once. */
+  unsent(): AsyncIterable<KafkaRecord>;
   /** Translates one of the requested local offsets to the source's offset. */
   offsetAtSource(offset: number): number;
   /** The first record at or after an offset of the source that only the source has. */
@@ -51,7 +56,7 @@ export interface Matching {
 
 /**
  * Searches the source for this cluster's records, in order, so that a return can be interrupted and repeated at any
- * point. `asked`: local offsets to translate. `recorded`: what the link knows of earlier returns.
+ * point. Copies of late writes count as found. `asked`: local offsets to translate. `recorded`: what the link knows of earlier returns.
  */
 export async function match(
   task: ReturnedPartition,
@@ -65,23 +70,51 @@ export async function match(
     while (pending.length > 0 && pending.at(-1)! <= offset) translated.set(pending.pop()!, atSource);
   };
   const otherRanges: [from: number, to: number][] = [];
+  const late = new LateRecords(task);
+  /** A group that has not read the copy of a late write goes on at its original. The others have read that. */
+  const noteCopy = (offset: number, atSource: number): void => {
+    translateUpTo(offset, atSource);
+    for (const [each, at] of translated) translated.set(each, Math.min(at, atSource));
+    const index = otherRanges.findIndex(([from, to]) => from <= atSource && atSource < to);
+    if (index === -1) return;
+    const [from, to] = otherRanges[index]!;
+    const parts: typeof otherRanges = [
+      [from, atSource],
+      [atSource + 1, to],
+    ];
+    otherRanges.splice(index, 1, ...parts.filter((part) => part[0] < part[1]));
+  };
   const search = async (start: Progress, to: number, sourceTo: number) => {
     const ours = recordsBetween(task, 'copy', start.endOffset, to);
-    let [progress, others, wanted] = [start, 0, await ours.next()];
+    let [progress, others] = [start, 0];
+    /** The next record here that is not the copy of a late write. */
+    const nextOwn = async (): Promise<KafkaRecord | undefined> => {
+      for (;;) {
+        const { value: record } = await ours.next();
+        const atSource = record && late.take(record);
+        if (record === undefined || atSource === undefined) return record;
+        noteCopy(record.offset, atSource);
+        progress = { ...progress, endOffset: record.offset + 1, records: progress.records + 1 };
+        if (atSource >= start.sourceEndOffset) others--;
+      }
+    };
+    let wanted = await nextOwn();
     for await (const record of recordsBetween(task, 'source', start.sourceEndOffset, sourceTo)) {
       const { offset } = record;
-      if (!wanted.done && isSame(record, wanted.value, task.keepsTimestamps)) {
-        translateUpTo(wanted.value.offset, offset);
-        progress = { endOffset: wanted.value.offset + 1, sourceEndOffset: offset + 1, records: progress.records + 1 };
-        wanted = await ours.next();
+      if (wanted !== undefined && isSame(record, wanted, task.keepsTimestamps)) {
+        translateUpTo(wanted.offset, offset);
+        progress = { endOffset: wanted.offset + 1, sourceEndOffset: offset + 1, records: progress.records + 1 };
+        late.supersede(record);
+        wanted = await nextOwn();
         continue;
       }
       others++;
+      if (wanted !== undefined || to < task.to) late.add(record);
       const last = otherRanges.at(-1);
       if (last !== undefined && last[1] >= progress.sourceEndOffset) last[1] = offset + 1;
       else otherRanges.push([offset, offset + 1]);
     }
-    return { progress, others, lacking: wanted.done ? undefined : wanted.value.offset };
+    return { progress, others, lacking: wanted?.offset };
   };
 
   const nothing = { endOffset: task.from, sourceEndOffset: task.from, records: 0 };
@@ -96,10 +129,20 @@ export async function match(
   if (earlier.records === earlier.sourceEndOffset - task.from) otherRanges.length = 0;
   // Offsets after a removed record translate to its place, so that no group skips a record.
   translateUpTo(earlier.endOffset - 1, kept.progress.sourceEndOffset);
+  // Behind a removed record, returned ones have counted as late writes.
+  if (kept.lacking !== undefined) late.clear();
   const found = await search(earlier, task.to, sourceEnd);
   return {
     ...found,
     isPartlyRemoved: kept.lacking !== undefined,
+    async *unsent() {
+      if (late.isFull) throw new Error(TOO_MANY);
+      for await (const record of recordsBetween(task, 'copy', found.lacking ?? task.to, task.to)) {
+        if (late.take(record) !== undefined) continue;
+        late.supersede(record);
+        yield record;
+      }
+    },
     offsetAtSource: (offset) =>
       offset <= task.from ? offset : (translated.get(offset) ?? found.progress.sourceEndOffset),
     otherFrom(offset) {

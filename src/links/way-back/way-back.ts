@@ -28,14 +28,7 @@ import {
   type ReturnedOffset,
   returnGroup,
 } from './group-return.ts';
-import {
-  hasLaterRecords,
-  type Matching,
-  match,
-  type ReturnedPartition,
-  recordsBetween,
-  send,
-} from './partition-return.ts';
+import { hasLaterRecords, type Matching, match, type ReturnedPartition, send } from './partition-return.ts';
 import { checkRecording, ReturnJournal } from './return-journal.ts';
 
 const AT_ONCE = 4;
@@ -101,7 +94,7 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
     const { topic, partition, from, to } = task;
     const row = { topic, partition, from, to, records: before.progress.records, sent: 0 };
     try {
-      if (before.lacking !== undefined) row.sent = await send(task, recordsBetween(task, 'copy', before.lacking, to));
+      if (before.lacking !== undefined) row.sent = await send(task, before.unsent());
       const after = before.lacking === undefined ? before : await matchAt(task);
       row.records = after.progress.records;
       if (after.lacking !== undefined) throw new Error(`the source lacks the record of offset ${after.lacking}`);
@@ -118,7 +111,6 @@ export async function goBack(options: WayBackOptions): Promise<WayBack> {
         after.isPartlyRemoved && 'the source no longer has all records of an earlier return',
         after.others > 0 &&
           `the source also has ${after.others} other new ${after.others === 1 ? 'record' : 'records'}`,
-        after.others > 0 && row.sent > 0 && 'if you had fetched late writes, those are there twice now',
       ];
       return { ...row, result: 'returned', message: remarks.filter(Boolean).join('; ') || null };
     } catch (error) {

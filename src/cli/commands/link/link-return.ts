@@ -30,15 +30,6 @@ export async function returnToSource(name: string, options: ReturnOptions): Prom
     const groups = movedGroups(link, topics).join(', ');
     if (groups !== '')
       note(`These groups count as moved, so the source gets their offsets, even those of a trial: ${groups}`);
-    const late = topics.filter(
-      (topic) =>
-        link.problems.some(({ kind, subject }) => kind === 'late-writes' && subject === topic.name) &&
-        !link.returns.some((each) => each.topic === topic.name),
-    );
-    if (late.length > 0)
-      note(
-        `The source has late writes in these topics, and gets a second copy of any that you have fetched: ${late.map((topic) => topic.name).join(', ')}`,
-      );
     await confirm(`Write the new records and group offsets of this cluster to ${link.bootstrapServers}?`, options);
     const common = {
       topics,
