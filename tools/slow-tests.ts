@@ -5,6 +5,7 @@
 export const SLOW_TESTS: readonly string[] = [
   'test/backup/damaged-notes.test.ts',
   'test/backup/damaged-objects.test.ts',
+  'test/backup/erasure.test.ts',
   'test/backup/same-topic.test.ts',
   'test/broker/connections.test.ts',
   'test/cli/chronik.test.ts',

@@ -1,11 +1,9 @@
 import type { Clock, Random } from '../base/index.ts';
 import {
-  committedOffsets,
   describeSettings,
   EARLIEST,
   existingTopics,
   type KafkaClient,
-  KafkaError,
   LATEST,
   offsetsAt,
   partitionKey,
@@ -19,41 +17,42 @@ import { ErrorCode, type MetadataResponseTopic } from '../protocol/index.ts';
 import { type Finding, orderAfter, RETENTION_SETTINGS } from '../recovery-points/index.ts';
 import { isBackupKey } from '../tiering/index.ts';
 import { deletedAmong } from './deleted-topics.ts';
-import { anotherBackup, BackupError, DamageError } from './errors.ts';
+import { BackupError, DamageError, missedText } from './errors.ts';
 import { type FailedTopic, FailedTopics, withRepair } from './failed-topics.ts';
-import { otherGenerations, partitionsIn, type SavedGeneration } from './importer.ts';
+import { otherGenerations, partitionsIn } from './importer.ts';
 import { refuseClusterStore, storeOfCluster } from './location.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { copyRemaining, startRaiser } from './moving-start.ts';
 import { NextPoint } from './next-point.ts';
 import {
-  confirmTopicNote,
   type GroupNote,
-  groupNoteWriter,
-  replaceTopicNote,
   type SavedRange,
   type TopicNote,
-  topicsOfGroup,
   usableTopicNote,
+  writeGroupNote,
+  writeTopicNote,
 } from './notes.ts';
-import { foreignNames } from './other-clusters.ts';
 import type { BackedUpPartition } from './partition-backup.ts';
 import { type BackupPoint, topicKey } from './points.ts';
 import { checkSameLog } from './same-log.ts';
+import { readGroups } from './saved-groups.ts';
 import { hasAttachedSource, isBeingRestored, KEEPS_EVERYTHING, portable } from './saved-settings.ts';
 import { type PartitionSource, SourceReader } from './source-reader.ts';
 import type { Transfer } from './transfer.ts';
 import { inParallel } from './workers.ts';
 
 const CLEANUP_POLICY = 'cleanup.policy';
+const SCHEMAS = '_schemas';
 const UNFINISHED = 'a restore has not finished filling it. Repeat the backup when that restore is complete';
 
 export interface BackupOptions {
   /** Names of topics; null: all but internal ones. */
   readonly topics: readonly string[] | null;
-  /** Groups whose committed offsets are saved. */
-  readonly groups: readonly string[];
-  /** Confirms that the topics follow those of the same names that another cluster has saved in the store. */
+  /** Groups whose committed offsets are saved; null: all that have any in these topics. */
+  readonly groups: readonly string[] | null;
+  /** Whether a topic is expected to delete records before they are saved. */
+  readonly acceptsGaps?: ((topic: string) => boolean) | undefined;
+  /** Confirms that this cluster replaces the one that has saved in the store. */
   readonly newCluster?: boolean | undefined;
   /** Number of partitions backed up concurrently. */
   readonly parallel: number;
@@ -84,11 +83,9 @@ export interface Backup {
   readonly failed: readonly FailedTopic[];
 }
 
-type NewGroupNote = Required<GroupNote> & { readonly topic: string };
-
 /**
  * Backs up topics to a store incrementally. `connect` opens a separate client for each partition that is backed up
- * concurrently. An abort keeps the progress made.
+ * concurrently. An abort keeps the progress made. Only one run may write to a store at a time: see `withLock`.
  */
 export async function backUp(connect: () => KafkaClient, store: ObjectStore, options: BackupOptions): Promise<Backup> {
   const clients = Array.from({ length: options.parallel }, connect);
@@ -98,6 +95,10 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const { isKept } = failed;
     const topics = await chosenTopics(client, options.topics, failed);
     if (topics.length === 0) failed.throwIfSingle();
+    await refuseClusterStore(store);
+    const next = new NextPoint(store, { ...options, deletedAmong: (known) => deletedAmong(client, known) });
+    const recorded = await next.readLast();
+    if (options.newCluster !== true) await refuseOtherCluster(client, store, await next.owner());
     const savedMs = options.clock.wallMs();
     // Read group offsets before the partitions' end offsets, so that no group is ahead of the saved records.
     const { committed, unsaved } = await readGroups(client, store, options.groups, topics, savedMs);
@@ -108,32 +109,29 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
     const wanted = described
       .filter(isKept)
       .map((note) => withGroups(withSavedSettings(note, options), groupsOf.get(note.topic)));
-    const found = await findSources(client, await asNewest(client, store, wanted, options, failed), failed);
+    const found = await findSources(client, await asNewest(store, wanted, options), failed);
     await checkIds(client, found.notes, failed);
-    const next = new NextPoint(store, { ...options, deletedAmong: (known) => deletedAmong(client, known) });
-    const recorded = await next.readLast();
     const { saved, losses, damage } = await continuedCopies(clients, store, { ...found, recorded }, options, failed);
     const [notes, sources] = [found.notes.filter(isKept), found.sources.filter(isKept)];
     if (notes.length === 0) failed.throwIfSingle();
     for (const { startOffset, endOffset } of sources) options.transfer.expect(endOffset - startOffset);
     await next.begin();
-    const groupWrites = [];
-    for (const note of committed.flat().filter(isKept))
-      groupWrites.push({ ...note, write: await groupNoteWriter(store, note, options.clock) });
-    for (const note of notes) await replaceTopicNote(store, note, options.clock);
+    await inParallel(options.parallel, notes, (note) => writeTopicNote(store, note));
     const copies = await copyTopics(clients, store, { notes, sources, saved }, options, failed);
     // Saving a partition reports its missing segments too, so a topic that has failed is not named twice.
     const named = new Set(failed.all.map(({ topic }) => topic));
     for (const { topic, error } of [...damage.filter(({ topic }) => !named.has(topic)), ...losses])
       failed.addDamage(topic, error);
     if (options.topics === null) await excuseDeleted(client, failed, options);
-    for (const { write } of groupWrites.filter(isKept)) await write();
     const groups = committed.map((ofTopics) => ofTopics.filter(isKept)).filter(({ length }) => length > 0);
-    await inParallel(options.parallel, notes, (note) => confirmTopicNote(store, note));
+    await inParallel(options.parallel, groups.flat(), (note) => writeGroupNote(store, note));
     const complete = copies
       .filter(({ note }) => isKept(note))
       .map((each) => ({ ...each, groups: groupsOf.get(each.note.topic) ?? [] }));
     if (complete.length === 0) failed.throwIfSingle();
+    for (const { note, partitions } of complete)
+      if (options.acceptsGaps?.(note.topic) !== true)
+        for (const text of missedRecords(note, partitions)) failed.addDamage(note.topic, text);
     return {
       point: complete.length === 0 ? null : await next.end(notes[0]!.clusterId, savedMs, complete),
       findings: [...failed.findings(), ...unsaved],
@@ -149,6 +147,14 @@ export async function backUp(connect: () => KafkaClient, store: ObjectStore, opt
   } finally {
     for (const each of clients) each.close();
   }
+}
+
+/** Names the records that were deleted before the run could save them. Gaps that the topic still has are its own. */
+function missedRecords({ topic, ranges }: TopicNote, partitions: readonly BackedUpPartition[]): string[] {
+  return partitions.flatMap(({ partition, missing }) => {
+    const missed = missing.filter(([, last]) => last < ranges![partition]!.startOffset);
+    return missed.length === 0 ? [] : missedText(topic, partition, missed);
+  });
 }
 
 /** A run for all topics lacks nothing without one that was deleted meanwhile. */
@@ -177,7 +183,7 @@ async function copyTopics(
   failed: FailedTopics,
 ) {
   const current = new Map(notes.map((note) => [note.topic, note]));
-  const raiseStart = startRaiser(store, current, options.clock);
+  const raiseStart = startRaiser(store, current);
   const copies = new Map(
     notes.map(({ topic }) => [topic, { partitions: [] as BackedUpPartition[], manifestKeys: [] as string[] }]),
   );
@@ -219,7 +225,6 @@ async function continuedCopies(
   readonly damage: Backup['failed'];
 }> {
   const { parallel, signal } = options;
-  await refuseClusterStore(store);
   const fromOtherCluster = new Set<string>();
   const earlierRanges = new Map<string, TopicNote['ranges']>();
   await inParallel(parallel, notes, async (note) => {
@@ -227,7 +232,6 @@ async function continuedCopies(
     const earlier = await usableTopicNote(store, note);
     const partitions = earlier?.partitions ?? (await partitionsIn(store, note));
     if (partitions > note.partitions) {
-      if (earlier?.clusterId === note.clusterId && earlier.savedMs > note.savedMs) throw anotherBackup(note.topic);
       const text = `${note.topic} has ${note.partitions} partitions, but its backup has ${partitions}: the topic has lost partitions since. Use another folder for the backup of what is left`;
       failed.leaveOut(note.topic, new BackupError(text));
     }
@@ -287,51 +291,6 @@ async function chosenTopics(
   return chosen;
 }
 
-/** Returns the notes of each group. One that cannot be saved keeps its earlier offsets, and stops nothing else. */
-async function readGroups(
-  client: KafkaClient,
-  store: ObjectStore,
-  groups: readonly string[],
-  topics: readonly MetadataResponseTopic[],
-  savedMs: number,
-): Promise<{ readonly committed: NewGroupNote[][]; readonly unsaved: readonly Finding[] }> {
-  const unsaved: Finding[] = [];
-  const reads = groups.map((group) =>
-    groupNotes(client, store, group, topics, savedMs).catch((error: unknown) => {
-      if (!(error instanceof BackupError || error instanceof KafkaError)) throw error;
-      const reason = error instanceof KafkaError ? `group ${group} cannot be read: ${error.message}` : error.message;
-      unsaved.push({
-        severity: 'failure',
-        text: `${reason}. The run has gone on without it; if the group is retired, remove it from --groups`,
-      });
-      return [];
-    }),
-  );
-  return { committed: await Promise.all(reads), unsaved };
-}
-
-async function groupNotes(
-  client: KafkaClient,
-  store: ObjectStore,
-  group: string,
-  topics: readonly MetadataResponseTopic[],
-  savedMs: number,
-): Promise<NewGroupNote[]> {
-  const committed = Map.groupBy(await committedOffsets(client, group), ({ topic }) => topic);
-  const notes = topics.map(({ name, topicId }) => ({
-    group,
-    topic: name!,
-    topicId,
-    savedMs,
-    offsets: committed.get(name!) ?? [],
-  }));
-  if (notes.every(({ offsets }) => offsets.length === 0))
-    throw new BackupError(`group ${group} has no committed offsets of these topics`);
-  // An empty note replaces offsets that were deleted since the last backup.
-  const saved = await topicsOfGroup(store, group);
-  return notes.filter(({ topicId, offsets }) => offsets.length > 0 || saved.has(topicId));
-}
-
 /** Leaves out a topic that was recreated meanwhile, since offsets and settings can only be requested by name. */
 async function checkIds(client: KafkaClient, notes: readonly TopicNote[], failed: FailedTopics): Promise<void> {
   const ids = new Map(notes.map(({ topic, topicId }) => [topic, topicId]));
@@ -387,23 +346,21 @@ async function topicNotes(
  * Orders each topic after the others of its name, whatever the clocks of their backups said. Must precede `checkIds`,
  * which proves that none of those is its successor.
  */
-async function asNewest(
-  client: KafkaClient,
-  store: ObjectStore,
-  notes: readonly TopicNote[],
-  options: BackupOptions,
-  failed: FailedTopics,
-): Promise<TopicNote[]> {
-  const topics: [TopicNote, SavedGeneration[]][] = notes.map((note) => [note, []]);
-  await inParallel(options.parallel, topics, async (each) => {
-    each[1] = await otherGenerations(store, each[0], options.signal);
+async function asNewest(store: ObjectStore, notes: readonly TopicNote[], options: BackupOptions): Promise<TopicNote[]> {
+  const ordered = [...notes];
+  await inParallel(options.parallel, notes.entries(), async ([at, note]) => {
+    ordered[at] = { ...note, orderMs: orderAfter(await otherGenerations(store, note, options.signal), note.savedMs) };
   });
-  const refusals = await foreignNames(client, options.newCluster === true ? [] : topics, { ...options, store });
-  for (const [topic, refusal] of refusals) {
-    if (refusals.size === notes.length) throw refusal;
-    failed.leaveOut(topic, refusal);
-  }
-  return topics.map(([note, others]) => ({ ...note, orderMs: orderAfter(others, note.savedMs) }));
+  return ordered;
+}
+
+/** Nothing tells the successor of a cluster from a test cluster, not even the records that were restored in it. */
+async function refuseOtherCluster(client: KafkaClient, store: ObjectStore, owner: string): Promise<void> {
+  const { clusterId } = await client.metadata([]);
+  if (owner === '' || owner === clusterId) return;
+  throw new BackupError(
+    `${store.description} has the backup of the cluster ${owner}, and this is ${clusterId}. Use another folder, or add --new-cluster once if this cluster has replaced that one`,
+  );
 }
 
 function withSavedSettings(note: TopicNote, { onNote }: BackupOptions): TopicNote {
@@ -433,7 +390,13 @@ async function findSources(
   const partitions = described.flatMap(partitionsOf);
   // In this order, records that are written meanwhile do not count as pending.
   const before = await offsets(client, failed, partitions, LATEST, false);
-  const stable = await offsets(client, failed, partitions, LATEST, true);
+  const stable = new Map<string, number>();
+  // The schemas last, or a record could have an id that a restored registry gives out again.
+  for (const areSchemas of [false, true]) {
+    const some = partitions.filter(({ topic }) => (topic === SCHEMAS) === areSchemas);
+    if (some.length === 0) continue;
+    for (const [key, offset] of await offsets(client, failed, some, LATEST, true)) stable.set(key, offset);
+  }
   // A transaction that is committed below any of the stable offsets has all its records below these high watermarks.
   const after = await offsets(client, failed, partitions, LATEST, false);
   const starts = await offsets(client, failed, partitions, EARLIEST, false);

@@ -8,6 +8,7 @@ import { unnamedSegments } from './manifests.ts';
 import type { TopicNote } from './notes.ts';
 import { isCompacted } from './saved-settings.ts';
 import type { Survey } from './survey.ts';
+import { manifestFrom } from './trim.ts';
 import { withUncompacted } from './uncompacted.ts';
 
 const NAMED_MAX = 20;
@@ -34,6 +35,8 @@ export interface Choice {
   readonly generation?: string | undefined;
   readonly groups: boolean;
   readonly withoutDeleted?: boolean | undefined;
+  /** See RestoreOptions. */
+  readonly lastPointWith?: ((topicId: string) => Promise<string | undefined>) | undefined;
   /** Whether records are to be restored into this very topic. */
   readonly isTarget: (generation: Generation) => Promise<boolean>;
   readonly onNote: (text: string) => void;
@@ -61,6 +64,12 @@ export async function chooseTopics(
     const asked = choice.generation === undefined ? undefined : askedGeneration(store, all, choice.generation);
     try {
       const generation = asked ?? (await currentGeneration(store, all, survey, choice));
+      const unlisted = await whyUnlisted(survey, generation, choice);
+      if (unlisted !== undefined && asked === undefined) {
+        if (!unlisted.isDeleted || choice.topics !== null) throw new BackupError(unlisted.text);
+        choice.onNote(`${unlisted.text}, and name the topic`);
+        continue;
+      }
       const saved = await withLostManifests(store, await survey.topic(generation));
       if (survey.tieredError !== undefined && saved.note.savedMs === 0) throw survey.tieredError;
       if (isAttached(saved)) {
@@ -82,14 +91,33 @@ export async function chooseTopics(
         );
       const { groups = [], damage = [], notes: ofGroups = [] } = choice.groups ? await survey.groups(saved.note) : {};
       notes.push(...ofGroups);
+      if (unlisted !== undefined) notes.push(`${name} may lack its newest records: ${unlisted.text}`);
+      const groupDamage = unlisted !== undefined && choice.groups ? [...damage, `the metadata lack ${name}`] : damage;
       const readAgain = async () =>
         withWantedRecords(store, await survey.topic(generation), choice.withoutDeleted, isTable);
-      chosen.push({ ...topic, groups, groupDamage: damage, ranges: await survey.ranges(saved.note), notes, readAgain });
+      chosen.push({ ...topic, groups, groupDamage, ranges: await survey.ranges(saved.note), notes, readAgain });
     } catch (error) {
       choice.onFailure(name, error);
     }
   }
   return chosen;
+}
+
+function isListed({ tiered }: Survey, { topicId }: Generation): boolean {
+  return tiered.some((each) => each.topicId === topicId);
+}
+
+/** Set for the objects of a topic that the metadata of their cluster lack. They tell neither its groups nor its end. */
+async function whyUnlisted(survey: Survey, generation: SavedGeneration, { lastPointWith }: Choice) {
+  const { topic, topicId, hasNote } = generation;
+  if (!survey.isOfCluster || hasNote || isListed(survey, generation)) return undefined;
+  const point = await lastPointWith?.(topicId);
+  if (point !== undefined && survey.tieredError === undefined) {
+    const text = `${topic} has been deleted. To restore it with its groups from the last recovery point that has it, add --point ${point}`;
+    return { isDeleted: true, text };
+  }
+  const text = `no recovery point has ${topic}, so its groups and its end are not known: it was deleted, was created later, or is left of a failed "topic restore". The options --generation ${topicId} --no-groups restore the records that the store has`;
+  return survey.tiered.length === 0 ? undefined : { isDeleted: false, text };
 }
 
 /** The topics that existed at the time of the point, and have records in the store. Names the others. */
@@ -154,21 +182,16 @@ async function currentGeneration(
   const tiered = isBackup ? [] : survey.tiered;
   const current = all.filter(({ hasNote, topicId }) => hasNote || !hasLostName(tiered, topic, topicId));
   refuseUnknownOrder(current);
-  const isKnown = ({ topicId }: Generation): boolean => tiered.some((each) => each.topicId === topicId);
   // A cluster that tiers into this store uploads what an interrupted restore has given it.
   const newest = current.at(-1);
-  const isCopy = current.length > 1 && isKnown(newest!) && !newest!.hasNote && (await isTarget(newest!));
+  const isCopy =
+    current.length > 1 && !isBackup && isListed(survey, newest!) && !newest!.hasNote && (await isTarget(newest!));
   const chosen = isCopy ? current.at(-2) : newest;
   const others = listed(all).filter((_, at) => all[at] !== chosen);
   const advice = `add --generation with one of: ${others.slice(-NAMED_MAX).join(', ')}`;
   if (chosen === undefined) {
     throw new BackupError(
       `${store.description} has nothing of the current topic ${topic}, according to its copy of the metadata. For another topic that had this name, ${advice}`,
-    );
-  }
-  if (tiered.length > 0 && !chosen.hasNote && !isKnown(chosen)) {
-    onNote(
-      `the store's copy of the metadata has no topic ${topic}, so its groups get no offsets and its newest records may be missing. If it was deleted, add --point with an earlier point of "chronik cluster points". Otherwise it was created later, or is left of a failed "topic restore"`,
     );
   }
   if (chosen !== all.at(-1)) {
@@ -222,12 +245,7 @@ function withoutDeleted(saved: SavedTopic): SavedTopic {
       `release 0.2 has saved ${topic}, and did not record what the topic had deleted: back it up again, or restore it without --without-deleted`,
     );
   }
-  const manifests = saved.manifests.map((manifest) => {
-    const { startOffset, endOffset, partition, ledger } = manifest;
-    const start = Math.min(endOffset, Math.max(startOffset, ranges[partition]!.startOffset));
-    const broken = ledger?.broken.filter(({ gapOffset }) => gapOffset > start) ?? [];
-    return { ...manifest, startOffset: start, ...(ledger === undefined ? {} : { ledger: { ...ledger, broken } }) };
-  });
+  const manifests = saved.manifests.map((each) => manifestFrom(each, ranges[each.partition]!.startOffset));
   return { ...saved, manifests };
 }
 

@@ -1,3 +1,4 @@
+import { listed } from '../base/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
 
@@ -45,7 +46,13 @@ export function withoutManifest(store: ObjectStore, topic: string, partition: nu
   return `${store.description} has no manifest of ${topic}-${partition}. If it is lost, put it back; if the first backup of the partition did not finish, repeat it`;
 }
 
-/** `name`: of a topic or partition. */
+/** `ranges`: first and last offsets. */
+export function missedText(topic: string, partition: number, ranges: readonly (readonly [number, number])[]): string {
+  const offsets = listed(ranges.map((range) => range.join(' to ')));
+  return `${topic}-${partition} had deleted the offsets ${offsets} before a run could save them. Back up more often, or add --accept-gaps ${topic} if that is intended`;
+}
+
+/** `name`: of a partition. */
 export function anotherBackup(name: string): BackupError {
   return new StoreInUseError(
     `another backup has written ${name} to the same place meanwhile: let it end, then repeat this one`,

@@ -122,10 +122,9 @@ export async function importPoint(
   return topics;
 }
 
-/** The offsets of a group in one topic. Only the points of a cluster have share groups. */
+/** The offsets of a group in one topic. */
 export interface SavedGroup extends Omit<GroupNote, 'savedMs'> {
   readonly savedMs?: number;
-  readonly isShare?: boolean;
 }
 
 export interface SavedGroups<Group = GroupNote> {

@@ -1,6 +1,7 @@
 export { type Backup, backUp } from './backup.ts';
 export { BackupError, LocationError } from './errors.ts';
 export { type BucketAccess, openBackup, openSource } from './location.ts';
+export { withLock } from './lock.ts';
 export { readGroupNotes, type TopicNote, topicNoteKey, usableTopicNote } from './notes.ts';
 export { BackupPoints } from './points.ts';
 export { planPrune, prune } from './prune.ts';

@@ -5,6 +5,7 @@ import {
   ObjectStoreError,
   type ObjectStoreSettings,
   openObjectStore,
+  type StoredObject,
 } from '../object-store/index.ts';
 import { TOPICS_PREFIX } from '../tiering/index.ts';
 import { type BackupError, LocationError, StoreInUseError } from './errors.ts';
@@ -64,6 +65,12 @@ export function storeOfCluster(store: ObjectStore, found: string): BackupError {
 export async function hasAny(store: ObjectStore, prefix: string): Promise<boolean> {
   for await (const _ of store.list(prefix)) return true;
   return false;
+}
+
+export async function objectsBelow(store: ObjectStore, prefix: string): Promise<StoredObject[]> {
+  const objects: StoredObject[] = [];
+  for await (const object of store.list(prefix)) objects.push(object);
+  return objects;
 }
 
 /** False also if the keys for the bucket exclude `prefix`, which a backup does not need. */

@@ -68,6 +68,21 @@ export function* objectNames(before: ObjectWriter | undefined, nowMs: number, ra
   for (let counter = Math.floor(random * RUNS_MAX) * OBJECTS_MAX; ; counter++) yield { term, counter };
 }
 
+/** Exists while a prune deletes the segments before an offset, which no manifest names any more. */
+export function trimMark(id: PartitionId): string {
+  return `${partitionPrefix(id)}trimming`;
+}
+
+/** The offset in the `trimMark`; 0 without one. */
+export async function trimmedTo(store: ObjectStore, id: PartitionId): Promise<number> {
+  try {
+    return Number(String(await store.get(trimMark(id)))) || 0;
+  } catch (error) {
+    if (!isDamage(error)) throw error;
+    return 0;
+  }
+}
+
 /** Compares the segments in the store with the manifest, and returns a sentence for each kind of damage. */
 export async function checkSegments(store: ObjectStore, manifest: RemoteManifest): Promise<string[]> {
   const { segments, startOffset } = manifest;
@@ -80,7 +95,8 @@ export async function checkSegments(store: ObjectStore, manifest: RemoteManifest
   }
   if (earlier.length > 0) {
     const replaced = await replacedStarts(store, manifest);
-    earlier = earlier.filter((key) => !replaced.has(key));
+    const erasedTo = await trimmedTo(store, manifest);
+    earlier = earlier.filter((key) => !replaced.has(key) && parseObjectKey(key)!.baseOffset! >= erasedTo);
   }
   const named = (keys: readonly string[]): string =>
     `${store.description}/${keys[0]}${keys.length > 1 ? ` and ${keys.length - 1} more` : ''}`;

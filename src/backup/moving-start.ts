@@ -1,23 +1,22 @@
-import type { Clock } from '../base/index.ts';
 import { EARLIEST, type KafkaClient, KafkaError, offsetsAt, partitionKey, RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
-import { replaceTopicNote, type TopicNote } from './notes.ts';
+import { type TopicNote, writeTopicNote } from './notes.ts';
 import { type BackedUpPartition, type BackupContext, backUpPartition } from './partition-backup.ts';
 import type { PartitionSource } from './source-reader.ts';
 
 type RaiseStart = (source: PartitionSource) => Promise<void>;
 
 /** Returns what stores a new log start in the note of its topic. A restore must not bring back what lies before it. */
-export function startRaiser(store: ObjectStore, byName: Map<string, TopicNote>, clock: Clock): RaiseStart {
+export function startRaiser(store: ObjectStore, byName: Map<string, TopicNote>): RaiseStart {
   let writing = Promise.resolve();
   return ({ topic, partition, startOffset, endOffset }) => {
     const before = byName.get(topic)!;
     const ranges = before.ranges!.map((range, at) => (at === partition ? { ...range, startOffset, endOffset } : range));
     const note = { ...before, ranges };
     byName.set(topic, note);
-    writing = writing.then(() => replaceTopicNote(store, note, clock));
+    writing = writing.then(() => writeTopicNote(store, note));
     return writing;
   };
 }

@@ -42,6 +42,13 @@ export class NextPoint {
     return this.#last?.topics ?? new Map();
   }
 
+  /** The cluster that has saved here last; '' if none, or one without an id. Call it after `readLast`. */
+  async owner(): Promise<string> {
+    if (this.#last !== undefined) return this.#last.clusterId;
+    const all = await importGenerations(this.#store, null, this.#context.signal);
+    return all.toSorted((a, b) => b.copiedMs - a.copiedMs)[0]?.clusterId ?? '';
+  }
+
   /** Gives a backup without a usable point one, before this run changes its notes. */
   async begin(): Promise<void> {
     if (this.#last !== undefined) return;

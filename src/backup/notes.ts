@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { crc32c } from '@node-rs/crc32';
-import type { Clock } from '../base/index.ts';
+import { ZERO_UUID } from '../base/index.ts';
 import type { CommittedOffset } from '../client/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError, type StoredObject } from '../object-store/index.ts';
 import type { RetentionDefaults } from '../recovery-points/index.ts';
 import { topicPrefix } from '../tiering/index.ts';
-import { anotherBackup, BackupError } from './errors.ts';
+import { BackupError } from './errors.ts';
+import { objectsBelow } from './location.ts';
 
 const VERSION = 1;
 const GROUPS = 'groups/';
@@ -47,6 +48,8 @@ export interface GroupNote {
   readonly topicId?: string;
   readonly savedMs: number;
   readonly offsets: readonly CommittedOffset[];
+  /** The offsets are the start offsets of a share group. */
+  readonly isShare?: boolean;
 }
 
 export function topicNoteKey(id: Pick<TopicNote, 'topic' | 'topicId'>): string {
@@ -55,30 +58,6 @@ export function topicNoteKey(id: Pick<TopicNote, 'topic' | 'topicId'>): string {
 
 export function writeTopicNote(store: ObjectStore, note: TopicNote): Promise<void> {
   return write(store, topicNoteKey(note), note);
-}
-
-/** Throws BackupError if a run that began after this one has written its note. */
-export async function replaceTopicNote(store: ObjectStore, note: TopicNote, clock: Clock): Promise<void> {
-  if (isLater(await storedMs(store, topicNoteKey(note)), note.savedMs, clock)) throw anotherBackup(note.topic);
-  await writeTopicNote(store, note);
-}
-
-/** Throws BackupError if an earlier run has replaced the note: stores have no conditional writes to prevent that. */
-export async function confirmTopicNote(store: ObjectStore, note: TopicNote): Promise<void> {
-  if (((await readTopicNote(store, note))?.savedMs ?? 0) < note.savedMs) throw anotherBackup(note.topic);
-}
-
-/** When the run began that wrote a note; 0 if it is missing or damaged. */
-async function storedMs(store: ObjectStore, key: string): Promise<number> {
-  const stored = await read<{ readonly savedMs?: number }>(store, key).catch((error: unknown) => {
-    if (!(error instanceof BackupError)) throw error;
-  });
-  return stored?.savedMs ?? 0;
-}
-
-/** A time in the future comes from a wrong clock, and must not block all further backups. */
-function isLater(otherMs: number, savedMs: number, clock: Clock): boolean {
-  return otherMs > savedMs && otherMs <= clock.wallMs();
 }
 
 /** Returns undefined for a tiered topic of a cluster, which has no note. */
@@ -100,21 +79,8 @@ export function usableTopicNote(
   });
 }
 
-/**
- * Returns what writes the note, unless a run that began after this one has written one by then. Call it before
- * `replaceTopicNote`, which proves that the present note is of no such run, whatever its time says.
- */
-export async function groupNoteWriter(
-  store: ObjectStore,
-  note: Required<GroupNote>,
-  clock: Clock,
-): Promise<() => Promise<void>> {
-  const key = groupNoteKey(note.group, note.topicId);
-  const earlierMs = await storedMs(store, key);
-  return async () => {
-    const presentMs = await storedMs(store, key);
-    if (presentMs === earlierMs || !isLater(presentMs, note.savedMs, clock)) await write(store, key, note);
-  };
+export function writeGroupNote(store: ObjectStore, note: GroupNote & { readonly topicId: string }): Promise<void> {
+  return write(store, groupNoteKey(note.group, note.topicId), note);
 }
 
 /** Names each group that the last run of a topic has not saved, or whose note is lost. Leaves out damaged notes. */
@@ -152,6 +118,17 @@ function groupPrefix(group: string): string {
   return `${GROUPS}${createHash('sha256').update(group).digest('hex').slice(0, 32)}-`;
 }
 
+function topicIdIn(groupKey: string): string | undefined {
+  return /\/[0-9a-f]{32}-([\w-]{22})\.json$/.exec(groupKey)?.[1];
+}
+
+/** The notes of groups by topic id, where that stands for one topic. */
+export async function groupNotesOf(store: ObjectStore): Promise<ReadonlyMap<string | undefined, StoredObject[]>> {
+  const notes = Map.groupBy(await objectsBelow(store, GROUPS), ({ key }) => topicIdIn(key));
+  notes.delete(ZERO_UUID);
+  return notes;
+}
+
 export interface DamagedGroupNote {
   /** Undefined if the key does not tell, as in release 0.2: the note may concern any topic. */
   readonly topicId: string | undefined;
@@ -165,7 +142,7 @@ export async function* readGroupNotes(
     if (!GROUP_KEY.test(key)) continue;
     const note = await read<GroupNote>(store, key).catch((error: unknown) => {
       if (!(error instanceof BackupError)) throw error;
-      return { key, topicId: /\/[0-9a-f]{32}-([\w-]{22})\.json$/.exec(key)?.[1], damage: error.message };
+      return { key, topicId: topicIdIn(key), damage: error.message };
     });
     if (note !== undefined) yield note;
   }

@@ -2,6 +2,7 @@ import type { Clock, Random } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, RecordsError, validateBatch } from '../protocol/index.ts';
+import { hasCompactedAway } from './compacted-away.ts';
 import { BackupError } from './errors.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { PartitionWriter } from './partition-writer.ts';
@@ -24,7 +25,7 @@ export interface BackedUpPartition {
   readonly addedBytes: number;
   /** Ranges of offsets that the log did not have, although it is not compacted. */
   readonly missing: readonly (readonly [from: number, to: number])[];
-  /** The partition was backed up again from its start, because compaction removed records that were not saved yet. */
+  /** The partition was backed up again from its start, because compaction has removed records since the last run. */
   readonly isReplaced: boolean;
 }
 
@@ -43,8 +44,9 @@ export interface BackupContext {
 /**
  * Continues the backup of a partition where the last one, `found`, ended. An abort keeps the progress made.
  *
- * If compaction has removed newer records, one of them may have been the tombstone for a value in the backup. The
- * partition is then saved again from its start, and replaces that part of the old backup once it is complete.
+ * If compaction has removed saved records, they must leave the backup too. If it has removed newer ones, one of them may
+ * have been the tombstone for a saved value. In both cases the partition is saved again from its start, and replaces
+ * that part of the old backup once it is complete.
  */
 export async function backUpPartition(
   source: PartitionSource,
@@ -57,8 +59,12 @@ export async function backUpPartition(
   if (saved !== undefined && saved.segments.length > 0 && !isCompacted(saved.configs) && isCompacted(source.configs))
     await keepUncompacted(context.store, saved);
   const reader = new SourceReader(log, source, context);
+  const isOutdated =
+    saved !== undefined &&
+    [saved, source].some(({ configs }) => isCompacted(configs)) &&
+    (await hasCompactedAway(saved, source.startOffset, reader, context));
   const adding = new PartitionWriter(source, context, found, false);
-  const added = await new PartitionBackup(source, context, adding).run(reader);
+  const added = isOutdated ? undefined : await new PartitionBackup(source, context, adding).run(reader);
   if (added !== undefined) return { ...added, missing: [...gapAfterEmpty(found, source), ...added.missing] };
   // The attempt may have written manifests.
   const replaced = await newestManifest(context.store, source, context.signal);

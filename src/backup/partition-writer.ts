@@ -15,7 +15,7 @@ import {
 import { anotherBackup } from './errors.ts';
 import { checkSegments, manifestKeys, objectNames, type PartitionId, type StoredManifest } from './manifests.ts';
 import { standsForLost } from './same-log.ts';
-import { type CollectedSegment, SegmentCollector } from './segment-collector.ts';
+import { type CollectedSegment, inOrder, SegmentCollector } from './segment-collector.ts';
 import { readIndex, readSegment } from './segment-reader.ts';
 import { keepUncompacted } from './uncompacted.ts';
 
@@ -267,7 +267,7 @@ export class PartitionWriter {
       segments: [...this.#segments],
       ledger,
     };
-    // The next run continues the newest manifest, so only one of two overlapping runs may go on.
+    // The next run continues the newest manifest. Clusters, and releases up to 0.7.0, write theirs without the lock.
     const isOvertaken = async (ownKey?: string): Promise<boolean> =>
       (await manifestKeys(store, this.#source)).findLast((each) => each !== ownKey) !== this.#manifestKey;
     if (await isOvertaken()) throw anotherBackup(`${topic}-${partition}`);
@@ -301,8 +301,4 @@ function before(saved: RemoteManifest, endOffset: number): RemoteManifest | unde
   };
   const segments = saved.segments.filter(({ nextOffset }) => nextOffset <= endOffset);
   return { ...saved, endOffset, segments, epochs: saved.epochs.filter(([, offset]) => offset < endOffset), ledger };
-}
-
-async function* inOrder(parts: readonly Buffer[]): AsyncGenerator<Buffer> {
-  yield* parts;
 }

@@ -8,7 +8,7 @@
 // A note has no time if the point's own run has saved it, so a part stays the same until its subject changes.
 
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
-import { PointError, PointFolder, type RecoveryPoint } from '../recovery-points/index.ts';
+import { generationsByName, PointError, PointFolder, type RecoveryPoint } from '../recovery-points/index.ts';
 import { manifestsPrefix } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import type { GroupNote, SavedRange, TopicNote } from './notes.ts';
@@ -38,6 +38,18 @@ interface PartitionPart {
 /** Includes the name, because a broker without topic ids gives all its topics the same one. */
 export function topicKey({ topic, topicId }: Pick<TopicNote, 'topic' | 'topicId'>): string {
   return `${topic}:${topicId}`;
+}
+
+export function topicOfKey(key: string): Pick<TopicNote, 'topic' | 'topicId'> {
+  const [topic, topicId] = key.split(':');
+  return { topic: topic!, topicId: topicId! };
+}
+
+/** The keys of the topics that were deleted at a point, or whose names later ones had taken. A prune may erase them. */
+export function formerTopics({ topics, deleted = {} }: BackupPoint): Set<string> {
+  const all = Array.from(topics.values(), ({ note }) => ({ ...note, copiedMs: note.savedMs }));
+  const replaced = [...generationsByName(all).values()].flatMap((ofName) => ofName.slice(0, -1));
+  return new Set([...Object.keys(deleted), ...replaced.map(topicKey)]);
 }
 
 /** The recovery points of a backup. */

@@ -1,16 +1,18 @@
 import type { ObjectStore, StoredObject } from '../object-store/index.ts';
 import type { Finding } from '../recovery-points/index.ts';
-import { isBackupKey, parseObjectKey, partitionPrefix } from '../tiering/index.ts';
-import { BackupError, DamageError, isDamage } from './errors.ts';
-import { refuseClusterStore } from './location.ts';
-import { checkSegments, newestManifest, type PartitionId, readManifest } from './manifests.ts';
-import { type BackupPoint, BackupPoints, POINTS, topicKey } from './points.ts';
-import { readUncompacted } from './uncompacted.ts';
+import { parseObjectKey, partitionPrefix, topicPrefix } from '../tiering/index.ts';
+import { BackupError, isDamage } from './errors.ts';
+import { hasAny, objectsBelow, refuseClusterStore } from './location.ts';
+import { groupNotesOf, usableTopicNote } from './notes.ts';
+import { type BackupPoint, BackupPoints, formerTopics, POINTS, topicKey, topicOfKey } from './points.ts';
+import { type KeptPartition, type PartitionPrune, planPartition } from './prune-partition.ts';
 import { inParallel } from './workers.ts';
 
 export interface PruneOptions {
   /** Number of the newest points that stay; at least 1. */
   readonly keep: number;
+  /** Keeps the records and topics that the cluster had deleted at all points that stay. */
+  readonly keepDeleted?: boolean | undefined;
   readonly parallel: number;
   readonly signal: AbortSignal;
 }
@@ -18,86 +20,119 @@ export interface PruneOptions {
 export interface PrunePlan {
   /** The ids of the points to delete. */
   readonly points: readonly string[];
-  /** The size of the segments and manifests to delete. */
+  /** The names of the deleted topics that leave the backup. */
+  readonly topics: readonly string[];
+  /** How much smaller the backup gets. */
   readonly bytes: number;
   readonly findings: readonly Finding[];
-  /** Keys to delete, step by step. No point that an interruption leaves lacks a part. */
-  readonly steps: readonly (readonly string[])[];
+  /** No point that an interruption leaves lacks a part of a topic that stays. */
+  readonly steps: readonly (() => Promise<void>)[];
 }
 
-/** Finds what only old points, or none, name. Throws BackupError if a point that stays cannot be read. */
-export async function planPrune(store: ObjectStore, { keep, parallel, signal }: PruneOptions): Promise<PrunePlan> {
+/**
+ * Finds what the cluster did not have at any of the points that stay. Throws BackupError if one of those cannot be
+ * read.
+ */
+export async function planPrune(store: ObjectStore, options: PruneOptions): Promise<PrunePlan> {
+  const { keep, parallel, signal } = options;
   await refuseClusterStore(store);
   const points = new BackupPoints(store);
   const { ids, keys } = await points.folder.list();
   if (ids.length === 0) throw new BackupError(`${store.description} has no recovery points: run a backup first`);
-  const needed = new Set<string>();
-  const partitions = new Map<string, PartitionId & { readonly manifests: Set<string> }>();
-  let newest: BackupPoint | undefined;
-  for (const id of ids.slice(-keep).reverse()) {
-    const point = await points.read(id);
-    if (point instanceof BackupError)
-      throw new BackupError(`${point.message} Nothing is deleted: put back a good copy, or delete that object`);
-    newest ??= point;
-    for (const key of points.folder.keysOf(point)) needed.add(key);
-    for (const { note, manifestKeys } of point.topics.values()) {
-      if (!newest.topics.has(topicKey(note))) continue;
-      for (const [partition, key] of manifestKeys.entries()) {
-        const place = { topic: note.topic, topicId: note.topicId, partition, manifests: new Set<string>() };
-        const known = partitions.get(partitionPrefix(place)) ?? place;
-        partitions.set(partitionPrefix(place), known);
-        known.manifests.add(key);
-      }
-    }
-  }
-  const [segments, manifests, findings] = [[] as string[], [] as string[], [] as Finding[]];
-  let bytes = 0;
-  await inParallel(parallel, partitions.values(), async (place) => {
+  const { newest, pointKeys, partitions, former } = await readKept(points, ids.slice(-keep), options);
+  const erased = await erasedTopics(store, newest, former, options);
+  const [plans, findings] = [[] as PartitionPrune[], [] as Finding[]];
+  await inParallel(parallel, partitions, async (place) => {
     signal.throwIfAborted();
+    if (erased.has(topicKey(place)) || !newest.topics.has(topicKey(place))) return;
     try {
-      for (const { key, sizeBytes } of await unneeded(store, place, place.manifests)) {
-        (parseObjectKey(key)!.baseOffset === undefined ? manifests : segments).push(key);
-        bytes += sizeBytes;
-      }
+      plans.push(await planPartition(store, place, signal));
     } catch (error) {
       if (!isDamage(error)) throw error;
       const text = `nothing is deleted, because old points may be needed for ${place.topic}-${place.partition}: ${error.message}`;
       findings.push({ severity: 'damage', topicId: place.topicId, text });
     }
   });
-  if (findings.length > 0) return { points: [], bytes: 0, findings, steps: [] };
+  if (findings.length > 0) return { points: [], topics: [], bytes: 0, findings, steps: [] };
   const old = ids.slice(0, -keep);
   const oldKeys = old.map((id) => POINTS + id);
   // A running backup writes its base before its point.
-  const bases = keys.filter((key) => !needed.has(key) && !oldKeys.includes(key) && key < POINTS + newest!.id);
-  return { points: old, bytes, findings, steps: [oldKeys, bases, segments, manifests] };
+  const bases = keys.filter((key) => !pointKeys.has(key) && !oldKeys.includes(key) && key < POINTS + newest.id);
+  const objects = [...plans.flatMap(({ unneeded }) => unneeded), ...[...erased.values()].flat()];
+  const keysOf = (areSegments: boolean): string[] =>
+    objects.map(({ key }) => key).filter((key) => (parseObjectKey(key)?.baseOffset !== undefined) === areSegments);
+  const removal = (some: readonly string[]) => async () => (some.length === 0 ? undefined : store.remove(some));
+  return {
+    points: old,
+    topics: [...erased].flatMap(([key, { length }]) => (length === 0 ? [] : topicOfKey(key).topic)),
+    bytes:
+      objects.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) -
+      plans.reduce((sum, { addedBytes }) => sum + addedBytes, 0),
+    findings,
+    steps: [
+      removal(oldKeys),
+      removal(bases),
+      () => inParallel(parallel, plans, ({ trim }) => trim()),
+      removal(keysOf(true)),
+      removal(keysOf(false)),
+      removal(plans.flatMap(({ marks }) => marks)),
+    ],
+  };
 }
 
-/** `named`: the manifests of the points that stay. Throws if the partition is damaged. */
-async function unneeded(store: ObjectStore, place: PartitionId, named: ReadonlySet<string>): Promise<StoredObject[]> {
-  const needed = new Set(named);
-  const current = await newestManifest(store, place);
-  if (current !== undefined) needed.add(current.keys.at(-1)!);
-  for (const key of [...needed]) {
-    const manifest = await readManifest(store, key);
-    const replaced = (await readUncompacted(store, manifest))?.segments ?? [];
-    for (const segment of [...manifest.segments, ...replaced]) needed.add(segment.key);
+/** `former`: the keys of the topics that all these points have as deleted or replaced, if at all. */
+async function readKept(points: BackupPoints, ids: readonly string[], { keepDeleted }: PruneOptions) {
+  const [pointKeys, present] = [new Set<string>(), new Set<string>()];
+  const partitions = new Map<string, KeptPartition & { readonly manifests: Set<string> }>();
+  let newest: BackupPoint | undefined;
+  for (const id of ids) {
+    const point = await points.read(id);
+    if (point instanceof BackupError)
+      throw new BackupError(`${point.message} Nothing is deleted: put back a good copy, or delete that object`);
+    newest = point;
+    for (const key of points.folder.keysOf(point)) pointKeys.add(key);
+    const former = formerTopics(point);
+    for (const [key, { note, manifestKeys }] of point.topics) {
+      if (!former.has(key)) present.add(key);
+      for (const [partition, manifest] of manifestKeys.entries()) {
+        const place = { topic: note.topic, topicId: note.topicId, partition };
+        const known = partitions.get(partitionPrefix(place));
+        const startOffset = note.ranges?.[partition]?.startOffset ?? 0;
+        partitions.set(partitionPrefix(place), {
+          ...place,
+          manifests: (known?.manifests ?? new Set<string>()).add(manifest),
+          deletedTo: keepDeleted === true ? undefined : Math.min(startOffset, known?.deletedTo ?? startOffset),
+        });
+      }
+    }
   }
-  const [damage] = await checkSegments(store, current!.manifest);
-  if (damage !== undefined) throw new DamageError(damage);
-  // A run that began after the last point writes with a higher term, and has yet to name its objects.
-  const { term } = parseObjectKey([...named].sort().at(-1)!)!;
-  const found: StoredObject[] = [];
-  for await (const object of store.list(partitionPrefix(place))) {
-    const { key } = object;
-    if (!needed.has(key) && (parseObjectKey(key)?.term ?? term) < term && isBackupKey(key)) found.push(object);
-  }
-  return found;
+  const former = new Set([...formerTopics(newest!)].filter((key) => !present.has(key)));
+  return { newest: newest!, pointKeys, partitions: partitions.values(), former };
 }
 
-export async function prune(store: ObjectStore, { steps }: PrunePlan, signal: AbortSignal): Promise<void> {
-  for (const keys of steps) {
+/** The objects to delete, by the key of their topic. A topic that an earlier prune has erased has none. */
+async function erasedTopics(
+  store: ObjectStore,
+  newest: BackupPoint,
+  former: ReadonlySet<string>,
+  { keepDeleted, parallel }: PruneOptions,
+): Promise<Map<string, StoredObject[]>> {
+  const erased = new Map<string, StoredObject[]>();
+  const groupNotes = former.size === 0 ? undefined : await groupNotesOf(store);
+  await inParallel(parallel, former, async (key) => {
+    const id = topicOfKey(key);
+    // The restore of a cluster brings topics back, and an unfinished run may have saved one since.
+    const isBack = ((await usableTopicNote(store, id))?.savedMs ?? 0) > newest.timeMs;
+    if (isBack || (keepDeleted === true && (await hasAny(store, topicPrefix(id))))) return;
+    const objects = await objectsBelow(store, topicPrefix(id));
+    erased.set(key, objects.length === 0 ? [] : [...(groupNotes!.get(id.topicId) ?? []), ...objects]);
+  });
+  return erased;
+}
+
+export async function prune({ steps }: PrunePlan, signal: AbortSignal): Promise<void> {
+  for (const step of steps) {
     signal.throwIfAborted();
-    if (keys.length > 0) await store.remove(keys);
+    await step();
   }
 }

@@ -82,14 +82,3 @@ export function awaitsRepair({ manifest, gaps, known }: PartitionPlan, { note }:
   const [first] = gaps.filter((gap) => !known.some(({ from, to }) => from <= gap.from && to >= gap.to));
   return first !== undefined && (isCompacted(note.configs) || first.to === manifest.segments.at(-1)!.nextOffset);
 }
-
-export function restoredBytes({ segments, startOffset }: RemoteManifest): number {
-  return segments.reduce((sum, { nextOffset, recordsBytes }) => sum + (nextOffset > startOffset ? recordsBytes : 0), 0);
-}
-
-/** Infinity if no record has a timestamp. */
-export function oldestMs(manifests: readonly RemoteManifest[]): number {
-  const first = manifests.map(({ segments, startOffset }) => segments.find((each) => each.nextOffset > startOffset));
-  const times = first.map((segment) => segment?.maxTimestamp ?? -1).filter((timeMs) => timeMs >= 0);
-  return times.reduce((oldest, timeMs) => Math.min(oldest, timeMs), Number.POSITIVE_INFINITY);
-}

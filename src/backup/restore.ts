@@ -17,7 +17,7 @@ import type { FindTiered } from './importer.ts';
 import { BackupPoints } from './points.ts';
 import { type RestoredGroup, restoreGroups } from './restore-groups.ts';
 import { RestoreMarks } from './restore-marks.ts';
-import { oldestMs, planTopic, restoredBytes } from './restore-plan.ts';
+import { planTopic } from './restore-plan.ts';
 import {
   findingsOf,
   groupsOf,
@@ -26,6 +26,7 @@ import {
   type TopicResult,
   transactionsOf,
 } from './restore-report.ts';
+import { extentOf } from './restored-retention.ts';
 import { type PreparedTopic, prepareTopic } from './restored-topic.ts';
 import { portable } from './saved-settings.ts';
 import { type Survey, survey } from './survey.ts';
@@ -53,6 +54,8 @@ export interface RestoreOptions {
   /** Leaves out the records that the topic had deleted at the time of its last backup. Default: if it is compacted. */
   readonly withoutDeleted?: boolean | undefined;
   readonly findTiered?: FindTiered | undefined;
+  /** The id of the last recovery point of a cluster that has objects of a topic which is gone since. */
+  readonly lastPointWith?: ((topicId: string) => Promise<string | undefined>) | undefined;
   readonly parallel: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -140,14 +143,12 @@ export async function restore(
       }
     }
     const groups = await restoreGroups(client, options.groups ? results.map(groupsOf) : []);
-    const failedGroups = new Set(groups.flatMap(({ group, error }) => (error === null ? [] : group)));
-    for (const { name, partitions, saved } of results) {
-      // The consumers of a group without its offsets would begin where auto.offset.reset says.
-      const waits = name === saved.note.topic && saved.groups.some(({ group }) => failedGroups.has(group));
-      // A repeat can continue a stopped partition, but not after a producer has written to it.
-      const isComplete = partitions.every(({ damage }) => damage === undefined);
-      if (marks.isClosed(name) && (waits || !isComplete)) continue;
-      await marks.set(name, isComplete ? undefined : context.point, marks.gapsOf(name));
+    const preparedOf = new Map(targets);
+    for (const result of results) {
+      if (!(await open(result, groups, marks, context.point))) continue;
+      // Last, since retention would delete the records that a repeat has to compare.
+      const { complete } = preparedOf.get(result.saved)!;
+      await complete().catch((error: unknown) => onFailure(result.name, error));
     }
     const closed = chosen.map(nameOf).filter((name) => marks.isClosed(name));
     // A cluster's point has all groups, and those that read on in the original topic have members.
@@ -206,8 +207,7 @@ async function prepareTarget(
     saved: portable(note.configs),
     given: context.settings,
     replicationFactor: context.replicationFactor,
-    ageMs: context.clock.wallMs() - oldestMs(manifests),
-    partitionBytes: manifests.reduce((most, manifest) => Math.max(most, restoredBytes(manifest)), 0),
+    extentFrom: (offsets) => extentOf(context.store, manifests, offsets, context),
     wantsDeleted: context.withoutDeleted === false,
     onNote: context.onNote,
   });
@@ -231,6 +231,23 @@ async function restoreTopic(
   const mark: TopicContext['mark'] = (gaps) => marks.set(name, context.point, gaps, closes);
   const partitions = await new TopicRestore(saved, plan, { ...context, ...prepared, name, mark }).run();
   return { name, topicId: prepared.topicId, saved, plan, partitions, wasClosed };
+}
+
+/** Opens a topic to clients, unless it needs a repeated restore first. Returns whether its final settings are due. */
+async function open(
+  { name, partitions, saved, plan }: TopicResult,
+  groups: readonly RestoredGroup[],
+  marks: RestoreMarks,
+  point: string | undefined,
+): Promise<boolean> {
+  const own = new Set(saved.groups.map(({ group }) => group));
+  // The consumers of a group without its offsets would begin where auto.offset.reset says.
+  const waits = name === saved.note.topic && groups.some(({ group, error }) => error !== null && own.has(group));
+  // A repeat can continue a stopped partition, but not after a producer has written to it.
+  const isComplete = partitions.every(({ damage }) => damage === undefined);
+  if (marks.isClosed(name) && (waits || !isComplete)) return false;
+  await marks.set(name, isComplete ? undefined : point, marks.gapsOf(name));
+  return isComplete && !plan.isUnharmed;
 }
 
 function closedTopic(name: string): Finding {

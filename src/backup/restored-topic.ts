@@ -1,4 +1,4 @@
-import { bytesText, ZERO_UUID } from '../base/index.ts';
+import { ZERO_UUID } from '../base/index.ts';
 import {
   changeSettings,
   createTopics,
@@ -22,6 +22,7 @@ import {
 } from '../recovery-points/index.ts';
 import { BackupError } from './errors.ts';
 import type { TopicNote } from './notes.ts';
+import { type Extent, protectRecords } from './restored-retention.ts';
 import { ownSettings, settingDifferences } from './setting-differences.ts';
 import { targetsOf } from './targets.ts';
 
@@ -42,10 +43,8 @@ export interface TopicTarget {
   readonly given: Settings;
   /** -1: the saved replication factor, limited to the number of brokers. */
   readonly replicationFactor: number;
-  /** Age of the oldest records, roughly. */
-  readonly ageMs: number;
-  /** Size of the largest partition, roughly. */
-  readonly partitionBytes: number;
+  /** The saved records from these offsets on, by partition; from the first one where there is none. */
+  readonly extentFrom: (offsets: readonly number[]) => Promise<Extent>;
   /** The user has asked for the records that the saved topic had deleted or compacted. */
   readonly wantsDeleted: boolean;
   readonly onNote: (text: string) => void;
@@ -57,32 +56,27 @@ export interface PreparedTopic {
   readonly isClosed: boolean;
   /** Applies the settings that keep records. Call it once the topic is known to have no foreign records. */
   begin(): Promise<void>;
-  /** Applies the topic's final settings, after its records are restored. */
+  /** Applies the topic's final settings, after its records and groups are restored. */
   complete(): Promise<void>;
 }
 
 /** Creates the topic for a backup unless it exists. One without records and settings is treated like a new one. */
+async function findOrMake(client: KafkaClient, note: TopicNote, target: TopicTarget) {
+  const { topics, brokers } = await client.metadata([target.name]);
+  const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
+  if (existing === undefined)
+    return { ...(await createTopic(client, note, brokers.length, target)), isMade: true, isSaved: false };
+  checkExisting(existing, note, target);
+  const isSaved = existing.topicId === note.topicId;
+  const adopted = isSaved ? undefined : await adoptBlankTopic(client, existing, target);
+  const asItIs = { topicId: existing.topicId, settings: { ...target.saved, ...target.given }, isClosed: false };
+  return { ...(adopted ?? asItIs), isMade: adopted !== undefined, isSaved };
+}
+
+/** Gives a backup its topic, and plans the settings of that. */
 export async function prepareTopic(client: KafkaClient, note: TopicNote, target: TopicTarget): Promise<PreparedTopic> {
   const { name, saved, given, onNote } = target;
-  const { topics, brokers } = await client.metadata([name]);
-  const existing = topics.find((topic) => topic.errorCode === ErrorCode.NONE);
-  const isSaved = existing?.topicId === note.topicId;
-  if (existing !== undefined) checkExisting(existing, note, target);
-  const made =
-    existing === undefined
-      ? await createTopic(client, note, brokers.length, target)
-      : isSaved
-        ? undefined
-        : await adoptBlankTopic(client, existing, target);
-  const {
-    topicId,
-    settings: chosen,
-    isClosed,
-  } = made ?? {
-    topicId: existing!.topicId,
-    settings: { ...saved, ...given },
-    isClosed: false,
-  };
+  const { topicId, settings: chosen, isClosed, isMade, isSaved } = await findOrMake(client, note, target);
   const resource = { resourceType: ResourceType.Topic, resourceName: name };
   const own = await client.retry(async () => {
     await awaitTopic(client, name, topicId);
@@ -99,7 +93,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
   const defaults = defaultsOf(own);
   const kept = retentionFor(note, chosen, defaults, given);
   const needed = { ...kept.known, ...kept.unknown };
-  const isRestoring = made !== undefined || (!isSaved && isLeftByRestore(own, saved, { ...chosen, ...needed }));
+  const isRestoring = isMade || (!isSaved && isLeftByRestore(own, saved, { ...chosen, ...needed }));
   // Keep the settings of an existing topic, whether empty or restored before, since its owner chose them.
   const temporary = isRestoring ? Object.keys(WHILE_RESTORING) : [];
   const added = isRestoring ? needed : {};
@@ -110,7 +104,7 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     ...added,
     ...raised,
     ...Object.fromEntries(temporary.flatMap((each) => (each in settings ? [[each, settings[each]!]] : []))),
-    ...(made === undefined ? given : {}),
+    ...(isMade ? {} : given),
   };
   const limit = (setting: string): number =>
     Number(wanted[setting] ?? (isRestoring ? defaults[setting] : present(setting)));
@@ -127,19 +121,33 @@ export async function prepareTopic(client: KafkaClient, note: TopicNote, target:
     await confirmTopic(client, name, topicId);
     if (set.length + reset.length > 0) await changeSettings(client, resource, set, reset);
   };
+  const protection = async (filled: readonly { readonly endOffset: number }[]): Promise<Settings> => {
+    const limits = { ms: limit('retention.ms'), bytes: limit('retention.bytes') };
+    if (!policy.includes('delete') || (limits.ms < 0 && limits.bytes < 0)) return {};
+    const extent = await target.extentFrom(filled.map(({ endOffset }) => endOffset));
+    return protectRecords(extent, limits, { ...target, mayRaise: isRestoring });
+  };
+  const complete = async (): Promise<void> => {
+    const higher = isRestoring ? await protection([]) : {};
+    await change(
+      Object.entries({ ...Object.fromEntries(late), ...higher }),
+      remove.filter((setting) => !(setting in higher)),
+    );
+  };
   const begin = async (): Promise<void> => {
     refuseReadOnly();
-    if (policy.includes('delete')) warnOfRetention(target, limit('retention.ms'), limit('retention.bytes'));
+    // The owner of an existing topic has chosen its limits, and they apply from the first record on.
+    if (!isRestoring) await protection(await targetsOf(client, name, note.partitions));
     if (policy.includes('compact') && target.wantsDeleted && !('cleanup.policy' in given))
       onNote(
         `${name} is compacted (cleanup.policy), so the earlier values of each key are removed again after the restore. To keep them, add --config cleanup.policy=delete`,
       );
     const changes = { ...Object.fromEntries(remove.map((setting) => [setting, null])), ...wanted };
-    if (made === undefined)
+    if (!isMade)
       noteDifferences(target, settingDifferences(own, changes, { ...needed, ...saved }, note.retentionDefaults ?? {}));
     await change(early, []);
   };
-  return { topicId, isClosed, begin, complete: () => change(late, remove) };
+  return { topicId, isClosed, begin, complete };
 }
 
 function noteDifferences({ name, onNote }: TopicTarget, differences: readonly string[]): void {
@@ -147,21 +155,6 @@ function noteDifferences({ name, onNote }: TopicTarget, differences: readonly st
   onNote(
     `${name} exists, and keeps settings that differ from the saved ones: ${differences.join('; ')}. "chronik config set topic:${name}" changes them`,
   );
-}
-
-function warnOfRetention(
-  { name, ageMs, partitionBytes, onNote }: TopicTarget,
-  limitMs: number,
-  limitBytes: number,
-): void {
-  if (limitMs >= 0 && ageMs > limitMs)
-    onNote(
-      `${name} keeps records for ${durationText(limitMs)} (retention.ms), and some are older: they are deleted again after the restore. To keep them, add --config retention.ms=-1`,
-    );
-  if (limitBytes >= 0 && partitionBytes > limitBytes)
-    onNote(
-      `${name} keeps ${bytesText(limitBytes)} of each partition (retention.bytes), and gets up to ${bytesText(partitionBytes)}: the oldest records are deleted again after the restore. To keep them, add --config retention.bytes=-1`,
-    );
 }
 
 /** The maximum compaction lag that the `added` minimum needs, if the `present` one is too low and none is given. */
@@ -336,11 +329,6 @@ function defaultsOf(settings: readonly Setting[]): RetentionDefaults {
       return [[name, unit === undefined ? first.value! : String(Number(first.value) * unit[1])]];
     }),
   );
-}
-
-function durationText(ms: number): string {
-  const [name, unitMs] = Object.entries(UNITS_MS).find(([, each]) => ms >= each) ?? ['milliseconds', 1];
-  return `${(ms / unitMs).toFixed(1)} ${name}`;
 }
 
 /**

@@ -113,3 +113,8 @@ function offsetOfNewest({ bytes, at }: TimedBatch): number {
   if (batchHeader.isLogAppendTime(bytes, at)) return baseOffset;
   return baseOffset + Math.max(0, inspectRecords(bytes, at, decompression).maxTimestampOffsetDelta);
 }
+
+/** The parts of a segment, as a store takes them. */
+export async function* inOrder(parts: readonly Buffer[]): AsyncGenerator<Buffer> {
+  yield* parts;
+}

@@ -1,6 +1,6 @@
 import { type ObjectStore, ObjectStoreError } from '../object-store/index.ts';
 import { type Finding, generationsByName, type TieredTopic, type TopicOutlook } from '../recovery-points/index.ts';
-import type { RemoteManifest } from '../tiering/index.ts';
+import { type RemoteManifest, topicPrefix } from '../tiering/index.ts';
 import { BackupError, isDamage } from './errors.ts';
 import {
   emptyManifest,
@@ -14,10 +14,10 @@ import {
   type SavedGroups,
   type SavedTopic,
 } from './importer.ts';
-import { isClusterStore } from './location.ts';
+import { hasAny, isClusterStore } from './location.ts';
 import { readManifest } from './manifests.ts';
 import type { TopicNote } from './notes.ts';
-import { type BackupPoint, BackupPoints, type RecordedTopic, topicKey } from './points.ts';
+import { type BackupPoint, BackupPoints, formerTopics, type RecordedTopic, topicKey, topicOfKey } from './points.ts';
 import { inParallel } from './workers.ts';
 
 export interface SurveyOptions {
@@ -64,6 +64,10 @@ export async function survey(store: ObjectStore, options: SurveyOptions): Promis
   const { tiered, tieredError } = await readTiered(isOfCluster ? options : {}, findings);
   const tieredById = new Map(tiered.map((each) => [each.topicId, each]));
   const recorded = new Map(point?.topics);
+  // The points that a prune has kept still name the topics that it has erased.
+  await inParallel(MANIFESTS_AT_ONCE, point === undefined ? [] : formerTopics(point), async (key) => {
+    if (!(await hasAny(store, topicPrefix(topicOfKey(key))))) recorded.delete(key);
+  });
   const imported = asked === undefined ? await importGenerations(store, topics, signal) : [];
   const { later, unrecorded } = laterThan(point, imported, options, findings);
   for (const each of later) recorded.delete(topicKey(each));

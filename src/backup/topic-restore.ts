@@ -79,7 +79,7 @@ export class TopicRestore {
   }
 
   async #restore(): Promise<void> {
-    const { clients, begin, complete, mark, onNote } = this.#context;
+    const { clients, begin, mark, onNote } = this.#context;
     const [all, targets] = [this.#partitions, this.#plan.partitions.map(({ target }) => target)];
     const manifests = () => all.map(({ intact }) => intact);
     await this.#checkTargets();
@@ -92,8 +92,6 @@ export class TopicRestore {
     await this.#skipLost(begun.filter(({ damage }) => damage !== undefined));
     const ended = targets.filter(({ partition }) => all[partition]!.damage === undefined);
     await checkTransactionsEnded(clients[0]!, ended, manifests());
-    // Retention would delete the records that the next attempt has to compare.
-    if (ended.length === all.length) await complete();
   }
 
   get #undamaged(): PartitionProgress[] {

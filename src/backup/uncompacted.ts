@@ -5,6 +5,7 @@ import type { LogId } from '../log/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { ledgerOf } from '../recovery-points/index.ts';
 import { decodeManifest, encodeManifest, partitionPrefix, type RemoteManifest } from '../tiering/index.ts';
+import { objectsBelow } from './location.ts';
 import { isCompacted } from './saved-settings.ts';
 
 function prefixOf(partition: LogId): string {
@@ -16,14 +17,19 @@ function keyOf(manifest: RemoteManifest): string {
   return prefixOf(manifest) + String(manifest.endOffset).padStart(20, '0');
 }
 
+/** Oldest first. */
+export async function uncompactedKeys(store: ObjectStore, partition: LogId): Promise<string[]> {
+  const objects = await objectsBelow(store, prefixOf(partition));
+  return objects.map(({ key }) => key).filter((key) => /\/\d{20}$/.test(key));
+}
+
 /** The manifest of the partition's backups that were replaced before `current`; undefined if none are kept. */
 export async function readUncompacted(
   store: ObjectStore,
   current: LogId & { readonly endOffset: number },
 ): Promise<RemoteManifest | undefined> {
-  let last: string | undefined;
-  for await (const { key } of store.list(prefixOf(current)))
-    if (Number(key.slice(prefixOf(current).length)) <= current.endOffset) last = key;
+  const keys = await uncompactedKeys(store, current);
+  const last = keys.findLast((key) => Number(key.slice(prefixOf(current).length)) <= current.endOffset);
   return last === undefined ? undefined : decodeManifest(await store.get(last), last);
 }
 

@@ -1,8 +1,9 @@
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
+import { missingIn } from '../recovery-points/index.ts';
 import { missedEpoch, type RemoteManifest, SegmentIndexBuilder } from '../tiering/index.ts';
 import { uncopiedOffsets } from './chosen-topics.ts';
-import { BackupError, isUnreadable, withoutManifest, withoutNote } from './errors.ts';
+import { BackupError, isUnreadable, missedText, withoutManifest, withoutNote } from './errors.ts';
 import { isAttached, type SavedTopic } from './importer.ts';
 import { newestManifest, unnamedSegments } from './manifests.ts';
 import { isCompacted } from './saved-settings.ts';
@@ -18,6 +19,8 @@ export interface VerifyOptions extends SurveyOptions {
   readonly parallel: number;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
+  /** See BackupOptions. */
+  readonly acceptsGaps?: ((topic: string) => boolean) | undefined;
   /** Receives the damage that belongs to no partition. Default: it is thrown. */
   readonly onDamage?: (text: string) => void;
   readonly onNote?: (text: string) => void;
@@ -37,11 +40,13 @@ export interface VerifiedPartition {
   readonly missingOffsets: number;
   /** Offsets at the end that the last backup has not saved, because it was interrupted, failed, or is still running. */
   readonly uncopiedOffsets: number;
+  /** Names the records that the topic had deleted before a run could save them. */
+  readonly missed: string | null;
   /** The first problem, with file and position. */
   readonly error: string | null;
 }
 
-type Checked = Omit<VerifiedPartition, 'uncopiedOffsets' | 'generation'>;
+type Checked = Omit<VerifiedPartition, 'uncopiedOffsets' | 'generation' | 'missed'>;
 
 /** A saved topic. `generation` numbers the topics that had the same name, from 1, oldest first. */
 export interface ListedTopic extends SavedTopic {
@@ -140,8 +145,17 @@ export async function verifyBackup(store: ObjectStore, options: VerifyOptions): 
       ...results.get(manifest)!,
       generation: topic.generation,
       uncopiedOffsets: uncopiedOffsets(topic.note, manifest),
+      missed: options.acceptsGaps?.(manifest.topic) === true ? null : missedIn(topic, manifest),
     })),
   );
+}
+
+/** In a compacted topic, a gap proves nothing, and a restore leaves out all deleted records. */
+function missedIn({ note }: SavedTopic, manifest: RemoteManifest): string | null {
+  if (isCompacted(manifest.configs)) return null;
+  const deletedTo = note.ranges?.[manifest.partition]?.startOffset ?? 0;
+  const ranges = missingIn(manifest, deletedTo).filter(([, last]) => last < deletedTo);
+  return ranges.length === 0 ? null : missedText(note.topic, manifest.partition, ranges);
 }
 
 /** No run can complete the backup of a deleted topic, so only what it has is checked. */

@@ -6,5 +6,5 @@ export { Restores, type RestoresOptions } from './restores.ts';
 export { ClusterSnapshots, type ClusterSnapshotsOptions } from './snapshots/cluster-snapshots.ts';
 export { OwnedStore } from './snapshots/owned-store.ts';
 export { asApiError, kindOf } from './source/api-error.ts';
-export { readPoints } from './source/source-point.ts';
+export { lastPointWith, readPoints } from './source/source-point.ts';
 export { findTieredTopics } from './source/tiered-topic.ts';

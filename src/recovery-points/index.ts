@@ -30,10 +30,12 @@ export { nextPointId, PointError, PointFolder, type RecoveryPoint } from './poin
 export { offsetsToSkip, RestoredLog, UNKNOWN_EPOCHS, UNKNOWN_OFFSETS } from './restored-log.ts';
 export {
   COMPACTION_DELAYS,
+  expiresSoon,
   type KeptRetention,
   keptRetention,
   lowersLimit,
   outdatedPolicyNotes,
+  prolongedMs,
   RETENTION_SETTINGS,
   type RetentionDefaults,
   retentionNotes,

@@ -10,6 +10,7 @@ const POLICY = 'cleanup.policy';
 const LIMITS = ['retention.ms', 'retention.bytes'];
 export const COMPACTION_DELAYS = ['min.compaction.lag.ms', 'delete.retention.ms'];
 const UNLIMITED = '-1';
+const DAY_MS = 86_400_000;
 
 /** The topic settings that decide which records are deleted. */
 export const RETENTION_SETTINGS: readonly string[] = [POLICY, ...LIMITS, ...COMPACTION_DELAYS];
@@ -69,6 +70,16 @@ export function outdatedPolicyNotes(topic: string, settings: Settings, isBackup:
   return [
     `${topic} had ${setting} at its last upload. That may be outdated, and is not restored. If it is right, run "chronik config set topic:${topic} ${setting}" before producers continue.`,
   ];
+}
+
+/** Whether records of this age have less than a day left, and less than half of their retention. */
+export function expiresSoon(ageMs: number, retentionMs: number): boolean {
+  return retentionMs >= 0 && retentionMs - ageMs < Math.min(DAY_MS, retentionMs / 2);
+}
+
+/** The retention that keeps restored records of this age as long as new ones, and at least for a day. */
+export function prolongedMs(ageMs: number, retentionMs: number): number {
+  return ageMs + Math.max(retentionMs, DAY_MS);
 }
 
 /** Whether a setting that changes from `present` to `value` is a limit or delay that is lowered. */

@@ -48,7 +48,7 @@ test('the backup of an attached topic that ends in a gap can be attached', (t) =
     await done(source!, `backup orders --to ${folder}/1`);
     await done(source!, 'produce orders', 'c\n');
     await done(source!, 'topic delete-records orders --all --yes');
-    await done(source!, `backup orders --to ${folder}/1`);
+    await done(source!, `backup orders --to ${folder}/1 --accept-gaps orders`);
     await done(attached!, `topic attach orders --from file://${folder}/1/backup`);
     await done(attached!, `backup orders --to ${folder}/2`);
 

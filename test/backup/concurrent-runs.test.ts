@@ -1,16 +1,22 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { stat } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { type TestContext, test } from 'node:test';
-import { backUp, restore, Transfer } from '../../src/backup/index.ts';
+import { setImmediate } from 'node:timers/promises';
+import { LEASE_MS, type LockOptions, withLock } from '../../src/backup/lock.ts';
 import { manifestKeys, newestManifest } from '../../src/backup/manifests.ts';
 import { PartitionWriter } from '../../src/backup/partition-writer.ts';
-import { systemClock, systemRandom } from '../../src/base/index.ts';
-import { nodeClient } from '../../src/client/index.ts';
-import { memoryStore } from '../../src/object-store/index.ts';
+import { sleep, systemRandom } from '../../src/base/index.ts';
+import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
 import { batchHeader, buildBatch } from '../../src/protocol/index.ts';
 import { manifestKey, partitionPrefix, segmentKey } from '../../src/tiering/index.ts';
-import { done, startCluster } from '../disaster-recovery/lab.ts';
+import { keysOf, keysUnder } from '../disaster-recovery/disasters.ts';
+import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { ManualClock } from '../log/manual-clock.ts';
-import { committedOffset } from '../support/transactional-client.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { backupsOf } from './support.ts';
 
 const SOURCE = {
   topic: 'orders',
@@ -49,175 +55,96 @@ test('a backup that another run has overtaken fails, and leaves the objects of t
   }
 });
 
-test('a backup that is overtaken before its first write does not hide a partition of the later run', async (t) => {
-  const cluster = await startCluster(t, memoryStore());
-  const { node, nodeRequests: requests } = cluster.servers[0]!.parts;
-  const connect = () => nodeClient({ nodeId: 1, requests, clock: systemClock, metadata: node.metadata });
-  const store = memoryStore();
-  const common = { topics: ['orders'], parallel: 1, clock: systemClock, signal: t.signal, transfer: new Transfer() };
-  const save = () => backUp(connect, store, { ...common, groups: [], random: systemRandom });
-  await done(cluster, 'topic create orders --partitions 1');
-  await done(cluster, 'produce orders', 'one\n');
-  const list = store.list.bind(store);
-  store.list = async function* (...args) {
-    store.list = list;
-    await done(cluster, 'topic alter orders --partitions 2');
-    await done(cluster, 'produce orders --partition 1', 'later\n');
-    await save();
-    yield* list(...args);
-  };
-  await save().catch((error: unknown) => assert.match(String(error), /another backup/));
+/** Lets time pass until `work` has ended. */
+async function waitOut<Result>(clock: ManualClock, work: Promise<Result>): Promise<Result> {
+  let hasEnded = false;
+  const ended = work.finally(() => (hasEnded = true));
+  ended.catch(() => {});
+  for (await setImmediate(); !hasEnded; await setImmediate()) clock.advance(1_000);
+  return ended;
+}
 
-  const options = { ...common, as: 'copy', settings: {}, replicationFactor: -1, groups: false, onNote: () => {} };
-  const { topics } = await restore(connect, store, options);
-  assert.deepEqual(
-    topics[0]?.partitions.map(({ addedRecords }) => addedRecords),
-    [1, 1],
+function locks(t: TestContext) {
+  const clock = new ManualClock();
+  const store = memoryStore(clock);
+  const options = { clock, random: systemRandom, signal: t.signal, hasEnded: () => false, onNote: () => {} };
+  return {
+    clock,
+    store,
+    run: <Result>(holder: string, work: (locked: ObjectStore) => Promise<Result>, more: Partial<LockOptions> = {}) =>
+      withLock(store, { ...options, holder, ...more }, work),
+  };
+}
+
+test('runs that begin together write one after the other, and leave no lock', async (t) => {
+  const { clock, store, run } = locks(t);
+  const events: string[] = [];
+  const work = async (): Promise<void> => {
+    events.push('begin');
+    await sleep(clock, 2 * LEASE_MS);
+    events.push('end');
+  };
+  await waitOut(clock, Promise.all(['a', 'b', 'c'].map((holder) => run(holder, work))));
+  assert.deepEqual([events.join(), await keysUnder(store)], ['begin,end,begin,end,begin,end', []]);
+});
+
+test('a run gives up if another one keeps the lock, and names it', async (t) => {
+  const { clock, run } = locks(t);
+  await run('the slow run', () =>
+    assert.rejects(waitOut(clock, run('b', assert.fail as never)), /another backup or prune .*the slow run/),
   );
 });
 
-test('an overtaken backup does not set back the offsets that a later run has saved', async (t) => {
-  const cluster = await startCluster(t, memoryStore());
-  const { node, nodeRequests: requests } = cluster.servers[0]!.parts;
-  const connect = () => nodeClient({ nodeId: 1, requests, clock: systemClock, metadata: node.metadata });
-  const store = memoryStore();
-  const common = { parallel: 1, clock: systemClock, signal: t.signal, transfer: new Transfer() };
-  const save = (topics: string[]) =>
-    backUp(connect, store, { ...common, topics, groups: ['billing'], random: systemRandom });
-  const consumeOne = async (): Promise<void> => {
-    await done(cluster, 'produce orders', 'x\n');
-    await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+test('a run that gives no sign of life loses its lock, and changes nothing afterwards', async (t) => {
+  const { clock, store, run } = locks(t);
+  const paused = async (locked: ObjectStore): Promise<void> => {
+    await waitOut(
+      clock,
+      run('b', (own) => own.put('note', Buffer.from('later'))),
+    );
+    await assert.rejects(locked.put('note', Buffer.from('earlier')), /has taken over/);
+    await assert.rejects(locked.remove(['note']), /has taken over/);
   };
-  for (const topic of ['orders', 'slow']) await done(cluster, `topic create ${topic} --partitions 1`);
-  await done(cluster, 'produce slow', 'x\n');
-  await consumeOne();
-  await consumeOne();
+  await run('a', paused, { clock: new ManualClock() });
+  assert.equal(String(await store.get('note')), 'later');
+});
+
+test('the commands wait for a living process, and not for one that has ended', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    await done(cluster, 'topic create orders --partitions 1');
+    const store = await openObjectStore(`${folder}/backup`);
+    const lockOf = (pid: number) => store.put('locks/other', Buffer.from(`process ${pid} on ${hostname()}`));
+    await lockOf(spawnSync(process.execPath, ['--version']).pid);
+    assert.doesNotMatch((await run(cluster, `backup orders --to ${folder}`)).stderr, /waiting/);
+    await lockOf(process.pid);
+    const pruning = run(cluster, `backup prune --from ${folder} --keep 1 --yes`);
+    const lastChange = async () => (await stat(`${folder}/backup/locks`)).mtimeMs;
+    const before = await lastChange();
+    await eventually(
+      async () => (await lastChange()) !== before && (await keysOf(store, /locks/)).length === 1,
+      'an attempt',
+    );
+    await store.remove(['locks/other']);
+    const { code, stderr } = await pruning;
+    assert.deepEqual([code, /is writing to .*: waiting/.test(stderr)], [0, true]);
+  }));
+
+test('a run that has no lock fails if another one writes the manifest of its partition at the same moment', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const store = memoryStore();
+  const { save } = backupsOf(t, cluster, store, 'orders');
+  await done(cluster, 'topic create orders --partitions 1');
+  await done(cluster, 'produce orders', 'one\n');
+  let other: Awaited<ReturnType<typeof save>> | undefined;
   const put = store.put.bind(store);
   store.put = async (...args) => {
-    await put(...args);
-    if (!/^topics\/slow\/.*\/manifests\//.test(args[0])) return;
-    store.put = put;
-    await consumeOne();
-    await save(['orders']);
-  };
-  await save(['orders', 'slow']).catch((error: unknown) => assert.match(String(error), /another backup/));
-
-  const options = { ...common, topics: ['orders'], as: 'copy', settings: {}, replicationFactor: -1 };
-  const { topics } = await restore(connect, store, { ...options, groups: true, onNote: () => {} });
-  assert.equal(topics[0]?.partitions[0]?.endOffset, 3);
-  assert.equal(await committedOffset(Number(cluster.bootstrapServers.split(':')[1]), 'billing', 'copy'), 3);
-});
-
-async function twoRuns(t: TestContext) {
-  const cluster = await startCluster(t, memoryStore());
-  const { node, nodeRequests: requests } = cluster.servers[0]!.parts;
-  const connect = () => nodeClient({ nodeId: 1, requests, clock: systemClock, metadata: node.metadata });
-  const store = memoryStore();
-  const common = { topics: ['orders'], parallel: 1, clock: systemClock, signal: t.signal, transfer: new Transfer() };
-  const save = () => backUp(connect, store, { ...common, groups: [], random: systemRandom });
-  /** Pauses a run after it has written an object with `part` in its key, for `change` and another complete run. */
-  const overtake = async (part: string, change: () => Promise<void>): Promise<void> => {
-    const put = store.put.bind(store);
-    let isOvertaken = false;
-    store.put = async (...args) => {
-      await put(...args);
-      if (!args[0].includes(part)) return;
+    if (args[0].includes('/manifests/')) {
       store.put = put;
-      await change();
-      await save();
-      isOvertaken = true;
-    };
-    await save().catch((error: unknown) => assert.match(String(error), /another backup/));
-    assert.ok(isOvertaken);
+      other = await save();
+    }
+    await put(...args);
   };
-  const options = { ...common, as: 'copy', settings: {}, replicationFactor: -1, groups: false, onNote: () => {} };
-  return { cluster, overtake, restoreCopy: () => restore(connect, store, options) };
-}
-
-test('an overtaken backup does not bring back a key that the later run knows to be deleted', async (t) => {
-  const { cluster, overtake, restoreCopy } = await twoRuns(t);
-  await done(cluster, 'topic create orders --partitions 2 --config cleanup.policy=compact,delete');
-  for (const partition of [0, 0, 1]) await done(cluster, `produce orders --partition ${partition} --key a`, 'one\n');
-  await overtake('/manifests/', async () => {
-    await done(cluster, 'produce orders --partition 0 --key a --null none', 'none\n');
-    await done(cluster, 'produce orders --partition 0 --key b', 'two\n');
-    await done(cluster, 'topic delete-records orders --partitions 0 --before-offset 3 --yes');
-    await done(cluster, 'topic delete-records orders --partitions 1 --before-offset 1 --yes');
-  });
-
-  assert.deepEqual((await restoreCopy()).failed, []);
-  assert.equal(await done(cluster, 'consume copy'), 'two\n');
-});
-
-test('an overtaken backup does not hide a partition that the later run has saved', async (t) => {
-  const { cluster, overtake, restoreCopy } = await twoRuns(t);
-  await done(cluster, 'topic create orders --partitions 1');
-  for (const value of ['one', 'two']) await done(cluster, 'produce orders', `${value}\n`);
-  await overtake('topic.json', async () => {
-    await done(cluster, 'topic delete-records orders --before-offset 1 --yes');
-    await done(cluster, 'topic alter orders --partitions 2');
-    await done(cluster, 'produce orders --partition 1', 'later\n');
-  });
-
-  const { topics } = await restoreCopy();
-  assert.deepEqual(
-    topics[0]?.partitions.map(({ addedRecords }) => addedRecords),
-    [1, 1],
-  );
-});
-
-async function setUp(t: TestContext) {
-  const cluster = await startCluster(t, memoryStore());
-  const { node, nodeRequests: requests } = cluster.servers[0]!.parts;
-  const connect = () => nodeClient({ nodeId: 1, requests, clock: systemClock, metadata: node.metadata });
-  const store = memoryStore();
-  const common = { topics: ['orders'], parallel: 1, clock: systemClock, signal: t.signal, transfer: new Transfer() };
-  await done(cluster, 'topic create orders --partitions 1');
-  await done(cluster, 'produce orders', 'one\n');
-  /** Runs `action` before the next write of an object with `part` in its key. */
-  const beforePut = (part: string, action: () => Promise<unknown>): void => {
-    const put = store.put.bind(store);
-    store.put = async (...args) => {
-      if (args[0].includes(part)) {
-        store.put = put;
-        await action();
-      }
-      await put(...args);
-    };
-  };
-  return {
-    cluster,
-    store,
-    beforePut,
-    save: () => backUp(connect, store, { ...common, groups: [], random: systemRandom }),
-  };
-}
-
-test('a backup fails if an earlier run has replaced its note', async (t) => {
-  const { cluster, beforePut, save } = await setUp(t);
-  const [isPaused, mayWrite] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  beforePut('topic.json', () => {
-    isPaused.resolve();
-    return mayWrite.promise;
-  });
-  const earlier = save();
-  await isPaused.promise;
-  await done(cluster, 'topic alter orders --partitions 2');
-  await done(cluster, 'produce orders --partition 1', 'later\n');
-  beforePut('/1/manifests/', () => {
-    mayWrite.resolve();
-    return earlier.catch(() => {});
-  });
-
-  await assert.rejects(save(), /another backup has written orders/);
-});
-
-test('of two backups that write the manifest of a partition at the same moment, one fails', async (t) => {
-  const { store, beforePut, save } = await setUp(t);
-  let other: Awaited<ReturnType<typeof save>> | undefined;
-  beforePut('/manifests/', async () => {
-    other = await save();
-  });
 
   await assert.rejects(save(), /another backup has written orders-0/);
   assert.equal((await manifestKeys(store, { ...other!.topics[0]!, partition: 0 })).length, 1);

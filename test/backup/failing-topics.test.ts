@@ -4,10 +4,10 @@ import { Transfer, verifyBackup } from '../../src/backup/index.ts';
 import { KafkaClient } from '../../src/client/index.ts';
 import { memoryStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { ApiKey, ErrorCode } from '../../src/protocol/index.ts';
-import { refuse, startProducer } from '../disaster-recovery/disasters.ts';
+import { keysUnder, refuse, startProducer } from '../disaster-recovery/disasters.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { WireClient } from '../support/wire-client.ts';
-import { backupsOf, consumeRestored } from './support.ts';
+import { backupsOf, consumeRestored, removePoints } from './support.ts';
 
 async function setUp(t: TestContext, store = memoryStore()) {
   const cluster = await startCluster(t, memoryStore());
@@ -130,43 +130,31 @@ test('another cluster takes over the names in a backup only on request', async (
   await assert.rejects(first.save(), /--new-cluster/);
 });
 
-test('a cluster that was restored from a backup continues it, also where retention has deleted the records', async (t) => {
+test('a copy that was restored from a backup does not save there unasked, not even a topic of its own', async (t) => {
   const first = await setUp(t);
   await first.save();
   const cluster = await startCluster(t, memoryStore());
   const { save, restore } = backupsOf(t, cluster, first.store, 'orders');
   await restore({ topics: null, as: undefined });
-  for (const topic of ['import', 'orders']) await done(cluster, `produce ${topic} --partition 0`, 'b\n');
-  await done(cluster, 'topic delete-records import --partitions 0 --before-offset 1 --yes');
-  await assert.rejects(save({ topics: ['import'] }), /--new-cluster/);
-  assert.deepEqual((await save({ topics: null })).findings, []);
-  await assert.rejects(first.save(), /--new-cluster/);
+  await done(cluster, 'topic create refunds');
+  for (const hasPoints of [true, false]) {
+    if (!hasPoints) await removePoints(first.store);
+    const before = await keysUnder(first.store);
+    for (const topics of [null, ['refunds']]) await assert.rejects(save({ topics }), /--new-cluster/);
+    assert.deepEqual(await keysUnder(first.store), before);
+  }
+  assert.deepEqual((await first.save()).findings, []);
 });
 
-test('a partition with the saved records does not hide that another one has others', async (t) => {
-  const first = await setUp(t);
-  await done(first.cluster, 'topic create pair --partitions 2');
-  for (const partition of [0, 1]) await done(first.cluster, `produce pair --partition ${partition}`, 'a\n');
-  await first.save({ topics: ['pair'] });
-  const cluster = await startCluster(t, memoryStore());
-  const { save, restore } = backupsOf(t, cluster, first.store, 'pair');
-  await restore({ topics: ['pair'], as: undefined });
-  await done(cluster, 'produce pair --partition 1', 'of the successor\n');
-  await save();
-  await done(first.cluster, 'produce pair --partition 1', 'of the former cluster\n');
-  await assert.rejects(first.save({ topics: ['pair'] }), /--new-cluster/);
-});
-
-test('another cluster saves its other topics, and judges only its own as deleted', async (t) => {
+test('a new cluster judges only its own topics as deleted', async (t) => {
   const first = await setUp(t);
   await first.save();
   await done(first.cluster, 'topic delete import');
   await first.save();
   const second = await setUp(t, first.store);
-  await done(second.cluster, 'topic delete import');
+  await done(second.cluster, 'topic delete import orders');
   await done(second.cluster, 'topic create logs');
-  const { topics, failed } = await second.save();
-  assert.deepEqual([namesOf(topics), namesOf(failed)], [['logs'], ['orders']]);
+  assert.deepEqual(namesOf((await second.save({ newCluster: true })).topics), ['logs']);
   assert.deepEqual(namesOf((await first.restoreAll()).topics).sort(), ['logs', 'orders']);
 });
 

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Transfer } from '../../src/backup/transfer.ts';
 import { verifyBackup } from '../../src/backup/verify.ts';
+import { KafkaClient, shareProgress, writeShareOffsets } from '../../src/client/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, refuse } from '../disaster-recovery/disasters.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
+import { withFolder } from '../support/process.ts';
 import { backupsOf } from './support.ts';
 
 test('offsets that a group had deleted before the last backup are not restored', async (t) => {
@@ -56,3 +58,24 @@ test('cluster restore names a group whose offsets the run has failed to save', a
   assert.equal(code, 1);
   assert.match(stderr, /Not restored: the offsets of billing/);
 });
+
+test('a backup of all topics has their groups and share groups, unless it is told otherwise', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    const client = new KafkaClient([{ host: '127.0.0.1', port: cluster.servers[0]!.kafka.port }]);
+    t.after(() => client.close());
+    await done(cluster, 'topic create orders --partitions 1');
+    await done(cluster, 'produce orders', 'a\nb\n');
+    await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+    await writeShareOffsets(client, 'workers', 'orders', [{ partition: 0, after: 1 }]);
+    const groupsOf = async (flags: string): Promise<string[]> =>
+      JSON.parse(await done(cluster, `backup --all --to ${folder} --json${flags}`)).groups.map(
+        ({ group }: { group: string }) => group,
+      );
+    assert.deepEqual(await groupsOf(' --no-groups'), []);
+    assert.deepEqual(await groupsOf(' --groups billing'), ['billing']);
+    assert.deepEqual(await groupsOf(''), ['billing', 'workers']);
+    await done(cluster, `restore orders --from ${folder} --as copy`);
+    assert.match(await done(cluster, 'group describe billing'), /copy +0 +2 /);
+    assert.equal((await shareProgress(client, 'workers')).find(({ topic }) => topic === 'copy')?.start, 1);
+  }));

@@ -113,7 +113,7 @@ test('a prune deletes nothing of a running backup, and nothing at all in a damag
   const upload = store.upload.bind(store);
   store.upload = async (...args) => {
     await upload(...args);
-    await prune(store, await plan(1), t.signal);
+    await prune(await plan(1), t.signal);
   };
   await night('c');
   assert.deepEqual([(await restore()).findings, await contents()], [[], 'abc']);

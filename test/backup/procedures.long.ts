@@ -112,7 +112,7 @@ class Week {
       await this.#check(this.#nights.at(-1)!);
       await this.#prune(2);
     } else if (mishap === 'an interrupted prune') {
-      await this.#prune(1, random.between(1, 3));
+      await this.#prune(1, random.between(1, 5));
     } else if (mishap === 'an upgrade from a release without points') {
       await removePoints(store);
       this.#nights = [];
@@ -126,8 +126,8 @@ class Week {
   }
 
   async #prune(keep: number, steps?: number): Promise<void> {
-    const plan = await planPrune(this.#store, { ...this.#common, keep });
-    await prune(this.#store, { ...plan, steps: plan.steps.slice(0, steps) }, this.#common.signal);
+    const plan = await planPrune(this.#store, { ...this.#common, keep, keepDeleted: true });
+    await prune({ ...plan, steps: plan.steps.slice(0, steps) }, this.#common.signal);
     assert.ok((await new BackupPoints(this.#store).ids()).length <= keep);
     this.#nights = this.#nights.slice(-keep);
   }

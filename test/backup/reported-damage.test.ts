@@ -45,7 +45,7 @@ test('segments without a manifest are replaced if the topic still has their reco
   const { store, save } = await saved(t);
   await store.remove(await keysOf(store, /manifests/));
   assert.deepEqual((await save({ clock: overridden(systemClock, { wallMs: () => Date.now() + 2_000 }) })).failed, []);
-  await prune(store, await planPrune(store, { keep: 1, parallel: 1, signal: t.signal }), t.signal);
+  await prune(await planPrune(store, { keep: 1, parallel: 1, signal: t.signal }), t.signal);
   assert.equal((await keysOf(store, /segments/)).length, 1);
 });
 
@@ -232,7 +232,7 @@ for (const isInterrupted of [false, true]) {
       allow();
     }
     for (let run = 0; run < 2; run++) assert.deepEqual((await save()).failed, []);
-    await prune(store, await planPrune(store, { keep: 1, parallel: 1, signal: t.signal }), t.signal);
+    await prune(await planPrune(store, { keep: 1, parallel: 1, signal: t.signal }), t.signal);
     assert.deepEqual([(await keysOf(store, /segments/)).length, (await save()).failed], [1, []]);
     assert.deepEqual((await restore()).failed, []);
     assert.equal(await done(cluster, 'consume copy'), '6\n');

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { SegmentCollector } from '../../src/backup/segment-collector.ts';
 import { systemClock } from '../../src/base/index.ts';
 import { prepareRestored } from '../../src/broker/produce/restored-batches.ts';
+import { KafkaClient } from '../../src/client/index.ts';
 import { Codecs } from '../../src/codecs/index.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { buildBatch, UNCOMPRESSED_BYTES_MAX } from '../../src/protocol/index.ts';
@@ -56,7 +57,7 @@ test('an existing topic gets settings that keep more before its records, and low
   const get = store.get.bind(store);
   let meanwhile: unknown;
   store.get = (key, ...rest) => {
-    if (key.includes('/segments/')) meanwhile ??= settingsOf('copy');
+    if (key.includes('/segments/')) meanwhile = settingsOf('copy');
     return get(key, ...rest);
   };
   assert.deepEqual((await restore({ settings })).failed, []);
@@ -130,4 +131,53 @@ test('an empty topic without settings gets the saved ones, and any other hears o
     note,
     /: cleanup.policy=delete instead of compact; max.message.bytes=\d+ instead of 5000000; segment.ms=3600000 instead of the default\./,
   );
+});
+
+test('records that are near the end of their retention stay after a restore, unless the user lets them expire', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'orders');
+  const days = (count: number): number => count * Number(DAY);
+  const retentionOf = (topic: string) =>
+    cluster.servers[0]!.parts.node.metadata.topic(topic)!.configs.get('retention.ms');
+  await done(cluster, 'topic create orders --partitions 1');
+  // The manifest has only the time of the second record.
+  for (const timestamp of [Date.now() - days(5), Date.now()])
+    await done(cluster, 'produce orders --format json', `${JSON.stringify({ value: 'x', timestamp })}\n`);
+  await save();
+  const after = (count: number, as: string, settings = {}) =>
+    restore({ as, settings, clock: { ...systemClock, wallMs: () => Date.now() + days(count) } });
+
+  for (const [count, expected] of [
+    [0, NaN],
+    [1.5, 13.5],
+    [30, 42],
+  ] as const) {
+    assert.deepEqual((await after(count, `after-${count}`)).findings, []);
+    assert.equal(Math.floor((2 * Number(retentionOf(`after-${count}`))) / days(1)) / 2, expected);
+  }
+  await after(30, 'chosen', { 'retention.ms': WEEK });
+  assert.equal(retentionOf('chosen'), WEEK);
+
+  await done(cluster, `topic create owned --partitions 1 --config retention.ms=${WEEK}`);
+  assert.match((await after(30, 'owned')).failed[0]!.error, /Add --config retention.ms=-1 to keep them/);
+  assert.equal(await done(cluster, 'consume owned'), '');
+  assert.deepEqual((await after(30, 'owned', { 'retention.ms': '-1' })).findings, []);
+  assert.deepEqual((await after(30, 'after-0')).findings, []);
+});
+
+test('a restored topic gets room for its records, and no limit while it waits for a group', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  const { save, restore } = backupsOf(t, cluster, memoryStore(), 'orders');
+  const limit = () => Number(cluster.servers[0]!.parts.node.metadata.topic('orders')!.configs.get('retention.bytes'));
+  await done(cluster, 'topic create orders --partitions 1 --config retention.bytes=1000');
+  await done(cluster, 'produce orders', `${'x'.repeat(2_000)}\n`);
+  await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+  await save({ groups: ['billing'] });
+  await done(cluster, 'topic delete orders');
+  const refusal = t.mock.method(KafkaClient.prototype, 'coordinator', () => Promise.reject(new Error('no rights')));
+  assert.match((await restore({ as: undefined, groups: true })).findings.at(-1)!.text, /stays closed/);
+  assert.equal(limit(), -1);
+  refusal.mock.restore();
+  assert.deepEqual((await restore({ as: undefined, groups: true })).findings, []);
+  assert.ok(limit() > 3_000);
 });

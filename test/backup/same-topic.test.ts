@@ -7,7 +7,7 @@ import { done, startCluster } from '../disaster-recovery/lab.ts';
 import { eventually } from '../support/patience.ts';
 import { backupsOf } from './support.ts';
 
-test('the topic with the saved id gets the given settings, or a warning, unless it is left as it is', async (t) => {
+test('the topic with the saved id gets the given settings, or asks for them, unless it is left as it is', async (t) => {
   const [store, backup] = [memoryStore(), memoryStore()];
   const lost = await startCluster(t, store);
   await done(lost, 'topic create orders --partitions 1');
@@ -37,9 +37,10 @@ test('the topic with the saved id gets the given settings, or a warning, unless 
     return { notes: notes.join('\n'), retention: configs.get('retention.ms') };
   };
   assert.deepEqual(await restore('orders', { 'retention.ms': '-1' }), { notes: '', retention: '-1' });
-  assert.match((await restore('other', {})).notes, /some are older/);
+  await assert.rejects(restore('other', {}), /Add --config retention.ms=-1/);
+  assert.match((await restore('other', { 'retention.ms': '604800000' })).notes, /deleted again/);
   const repeated = await restore('orders', { 'retention.ms': '1' });
   assert.equal(repeated.retention, '-1');
   assert.match(repeated.notes, /--config has no effect/);
-  assert.doesNotMatch(repeated.notes, /some are older/);
+  assert.doesNotMatch(repeated.notes, /deleted again/);
 });

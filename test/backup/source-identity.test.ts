@@ -86,7 +86,10 @@ test('a backup refuses, and a restore says what to do, if the saved topic itself
     const target = await startCluster(t, memoryStore());
     await done(target, `cluster restore --from file://${folder}/early/backup`);
 
-    assert.match((await run(target, `backup orders --to ${folder}/late`)).stderr, /1 partitions, but its backup has 2/);
+    assert.match(
+      (await run(target, `backup orders --to ${folder}/late --new-cluster`)).stderr,
+      /1 partitions, but its backup has 2/,
+    );
     const { stderr } = await run(target, `restore orders --from ${folder}/late`);
     assert.match(stderr, /"chronik topic alter orders --partitions 2"/);
     await done(target, 'topic alter orders --partitions 2');

@@ -96,13 +96,14 @@ function backupWithGaps(signal: AbortSignal) {
   const { context, logOf, save, manifest } = scriptedBackup(signal);
   type Script = Parameters<typeof save>[1];
   const batches = (words: string): Buffer[] => words.split(',').map((word) => batchesOf(word));
-  /** The first fetch returns all of `words`, and `later` answers the others. */
+  /** The comparison with the saved records and the next fetch return all of `words`, and `later` answers the others. */
   const saveChanging = async (words: string, script: Script, later: RawPartition['fetch']) => {
     const { log, source } = logOf(batches(words), script);
     const { fetch } = log;
-    let fetches = 0;
-    log.fetch = (...request) => (fetches++ === 0 ? fetch(...request) : later(...request));
-    return backUpPartition(source, await newestManifest(context.store, source), log, context);
+    const found = await newestManifest(context.store, source);
+    let fetches = (found?.manifest.endOffset ?? 0) > source.startOffset ? -1 : 0;
+    log.fetch = (...request) => (fetches++ <= 0 ? fetch(...request) : later(...request));
+    return backUpPartition(source, found, log, context);
   };
   const restored = async (): Promise<string> => {
     const words: string[] = [];

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inspect } from 'node:util';
-import { newestManifest } from '../../src/backup/manifests.ts';
+import { manifestKeys, newestManifest } from '../../src/backup/manifests.ts';
 import { type BackupContext, backUpPartition } from '../../src/backup/partition-backup.ts';
 import { restorePartition } from '../../src/backup/partition-restore.ts';
+import { planPartition } from '../../src/backup/prune-partition.ts';
 import { readIndex, readSegment } from '../../src/backup/segment-reader.ts';
+import { manifestFrom } from '../../src/backup/trim.ts';
 import type { RawPartition } from '../../src/client/index.ts';
 import { affectedTransactions, ledgerOf } from '../../src/recovery-points/index.ts';
 import type { RemoteManifest } from '../../src/tiering/index.ts';
@@ -116,12 +118,14 @@ async function checkSegments({ source, context, trace }: History, manifest: Remo
   }
 }
 
-/** The manifest from which `restore --without-deleted` works. */
-function withoutDeleted(manifest: RemoteManifest, deletedTo: number): RemoteManifest {
-  const startOffset = Math.min(manifest.endOffset, Math.max(manifest.startOffset, deletedTo));
-  const ledger = ledgerOf(manifest);
-  const broken = ledger.broken.filter(({ gapOffset }) => gapOffset > startOffset);
-  return { ...manifest, startOffset, ledger: { ...ledger, broken } };
+/** Prunes the partition as if only its last run had a point. */
+async function pruned({ source, context }: History): Promise<RemoteManifest> {
+  const { store, signal } = context;
+  const manifests = new Set((await manifestKeys(store, ID)).slice(-1));
+  const { trim, unneeded } = await planPartition(store, { ...ID, manifests, deletedTo: source.startOffset }, signal);
+  await trim();
+  await store.remove(unneeded.map(({ key }) => key));
+  return (await newestManifest(store, ID))!.manifest;
 }
 
 /** Restores a backup, and divides its records by the markers that follow them. */
@@ -180,8 +184,15 @@ async function check(seed: number, faults: readonly Fault[], signal: AbortSignal
     history.trace.push(`ledger ${inspect({ knownFrom, open, broken })}`);
     assert.equal(manifest.endOffset, history.source.stableOffset, 'the backup ends early');
     if (isServedAsStored(history, manifest)) await checkSegments(history, manifest);
-    await checkRestore(history, withoutDeleted(manifest, history.source.startOffset));
+    await checkRestore(history, manifestFrom(manifest, history.source.startOffset));
     await checkRestore(history, manifest);
+    const rest = await pruned(history);
+    assert.ok(rest.segments.every(({ nextOffset }) => nextOffset > history.source.startOffset));
+    if (isServedAsStored(history, manifest)) await checkSegments(history, rest);
+    await checkRestore(history, rest);
+    for (let writes = 0; writes < 5; writes++) history.source.write();
+    await backUp(history);
+    await checkRestore(history, (await newestManifest(context.store, ID))!.manifest);
   } catch (cause) {
     throw new Error([`seed ${seed}: ${cause}`, ...history.trace].join('\n'), { cause });
   }

@@ -118,7 +118,7 @@ test('a backup keeps the records that a restored cluster has lost', (t) =>
     const cluster = await startCluster(t, store);
     await done(cluster, 'cluster restore');
     await done(cluster, 'produce events', 'new\n');
-    await done(cluster, `backup events --to ${folder}`);
+    await done(cluster, `backup events --to ${folder} --new-cluster`);
     for (let attempt = 0; attempt < 2; attempt++) {
       const { code, stderr } = await run(cluster, `backup table --to ${folder}`);
       assert.deepEqual([code, /table-0 was restored without offset 0/.test(stderr)], [1, true], stderr);

@@ -118,7 +118,7 @@ export class ClusterRestore {
   }
 
   async #plan(clusterId: Uuid, earlier?: Attempt): Promise<ClusterPlan> {
-    const { metadata, source, store, config, calls, request } = this.#options;
+    const { metadata, source, store, config, calls, clock, request } = this.#options;
     const schemaTopic = config.string('kafkastore.topic');
     const survey = await surveySource(source, {
       clusterId,
@@ -135,7 +135,14 @@ export class ClusterRestore {
       [...metadata.brokers.keys()].map((id) => askForRetentionDefaults(calls, id, survey.lost.metadata)),
     );
     const defaults = commonDefaults(answers.map((answer) => answer ?? {}));
-    return planCluster(survey, { state: metadata.state, schemaTopic, defaults, otherRestores, earlier });
+    return planCluster(survey, {
+      state: metadata.state,
+      schemaTopic,
+      defaults,
+      otherRestores,
+      earlier,
+      nowMs: clock.wallMs(),
+    });
   }
 
   /** Returns the plan with what its execution has found. Plans again, with gaps, if that was damaged segments. */

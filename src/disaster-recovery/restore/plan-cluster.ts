@@ -31,6 +31,8 @@ export interface Target {
   /** See PlanOptions. */
   readonly otherRestores: number;
   readonly earlier?: Attempt | undefined;
+  /** Absent for a drill, whose restore would come at another time. */
+  readonly nowMs?: number;
 }
 
 export interface ClusterPlan extends RestorePlan, Required<Pick<Attempt, 'losses' | 'sources' | 'findings'>> {
@@ -42,9 +44,10 @@ export interface ClusterPlan extends RestorePlan, Required<Pick<Attempt, 'losses
 /** A topic that exists keeps the sources, losses and findings with which it was created. Throws ApiError. */
 export function planCluster(survey: Survey, target: Target): ClusterPlan {
   const { lost, stored, ofBackups } = survey;
-  const { state, earlier } = target;
+  const { state, earlier, nowMs } = target;
   const exists = (id: Uuid | undefined): boolean => id !== undefined && state.topicById(id) !== undefined;
-  const whole = planRestore({ ...target, source: lost, stored, ofBackups });
+  const times = nowMs === undefined ? {} : { times: { nowMs, savedMs: survey.point.timeMs } };
+  const whole = planRestore({ ...target, ...times, source: lost, stored, ofBackups });
   const ids = new Map(whole.topics.map(({ name, id }) => [name, id]));
   const deleted = whole.topics.filter(({ id }) => isDeletedRestore(state, id));
   const refused = survey.refused.filter(
@@ -94,8 +97,13 @@ export function failureOf(name: string, reason: string): Finding {
   return finding('failure', `${name} could not be restored. ${reason}`);
 }
 
-function findingsOf({ id, name, partitions, policyNotes, dropsDeleteOnDisable }: PlannedTopic): Finding[] {
+function findingsOf(topic: PlannedTopic): Finding[] {
+  const { id, name, configs, partitions, policyNotes, dropsDeleteOnDisable, formerRetentionMs } = topic;
   const notes = [...policyNotes];
+  if (formerRetentionMs !== undefined)
+    notes.push(
+      `${name} gets retention.ms=${configs.get('retention.ms')}, since its records have aged meanwhile. "chronik config set topic:${name} retention.ms=${formerRetentionMs}" lets them expire.`,
+    );
   if (dropsDeleteOnDisable)
     notes.push(`${name} is restored without remote.log.delete.on.disable, which would delete its restored records.`);
   const damage = partitions.flatMap((each) => each.damage ?? []);

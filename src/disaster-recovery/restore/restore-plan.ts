@@ -7,6 +7,7 @@ import { RESTORING, SAFETY_LEVEL, wantedFactor, withoutLink } from '../../metada
 import { batchHeader, iterateBatches } from '../../protocol/index.ts';
 import {
   chooseGeneration,
+  expiresSoon,
   type Finding,
   finding,
   generationsByName,
@@ -17,6 +18,7 @@ import {
   missingIn,
   outdatedPolicyNotes,
   overlap,
+  prolongedMs,
   type RetentionDefaults,
   UNKNOWN_EPOCHS,
   UNKNOWN_OFFSETS,
@@ -60,6 +62,8 @@ export interface PlannedTopic {
   /** The topic's own settings, and those of `retention`. */
   readonly configs: ReadonlyMap<string, string>;
   readonly retention: KeptRetention;
+  /** The `retention.ms` that `configs` have raised, so that the restored records do not expire at once. */
+  readonly formerRetentionMs?: number | undefined;
   readonly isCompacted: boolean;
   /** Whether `remote.log.delete.on.disable` is left out of `configs`. */
   readonly dropsDeleteOnDisable: boolean;
@@ -95,6 +99,8 @@ const UNFINISHED: ReadonlyMap<string | undefined, string> = new Map([
 const GROWTH_MAX = 100 * UNKNOWN_OFFSETS;
 /** Maximum log end without a watermark; leaves room for the skipped offsets and new records below 2^53. */
 const END_MAX = 2 ** 52;
+/** An outage counts as long from here on, or from half of a topic's retention. */
+const OUTAGE_MS_MIN = 86_400_000;
 
 /** Description of a topic, from the metadata snapshot or, without one, from its manifests. */
 interface TopicInfo {
@@ -118,6 +124,8 @@ export interface PlanOptions {
   readonly ofBackups?: ReadonlyMap<Uuid, RetentionDefaults>;
   /** Other restores of the lost cluster. Each has used the offsets and leader epochs behind those that it skipped. */
   readonly otherRestores?: number;
+  /** The time of the restore, and of the state that it brings back. */
+  readonly times?: { readonly nowMs: number; readonly savedMs: number };
 }
 
 /** Decides what the restored cluster will contain. Pure. */
@@ -150,6 +158,8 @@ export function planRestore(options: PlanOptions): RestorePlan {
           largestBytes(partitionsOf.get(id) ?? []),
         );
     const configs = new Map([...topic.configs, ...Object.entries({ ...retention.known, ...retention.unknown })]);
+    const prolonged = prolongedRetention(configs, partitionsOf.get(id) ?? [], options);
+    if (prolonged !== undefined) configs.set('retention.ms', String(prolonged.neededMs));
     // With tiering off, which may be the default here, the uploader would delete the segments that are restored.
     const dropsDeleteOnDisable =
       partitionsOf.get(id)?.some(({ manifest }) => manifest.segments.length > 0) === true &&
@@ -183,6 +193,7 @@ export function planRestore(options: PlanOptions): RestorePlan {
       replicationFactor,
       configs,
       retention,
+      formerRetentionMs: prolonged?.formerMs,
       isCompacted,
       dropsDeleteOnDisable,
       policyNotes,
@@ -191,6 +202,27 @@ export function planRestore(options: PlanOptions): RestorePlan {
     };
   });
   return { topics, groups };
+}
+
+/**
+ * The retention that keeps a topic's records after a long outage. After a short one they expire as they would have in
+ * the lost cluster.
+ */
+function prolongedRetention(
+  configs: ReadonlyMap<string, string>,
+  partitions: readonly StoredPartition[],
+  { defaults, times }: PlanOptions,
+): { readonly formerMs: number; readonly neededMs: number } | undefined {
+  const setting = (name: string): string | undefined => configs.get(name) ?? defaults[name];
+  if (times === undefined || configs.has('remote.source') || !setting('cleanup.policy')?.includes('delete'))
+    return undefined;
+  const formerMs = Number(setting('retention.ms'));
+  const manifests = partitions.map(({ manifest }) => manifest);
+  const firstTimes = manifests.map(({ segments }) => segments[0]?.maxTimestamp ?? -1).filter((timeMs) => timeMs >= 0);
+  const ageMs = times.nowMs - firstTimes.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);
+  const outageMs = times.nowMs - Math.max(times.savedMs, lastCopiedMs(manifests));
+  const isLong = outageMs > Math.min(OUTAGE_MS_MIN, formerMs / 2);
+  return isLong && expiresSoon(ageMs, formerMs) ? { formerMs, neededMs: prolongedMs(ageMs, formerMs) } : undefined;
 }
 
 /** The plan without these topics and their offsets. */

@@ -8,7 +8,7 @@ import {
   PointFolder,
   type RecoveryPoint,
 } from '../../recovery-points/index.ts';
-import { manifestsByAge, parseObjectKey } from '../../tiering/index.ts';
+import { manifestsByAge, parseObjectKey, parseTopicKey } from '../../tiering/index.ts';
 import { parseSnapshotKey, partOf, pointsPrefix, SOURCE_POINT } from '../format/keys.ts';
 import { type ListedCluster, listClusters } from './cluster-listing.ts';
 import { snapshotDamage } from './cluster-source.ts';
@@ -96,4 +96,13 @@ export async function* readPoints(store: ObjectStore, onDamage: (text: string) =
       }
     }
   }
+}
+
+/** The id of the last point with objects of a topic, if a later one lacks them. Rejects with ObjectStoreError. */
+export async function lastPointWith(store: ObjectStore, topicId: Uuid): Promise<string | undefined> {
+  const points: { readonly id: string; readonly timeMs: number; readonly hasTopic: boolean }[] = [];
+  for await (const { id, timeMs, parts } of readPoints(store, () => {}))
+    points.push({ id, timeMs, hasTopic: [...parts.keys()].some((name) => parseTopicKey(name)?.topicId === topicId) });
+  const last = points.sort((a, b) => a.timeMs - b.timeMs).findLast(({ hasTopic }) => hasTopic);
+  return last === points.at(-1) ? undefined : last?.id;
 }

@@ -103,10 +103,12 @@ test('a restored topic has the same records, offsets, settings and committed off
     const before = [await contents('orders', 0), await contents('orders', 1)];
     await done('topic', 'delete', 'orders');
     await done('group', 'delete', 'billing');
-    await done('restore', 'orders', '--from', folder);
+    const { stderr } = await done('restore', 'orders', '--from', folder);
     assert.deepEqual([await contents('orders', 0), await contents('orders', 1)], before);
     const [topic] = await json<{ configs: object }[]>(['topic', 'describe', 'orders']);
-    assert.deepEqual(topic!.configs, { 'cleanup.policy': 'delete', 'max.message.bytes': '2000000' });
+    // The records are older than the default retention.
+    const raised = { 'retention.ms': /it gets retention\.ms=(\d+)/.exec(stderr)![1] };
+    assert.deepEqual(topic!.configs, { 'cleanup.policy': 'delete', 'max.message.bytes': '2000000', ...raised });
     const offsetsOf = (description: unknown) => JSON.stringify(description).match(/"committed":\d+/g);
     assert.deepEqual(offsetsOf(await json(['group', 'describe', 'billing'])), offsetsOf(committed));
 
@@ -312,7 +314,7 @@ test('records that were deleted between two backups are restored with a note, or
     await done('backup', 'archive', '--to', folder);
     for (let count = 0; count < 2; count++) await produce('archive', 0, recent());
     await done('topic', 'delete-records', 'archive', '--before-offset', '2', '--yes');
-    await done('backup', 'archive', '--to', folder);
+    await done('backup', 'archive', '--to', folder, '--accept-gaps', 'archive');
     const { stderr } = await done('restore', 'archive', '--from', folder, '--as', 'all');
     assert.match(stderr, /had deleted 2 of the saved offsets.*no records with offsets 1 to 1/s);
     assert.doesNotMatch(stderr, /retention/);
@@ -320,7 +322,7 @@ test('records that were deleted between two backups are restored with a note, or
     const args = ['--from', folder, '--as', 'rest', '--without-deleted', '--config', 'retention.ms=30000'];
     const rest = await chronik(['restore', 'archive', ...args, '--output', 'json']);
     assert.equal(added(JSON.parse(rest.stdout)), 1);
-    assert.match(rest.stderr, /keeps records for 30.0 seconds/);
+    assert.match(rest.stderr, /keeps records for 30 s/);
   }));
 
 test('a backup that did not finish fails its check and its restore, which brings what there is', () =>
@@ -360,7 +362,7 @@ test('the deleted records of a compacted topic are kept, and restored on request
     await done('backup', 'table', '--to', folder);
     for (let count = 0; count < 2; count++) await produce('table', 0, batchOf(1));
     await done('topic', 'delete-records', 'table', '--before-offset', '2', '--yes');
-    await done('backup', 'table', '--to', folder);
+    await done('backup', 'table', '--to', folder, '--accept-gaps', 'table');
     const restore = (name: string, ...more: string[]) =>
       done('restore', 'table', '--from', folder, '--as', name, ...more);
     const offsets = async (name: string) => (await done('consume', name, '--format', '%o ')).stdout;

@@ -28,7 +28,7 @@ test('cluster restore and topic attach refuse only those topics of a backup that
     const backUp = async (value: string): Promise<void> => {
       for (const topic of ['plain', 'table', 'short'])
         await done(source, `produce ${topic} --key ${value}`, `${value}\n`);
-      await done(source, `backup plain broken unbegun short table --to ${folder}`);
+      await done(source, `backup plain broken unbegun short table --to ${folder} --accept-gaps *`);
     };
     await backUp('old');
     await q.end(true);
@@ -185,7 +185,7 @@ test('a cluster restore names the records that were deleted between two backups'
     await done(source, `backup orders --to ${folder}`);
     for (const value of '123') await done(source, 'produce orders', `${value}\n`);
     await done(source, 'topic delete-records orders --partitions 0 --before-offset 3 --yes');
-    await done(source, `backup orders --to ${folder}`);
+    await done(source, `backup orders --to ${folder} --accept-gaps *`);
     const report = await done(await startCluster(t, memoryStore()), `cluster restore ${fromBackup(folder)}`);
     assert.match(report, /no records with offsets 1 to 2\./);
   }));

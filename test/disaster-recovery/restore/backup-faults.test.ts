@@ -92,7 +92,7 @@ test('cluster restore refuses a backup that lacks markers, also without its desc
     await reach(4);
     await done(source, 'topic delete-records a --all --yes');
     await done(source, 'produce a', 'new\n');
-    await done(source, `backup a --to ${folder}`);
+    await done(source, `backup a --to ${folder} --accept-gaps *`);
     const target = await startCluster(t, memoryStore());
     assert.match((await run(target, `cluster restore ${from(folder)}`)).stderr, /a is a backup with a gap/);
     rmSync(pathOf(folder, /topic\.json$/));

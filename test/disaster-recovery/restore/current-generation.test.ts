@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findTieredTopics } from '../../../src/disaster-recovery/index.ts';
+import { findTieredTopics, lastPointWith } from '../../../src/disaster-recovery/index.ts';
 import { memoryStore, ObjectStoreError, openObjectStore } from '../../../src/object-store/index.ts';
 import { eventually } from '../../support/patience.ts';
 import { withFolder } from '../../support/process.ts';
+import { runInProcess } from '../../support/run-command.ts';
 import { copiedTopic } from '../copied-topic.ts';
 import { partitionOf, savedEnd, TIERED, upload } from '../disasters.ts';
 import { done, run, startCluster } from '../lab.ts';
@@ -38,9 +39,14 @@ test('restore and topic attach do not take a deleted topic for the one that has 
       const { code, stderr } = await run(reader, `${command} ${from}`);
       assert.deepEqual([code, /nothing of the current topic empty/.test(stderr)], [1, true], stderr);
     }
-    await done(reader, `restore empty --generation 1 ${from}`);
+    assert.match(
+      (await run(reader, `restore empty --generation 1 ${from}`)).stderr,
+      /offsets of a group may be missing/,
+    );
+    await done(reader, `restore empty --generation 1 --no-groups ${from}`);
     assert.equal(await done(reader, 'consume empty'), 'deleted\n');
-    assert.match((await run(reader, `restore gone ${from}`)).stderr, /copy of the metadata has no topic gone/);
+    const { code, stderr } = await run(reader, `restore gone ${from}`);
+    assert.deepEqual([code, /no recovery point has gone/.test(stderr)], [1, true], stderr);
     await done(reader, `restore older ${from}`);
     await done(reader, `topic attach attached --topic older ${from}`);
     for (const topic of ['older', 'attached']) assert.equal(await done(reader, `consume ${topic}`), 'current\n');
@@ -95,4 +101,31 @@ test('the half-made result of topic restore does not pass as complete', (t) =>
     await running;
     for (const { code, stderr } of outcomes)
       assert.deepEqual([code, /was still being restored/.test(stderr)], [1, true], stderr);
+  }));
+
+test('the restore of a deleted tiered topic fails, and names the last point that has it', (t) =>
+  withFolder(async (folder) => {
+    const store = await openObjectStore(`file://${folder}`);
+    const cluster = await startCluster(t, store, { settings: { 'recovery.point.retention.ms': 15_000 } });
+    for (const topic of ['orders', 'other']) {
+      await done(cluster, `topic create ${topic} --partitions 1 ${TIERED}`);
+      await done(cluster, `produce ${topic}`, 'a\n');
+      await upload(partitionOf(cluster, topic), 1);
+    }
+    const { topicId } = partitionOf(cluster, 'orders');
+    const points = async (): Promise<{ topics: number }[]> =>
+      JSON.parse((await runInProcess(['cluster', 'points', '--from', folder, '--json'])).stdout || '{}').points ?? [];
+    // The newest point is replaced at once.
+    await eventually(async () => (await points()).slice(0, -2).some(({ topics }) => topics === 2), 'a kept point');
+    await done(cluster, 'topic delete orders');
+    await eventually(async () => (await points()).at(-1)?.topics === 1, 'a point without the topic');
+    await cluster.stop();
+
+    const reader = await startCluster(t, memoryStore());
+    const point = `--point ${await lastPointWith(store, topicId)}`;
+    const named = await run(reader, `restore orders --from ${folder}`);
+    assert.deepEqual([named.code, named.stderr.includes(point)], [1, true], named.stderr);
+    assert.doesNotMatch(await done(reader, `restore --from ${folder}`), /orders/);
+    await done(reader, `restore orders --from ${folder} ${point}`);
+    assert.equal(await done(reader, 'consume orders'), 'a\n');
   }));

@@ -46,7 +46,7 @@ test('the restore of a backup that ends with a long gap can be repeated', (t) =>
     await done(cluster, `backup saved --to ${folder}`);
     await done(cluster, 'produce saved', 'deleted\n'.repeat(200));
     await done(cluster, 'topic delete-records saved --before-offset 201 --yes');
-    await done(cluster, `backup saved --to ${folder}`);
+    await done(cluster, `backup saved --to ${folder} --accept-gaps *`);
     await done(cluster, `restore saved --from ${folder} --as copy`);
     await done(cluster, `restore saved --from ${folder} --as copy`);
   }));

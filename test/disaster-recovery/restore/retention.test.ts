@@ -5,10 +5,14 @@ import {
   decodeMetadataSnapshot,
   encodeMetadataSnapshot,
 } from '../../../src/disaster-recovery/format/metadata-snapshot.ts';
+import { planCluster } from '../../../src/disaster-recovery/restore/plan-cluster.ts';
+import { surveySource } from '../../../src/disaster-recovery/source/source-survey.ts';
+import { MetadataState } from '../../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore } from '../../../src/object-store/index.ts';
 import { keptRetention } from '../../../src/recovery-points/index.ts';
 import { eventually } from '../../support/patience.ts';
 import { withFolder } from '../../support/process.ts';
+import { partitionOf, savedEnd, upload } from '../disasters.ts';
 import { done, type LostCluster, run, startCluster } from '../lab.ts';
 
 const TIERED = 'remote.storage.enable';
@@ -180,3 +184,29 @@ test('a restore leaves the settings of a topic that its owner created without li
     const kept = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '5000' };
     assert.deepEqual(await restoreInto('interrupted', { ...unlimited, ...kept }), kept);
   }));
+
+test('a cluster restore keeps the records that a long outage has aged, and changes nothing after a short one', async (t) => {
+  const store = memoryStore();
+  const lost = await startCluster(t, store);
+  const days = (count: number): number => count * 86_400_000;
+  await done(lost, `topic create orders --partitions 1 --config ${TIERED}=true --config retention.ms=${days(7)}`);
+  await done(lost, 'produce orders --format json', `{"value":"x","timestamp":${Date.now() - days(6.9)}}\n`);
+  await upload(partitionOf(lost, 'orders'), 1);
+  await savedEnd(store, 'orders', 0, 1);
+  const { clusterId } = lost.servers[0]!.parts.node.metadata;
+  await lost.stop();
+  const survey = await surveySource(store, { clusterId, point: '', schemaTopic: '', damaged: new Map() });
+  const target = { state: new MetadataState(), schemaTopic: '', defaults: DEFAULTS, otherRestores: 0 };
+  const after = (count: number) => {
+    const { topics, findings } = planCluster(survey, { ...target, nowMs: Date.now() + days(count) });
+    const retentionMs = Number(topics.find(({ name }) => name === 'orders')!.configs.get('retention.ms'));
+    return [Math.round(retentionMs / days(1)), findings.some(({ text }) => text.includes('lets them expire'))];
+  };
+  assert.deepEqual(
+    [after(0.5), after(30)],
+    [
+      [7, false],
+      [44, true],
+    ],
+  );
+});

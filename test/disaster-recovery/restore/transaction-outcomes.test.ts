@@ -192,7 +192,7 @@ test('a read ends with a segment that lists an aborted transaction whose marker 
     const backUp = async (startOffset: number, endOffset: number): Promise<void> => {
       await eventually(() => partitionOf(source, 'orders').status.highWatermark === endOffset, 'the marker');
       await done(source, `topic delete-records orders --before-offset ${startOffset} --yes`);
-      await done(source, `backup orders --to ${folder}`);
+      await done(source, `backup orders --to ${folder} --accept-gaps *`);
     };
     await write(p!, 'aborted');
     await done(source, 'produce orders', 'plain\n');

@@ -1,14 +1,16 @@
 import { BackupError, BackupPoints, planPrune, prune } from '../../../backup/index.ts';
-import { bytesText } from '../../../base/index.ts';
+import { bytesText, counted, listed } from '../../../base/index.ts';
+import type { ObjectStore } from '../../../object-store/index.ts';
 import type { Finding } from '../../../recovery-points/index.ts';
 import { CommandError } from '../../failure.ts';
 import { printRecords, report } from '../../output/output.ts';
 import { confirm } from '../link/link-options.ts';
-import { conclude, type StoreOptions, withBackup } from './backup-session.ts';
+import { alone, conclude, type StoreOptions, withBackup } from './backup-session.ts';
 
 interface PruneOptions extends StoreOptions {
   readonly from: string;
   readonly keep: number;
+  readonly keepDeleted?: boolean;
   readonly parallel: number;
   readonly dryRun?: boolean;
   readonly yes?: boolean;
@@ -41,16 +43,22 @@ export function listPoints(options: StoreOptions & { readonly from: string }): P
 }
 
 export function prunePoints(options: PruneOptions): Promise<void> {
-  const { from, keep, parallel, dryRun = false } = options;
+  const { from, dryRun = false } = options;
   return withBackup(from, options, 'write', async (store, signal) => {
-    const plan = await planPrune(store, { keep, parallel, signal });
-    const { points, bytes, findings } = plan;
-    conclude(findings);
-    const what = `${points.length} recovery ${points.length === 1 ? 'point' : 'points'} and ${bytesText(bytes)}`;
-    if (!dryRun) {
-      await confirm(`Delete ${what} in ${store.description}?`, options);
-      await prune(store, plan, signal);
-    }
-    report(options.output, { points, bytes, dryRun }, `${dryRun ? 'would delete' : 'deleted'} ${what}`);
+    const run = async (target: ObjectStore): Promise<void> => {
+      const plan = await planPrune(target, { ...options, signal });
+      const { points, topics, bytes, findings } = plan;
+      conclude(findings);
+      const including = topics.length === 0 ? '' : `, including the deleted ${listed(topics)}`;
+      const what = `${counted(points.length, 'recovery point')} and ${bytesText(bytes)}${including}`;
+      if (!dryRun) {
+        await confirm(`Delete ${what} in ${store.description}?`, options);
+        await prune(plan, signal);
+      }
+      report(options.output, { points, topics, bytes, dryRun }, `${dryRun ? 'would delete' : 'deleted'} ${what}`);
+    };
+    // A lock would create the folder of a mistyped location.
+    const changesNothing = dryRun || (await new BackupPoints(store).ids()).length === 0;
+    await (changesNothing ? run(store) : alone(store, signal, run));
   });
 }

@@ -1,4 +1,13 @@
-import { BackupError, type BucketAccess, LocationError, openBackup, openSource } from '../../../backup/index.ts';
+import { hostname } from 'node:os';
+import {
+  BackupError,
+  type BucketAccess,
+  LocationError,
+  openBackup,
+  openSource,
+  withLock,
+} from '../../../backup/index.ts';
+import { systemClock, systemErrorCode, systemRandom } from '../../../base/index.ts';
 import { KafkaClient } from '../../../client/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../../object-store/index.ts';
 import { type Finding, verdictOf } from '../../../recovery-points/index.ts';
@@ -79,12 +88,36 @@ export async function withBackup<Result>(
   }
 }
 
+/** Runs `work` while no other command writes to the backup. */
+export function alone<Result>(
+  store: ObjectStore,
+  signal: AbortSignal,
+  work: (locked: ObjectStore) => Promise<Result>,
+): Promise<Result> {
+  const holder = `process ${process.pid} on ${hostname()}`;
+  return withLock(store, { holder, hasEnded, clock: systemClock, random: systemRandom, signal, onNote: note }, work);
+}
+
+function hasEnded(holder: string): boolean {
+  const [, pid, host] = /^process ([1-9]\d*) on (.*)$/.exec(holder) ?? [];
+  try {
+    // The signal 0 only asks whether the process exists.
+    if (host === hostname()) process.kill(Number(pid), 0);
+    return false;
+  } catch (error) {
+    return systemErrorCode(error) === 'ESRCH';
+  }
+}
+
 /** The options with which a command reads the recovery point `point`, of a backup or of a cluster. */
 export function atPoint(store: ObjectStore, point: string | undefined) {
   // Loaded late, since a backup does not need it.
-  const findTiered = async (findings: Finding[]) =>
-    (await import('../../../disaster-recovery/index.ts')).findTieredTopics(store, point, findings);
-  return { point, findTiered };
+  const load = () => import('../../../disaster-recovery/index.ts');
+  return {
+    point,
+    findTiered: async (findings: Finding[]) => (await load()).findTieredTopics(store, point, findings),
+    lastPointWith: async (topicId: string) => (await load()).lastPointWith(store, topicId),
+  };
 }
 
 /** Prints the findings, and fails the command unless their verdict is `complete`. */

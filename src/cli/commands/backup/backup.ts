@@ -7,12 +7,12 @@ import {
   type VerifiedPartition,
   verifyBackup,
 } from '../../../backup/index.ts';
-import { bytesText, systemClock, systemRandom } from '../../../base/index.ts';
+import { bytesText, namePattern, systemClock, systemRandom } from '../../../base/index.ts';
 import { wholeNumber } from '../../arguments.ts';
 import { UsageError } from '../../failure.ts';
 import { note, printJson, printRecords, printTable } from '../../output/output.ts';
 import { listPoints, prunePoints } from './backup-points.ts';
-import { atPoint, clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
+import { alone, atPoint, clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
 import { withProgress } from './transfer-line.ts';
 
 const PARALLEL = 4;
@@ -26,6 +26,11 @@ const POINT = [
   '--point <id>',
   'a recovery point, as "chronik backup points" or "chronik cluster points" shows; default: the newest',
 ] as const;
+const ACCEPT_GAPS = [
+  '--accept-gaps <topics>',
+  'do not fail if these topics deleted records before they were saved; separated by commas, * for any text',
+  names,
+] as const;
 
 const PLACES = `
 FOLDER is a folder of this machine, or s3://BUCKET/PREFIX with the settings of the store behind it, such as
@@ -36,13 +41,16 @@ interface BackupOptions extends StoreOptions {
   readonly to?: string;
   readonly all?: boolean;
   readonly newCluster?: boolean;
-  readonly groups?: readonly string[];
+  /** False: --no-groups. */
+  readonly groups?: readonly string[] | false;
+  readonly acceptGaps?: readonly string[];
   readonly parallel: number;
 }
 
 interface SourceOptions extends StoreOptions {
   readonly from: string;
   readonly point?: string;
+  readonly acceptGaps?: readonly string[];
   readonly parallel: number;
 }
 
@@ -53,12 +61,11 @@ export function addBackupCommands(program: Command): void {
     .argument('[topic...]', 'topics to copy')
     .description('copy topics to a folder or bucket: records, offsets, transactions, settings')
     .option('--to <folder>', 'location of the backup, new or existing')
-    .option('--all', 'all topics but internal ones')
-    .option('-g, --groups <list>', 'the committed offsets of these groups too, separated by commas', names)
-    .option(
-      '--new-cluster',
-      'confirm that this cluster replaces another one whose topics of these names are in the backup',
-    )
+    .option('--all', 'all topics but internal ones, with the offsets of all their groups')
+    .option('-g, --groups <list>', 'the committed offsets of just these groups, separated by commas', names)
+    .option('--no-groups', 'without the offsets of groups, also with --all')
+    .option(...ACCEPT_GAPS)
+    .option('--new-cluster', 'confirm that this cluster replaces the one that has made the backup so far')
     .option('--parallel <count>', 'partitions at a time; each takes about 40 MB of memory', parallel, PARALLEL)
     .option(...INSTANCE_ROLE)
     .addHelpText(
@@ -70,15 +77,16 @@ Examples:
   chronik backup verify --from s3://backups/kafka
   chronik restore orders --from /mnt/backup --as orders-of-monday
 
-A repeated backup adds what is new, and keeps what the topic has deleted since. A compacted topic is copied anew when compaction has
-removed records that the backup never saw. An interrupted backup continues. Works with any broker that speaks the Kafka protocol.
-Each run ends with a recovery point, which stays until "chronik backup prune" deletes it.
+A repeated backup adds what is new. A compacted topic is read again, and copied anew when compaction has removed records.
+An interrupted backup continues. Works with any broker that speaks the Kafka protocol.
+Each run ends with a recovery point. Points, and what the topic has deleted since, stay until "chronik backup prune" deletes them.
 ${PLACES}`,
     )
     .action((topics: string[], _: unknown, command: Command) => backUpTopics(topics, command.optsWithGlobals()));
 
   source(backup.command('verify').argument('[topic...]', 'only these topics'))
     .description('read a whole backup and check it: no server is needed')
+    .option(...ACCEPT_GAPS)
     .addHelpText(
       'after',
       `
@@ -106,9 +114,10 @@ ${PLACES}`,
 
   backup
     .command('prune')
-    .description('delete old recovery points, and the objects that no other point needs')
+    .description('delete old recovery points, and the records and topics that were deleted before the others')
     .requiredOption('--from <folder>', 'location of the backup')
     .requiredOption('--keep <count>', 'how many of the newest points stay', wholeNumber(1))
+    .option('--keep-deleted', 'keep deleted records and topics, as for an archive')
     .option('--dry-run', 'only show what would be deleted')
     .option('-y, --yes', 'do not ask first')
     .option(...INSTANCE_ROLE)
@@ -135,25 +144,33 @@ function names(text: string): string[] {
   return [...new Set(found)];
 }
 
+function acceptedGaps({ acceptGaps = [] }: Pick<SourceOptions, 'acceptGaps'>): (topic: string) => boolean {
+  const tests = acceptGaps.map((pattern) => namePattern(pattern));
+  return (topic) => tests.some((matches) => matches(topic));
+}
+
 async function backUpTopics(topics: readonly string[], options: BackupOptions): Promise<void> {
-  const { to, all = false, groups = [], parallel } = options;
+  const { to, all = false, groups = all ? null : [], parallel } = options;
   if (to === undefined)
     throw new UsageError('say where the backup is to be, with --to FOLDER or --to s3://BUCKET/PREFIX');
   if (all === topics.length > 0) throw new UsageError('name topics, or copy all with --all');
   const transfer = new Transfer();
   const result = await withBackup(to, options, 'write', (store, signal) =>
-    withProgress('copied', transfer, () =>
-      backUp(clientsOf(options), store, {
-        topics: all ? null : topics,
-        groups,
-        newCluster: options.newCluster,
-        parallel,
-        clock: systemClock,
-        random: systemRandom,
-        onNote: note,
-        signal,
-        transfer,
-      }),
+    alone(store, signal, (locked) =>
+      withProgress('copied', transfer, () =>
+        backUp(clientsOf(options), locked, {
+          topics: all ? null : topics,
+          groups: groups === false ? [] : groups,
+          acceptsGaps: acceptedGaps(options),
+          newCluster: options.newCluster,
+          parallel,
+          clock: systemClock,
+          random: systemRandom,
+          onNote: note,
+          signal,
+          transfer,
+        }),
+      ),
     ),
   );
   if (options.output === 'json') printJson(result);
@@ -208,6 +225,7 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
         ...atPoint(store, options.point),
         onNote: note,
         onDamage: (text) => damage.push(text),
+        acceptsGaps: acceptedGaps(options),
         signal,
         transfer,
       }),
@@ -215,15 +233,15 @@ async function verify(topics: readonly string[], options: SourceOptions): Promis
   );
   if (options.output === 'json') printJson(partitions);
   else printVerified(partitions);
-  const problems = partitions.flatMap(({ error, uncopiedOffsets, topic, partition }) => {
+  const problems = partitions.flatMap(({ error, uncopiedOffsets, missed, topic, partition }) => {
     const unfinished = `the last backup of ${topic}-${partition} has not finished, and lacks ${uncopiedOffsets} offsets at the end: repeat it`;
-    return error !== null ? [error] : uncopiedOffsets > 0 ? [unfinished] : [];
+    return error !== null ? [error] : uncopiedOffsets > 0 ? [unfinished] : (missed ?? []);
   });
   conclude([...damage, ...problems].map((text) => ({ severity: 'damage', text })));
 }
 
-function stateOf({ error, uncopiedOffsets }: VerifiedPartition): string {
-  return error !== null ? 'damaged' : uncopiedOffsets > 0 ? 'incomplete' : 'ok';
+function stateOf({ error, uncopiedOffsets, missed }: VerifiedPartition): string {
+  return error !== null ? 'damaged' : uncopiedOffsets > 0 || missed !== null ? 'incomplete' : 'ok';
 }
 
 function printVerified(partitions: readonly VerifiedPartition[]): void {

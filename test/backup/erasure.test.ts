@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { planPrune, prune, Transfer, verifyBackup } from '../../src/backup/index.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { keysOf, keysUnder } from '../disaster-recovery/disasters.ts';
+import { done, run, startCluster } from '../disaster-recovery/lab.ts';
+import { eventually } from '../support/patience.ts';
+import { withFolder } from '../support/process.ts';
+import { backupsOf } from './support.ts';
+
+/** The topic has the value `secret` for the key a, and then `kept` for b. Both are in one segment of the backup. */
+async function saved(t: TestContext, policy: string) {
+  const settings = { 'log.cleaner.backoff.ms': 20, 'log.retention.check.interval.ms': 20 };
+  const cluster = await startCluster(t, memoryStore(), { settings });
+  const store = memoryStore();
+  const backups = backupsOf(t, cluster, store, 'orders');
+  const common = { parallel: 1, signal: t.signal };
+  const save = async () => assert.deepEqual((await backups.save({ topics: null, groups: null })).findings, []);
+  await done(cluster, `topic create orders --partitions 1 --config cleanup.policy=${policy}`);
+  await done(cluster, 'topic create other --partitions 1');
+  await done(cluster, 'produce orders --key a', 'secret\n');
+  await done(cluster, 'produce orders --key b', 'kept\n');
+  await done(cluster, 'group reset-offsets billing --topic orders --to-latest');
+  await save();
+  const plan = (keep: number, keepDeleted = false) => planPrune(store, { ...common, keep, keepDeleted });
+  return {
+    cluster,
+    store,
+    save,
+    plan,
+    prune: async (keep: number, keepDeleted = false) => prune(await plan(keep, keepDeleted), t.signal),
+    async compact(): Promise<void> {
+      await done(cluster, 'config set topic:orders cleanup.policy=compact max.compaction.lag.ms=20');
+      await eventually(async () => !(await done(cluster, 'consume orders')).includes('secret'), 'the compaction');
+    },
+    async hasSecret(): Promise<boolean> {
+      const objects = await Promise.all((await keysUnder(store)).map((key) => store.get(key)));
+      return objects.some((bytes) => bytes.includes('secret'));
+    },
+    async verify(): Promise<void> {
+      const checked = await verifyBackup(store, { ...common, topics: null, transfer: new Transfer() });
+      for (const { error, missed } of checked) assert.deepEqual([error, missed], [null, null]);
+    },
+    async restored(): Promise<string> {
+      assert.deepEqual((await backups.restore({ withoutDeleted: false })).findings, []);
+      const contents = await done(cluster, 'consume copy --format %o=%v,');
+      await done(cluster, 'topic delete copy');
+      return contents;
+    },
+  };
+}
+
+for (const [policy, value] of [
+  ['compact', 'none'],
+  ['compact', 'new'],
+  ['delete', 'new'],
+]) {
+  test(`a value that compaction has replaced with ${value} leaves a pruned backup, if the policy was ${policy}`, async (t) => {
+    const backup = await saved(t, policy!);
+    await done(backup.cluster, 'produce orders --key a --null none', `${value}\n`);
+    // This run has all records, so no later one meets a gap in new ones.
+    await backup.save();
+    await backup.compact();
+    await backup.save();
+    await backup.prune(2);
+    assert.equal(await backup.hasSecret(), true);
+    await backup.prune(1);
+    assert.equal(await backup.hasSecret(), false);
+    const objects = await keysOf(backup.store, /segments/);
+    await backup.save();
+    assert.deepEqual(await keysOf(backup.store, /segments/), objects);
+    await backup.verify();
+    assert.match(await backup.restored(), /^1=kept,2=/);
+  });
+}
+
+for (const steps of [3, 4, 5, 6]) {
+  test(`deleted records leave a backup with the last point that had them, also if a prune ends after ${steps} steps`, async (t) => {
+    const backup = await saved(t, 'delete');
+    await done(backup.cluster, 'topic delete-records orders --before-offset 1 --yes');
+    await backup.save();
+    await backup.prune(2);
+    await backup.prune(1, true);
+    assert.equal(await backup.restored(), '0=secret,1=kept,');
+    const plan = await backup.plan(1);
+    await prune({ ...plan, steps: plan.steps.slice(0, steps) }, t.signal);
+    await backup.verify();
+    await done(backup.cluster, 'produce orders', 'later\n');
+    await backup.save();
+    await backup.prune(2);
+    assert.deepEqual([await backup.hasSecret(), await keysOf(backup.store, /trimming/)], [false, []]);
+    assert.equal(await backup.restored(), '1=kept,2=later,');
+  });
+}
+
+for (const isCreatedAgain of [false, true]) {
+  test(`a topic that was deleted${isCreatedAgain ? ' and created again' : ''} leaves a pruned backup`, async (t) => {
+    const backup = await saved(t, 'delete');
+    await done(backup.cluster, 'topic delete orders');
+    if (isCreatedAgain) await done(backup.cluster, 'topic create orders --partitions 1');
+    await backup.save();
+    await backup.prune(2);
+    await backup.prune(1, true);
+    assert.deepEqual([await backup.hasSecret(), (await backup.plan(1)).topics], [true, ['orders']]);
+    await backup.prune(1);
+    assert.deepEqual([await backup.hasSecret(), await keysOf(backup.store, /^groups/)], [false, []]);
+    await backup.verify();
+    for (const keepDeleted of [false, true]) assert.deepEqual((await backup.plan(1, keepDeleted)).findings, []);
+    await backup.save();
+    await backup.verify();
+  });
+}
+
+test('a run that has missed deleted records fails, and so does a check until they are pruned', (t) =>
+  withFolder(async (folder) => {
+    const cluster = await startCluster(t, memoryStore());
+    const [backUp, verify] = [`backup orders --to ${folder}`, `backup verify --from ${folder}`];
+    const miss = async (offset: number): Promise<void> => {
+      await done(cluster, 'produce orders', 'x\n');
+      await done(cluster, `topic delete-records orders --before-offset ${offset + 1} --yes`);
+    };
+    await done(cluster, 'topic create orders --partitions 1');
+    await miss(0);
+    await done(cluster, 'produce orders', 'x\n');
+    await done(cluster, backUp);
+    await miss(2);
+    for (const line of [backUp, verify]) {
+      const { code, stderr } = await run(cluster, line);
+      assert.deepEqual([code, /orders-0 had deleted the offsets 2 to 2/.test(stderr)], [1, true], stderr);
+    }
+    assert.match((await run(cluster, `${verify} --accept-gaps other`)).stdout, /incomplete/);
+    await miss(3);
+    for (const line of [backUp, verify]) await done(cluster, `${line} --accept-gaps ord*`);
+    await done(cluster, `backup prune --from ${folder} --keep 1 --yes`);
+    await done(cluster, verify);
+  }));
