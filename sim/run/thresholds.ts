@@ -45,4 +45,6 @@ export const THRESHOLDS: Readonly<Record<Exclude<keyof Limits, ScriptedLimit>, r
   mergedObjectsMin: [2, 3],
   uploadRoundObjectsMax: [1, 2],
   objectRemovalBatchMax: [1],
+  walErasureDelayMs: [0, 500],
+  walErasureIntervalMs: [1_000, 5_000],
 };

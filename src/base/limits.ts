@@ -12,6 +12,10 @@ export const DEFAULT_LIMITS = {
   walCommitFramesMax: 16_384,
   /** Owners of WAL frames that are notified in a short turn of the event loop. A new topic can have thousands, which then elect leaders and commit. */
   walOwnersPerTurn: 32,
+  /** Time from a deletion until the WAL's copies of the records are erased, so that related deletions share the work. */
+  walErasureDelayMs: 30_000,
+  /** Least time between two such erasures, each of which costs a checkpoint and a write of the whole WAL. */
+  walErasureIntervalMs: 600_000,
   /** Places of evicted entries at the front of a memory tail. With more, its array is copied once half of it is free. */
   tailFreePlacesMax: 1024,
   /** Logs that compaction prepares together, because a checkpoint must follow before any of them is compacted. */

@@ -13,7 +13,7 @@ import type { InstallImage } from './snapshot/snapshot-manifest.ts';
 import { emptyLogImage, type LogImage } from './state/log-image.ts';
 import { LogError, type LogId, type LogSettings, type Offset } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
-import { FLAG_CACHING, FLAG_KEPT, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
+import { deletesRecords, FLAG_CACHING, FLAG_KEPT, FLAG_REQUESTED, type Frame, FrameType } from './wal/wal-format.ts';
 import { type ReplayEnd, type ReplayTarget, replayWal } from './wal/wal-replay.ts';
 import type { WalSlots } from './wal/wal-slots.ts';
 
@@ -27,6 +27,8 @@ const LOAD_COST_OF_LOG = 32;
 export class LogReplay implements ReplayTarget {
   /** Logs that were deleted after the checkpoint. */
   readonly removed: { readonly log: UnifiedLog; readonly isKept: boolean }[] = [];
+  /** Whether a replayed frame has deleted or replaced records. */
+  hasDeletion = false;
   readonly #context: LogContext;
   readonly #settings: LogSettings;
   readonly #logs: LogRegistry;
@@ -103,6 +105,7 @@ export class LogReplay implements ReplayTarget {
   }
 
   onFrame(frame: Frame, generation: number): Promise<void> | undefined {
+    this.hasDeletion ||= deletesRecords(frame.type);
     if (frame.type === FrameType.Create) {
       this.#create(frame);
       return undefined;

@@ -10,6 +10,7 @@ import { PendingOperations } from './disk/pending-operations.ts';
 import { READ_BYTES_MAX, ReadBuffers } from './disk/read-buffers.ts';
 import { DiskSpace } from './disk-space.ts';
 import { NoteItem } from './entries/log-items.ts';
+import { unlessFull } from './errors.ts';
 import { KeptFolders } from './kept-folders.ts';
 import { LogFolders } from './log-folders.ts';
 import { LogRegistry } from './log-registry.ts';
@@ -40,6 +41,7 @@ import { FLAG_KEPT, SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-replay.ts';
 import { WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
+import { WalErasure } from './wal-erasure.ts';
 import { WalFolder } from './wal-folder/wal-folder.ts';
 
 /** Chunks of 1 MiB: as many sequential readers of old data find their next piece in memory. */
@@ -85,6 +87,8 @@ class NodeLogManager implements LogManager {
   #lock: DiskLock | undefined;
   #queue!: FrameQueue;
   #flusher!: Flusher;
+  /** Undefined until the replay is done, and without a write-ahead log. */
+  #erasure: WalErasure | undefined;
   /** Undefined until the replay is done. */
   #periodicTasks: PeriodicTasks | undefined;
   readonly #ownSettings = async (): Promise<SettingsOf> => (id) => this.#opened.get(logKey(id))?.segments.settings;
@@ -249,6 +253,7 @@ class NodeLogManager implements LogManager {
       const progress = (): number => this.#queue.nextSequence + this.metrics.checkpointCount;
       this.#walFolder.watch(progress, (error) => this.#onFatal(error));
     } catch (error) {
+      await this.#erasure?.stop();
       await this.#release();
       throw error;
     }
@@ -387,7 +392,7 @@ class NodeLogManager implements LogManager {
     this.#closed = true;
     this.background.close();
     this.space.stop();
-    await this.#periodicTasks?.stop();
+    await Promise.all([this.#periodicTasks?.stop(), this.#erasure?.stop()]);
     this.#removals.stop();
     this.#context.writeCache.flush();
     this.#flusher.carrySmallRests();
@@ -410,7 +415,8 @@ class NodeLogManager implements LogManager {
   }
 
   async #recover(): Promise<void> {
-    this.#found = await recoverLogs({
+    let wal!: WriteAheadLog;
+    const { ids, hasDeletion } = await recoverLogs({
       options: this.#options,
       context: this.#context,
       checkpoints: this.#checkpoints,
@@ -421,11 +427,29 @@ class NodeLogManager implements LogManager {
       kept: this.#kept,
       producerExpirationMs: this.#maintenanceSettings().producerExpirationMs,
       startWriting: (salt, end) => {
-        this.#queue = this.#startWal(salt, end);
+        wal = this.#startWal(salt, end);
+        this.#queue = wal;
         this.#flusher = this.#startFlusher(salt);
         return this.#flusher;
       },
     });
+    this.#found = ids;
+    this.#erasure = this.#startErasure(wal, hasDeletion);
+  }
+
+  #startErasure(wal: WriteAheadLog, hasReplayedDeletion: boolean): WalErasure {
+    const { clock, logger, limits, writer, onFatal } = this.#context;
+    const flusher = this.#flusher;
+    const flush = async (log: UnifiedLog): Promise<void> => {
+      if (log.failure !== undefined) return;
+      await this.#periodicTasks?.guard(log, 'a flush', () =>
+        flusher.maintain(log, () => unlessFull(writer.flush(log))),
+      );
+    };
+    const lane = this.background.lane('removal', { isUrgent: () => this.#isUrgent });
+    const slotBytes = this.#options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes;
+    const parts = { wal, slots: this.#slots, slotBytes, flusher, flush, logs: this.#logs.byNumber, space: this.space };
+    return new WalErasure({ clock, logger, limits, lane, onFatal, ...parts }, hasReplayedDeletion);
   }
 
   #startVolatile(): void {
@@ -453,6 +477,7 @@ class NodeLogManager implements LogManager {
       shouldGather: () => smallBatches.isDirect,
       onDiskFull: (error) => this.space.noteFull(error, this.#options.walDisk?.description),
       onCommitted: this.#options.yieldsToCommits ? (...commit) => this.background.noteCommit(...commit) : undefined,
+      onDeletion: () => this.#erasure?.noteDeletion(),
       onRotated: () => this.#flusher.onWalRotated(),
       onFatal: (error) => this.#onFatal(error),
     });

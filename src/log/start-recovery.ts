@@ -30,8 +30,10 @@ interface RecoveryParts {
   readonly startWriting: (salt: Buffer, end: ReplayEnd) => Flusher;
 }
 
-/** Rebuilds a node's logs from the checkpoint and the write-ahead log, and removes stray folders. Returns their ids. */
-export async function recoverLogs(parts: RecoveryParts): Promise<LogId[]> {
+/** Rebuilds a node's logs from the checkpoint and the write-ahead log, and removes stray folders. */
+export async function recoverLogs(
+  parts: RecoveryParts,
+): Promise<{ readonly ids: LogId[]; readonly hasDeletion: boolean }> {
   const { options, context, checkpoints, walFolder, slots, registry } = parts;
   const { disk, clock, random, logger, defaultSettings } = options;
   const startedMs = clock.monotonicMs();
@@ -91,5 +93,5 @@ export async function recoverLogs(parts: RecoveryParts): Promise<LogId[]> {
   logger.info({ logs: logs.length, tookMs, clean }, `the log in ${disk.description} is open`);
   for (const log of logs) context.onFlushable(log);
   flusher.onFound(head.generation, replay.directBytes);
-  return logs.map((log) => log.id);
+  return { ids: logs.map((log) => log.id), hasDeletion: replay.hasDeletion };
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as tick } from 'node:timers/promises';
 import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { SeededRandom } from '../../sim/world/random.ts';
+import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import { DEFAULT_LOG_SETTINGS, LogError, type LogManager, type LogSettings } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
 import type { HardState } from '../../src/raft/index.ts';
@@ -93,6 +94,7 @@ export class FollowerRun {
       onFatal,
       defaultSettings: SETTINGS,
       directSegmentWrites: () => seed % 5 !== 0,
+      limits: { ...DEFAULT_LIMITS, walErasureDelayMs: 5, walErasureIntervalMs: 20 },
       walSlotBytes: FILE_BYTES,
       walBytesMax: (seed % 2 === 0 ? 16 : 4) * FILE_BYTES,
       tailBytesMax: seed % 3 === 0 ? 1 << 22 : 1 << 18,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as tick } from 'node:timers/promises';
 import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { SeededRandom } from '../../sim/world/random.ts';
+import { DEFAULT_LIMITS } from '../../src/base/index.ts';
 import { DiskError } from '../../src/log/disk/disk.ts';
 import { DEFAULT_LOG_SETTINGS, type Disk, LogError, type LogManager, type LogSettings } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
@@ -232,6 +233,7 @@ export class RestartRun {
       random: new SeededRandom(1),
       onFatal,
       defaultSettings: settings,
+      limits: { ...DEFAULT_LIMITS, walErasureDelayMs: 5, walErasureIntervalMs: 20 },
       walSlotBytes: FILE_BYTES,
       walBytesMax: this.#walFiles * FILE_BYTES,
       tailBytesMax: 1 << 18,

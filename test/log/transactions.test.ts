@@ -23,7 +23,7 @@ const PRODUCERS = [1, 2, 3, 4, 5, 6];
 class Run {
   readonly #random: SeededRandom;
   readonly #disk: SimulatedDisk;
-  readonly #clock = new ManualClock();
+  #clock = new ManualClock();
   readonly #isCompacted: boolean;
   readonly #expires: boolean;
   readonly #settings: Partial<LogSettings>;
@@ -155,6 +155,8 @@ class Run {
     if (how === 0) await this.#manager.close();
     else if (how === 1) this.#disk.kill();
     else this.#disk.crash();
+    // The timers of the ended process must not run.
+    this.#clock = new ManualClock(this.#clock.nowMs);
     await this.#open();
   }
 

@@ -50,6 +50,13 @@ export const FrameType = {
 } as const;
 export type FrameType = (typeof FrameType)[keyof typeof FrameType];
 
+/** Whether a frame of this type can delete or replace records. */
+export function deletesRecords(type: FrameType): boolean {
+  return (
+    type === FrameType.Delete || type === FrameType.LogStart || type === FrameType.Swap || type === FrameType.Install
+  );
+}
+
 /** The entry was copied from an older WAL file; replay skips it if the log already has it. */
 export const FLAG_CARRIED = 1;
 

@@ -1,4 +1,6 @@
+import type { Lane } from '../../base/index.ts';
 import type { Disk, DiskFile } from '../disk/disk.ts';
+import { COMMIT_HEADER_BYTES } from './wal-format.ts';
 
 export const WAL_FOLDER = 'wal';
 /**
@@ -25,6 +27,8 @@ export interface WalSlot {
   generation: number;
   /** Sequence number of the first commit in it. */
   firstSequence: number;
+  /** 'blank': it has no frames. 'stale': it may have copies of deleted records, which reuse need not overwrite. */
+  content: 'blank' | 'written' | 'stale';
 }
 
 export interface WalSlotsOptions {
@@ -51,8 +55,11 @@ export class WalSlots {
   /** Position up to which the next slot may be filled by now. */
   #fillLimit = 0;
   #onFillLimit: (() => void) | undefined;
+  /** The free slot that is being overwritten. It is neither taken nor removed meanwhile. `ended` never rejects. */
+  #erasing: { readonly slot: WalSlot; readonly hurry: AbortController; readonly ended: Promise<unknown> } | undefined;
   #closed = false;
   #zeros: Buffer | undefined;
+  #erasingPiece: Buffer | undefined;
 
   constructor(options: WalSlotsOptions) {
     const slotBytes = Math.ceil(options.slotBytes / SLOT_ROUNDING_BYTES) * SLOT_ROUNDING_BYTES;
@@ -92,6 +99,7 @@ export class WalSlots {
       file,
       generation: FREE,
       firstSequence: 0,
+      content: 'written',
     };
     this.#slots.push(slot);
     this.#nextName = Math.max(this.#nextName, Number.parseInt(name, 10) + 1);
@@ -102,6 +110,7 @@ export class WalSlots {
   markUsed(slot: WalSlot, generation: number, firstSequence: number): void {
     slot.generation = generation;
     slot.firstSequence = firstSequence;
+    if (slot.content === 'blank') slot.content = 'written';
   }
 
   /**
@@ -131,9 +140,12 @@ export class WalSlots {
     firstSequence: number,
     beyondTotal: boolean,
   ): Promise<WalSlot | undefined> {
-    this.#allowFillTo(Number.POSITIVE_INFINITY);
-    await this.#preparing;
-    let slot = this.#slots.find((candidate) => candidate.generation === FREE && candidate.sizeBytes >= sizeBytes);
+    await this.finishPreparing();
+    while (this.#erasing !== undefined && this.#findFree(sizeBytes) === undefined) {
+      this.#erasing.hurry.abort();
+      await this.#erasing.ended;
+    }
+    let slot = this.#findFree(sizeBytes);
     if (slot === undefined) {
       const oversize = sizeBytes > this.#options.slotBytes;
       const isReached = this.sizeBytes + this.#options.slotBytes > this.#options.totalBytesMax;
@@ -142,6 +154,22 @@ export class WalSlots {
     }
     this.markUsed(slot, generation, firstSequence);
     return slot;
+  }
+
+  /** Prefers a slot that is not stale, so that the others can be erased. */
+  #findFree(sizeBytes: number): WalSlot | undefined {
+    const free = this.#slots.filter((slot) => this.#isFree(slot) && slot.sizeBytes >= sizeBytes);
+    return free.find(({ content }) => content !== 'stale') ?? free[0];
+  }
+
+  #isFree(slot: WalSlot): boolean {
+    return slot.generation === FREE && slot !== this.#erasing?.slot;
+  }
+
+  /** Fills the next slot without a pace. Resolves when it is complete, or has failed. */
+  async finishPreparing(): Promise<void> {
+    this.#allowFillTo(Number.POSITIVE_INFINITY);
+    await this.#preparing;
   }
 
   /**
@@ -206,8 +234,54 @@ export class WalSlots {
   /** Frees the slots below `generation`, which a durable checkpoint covers. */
   async recycleBelow(generation: number): Promise<void> {
     for (const slot of this.#slots) if (slot.generation < generation) slot.generation = FREE;
-    for (const slot of [...this.#slots])
-      if (slot.generation === FREE && this.#isDispensable(slot)) await this.#remove(slot);
+    for (const slot of [...this.#slots]) if (this.#isFree(slot) && this.#isDispensable(slot)) await this.#remove(slot);
+  }
+
+  get areBlank(): boolean {
+    return this.#slots.every(({ content }) => content === 'blank');
+  }
+
+  get hasStale(): boolean {
+    return this.#slots.some(({ content }) => content === 'stale');
+  }
+
+  markStale(): void {
+    for (const slot of this.#slots) if (slot.content === 'written') slot.content = 'stale';
+  }
+
+  /** Overwrites the stale slots that are free, until `signal` aborts. Errors: DiskError. */
+  async eraseStale(lane: Lane, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const slot = this.#slots.find(({ generation, content }) => generation === FREE && content === 'stale');
+      if (slot === undefined) return;
+      const hurry = new AbortController();
+      const erasing = this.#erase(slot, lane, AbortSignal.any([signal, hurry.signal])).finally(() => {
+        this.#erasing = undefined;
+      });
+      this.#erasing = { slot, hurry, ended: erasing.catch(() => {}) };
+      await erasing;
+    }
+  }
+
+  /** Keeps the first commit's header, which has no record. Without its generation, each start would search the file. */
+  async #erase(slot: WalSlot, lane: Lane, hurry: AbortSignal): Promise<void> {
+    const { disk, sync } = this.#options;
+    this.#erasingPiece ??= disk.allocate(URGENT_FILL_BYTES);
+    const piece = this.#erasingPiece.fill(0);
+    const file = await disk.open(slot.path, { write: true, direct: sync });
+    try {
+      await file.read(piece, 0, Math.max(disk.blockBytes, COMMIT_HEADER_BYTES), 0);
+      piece.fill(0, COMMIT_HEADER_BYTES);
+      for (let at = 0; at < slot.sizeBytes; at += piece.length) {
+        await lane.take(piece.length, hurry);
+        await file.write(piece, 0, Math.min(piece.length, slot.sizeBytes - at), at);
+        piece.fill(0, 0, COMMIT_HEADER_BYTES);
+      }
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    slot.content = 'blank';
   }
 
   /**
@@ -265,6 +339,7 @@ export class WalSlots {
       file: await this.#open(name, true),
       generation: FREE,
       firstSequence: 0,
+      content: 'blank',
     };
     this.#slots.push(slot);
     return slot;

@@ -1,4 +1,5 @@
 import { type Clock, FairSteps, type Limits, type Timer } from '../../base/index.ts';
+import { EntryKind } from '../../raft/index.ts';
 import { BlockWriter } from '../disk/block-writer.ts';
 import { type Disk, isNoRoom } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
@@ -8,6 +9,7 @@ import {
   alignCommit,
   COMMIT_ALIGNMENT_BYTES,
   COMMIT_HEADER_BYTES,
+  deletesRecords,
   encodeCommitHead,
   FRAME_BYTES,
   type Frame,
@@ -27,6 +29,11 @@ const GATHER_SHARE = 0.9;
 const RESERVED_BYTES_MAX = 64 << 10;
 const RESERVED_SHARE = 1 / 16;
 const PADDING = Buffer.alloc(COMMIT_ALIGNMENT_BYTES);
+/** Causes a commit, and nothing else: a replay skips the frames of logs that it does not know. */
+const EMPTY_FRAME: Frame = {
+  ...{ type: FrameType.HardState, kind: EntryKind.NoOp, flags: 0, logNumber: 0xffff_ffff },
+  ...{ payload: undefined, payloadCrc: 0, index: 0, term: 0, extra: 0 },
+};
 
 /** Receives completion callbacks for its frames. */
 export interface WalOwner {
@@ -83,6 +90,8 @@ export interface WalOptions {
   readonly onDiskFull: (error: LogError) => void;
   /** Called after each commit, with its bytes and time, both including direct writes. */
   readonly onCommitted?: ((bytes: number, tookMs: number) => void) | undefined;
+  /** Called when a frame that deletes or replaces records is durable. */
+  readonly onDeletion: () => void;
   /** Called after each switch to another WAL file. */
   readonly onRotated: () => void;
   /** Called after a failed write or sync that must stop the node. */
@@ -152,6 +161,7 @@ export class WriteAheadLog implements FrameQueue {
   #sequence: number;
   #failure: LogError | undefined;
   #idle: (() => void)[] = [];
+  #mayLeaveFile = false;
   /** Set while the owners of a commit are notified in turns. */
   #notifying: Promise<void> | undefined;
 
@@ -199,6 +209,22 @@ export class WriteAheadLog implements FrameQueue {
   async drained(): Promise<void> {
     if (this.#delay !== undefined) this.#start();
     if (this.#running) await new Promise<void>((resolve) => this.#idle.push(resolve));
+  }
+
+  /**
+   * Goes on in another file if the present one is stale, unless none is to be had at once. Resolves when everything
+   * pushed so far is durable. Errors: LogError.
+   */
+  leaveStaleFile(): Promise<void> {
+    this.#mayLeaveFile = this.#slot?.content === 'stale';
+    return new Promise((resolve, reject) => {
+      const onItemsFailed: WalOwner['onItemsFailed'] = (_, error) => reject(error);
+      this.push({
+        ...EMPTY_FRAME,
+        generation: 0,
+        owner: { onItemDurable() {}, onCommitDurable: resolve, onItemsFailed },
+      });
+    });
   }
 
   #start(): void {
@@ -319,7 +345,8 @@ export class WriteAheadLog implements FrameQueue {
       }
       const aligned = alignCommit(bytes);
       if (aligned > bytes) parts.push(PADDING.subarray(0, aligned - bytes));
-      if (this.#freeBytes(items.some(freesSpace)) < aligned) await this.#rotate(aligned);
+      const isFull = this.#freeBytes(items.some(freesSpace)) < aligned;
+      if (isFull || this.#mayLeaveFile) await this.#rotate(aligned, isFull);
       const slot = this.#slot!;
       const { salt, slots } = this.#options;
       const headBytes = encodeCommitHead(this.#head, frames, slot.generation, this.#sequence, salt, slots.syncsWrites);
@@ -336,6 +363,7 @@ export class WriteAheadLog implements FrameQueue {
       this.#pace.note(items);
       this.#options.onCommitted?.(this.#writingBytes, clock.monotonicMs() - beganMs);
       for (const item of items) item.generation = slot.generation;
+      if (items.some(({ type }) => deletesRecords(type))) this.#options.onDeletion();
       return undefined;
     } catch (error) {
       return await this.#toLogError(error);
@@ -350,14 +378,16 @@ export class WriteAheadLog implements FrameQueue {
     return sizeBytes - this.#position - reservedBytes;
   }
 
-  async #rotate(sizeBytes: number): Promise<void> {
+  async #rotate(sizeBytes: number, isNeeded: boolean): Promise<void> {
     const { slots, makeRoom, onRotated } = this.#options;
+    this.#mayLeaveFile = false;
     let slot = await slots.take(sizeBytes, this.#generation + 1, this.#sequence, false).catch((error: unknown) => {
       // A quota does not show in the free space.
       if (isNoRoom(error)) return undefined;
       throw error;
     });
     if (slot === undefined) {
+      if (!isNeeded) return;
       await makeRoom();
       // All files may be held by entries that wait for a majority, which may in turn wait for this commit:
       // exceed the limit.
