@@ -34,6 +34,8 @@ const RANDOM_PRODUCER_IDS = { first: 2 ** 41, count: 2 ** 45 };
 interface GuardedReassignOptions extends ReassignOptions {
   /** Called when no other change of the partition is in progress. False refuses the move. */
   readonly onlyIf?: (move: PartitionMove) => boolean;
+  /** Called likewise, for a valid move. Returns why it is refused. */
+  readonly refusalOf?: (move: PartitionMove) => string | undefined;
 }
 
 export interface TopicControllerOptions {
@@ -227,13 +229,21 @@ export class TopicController implements TopicChanges {
 
   async #reassignOne(
     move: PartitionMove,
-    { allowReplicationFactorChange = true, isPlanned = false, keepsPlacements, onlyIf }: GuardedReassignOptions,
+    {
+      allowReplicationFactorChange = true,
+      isPlanned = false,
+      keepsPlacements,
+      onlyIf,
+      refusalOf,
+    }: GuardedReassignOptions,
   ): Promise<PartitionOutcome> {
     const { topic, partition } = move;
     try {
       if (onlyIf?.(move) === false) throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has changed.`);
       const { state } = this.#metadata;
       const event = planReassignment(move, state, allowReplicationFactorChange);
+      const refusal = event && refusalOf?.(move);
+      if (refusal !== undefined) throw new ApiError(ErrorCode.INVALID_REPLICA_ASSIGNMENT, refusal);
       const image = state.topic(topic)!;
       const { id } = image;
       if (keepsPlacements === true && isPlacedByHand(state, id, partition))

@@ -48,6 +48,16 @@ test('a removal does not choose between two damaged replicas that a move leaves,
   assert.ok([1, 2].some((id) => nodes.said(id, /only damaged replicas.*reassign t:0=[12]$/)));
 });
 
+test('a reassignment that keeps only the damaged replica is refused', async (t) => {
+  const { nodes } = await stalledMove(t, [1, 2]);
+  const keep = async (replicas: number[]) => {
+    const move = { topic: 't', partition: 0, replicas };
+    return (await nodes.controller().controller.reassign([move], { allowReplicationFactorChange: true }))[0]!;
+  };
+  assert.match((await keep([1])).errorMessage!, /broker 1 is damaged, so broker 2 may have the only intact records/);
+  assert.equal((await keep([2])).errorMessage, null);
+});
+
 test('no replica is rebuilt while all others are damaged too', async (t) => {
   const nodes = new TestNodes();
   t.after(() => nodes.close());

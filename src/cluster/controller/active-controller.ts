@@ -27,6 +27,7 @@ import { MemberController } from './member-controller.ts';
 import { MetadataGroup } from './metadata-group.ts';
 import { NodeRemoval } from './node-removal.ts';
 import { holdersWithoutRecords, planRestart, type RestartRequest } from './partition-restart.ts';
+import { guardOfIntactReplicas } from './shrinking-moves.ts';
 
 export interface ActiveControllerOptions {
   readonly nodeId: NodeId;
@@ -78,7 +79,7 @@ export class ActiveController {
       clock,
       logger,
     });
-    this.#serveTopics(options.channel);
+    this.#serveTopics(options);
     this.#serveMembers(options.channel, metadata);
     // A node with a full disk is fenced, but keeps its replicas.
     const isRunning = (node: NodeId): boolean =>
@@ -107,7 +108,7 @@ export class ActiveController {
     }
   }
 
-  #serveTopics(channel: ControllerChannel): void {
+  #serveTopics({ channel, metadata, surveyor }: ActiveControllerOptions): void {
     const { topics } = this;
     channel.serve(
       'controller.create-topic',
@@ -126,9 +127,11 @@ export class ActiveController {
       return topics.alterConfigs(resourceType, resourceName, new Map(changes), { validateOnly, basis: new Map(basis) });
     });
     channel.serve('controller.producer-ids', ({ count }: { count: number }) => topics.allocateProducerIds(count));
-    channel.serveConfirmed('controller.reassign', ({ moves, options }: ReassignRequest) =>
-      topics.reassign(moves, options),
-    );
+    channel.serveConfirmed('controller.reassign', async ({ moves, options }: ReassignRequest) => {
+      // A plan has considered the condition of the replicas.
+      const refusalOf = await guardOfIntactReplicas(options.isPlanned ? [] : moves, () => metadata.state, surveyor);
+      return topics.reassign(moves, { ...options, refusalOf });
+    });
   }
 
   #serveMembers(channel: ControllerChannel, metadata: Metadata): void {
