@@ -98,7 +98,12 @@ export interface PartitionLog extends RaftLogStorage, RecordLog {
 }
 
 /** Returns the settings that are in force for a log; undefined if nothing may be deleted from it. */
-export type SettingsOf = (id: LogId) => LogSettings | undefined;
+export type SettingsOf = (id: LogId) => (LogSettings & RecordsNeeded) | undefined;
+
+interface RecordsNeeded {
+  /** Retention and compaction leave the records from here on alone, unless the disk is short of space. */
+  readonly neededFrom?: Offset;
+}
 
 /** All logs of a node, which share one write-ahead log. */
 export interface LogManager {

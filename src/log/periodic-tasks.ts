@@ -131,12 +131,17 @@ export class PeriodicTasks {
     currentSettings: PeriodicTasksOptions['currentSettings'],
     trustsOwnClock: boolean,
   ): Promise<{ baselines: Map<UnifiedLog, CleanupBaseline>; settingsOf: SettingsOf | undefined }> {
-    const { clock, logs, confirmedMs } = this.#options;
+    const { clock, logs, space, confirmedMs } = this.#options;
     const startMs = clock.wallMs();
     const baselines = baselinesOf(logs.values(), startMs);
     const settingsOf = await currentSettings();
     const nowMs = trustsOwnClock ? startMs : confirmedMs();
-    if (nowMs < startMs) for (const [log, baseline] of baselines) baselines.set(log, { ...baseline, nowMs });
+    const mayWait = !trustsOwnClock && !space.isShort && !space.isFull;
+    for (const [log, baseline] of baselines) {
+      const neededFrom = mayWait ? settingsOf?.(log.id)?.neededFrom : undefined;
+      const committedOffset = Math.min(baseline.committedOffset, neededFrom ?? Number.POSITIVE_INFINITY);
+      baselines.set(log, { ...baseline, nowMs: Math.min(nowMs, startMs), committedOffset });
+    }
     return { baselines, settingsOf };
   }
 

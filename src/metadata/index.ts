@@ -60,6 +60,7 @@ export {
   storeTokenOf,
   storeTokenSettings,
 } from './store-token.ts';
+export { TABLE_POINTER, tableNextOffset } from './table-progress.ts';
 export { TopicController } from './topic-controller.ts';
 export {
   CONSUMER_OFFSETS,

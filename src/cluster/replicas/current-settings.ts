@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import type { LiveConfig, TopicSettings } from '../../config/index.ts';
 import type { LogId, Offset, SettingsOf, TimestampMs } from '../../log/index.ts';
-import { ApiError, type Metadata } from '../../metadata/index.ts';
+import { ApiError, type Metadata, tableNextOffset } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { RpcError } from '../../transport/index.ts';
@@ -164,13 +164,14 @@ export class CurrentSettings {
     }
   }
 
-  #settingsOf({ topicId }: LogId): TopicSettings | undefined {
+  #settingsOf({ topicId, partition }: LogId): ReturnType<SettingsOf> {
     const { metadata, config } = this.#options;
     const configs = metadata.state.topicById(topicId)?.configs;
     if (configs === undefined) return undefined;
     const settings = this.#resolved.get(configs) ?? config.topicSettings(configs);
     this.#resolved.set(configs, settings);
-    return settings;
+    if (settings.iceberg === undefined) return settings;
+    return { ...settings, neededFrom: tableNextOffset(metadata, topicId, partition) };
   }
 }
 

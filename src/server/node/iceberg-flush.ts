@@ -1,4 +1,6 @@
-import { type Clock, counted, type Logger, sleep } from '../../base/index.ts';
+import { type Clock, counted, sleep } from '../../base/index.ts';
+import { ApiError } from '../../metadata/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
 
 const POLL_MS = 100;
 /** Clients wait about 30 seconds for a deletion. */
@@ -22,15 +24,14 @@ interface Parts {
   /** Undefined if no node writes the table, or that node does not respond. */
   readonly ask: (isFirst: boolean) => Promise<FlushState | undefined>;
   readonly clock: Clock;
-  readonly logger: Pick<Logger, 'warn'>;
 }
 
-/** Has a table's waiting records written before `remove` deletes its topic, and logs those that are left. */
+/** Has a table's waiting records written before `remove` deletes its topic. Rejects with ApiError if some are left. */
 export async function flushAndDelete(
   topic: string,
   waitMs: number,
   remove: () => Promise<void>,
-  { ask, clock, logger }: Parts,
+  { ask, clock }: Parts,
 ): Promise<void> {
   const endMs = clock.monotonicMs() + Math.min(waitMs, FLUSH_MS);
   let state = await ask(true);
@@ -38,9 +39,11 @@ export async function flushAndDelete(
     await sleep(clock, POLL_MS);
     state = await ask(false);
   }
-  await remove();
   const lag = state?.lagRecords ?? null;
-  if (lag === 0 && state!.isOver) return;
-  const lost = lag === null || lag === 0 ? 'may lack its last records' : `lacks ${counted(lag, 'waiting record')}`;
-  logger.warn({ topic }, `${topic} is deleted, and its Iceberg table ${lost}: the writer has failed or was too slow`);
+  if (lag === 0 && state!.isOver) return remove();
+  const lacks = lag === null || lag === 0 ? 'may lack its last records' : `lacks ${counted(lag, 'waiting record')}`;
+  throw new ApiError(
+    ErrorCode.POLICY_VIOLATION,
+    `${topic} is not deleted, because its Iceberg table ${lacks}. Try again when \`chronik iceberg status\` shows no lag, or set iceberg.enable=false to give up these records.`,
+  );
 }

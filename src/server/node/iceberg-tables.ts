@@ -8,6 +8,7 @@ import {
   PrivateResource,
   PrivateStore,
   RESTORING,
+  TABLE_POINTER,
   type TopicImage,
 } from '../../metadata/index.ts';
 import {
@@ -19,8 +20,6 @@ import {
 } from '../../web/api/index.ts';
 import { type FlushRequest, type FlushState, flushAndDelete } from './iceberg-flush.ts';
 
-/** The only key of a table's resource; its value is the pointer as JSON. */
-const POINTER = 'pointer';
 /** Interval for checking which tables this node writes, while any topic has iceberg.enable. */
 const CHECK_MS = 1_000;
 /** Lag beyond the commit interval from which a table is late, as for the alert IcebergTableLags. */
@@ -94,7 +93,7 @@ export class IcebergTables {
   }
 
   swap({ id, from, to }: IcebergQuestions['icebergSwap']['parameter']): Promise<boolean> {
-    return this.#pointers.swap(id, [[POINTER, from]], [[POINTER, to]]);
+    return this.#pointers.swap(id, [[TABLE_POINTER, from]], [[TABLE_POINTER, to]]);
   }
 
   async remove(keys: readonly string[]): Promise<boolean> {
@@ -115,7 +114,7 @@ export class IcebergTables {
     const topic = this.#sources.metadata.topicById(topicId);
     if (this.#settingsOf(topic) === null) return remove();
     return flushAndDelete(topic!.name, waitMs, remove, {
-      ...this.#sources,
+      clock: this.#sources.clock,
       ask: (isFirst) => ask({ topicId, isFirst }),
     });
   }
@@ -198,7 +197,7 @@ export class IcebergTables {
     const topicId = topicIdOf(id);
     const isForeign = id !== `${metadata.clusterId}/${topicId}`;
     const topic = isForeign ? undefined : metadata.topicById(topicId);
-    const pointer = this.#pointers.get(id, POINTER) ?? null;
+    const pointer = this.#pointers.get(id, TABLE_POINTER) ?? null;
     const settings = this.#settingsOf(topic);
     const leaderId = topic?.partitions.find((each) => each.leaderId !== -1)?.leaderId;
     const writerId = settings === null || leaderId === undefined ? null : metadata.state.ownerOf(leaderId);
@@ -215,7 +214,7 @@ export class IcebergTables {
     const { iceberg, retentionMs, remoteSource } = this.#sources.config.topicSettings(topic.configs);
     // A restore appends records that it deletes again at its end.
     if (iceberg === undefined || remoteSource === RESTORING) return null;
-    // With a longer interval, retention would always delete records first.
+    // With a longer interval, retention would always have to wait for the table.
     const intervalMsMax = retentionMs < 0 ? Number.POSITIVE_INFINITY : Math.max(CHECK_MS, retentionMs / 2);
     return { ...iceberg, commitIntervalMs: Math.min(iceberg.commitIntervalMs, intervalMsMax) };
   }

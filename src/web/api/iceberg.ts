@@ -18,6 +18,8 @@ export interface TablePointer {
   readonly appendedMs: number | null;
   /** The table has all records that were committed before this time; `createdMs` until it first catches up. */
   readonly completeMs: number;
+  /** The first offset of each partition that the table lacks. Retention and compaction wait for it. */
+  readonly nextOffsets?: readonly number[];
   readonly rows: number;
   readonly files: number;
   readonly sizeBytes: number;

@@ -189,6 +189,39 @@ describe('the tables of a server', () => {
   });
 });
 
+for (const isTiered of [false]) {
+  test(`retention and the deletion of a ${isTiered ? 'tiered ' : ''}topic wait for its table`, async () => {
+    const configs = { ...ENABLED, 'retention.ms': 1, 'segment.ms': 1, 'remote.storage.enable': isTiered };
+    const options = {
+      storage: { folder: join(folder, `waiting-data-${isTiered}`) },
+      settings: { ...storeIn(`waiting-${isTiered}`), 'log.retention.check.interval.ms': 50 },
+      topics: [
+        { name: 'orders', configs },
+        { name: 'plain', configs: { ...configs, 'iceberg.enable': false } },
+      ],
+    };
+    const run = ({ bootstrapServers }: Chronik, ...words: string[]) => runInProcess([...words, '-b', bootstrapServers]);
+    const expired = (chronik: Chronik, topic: string) =>
+      eventually(async () => (await run(chronik, 'consume', topic)).stdout === '', `${topic} expires`);
+    {
+      // Without a console, nothing writes the table.
+      await using chronik = await Chronik.start(options);
+      await send(chronik, 'orders', 3);
+      for (const _ of ['first round', 'second round']) {
+        await send(chronik, 'plain', 3);
+        await expired(chronik, 'plain');
+      }
+      assert.equal((await run(chronik, 'consume', 'orders')).stdout, '{"a":1}\n'.repeat(3));
+      const { code, stderr } = await run(chronik, 'topic', 'delete', 'orders');
+      assert.deepEqual([code, /not deleted, because its Iceberg table/.test(stderr)], [1, true], stderr);
+    }
+    await using chronik = await Chronik.start({ ...options, consolePort: 0 });
+    await expired(chronik, 'orders');
+    const { tables } = await jsonOf<{ tables: TableStatus[] }>(['iceberg', 'status', '--url', chronik.consoleUrl!]);
+    assert.deepEqual([tables[0]!.rows, tables[0]!.missedRecords], [3, 0]);
+  });
+}
+
 test('the table of a compacted topic has the records that compaction has left, and misses none', async () => {
   await using chronik = await Chronik.start({
     storage: { folder: join(folder, 'compacted-data') },

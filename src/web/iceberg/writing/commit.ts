@@ -16,6 +16,7 @@ import type { PartitionValues } from '../format/partition-spec.ts';
 import { schemaOf, successor, type TableMetadata, withSnapshot } from '../format/table-metadata.ts';
 import type { LocalFile } from '../parquet/engine.ts';
 import type { TableFolder } from '../table-folder.ts';
+import { offsetsOf } from './progress.ts';
 
 /** Maximum number of entries in a manifest, which is read and written as a whole. */
 export const MANIFEST_ENTRIES = 500;
@@ -106,7 +107,14 @@ export class Commit {
     const metadata = successor(this.metadata, base.metadata, timeMs, retentionMs);
     const url = this.#newFile('metadata.json');
     await this.#folder.put(url, Buffer.from(JSON.stringify(metadata)));
-    const pointer = { ...base, ...changes, ...totals, version: base.version + 1, metadata: url };
+    const pointer = {
+      ...base,
+      ...changes,
+      ...totals,
+      nextOffsets: offsetsOf(metadata),
+      version: base.version + 1,
+      metadata: url,
+    };
     return { pointer, metadata, manifests: this.#manifests };
   }
 

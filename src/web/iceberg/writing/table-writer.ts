@@ -26,7 +26,7 @@ const SMALLER_LIMITS: readonly AppendLimits[] = [
 ];
 /** Maximum time between two looks at the topic. */
 const LOOK_MS = 5_000;
-/** This many waiting records are written before the interval has passed, since retention by size may be near. */
+/** This many waiting records are written before the interval has passed, since retention by size may wait for them. */
 const EARLY_RECORDS = 100_000;
 /** Maximum time between two removals of unused files, each of which lists the table's folder. */
 const TIDY_MS = 3_600_000;
@@ -171,6 +171,9 @@ export class TableWriter {
       this.#version = await loadVersion(folder, pointer);
       [this.#mayMerge, this.#isTidy] = [true, false];
     }
+    // Release 0.7 has left the offsets out of the pointer.
+    const { pointer: current, metadata } = this.#version!;
+    if (`${current.nextOffsets}` !== `${offsetsOf(metadata)}`) await this.#publish(new Commit(this.#version!, folder));
     return this.#version!;
   }
 
@@ -242,7 +245,7 @@ export class TableWriter {
     for (const { partition, from, to } of gaps)
       logger.warn(
         { topic, partition },
-        `the Iceberg table of ${topic} lacks the offsets ${from} to ${to - 1} of partition ${partition}, which were deleted first: keep records longer, or lower iceberg.commit.interval.ms`,
+        `the Iceberg table of ${topic} lacks the offsets ${from} to ${to - 1} of partition ${partition}, which were deleted first: by a request, while the table was off, or on a disk that was short of space`,
       );
   }
 
