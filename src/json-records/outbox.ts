@@ -1,7 +1,8 @@
-import { HttpError } from '../base/index.ts';
+import { counted, HttpError } from '../base/index.ts';
 import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBatch } from '../client/index.ts';
-import { partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
+import { buildBatch, partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
+import { NO_RULES, type TopicRules } from './topic-rules.ts';
 
 export interface SentRecord {
   readonly partition: number;
@@ -12,6 +13,9 @@ export interface SentRecord {
 const KEYLESS_RECORDS = 100;
 /** A batch is complete at this size, which is well below the default `max.message.bytes`. */
 const BATCH_BYTES = 512 * 1024;
+/** Upper bounds for what a record and a header take in a batch besides their bytes. */
+const RECORD_BYTES = 36;
+const HEADER_BYTES = 10;
 
 interface Batch {
   readonly builder: RecordBatchBuilder;
@@ -21,6 +25,11 @@ interface Batch {
 
 /** The records of a request, encoded as batches: as objects, short records would take many times their size. */
 export class Outbox {
+  /** Whether `send` has stored a record, or may have. */
+  mayHaveStored = false;
+  /** Records that retention deletes as soon as they are stored. */
+  expiredCount = 0;
+  readonly #rules: TopicRules;
   readonly #topic: string;
   readonly #partitions: number;
   readonly #batches = new Map<number, Batch[]>();
@@ -28,28 +37,40 @@ export class Outbox {
   #count = 0;
 
   /** Records without a key begin in the partition `first`. */
-  constructor(topic: string, partitions: number, first = Math.floor(Math.random() * partitions)) {
+  constructor(
+    topic: string,
+    partitions: number,
+    { first = Math.floor(Math.random() * partitions), rules = NO_RULES } = {},
+  ) {
+    this.#rules = rules;
     this.#topic = topic;
     this.#partitions = partitions;
     this.#keyless = KEYLESS_RECORDS * first;
   }
 
-  /** Returns the size of the encoded record. Throws HttpError, which begins with `place`, if its partition does not exist. */
+  /** Returns the size of the encoded record. Throws HttpError, which begins with `place`, if the topic would refuse it. */
   add(record: OutgoingRecord, place: string): number {
-    const { partition, key, value } = record;
+    const { partition, key, value, headers = [], timestamp = -1 } = record;
     const count = this.#partitions;
     if (partition !== undefined && partition >= count)
       throw new HttpError(
         400,
         `${place}${this.#topic} has no partition ${partition}: it has ${count}, and they count from 0`,
       );
+    const bytes = headers.reduce(
+      (sum, header) => sum + HEADER_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0),
+      RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0),
+    );
+    const refusal = this.#refusalOf(record, bytes);
+    if (refusal !== undefined) throw new HttpError(400, `${place}${refusal}`);
+    if (timestamp >= 0 && timestamp < this.#rules.retainedFromMs) this.expiredCount++;
     const chosen =
       partition ?? (key ? partitionForKey(key, count) : Math.floor(this.#keyless++ / KEYLESS_RECORDS) % count);
     const batches = this.#batches.get(chosen) ?? [];
     this.#batches.set(chosen, batches);
-    const sizeBytes =
-      (batches.at(-1)?.builder.sizeBytes ?? Number.POSITIVE_INFINITY) + (key?.length ?? 0) + (value?.length ?? 0);
-    if (sizeBytes > BATCH_BYTES) batches.push({ builder: new RecordBatchBuilder(), indexes: [] });
+    const sizeBytes = (batches.at(-1)?.builder.sizeBytes ?? Number.POSITIVE_INFINITY) + bytes;
+    if (sizeBytes > Math.min(BATCH_BYTES, this.#rules.batchBytesMax))
+      batches.push({ builder: new RecordBatchBuilder(), indexes: [] });
     const { builder, indexes } = batches.at(-1)!;
     const before = builder.sizeBytes;
     builder.append(record);
@@ -57,8 +78,24 @@ export class Outbox {
     return builder.sizeBytes - before;
   }
 
-  /** Returns where each record is. Those of one partition keep their order. An error says which records were stored before it. */
-  async send(kafka: KafkaClient): Promise<SentRecord[]> {
+  /** `bytes` is an upper bound for the record's size. */
+  #refusalOf(record: OutgoingRecord, bytes: number): string | undefined {
+    const { needsKey, batchBytesMax, earliestMs, latestMs } = this.#rules;
+    const { key, timestamp = -1 } = record;
+    const topic = this.#topic;
+    if (needsKey && (key ?? null) === null) return `the record has no key, which the compacted topic ${topic} needs`;
+    if (timestamp !== -1 && (timestamp < earliestMs || timestamp > latestMs))
+      return `the timestamp is too far from now for ${topic} (message.timestamp.${timestamp > latestMs ? 'after' : 'before'}.max.ms)`;
+    const size = 2 * bytes + RECORD_BYTES > batchBytesMax ? buildBatch([record]).length : 0;
+    if (size <= batchBytesMax) return undefined;
+    return `the record needs ${size} bytes; ${topic} takes ${batchBytesMax} at most (max.message.bytes)`;
+  }
+
+  /**
+   * Returns where each record is. Those of one partition keep their order. An error says which records were stored
+   * before it. `signal` stops it after the batches in flight.
+   */
+  async send(kafka: KafkaClient, signal?: AbortSignal): Promise<SentRecord[]> {
     const sent = new Array<SentRecord>(this.#count);
     const stored = new Map<number, number>();
     const unsure: string[] = [];
@@ -67,6 +104,10 @@ export class Outbox {
       [...this.#batches].map(async ([partition, batches]) => {
         for (let batch = batches.shift(); batch !== undefined && failure === undefined; batch = batches.shift()) {
           const { builder, indexes } = batch;
+          if (signal?.aborted === true) {
+            failure = { error: new HttpError(409, 'the request was cancelled'), indexes };
+            return;
+          }
           try {
             const baseOffset = await sendBatch(kafka, { topic: this.#topic, partition }, builder.build());
             for (const [position, index] of indexes.entries())
@@ -80,13 +121,15 @@ export class Outbox {
         }
       }),
     );
+    this.mayHaveStored = stored.size > 0 || unsure.length > 0;
     if (failure === undefined) return sent;
     const { error, indexes } = failure;
     if (error instanceof RefusedRecordsError && this.#count > 1)
       error.message = `record ${indexes[Math.min(...error.faults.keys())]! + 1} of the request: ${error.message}`;
     if (stored.size > 0) {
       const parts = [...stored].map(([partition, count]) => `the first ${count} for partition ${partition}`);
-      error.message += `. Other records of the request were stored: ${parts.join(', ')}`;
+      const count = [...stored.values()].reduce((sum, each) => sum + each);
+      error.message += `. It has stored ${count.toLocaleString('en-US')} of its ${counted(this.#count, 'record')}: ${parts.join(', ')}`;
     }
     if (unsure.length > 0 && this.#count > 1) error.message += `. These may have been stored: ${unsure.join(', ')}`;
     throw error;

@@ -18,7 +18,7 @@ export async function encodeRecords(
     import('../json-records/index.ts'),
   ]);
   const sides = new RecordSides(schemas, { topic });
-  const outbox = new Outbox(topic, partitions, 0);
+  const outbox = new Outbox(topic, partitions, { first: 0 });
   try {
     for (const { json, place } of records) {
       const record = await readInputRecord(parseJsonAsWritten(json), topic, sides, `${place}: `);

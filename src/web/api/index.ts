@@ -14,6 +14,7 @@ export {
 } from './iceberg.ts';
 export { Instances } from './instances.ts';
 export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
+export { configureRoutes } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
 export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
 export { redriveAlone } from './redrive-alone.ts';

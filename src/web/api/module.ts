@@ -1,4 +1,4 @@
-import type { FastifyInstance } from 'fastify';
+import type { FastifyContextConfig, FastifyInstance } from 'fastify';
 import type { WebHost, WebServices } from './services.ts';
 
 /**
@@ -26,6 +26,12 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Required for every route with a method other than GET and HEAD. */
     readonly access?: RouteAccess;
+    /** Parameters besides those of `schema.querystring`. All others are refused. */
+    readonly parameters?: readonly string[];
+    /** The handler refuses unknown fields of the body. Otherwise those that `schema.body` lacks are refused. */
+    readonly checksBody?: boolean;
+    /** The route imitates a product, or follows a standard, that ignores unknown parameters and fields. */
+    readonly ignoresUnknown?: boolean;
   }
 
   /** Description of a route in /openapi.json, in addition to its parameters. */
@@ -53,3 +59,11 @@ export interface WebModule {
 
 /** Creates a module, once for all users. Must be quick: libraries and workers are loaded at their first use. */
 export type MakeWebModule = (host: WebHost) => WebModule;
+
+/** Adds `config` to all routes that `scope` gets from now on. */
+export function configureRoutes(scope: FastifyInstance, config: FastifyContextConfig): void {
+  scope.addHook('onRoute', (route) => {
+    const parameters = config.parameters && [...config.parameters, ...(route.config?.parameters ?? [])];
+    route.config = { ...config, ...route.config, ...(parameters && { parameters }) };
+  });
+}

@@ -12,13 +12,13 @@ import { tailRoutes } from './routes/tail.ts';
 export const messagesModule: MakeWebModule = (host) => {
   const context = createContext(host);
   return {
-    routes(app) {
+    async routes(app) {
       recordRoutes(app, context);
       keyRoutes(app, context);
       searchRoutes(app, context);
       exportRoutes(app, context);
       tailRoutes(app, context);
-      produceRoutes(app, context);
+      await produceRoutes(app, context);
       redriveRoutes(app);
     },
   };

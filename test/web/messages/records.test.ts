@@ -192,7 +192,7 @@ describe('exporting records', () => {
   it('keeps formulas from spreadsheets', async () => {
     await send('mixed', '{"key":"-5","value":"=HYPERLINK(\\"http://x\\")"}\n{"key":"+a","value":"1,2"}');
     const csv = await text('mixed/records/export?format=csv&limit=2');
-    const [heading, first, second] = csv.split('\r\n');
+    const [heading, second, first] = csv.split('\r\n');
     assert.equal(heading, '\ufeffpartition,offset,timestamp,key,value,headers');
     assert.match(first!, /,'\+a,"1,2",$/);
     assert.match(second!, /,-5,"'=HYPERLINK\(""http:\/\/x""\)",$/);

@@ -9,7 +9,7 @@ test('a request that the broker refuses in part names the record, and what was s
   const records = [0, 1, 1].map((partition, index) => ({ partition, key: 'k', value: index === 2 ? 'x' : null }));
   const { status, body } = await web.request('/_api/topics/strict/records', { method: 'POST', body: { records } });
   assert.equal(status, 400);
-  assert.match(body.error, /^record 3 of the request: .*were stored: the first 1 for partition 0$/);
+  assert.match(body.error, /^record 3 of the request: .*stored 1 of its 3 records: the first 1 for partition 0$/);
 });
 
 test('partitions that the topic does not have are an error, unless others are named too', async () => {

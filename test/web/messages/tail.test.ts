@@ -7,7 +7,7 @@ import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule], { topics: ['orders', 'fast', 'slow', 'again'] });
+  web = await startWeb([messagesModule], { topics: ['orders', 'fast', 'slow', 'again', 'faulty'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -121,4 +121,16 @@ test('a slow reader continues near the end and is told what it missed', async ()
   }
   assert.equal(shown + skipped, count);
   assert.ok(skipped > 0);
+});
+
+test('a tail says when its filter throws an error', async () => {
+  const events = follow('/_api/topics/faulty/tail?filter=value.a.b');
+  await events.next();
+  await web.request('/_api/topics/faulty/records', { method: 'POST', body: { value: { c: 1 } } });
+  for await (const { type, data } of events) {
+    if (type !== 'caveats') continue;
+    assert.equal(data.faults.count, 1);
+    assert.match(data.warnings[0], /^The filter throws an error for 1 record, first at offset 0/);
+    break;
+  }
 });

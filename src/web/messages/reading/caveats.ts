@@ -1,11 +1,13 @@
 import type { WebServices } from '../../api/index.ts';
-import { type Gap, gapWarnings, scanHints } from '../../scan/index.ts';
+import { type Gap, gapWarnings, type ScanProgress, scanHints } from '../../scan/index.ts';
 import { type FindInput, findWarnings, fruitlessWarnings, type QueryWarnings } from '../../search/index.ts';
-import type { AskedFilter } from './matches.ts';
+import type { FilterFaults } from '../filter/script-matcher.ts';
+import { type AskedFilter, unjudged } from './matches.ts';
 
 /** The members of an answer that say what it lacks. Each is absent if it would be empty. */
 export interface Caveats extends Partial<QueryWarnings> {
   readonly gaps?: readonly Gap[];
+  readonly faults?: FilterFaults;
   /** How to make the search faster. */
   readonly hints?: readonly string[];
 }
@@ -34,11 +36,12 @@ export class RequestCaveats {
     this.#advice = await fruitlessWarnings(services, this.#topic, this.#input, signal);
   }
 
-  with(gaps: readonly Gap[]): Caveats {
+  with(gaps: readonly Gap[], faults?: FilterFaults, unreadable?: ScanProgress['unreadable']): Caveats {
     const { correction } = this.#advice;
-    const warnings = [...gapWarnings(this.#topic, gaps), ...this.#advice.warnings];
+    const warnings = [...gapWarnings(this.#topic, gaps), ...unjudged(faults, unreadable), ...this.#advice.warnings];
     return {
       ...(gaps.length > 0 && { gaps }),
+      ...(faults !== undefined && { faults }),
       ...(warnings.length > 0 && { warnings }),
       ...(correction !== undefined && { correction }),
       ...(this.#hints.length > 0 && { hints: this.#hints }),

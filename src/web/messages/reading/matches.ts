@@ -1,11 +1,12 @@
-import { HttpError, workerFile } from '../../../base/index.ts';
+import { counted, HttpError, workerFile } from '../../../base/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { type ScanEvent, type ScanHit, Scanner } from '../../scan/index.ts';
+import { type ScanEvent, type ScanHit, Scanner, type ScanProgress } from '../../scan/index.ts';
 import { findSkips, type QueryFilter, queryMatcher, queryProgram } from '../../search/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { type Filter, type FilterMatcher, makeFilter } from '../filter/make-filter.ts';
 import { FilterError } from '../filter/sandbox.ts';
+import type { FilterFaults } from '../filter/script-matcher.ts';
 import type { FoundRecord } from './found-record.ts';
 import type { Place } from './place.ts';
 import type { Formats } from './preview.ts';
@@ -102,4 +103,29 @@ export function foundHit({ partition, offset, timestampMs, key, value, headers }
 
 function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength);
+}
+
+/** The records for which a filter has thrown an error. Each thread has its own summary. */
+export function faultsOf(summaries: readonly unknown[] = []): FilterFaults | undefined {
+  const faults = summaries.filter((each) => each !== undefined) as FilterFaults[];
+  if (faults.length === 0) return undefined;
+  return { count: faults.reduce((sum, { count }) => sum + count, 0), first: faults[0]!.first };
+}
+
+/** Sentences about the records that a scan could not judge. */
+export function unjudged(faults: FilterFaults | undefined, unreadable?: ScanProgress['unreadable']): string[] {
+  const sentences: string[] = [];
+  if (faults !== undefined) {
+    const { message, partition, offset } = faults.first;
+    sentences.push(
+      `The filter throws an error for ${counted(faults.count, 'record')}, first at offset ${offset} of partition ${partition}: ${message}. Use ?. for fields that some records lack.`,
+    );
+  }
+  if (unreadable !== undefined) {
+    const { count, partition, offset, reason } = unreadable;
+    sentences.push(
+      `${counted(count, 'batch', 'batches')} cannot be read, first at offset ${offset} of partition ${partition}: ${reason}.`,
+    );
+  }
+  return sentences;
 }

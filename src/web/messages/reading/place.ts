@@ -91,6 +91,8 @@ export async function resolvePlace(kafka: KafkaClient, topic: string, query: Pla
 }
 
 function startOf({ from, offset, timestamp }: PlaceQuery): RangePoint | undefined {
+  if ([from, offset, timestamp].filter((each) => each !== undefined).length > 1)
+    throw new HttpError(400, 'give only one of from, offset and timestamp');
   if (offset !== undefined) return { offset };
   return timestamp === undefined ? from : { timestampMs: parseTime(timestamp) };
 }

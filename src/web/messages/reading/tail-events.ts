@@ -2,7 +2,7 @@ import type { Decoder } from '../../../decoding/index.ts';
 import type { FilterMatcher } from '../filter/make-filter.ts';
 import { RequestCaveats } from './caveats.ts';
 import type { FoundRecord } from './found-record.ts';
-import type { AskedFilter } from './matches.ts';
+import { type AskedFilter, faultsOf } from './matches.ts';
 import { decodeRecord } from './preview.ts';
 import { recordJson } from './record-json.ts';
 import type { TailReader } from './tail-reader.ts';
@@ -38,10 +38,10 @@ export async function* tailEvents(options: TailOptions): AsyncGenerator<string, 
     let text = '';
     try {
       const { records, skipped } = await reader.next();
-      const current = JSON.stringify(caveats.with(reader.gaps));
+      const matching = matcher === undefined ? records : await filtered(matcher, records);
+      const current = JSON.stringify(caveats.with(reader.gaps, faultsOf([matcher?.summary?.()])));
       if (current !== told) text += `event: caveats\ndata: ${current}\n\n`;
       told = current;
-      const matching = matcher === undefined ? records : await filtered(matcher, records);
       const taken = rate.take(matching);
       for (const found of taken)
         text += `data: ${recordJson(await decodeRecord(decoder, found, query, true), json)}\n\n`;

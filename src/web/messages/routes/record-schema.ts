@@ -76,6 +76,11 @@ export const pageSchema = {
       description: 'partitions that cannot be read now and are left out; absent if there are none',
       items: { type: 'object', properties: { partition: { type: 'integer' }, reason: { type: 'string' } } },
     },
+    faults: {
+      type: 'object',
+      description: 'the records for which the filter throws an error: their `count`, and the `first`',
+      additionalProperties: true,
+    },
     warnings: {
       type: 'array',
       description: 'what the answer lacks, and what the query probably does not mean; absent if there is nothing',

@@ -2,11 +2,11 @@ import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import type { Format } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
-import { scanSource } from '../../scan/index.ts';
+import { type ScanEvent, scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { RequestCaveats } from '../reading/caveats.ts';
 import { type FoundRecord, memoryBytes } from '../reading/found-record.ts';
-import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
+import { faultsOf, foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround, PAGE_BYTES, type Page, readPage } from '../reading/page.ts';
 import { type Isolation, type Place, resolvePlace } from '../reading/place.ts';
 import { decodeRecord } from '../reading/preview.ts';
@@ -41,11 +41,11 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
       const filter = await readFilter(topic, query, context);
       const caveats = new RequestCaveats(topic, query);
       const place = await resolvePlace(services.kafka, topic, query);
-      const page: Page & { readonly scannedRecords?: number } =
+      const page: Page & { readonly last?: ScanEvent | undefined } =
         filter === undefined
           ? await readPage(await scanSource(services, topic), topic, place, query.limit, signal)
           : await matchingPage(scanMatches(context, services, filter, place, query.limit, signal), place, query.limit);
-      await caveats.noteEnd(services, page.scannedRecords ?? 0, page.records.length > 0, signal);
+      await caveats.noteEnd(services, page.last?.progress.scannedRecords ?? 0, page.records.length > 0, signal);
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const records: string[] = [];
@@ -53,7 +53,8 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
         records.push(
           recordJson(await decodeRecord(context.sides.forTopic(topic).decoder, found, query, true), options),
         );
-      const rest = JSON.stringify({ older: page.older, newer: page.newer, ...caveats.with(place.gaps) });
+      const lacks = caveats.with(place.gaps, faultsOf(page.last?.summaries), page.last?.progress.unreadable);
+      const rest = JSON.stringify({ older: page.older, newer: page.newer, ...lacks });
       return reply.type('application/json; charset=utf-8').send(`{"records":[${records.join(',')}],${rest.slice(1)}`);
     },
   );
@@ -123,14 +124,13 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
 async function matchingPage(events: ReturnType<typeof scanMatches>, place: Place, limit: number) {
   const records: FoundRecord[] = [];
   let bytes = 0;
-  let scannedRecords = 0;
-  for await (const { hits, progress } of events) {
-    ({ scannedRecords } = progress);
-    for (const found of hits.map(foundHit)) {
+  let last: ScanEvent | undefined;
+  for await (last of events) {
+    for (const found of last.hits.map(foundHit)) {
       records.push(found);
       bytes += memoryBytes(found.record);
-      if (bytes >= PAGE_BYTES) return { records, scannedRecords, ...cursorsAround(place, records, false) };
+      if (bytes >= PAGE_BYTES) return { records, last, ...cursorsAround(place, records, false) };
     }
   }
-  return { records, scannedRecords, ...cursorsAround(place, records, records.length < limit) };
+  return { records, last, ...cursorsAround(place, records, records.length < limit) };
 }

@@ -4,9 +4,8 @@ import { HttpError } from '../../../base/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import type { ScanProgress } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
-import type { FilterFaults } from '../filter/script-matcher.ts';
 import { RequestCaveats } from '../reading/caveats.ts';
-import { foundHit, readFilter, scanMatches } from '../reading/matches.ts';
+import { faultsOf, foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround } from '../reading/page.ts';
 import { resolvePlace } from '../reading/place.ts';
 import { decodeRecord } from '../reading/preview.ts';
@@ -60,7 +59,7 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
             const isEnd = event.isComplete && found.length < query.limit;
             const rest = {
               progress: event.progress satisfies ScanProgress,
-              faults: addFaults(event.summaries),
+              faults: faultsOf(event.summaries),
               ...caveats.with(place.gaps),
               ...(event.isComplete ? { isComplete: true } : {}),
               // In every line, so that a search that was stopped can go on.
@@ -75,11 +74,4 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
       return reply.type('application/x-ndjson; charset=utf-8').send(Readable.from(lines(), { highWaterMark: 1 }));
     },
   );
-}
-
-/** Each thread has its own. */
-function addFaults(summaries: readonly unknown[] = []): FilterFaults | undefined {
-  const faults = summaries.filter((each) => each !== undefined) as FilterFaults[];
-  if (faults.length === 0) return undefined;
-  return { count: faults.reduce((sum, { count }) => sum + count, 0), first: faults[0]!.first };
 }

@@ -26,7 +26,7 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
         tags: ['records'],
         summary: 'New records as server-sent events',
         description:
-          'Each event is a record. An event of the type `skipped` has the number of records that were left out, because the reader or `rate` is slower than the topic. One of the type `caveats` has `gaps` and `warnings` as in …/records, whenever they change. A browser that reconnects goes on where it was.',
+          'Each event is a record. An event of the type `skipped` has the number of records that were left out, because the reader or `rate` is slower than the topic. One of the type `caveats` has `gaps`, `faults` and `warnings` as in …/records, whenever they change. A browser that reconnects goes on where it was.',
         produces: ['text/event-stream'],
         params: topicParams,
         querystring: {
