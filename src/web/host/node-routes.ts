@@ -8,7 +8,8 @@ export function nodeRoutes(app: FastifyInstance, description: ApiDescription, as
   assets.routes(app);
 
   const rootSchema = { tags: ['node'], summary: 'The console for browsers; name and version for programs' };
-  app.get('/', { schema: rootSchema }, async (request, reply) => {
+  // Mail programs and chats add parameters to links.
+  app.get('/', { schema: rootSchema, config: { ignoresUnknown: true } }, async (request, reply) => {
     // Programs that ask for the root want to know what runs here; Elasticsearch's client is one.
     if (String(request.headers.accept).includes('text/html')) return assets.sendPage(request, reply);
     const { clusterId, nodeId } = request.services.node.facts;

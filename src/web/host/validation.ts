@@ -27,7 +27,7 @@ export function makeValidators(): (part: Part) => (data: unknown) => Checked {
         // Numbers come as text in queries, and a single value where there could be several.
         coerceTypes: 'array',
         useDefaults: true,
-        // Clients may send more than a route uses, and schemas contain what is only for /openapi.json.
+        // Schemas contain what is only for /openapi.json.
         strict: false,
         validateFormats: false,
         validateSchema: false,

@@ -12,6 +12,7 @@ import {
   type WebModule,
   type WebServices,
 } from '../api/index.ts';
+import { refuseUnknownElasticRoute } from '../search/index.ts';
 import { refusalOf } from './access.ts';
 import { addAccessRoute } from './access-route.ts';
 import { Assets } from './assets.ts';
@@ -25,6 +26,7 @@ import { nodeRoutes } from './node-routes.ts';
 import { ApiDescription } from './openapi.ts';
 import { convertRequests } from './request-encoding.ts';
 import { limitRequests } from './request-limits.ts';
+import { refuseUnknownOptions } from './unknown-options.ts';
 import { makeValidators } from './validation.ts';
 
 /** Maximum size of a request body; about the maximum size of a record. */
@@ -86,6 +88,7 @@ export class WebServer {
     const refusalOfChange = guard(app, host);
     limitRequests(app, { scale: memoryPlan(host.config).scale });
     convertRequests(app);
+    refuseUnknownOptions(app);
     forwardVisitors(app);
     answerErrors(app, host);
     const description = new ApiDescription(login !== undefined);
@@ -180,6 +183,7 @@ function answerErrors(app: FastifyInstance, { logger }: WebHost): void {
     return reply.code(status).send({ error: message, status });
   });
   app.setNotFoundHandler((request, reply) => {
+    if (refuseUnknownElasticRoute(request, reply)) return;
     const address = `${request.method} ${request.url.split('?')[0]}`;
     void reply.code(404).send({ error: `there is nothing at ${address}; /openapi.json lists everything`, status: 404 });
   });

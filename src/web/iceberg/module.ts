@@ -1,4 +1,4 @@
-import type { MakeWebModule } from '../api/index.ts';
+import { configureRoutes, type MakeWebModule } from '../api/index.ts';
 import { catalogRoutes } from './catalog-routes.ts';
 import { WriterSupervisor } from './supervisor.ts';
 import { tableRoutes } from './table-routes.ts';
@@ -10,7 +10,11 @@ export const icebergModule: MakeWebModule = (host) => {
   return {
     async routes(app) {
       tableRoutes(app, store);
-      await app.register(async (scope) => catalogRoutes(scope, store));
+      await app.register(async (scope) => {
+        // The catalog only reads, and Iceberg lets a server ignore paging and the like.
+        configureRoutes(scope, { ignoresUnknown: true });
+        catalogRoutes(scope, store);
+      });
     },
     isBusy: () => supervisor.isBusy,
     close: async () => void (await Promise.all([supervisor.close(), store.close()])),

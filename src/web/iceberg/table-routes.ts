@@ -22,14 +22,21 @@ export function tableRoutes(app: FastifyInstance, tableStore: TableStore): void 
     },
   );
 
-  app.delete<{ Params: { table: string } }>(
+  app.delete<{ Params: { table: string }; Querystring: { dryRun: boolean } }>(
     '/_api/iceberg/:table',
     {
       config: { access: 'change' },
-      schema: { tags: ['Iceberg'], summary: 'Deletes a table that gets no more records, with its files' },
+      schema: {
+        tags: ['Iceberg'],
+        summary: 'Deletes a table that gets no more records, with its files',
+        querystring: {
+          type: 'object',
+          properties: { dryRun: { type: 'boolean', default: false, description: 'only says what would happen' } },
+        },
+      },
     },
     async (request) => {
-      const { params, services } = request;
+      const { params, query, services } = request;
       const table = await findTable(services, params.table, 'Delete');
       if (table === undefined) throw new HttpError(404, `there is no table ${params.table}`);
       if (table.settings !== null) {
@@ -37,6 +44,8 @@ export function tableRoutes(app: FastifyInstance, tableStore: TableStore): void 
         throw new HttpError(409, `the table is being written: ${remedy}`);
       }
       const [store, { ownNode }] = [await tableStore.open(), services.host];
+      const answer = { name: table.name, location: table.pointer!.location, areFilesDeleted: ownsFiles(store, table) };
+      if (query.dryRun) return answer;
       const swap: Swap = async (from, to) => {
         const swapping = ownNode.ask('icebergSwap', { id: table.id, from, to });
         if (to === null) return swapping;
@@ -47,7 +56,7 @@ export function tableRoutes(app: FastifyInstance, tableStore: TableStore): void 
       };
       if (!(await dropTable(store, table, swap, (keys) => ownNode.ask('icebergRemove', keys))))
         throw new HttpError(409, 'the table has just been changed: try again');
-      return { name: table.name, location: table.pointer!.location, areFilesDeleted: ownsFiles(store, table) };
+      return answer;
     },
   );
 }

@@ -1,4 +1,4 @@
-import type { MakeWebModule } from '../api/index.ts';
+import { configureRoutes, type MakeWebModule } from '../api/index.ts';
 import type { McpEndpoint } from './endpoint.ts';
 
 const schema = {
@@ -11,6 +11,8 @@ const schema = {
 export const mcpModule: MakeWebModule = ({ logger }) => ({
   routes(app) {
     let endpoint: Promise<McpEndpoint> | undefined;
+    // The SDK checks the messages, and the tools refuse unknown arguments.
+    configureRoutes(app, { ignoresUnknown: true });
     app.post('/mcp', { schema, config: { access: 'read' } }, async (request, reply) => {
       endpoint ??= import('./endpoint.ts').then(({ McpEndpoint }) => new McpEndpoint(app, logger));
       return reply.send(await (await endpoint).answer(request, reply));

@@ -5,4 +5,5 @@ export { sharedIndexes } from './index/search-indexes.ts';
 export { type KeyResult, lookUpKey } from './keys/key-look-up.ts';
 export { translate } from './query/comparisons.ts';
 export { type QueryFilter, queryMatcher, queryProgram } from './record-query.ts';
+export { refuseUnknownElasticRoute } from './routes/refused-routes.ts';
 export { searchModule } from './search-module.ts';

@@ -67,6 +67,50 @@ suite('every route of the web process', () => {
     );
   });
 
+  const IMITATED = /^(\/contexts\b|\/(subjects|compatibility|schemas|config|mode|v1|iceberg|mcp)\b|\/$)/;
+  const isRefusal = ({ schema }: RouteOptions): boolean => schema?.summary?.startsWith('Refused') === true;
+  const send = async (method: string, url: string, query: string, payload?: object): Promise<string> => {
+    const path = url.replaceAll(/:\w+(\([^)]*\))?/g, '1').replace('*', 'x');
+    const answer = await server.app.inject({ method: method as 'GET', url: path + query, ...(payload && { payload }) });
+    return `${answer.statusCode} ${answer.body}`;
+  };
+
+  test('refuses a parameter that it does not know, unless it imitates a product that ignores it', async () => {
+    for (const [method, url, route] of routes) {
+      if (IMITATED.test(url) || isRefusal(route)) continue;
+      assert.match(await send(method, url, '?unheard=1'), /^400 .*\[unheard\] is not supported/, `${method} ${url}`);
+    }
+  });
+
+  test('refuses a field that it does not know, unless its handler reads the body', async () => {
+    for (const [method, url, { config, schema }] of routes) {
+      // The broker knows the names of settings.
+      if (IMITATED.test(url) || config?.checksBody === true || (url === '/_api/settings' && schema?.body)) continue;
+      assert.match(await send(method, url, '', { unheard: 1 }), /^400 .*(\[unheard\]|no body)/, `${method} ${url}`);
+    }
+  });
+
+  test('changes nothing for a request that asks for a dry run in a way that it does not know', async () => {
+    for (const [method, url, { config, schema }] of routes) {
+      if (method === 'GET' || config?.access === 'read') continue;
+      const hasOwn = JSON.stringify(schema?.querystring ?? {}).includes('dryRun');
+      for (const name of ['dry_run', 'dry-run', ...(hasOwn ? [] : ['dryRun'])])
+        assert.match(await send(method, url, `?${name}=true`), /^400 .*\[dry.*not supported/, `${method} ${url}`);
+    }
+  });
+
+  test('of Elasticsearch that is missing here is not taken for a missing document or index', async () => {
+    for (const [method, url] of [
+      ['POST', '/logs/_update/1'],
+      ['PUT', '/_index_template/logs'],
+      ['PUT', '/_mapping'],
+    ] as const)
+      assert.match(await send(method, url, '', {}), /^400 .*"root_cause"/, `${method} ${url}`);
+    assert.match(await send('GET', '/_api/missing', ''), /^404 /);
+    for (const target of ['logs-%2A', 'a,b', '_all'])
+      assert.match(await send('POST', `/${target}/_doc`, '', {}), /^400 .*invalid_index_name_exception/, target);
+  });
+
   test('refuses pages of other sites', async () => {
     const page = { host: 'localhost:11092', 'user-agent': 'Mozilla/5.0', origin: 'http://other.example' };
     const form = { ...page, 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' };

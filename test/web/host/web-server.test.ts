@@ -15,9 +15,13 @@ const probe =
   (seen: { aborted: number }): MakeWebModule =>
   () => ({
     routes(app) {
-      const query = { type: 'object', properties: { limit: { type: 'integer', maximum: 10 } } };
+      const query = { type: 'object', properties: { limit: { type: 'integer', maximum: 10 }, filter: {} } };
       app.get('/limit', { schema: { ...documented, querystring: query } }, async (request) => request.query);
-      const body = { type: 'object', required: ['name'], properties: { kind: { enum: ['one', 'two'] } } };
+      const body = {
+        type: 'object',
+        required: ['name'],
+        properties: { name: {}, kind: { enum: ['one', 'two'] }, parts: { items: { properties: { id: {} } } } },
+      };
       const echo = { schema: { ...documented, body }, config: { access: 'program' } } as const;
       app.post('/echo', echo, async (request) => request.body);
       app.get('/refused', { schema: documented }, async () => {
@@ -60,6 +64,12 @@ suite('the web server', () => {
       [await web.request('/limit?limit=many'), 400, 'limit in the query must be integer'],
       [await web.request('/limit?limit=11'), 400, 'limit in the query must be <= 10'],
       [await web.request('/echo', { method: 'POST', body: {} }), 400, "the body must have required property 'name'"],
+      [await web.request('/limit?more=1'), 400, 'the parameter [more] is not supported: this route has limit, filter'],
+      [
+        await web.request('/echo', { method: 'POST', body: { name: 'a', parts: [{ id: 1 }, { ID: 2 }] } }),
+        400,
+        'the field [parts.1.ID] is not supported: parts.1 has id',
+      ],
       [await web.request('/refused'), 409, 'it is there already'],
       [await web.request('/broken'), 500, 'a defect'],
     ] as const;
@@ -74,7 +84,7 @@ suite('the web server', () => {
     });
     assert.equal(json.status, 400);
     assert.match(((await json.json()) as { error: string }).error, /JSON/);
-    assert.deepEqual((await web.request('/limit?limit=7&more=1')).body, { limit: 7, more: '1' });
+    assert.deepEqual((await web.request('/limit?limit=7')).body, { limit: 7 });
   });
 
   test('accepts long addresses, and refuses endless ones', async () => {

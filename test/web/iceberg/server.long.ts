@@ -172,6 +172,8 @@ describe('the tables of a server', () => {
       /^orders__[\da-f]{8} 7$/,
       'the deletion has written the waiting records',
     );
+    const dryRun = await fetch(`${chronik.consoleUrl}/_api/iceberg/${earlier.name}?dryRun=true`, { method: 'DELETE' });
+    assert.equal(dryRun.status, 200);
     assert.equal((await fetch(`${chronik.consoleUrl}${TABLES}/${earlier.name}`)).status, 200);
     assert.equal((await iceberg('drop', earlier.name)).code, 0);
     assert.deepEqual([(await tables()).length, existsSync(new URL(earlier.location!))], [1, false]);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { disconnectSignal, type MakeWebModule } from '../../../src/web/api/index.ts';
+import { configureRoutes, disconnectSignal, type MakeWebModule } from '../../../src/web/api/index.ts';
 import { mcpModule } from '../../../src/web/mcp/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import { connect } from './support.ts';
@@ -11,6 +11,7 @@ let onRunning = (): void => {};
 /** Routes in states that take long to reach with real records. */
 const stubs: MakeWebModule = () => ({
   routes(app) {
+    configureRoutes(app, { ignoresUnknown: true });
     const config = { access: 'read' } as const;
     app.post('/_sql', { config }, ({ body }, reply) => {
       if (JSON.stringify(body).includes('count')) return void reply.send({ row_count: 1, truncated: false });

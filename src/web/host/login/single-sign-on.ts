@@ -68,7 +68,12 @@ export class SingleSignOn {
     );
     app.get(
       `/${OIDC_CALLBACK_PATH}`,
-      { schema: { tags, summary: 'Sign in a browser that returns from the provider' }, exposeHeadRoute: false },
+      {
+        schema: { tags, summary: 'Sign in a browser that returns from the provider' },
+        // RFC 6749, section 4.1.2.
+        config: { ignoresUnknown: true },
+        exposeHeadRoute: false,
+      },
       (request, reply) => {
         const [seed, encoded = ''] = this.#attempt.values(request)[0]?.split('.') ?? [];
         const wanted = Buffer.from(encoded, 'base64url').toString();

@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits, version } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import { type MakeWebModule, statusOf, type WebHost } from '../../api/index.ts';
+import { configureRoutes, type MakeWebModule, statusOf, type WebHost } from '../../api/index.ts';
 import { deleteContext } from '../deletion.ts';
 import { RegistryError } from '../errors.ts';
 import { answers } from './answer-schemas.ts';
@@ -31,6 +31,8 @@ export const registryModule: MakeWebModule = (host) => ({
           await registryOf(request).authorize(config.string('kafkastore.topic'));
       });
     const routes = async (scope: FastifyInstance): Promise<void> => {
+      // As Confluent's registry does; its clients send the options of newer releases to older ones.
+      configureRoutes(scope, { ignoresUnknown: true });
       subjectRoutes(scope);
       versionRoutes(scope);
       compatibilityRoutes(scope);

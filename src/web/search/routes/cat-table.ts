@@ -1,16 +1,22 @@
 import { maxOf } from '../../../base/index.ts';
-import { SearchError } from '../request/search-error.ts';
 
 type Row = Readonly<Record<string, string>>;
 type Query = Readonly<Record<string, string | undefined>>;
 
-const OPTIONS = new Set(['format', 'v', 'h', 's', 'bytes', 'pretty', 'expand_wildcards', 'local', 'master_timeout']);
+export const CAT_PARAMETERS = [
+  'format',
+  'v',
+  'h',
+  's',
+  'bytes',
+  'pretty',
+  'expand_wildcards',
+  'local',
+  'master_timeout',
+];
 
 /** Chooses the columns (`h`) and the order (`s`) of a table, as the `_cat` requests of Elasticsearch do. */
 export function arranged(rows: readonly Row[], query: Query): readonly Row[] {
-  for (const name of Object.keys(query))
-    if (!OPTIONS.has(name))
-      throw new SearchError(`the parameter [${name}] is not supported`, 'illegal_argument_exception');
   const sorted = [...rows];
   for (const key of (query['s'] ?? '').split(',').filter(Boolean).reverse()) {
     const [column = '', direction = 'asc'] = key.split(':', 2);

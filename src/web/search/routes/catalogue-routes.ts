@@ -8,9 +8,10 @@ import type { IndexStatus } from '../index/status.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';
-import { arranged, tableText } from './cat-table.ts';
+import { arranged, CAT_PARAMETERS, tableText } from './cat-table.ts';
 import { sendJson } from './elastic.ts';
 import { healthOf } from './health-routes.ts';
+import { invalidIndexName } from './refused-routes.ts';
 
 const TAGS = ['Search'];
 const CREATE_TIMEOUT_MS = 30_000;
@@ -43,18 +44,22 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
       properties: { format: { type: 'string' }, v: { type: 'string', description: 'with names of the columns' } },
     },
   };
-  app.get<{ Querystring: Record<string, string> }>('/_cat/indices', { schema: catSchema }, ({ query }, reply) =>
+  const catOptions = { schema: catSchema, config: { parameters: CAT_PARAMETERS } };
+  app.get<{ Querystring: Record<string, string> }>('/_cat/indices', catOptions, ({ query }, reply) =>
     list('', query, reply),
   );
   app.get<{ Params: { topic: string }; Querystring: Record<string, string> }>(
     '/_cat/indices/:topic',
-    { schema: catSchema },
+    catOptions,
     ({ params, query }, reply) => list(params.topic, query, reply),
   );
 
   app.head<{ Params: { topic: string } }>(
     '/:topic',
-    { schema: { tags: TAGS, summary: 'Whether topics exist' } },
+    {
+      schema: { tags: TAGS, summary: 'Whether topics exist' },
+      config: { parameters: ['local', 'flat_settings', 'include_defaults'] },
+    },
     async ({ params, services: { kafka } }, reply) => {
       await chosenTopics(kafka, params.topic);
       return reply.send();
@@ -65,9 +70,11 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
     '/:topic',
     {
       schema: { tags: TAGS, summary: 'Create a searchable topic', response: ANSWERS.created },
-      config: { access: 'change' },
+      config: { access: 'change', parameters: ['timeout', 'master_timeout', 'wait_for_active_shards'] },
     },
     async ({ params: { topic }, body, services: { kafka } }) => {
+      // Such a name is a route of Elasticsearch, as in PUT /_mapping.
+      if (topic.startsWith('_')) throw invalidIndexName(topic, "must not start with '_'");
       const options = new Options(body ?? {}, 'create index');
       const settings = options.any('settings') ?? {};
       options.end();

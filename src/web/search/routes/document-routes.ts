@@ -1,17 +1,17 @@
 import { randomInt } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits } from '../../../base/index.ts';
-import { sendBatch } from '../../../client/index.ts';
+import { existingTopics, sendBatch } from '../../../client/index.ts';
 import { buildBatch, partitionForKey } from '../../../protocol/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
-import { chosenTopics } from '../engine/topics.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { sendJson } from './elastic.ts';
-import { checkParameters, requestBody } from './search-parameters.ts';
+import { invalidIndexName } from './refused-routes.ts';
+import { requestBody } from './search-parameters.ts';
 
 const idParameters = {
   type: 'object',
@@ -21,9 +21,9 @@ const idParameters = {
 /** Single documents: reading one by its id, and appending one to its topic. */
 export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void {
   const tags = ['Search'];
+  const config = { parameters: ['_source', '_source_includes', '_source_excludes', 'realtime', 'refresh'] };
   const find = async (topic: string, id: string, reply: FastifyReply): Promise<string | undefined> => {
     const { services, query } = reply.request as FastifyRequest<{ Querystring: Readonly<Record<string, string>> }>;
-    checkParameters(query, ['_source', '_source_includes', '_source_excludes', 'realtime', 'refresh']);
     if (placeOf(id)?.topic !== topic) return undefined;
     const { realtime: _, refresh: __, ...filter } = query;
     const search = await engine.prepare(services, topic, requestBody(filter, { query: { ids: { values: [id] } } }));
@@ -38,7 +38,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
 
   app.get<{ Params: { topic: string; id: string } }>(
     '/:topic/_doc/:id',
-    { schema: { tags, summary: 'A record as a document', params: idParameters, response: ANSWERS.document } },
+    { schema: { tags, summary: 'A record as a document', params: idParameters, response: ANSWERS.document }, config },
     async ({ params: { topic, id } }, reply) => {
       const source = await find(topic, id, reply);
       const head = `"_index":${JSON.stringify(topic)},"_id":${JSON.stringify(id)}`;
@@ -52,7 +52,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
   );
   app.get<{ Params: { topic: string; id: string } }>(
     '/:topic/_source/:id',
-    { schema: { tags, summary: 'The content of a record', params: idParameters, response: ANSWERS.source } },
+    { schema: { tags, summary: 'The content of a record', params: idParameters, response: ANSWERS.source }, config },
     async ({ params: { topic, id } }, reply) => {
       const source = await find(topic, id, reply);
       if (source === undefined)
@@ -73,15 +73,16 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
         response: ANSWERS.appended,
         querystring: { type: 'object', properties: { routing: { type: 'string', description: 'Key of the record' } } },
       },
-      config: { access: 'change' },
+      // The record is found as soon as all replicas in sync have it, and the answer waits for that.
+      config: { access: 'change', parameters: ['refresh', 'timeout', 'op_type', 'wait_for_active_shards'] },
     },
     async ({ params, query, body, services: { kafka }, reserveMemory }, reply) => {
-      // The record is found as soon as all replicas in sync have it, and the answer waits for that.
-      checkParameters(query, ['refresh', 'timeout', 'op_type', 'wait_for_active_shards']);
+      if (params.topic === '_all' || !/^[\w.-]+$/.test(params.topic))
+        throw invalidIndexName(params.topic, 'a document needs the name of one topic');
       const text = typeof body === 'string' ? body.replace(/^\ufeff/, '') : '';
       reserveMemory(checkJsonLimits(text));
       if (text.trim() === '' || parseBody(text) === null) throw new SearchError('a document must be JSON');
-      const [topic] = await chosenTopics(kafka, params.topic);
+      const [topic] = await existingTopics(kafka, [params.topic]);
       const key = query.routing === undefined ? null : Buffer.from(query.routing);
       const count = topic!.partitions.length;
       const partition = key === null ? randomInt(count) : partitionForKey(key, count);
@@ -103,7 +104,7 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
     method: ['PUT', 'POST', 'DELETE'],
     url: '/:topic/_doc/:id',
     schema: { tags, summary: 'Refused: records never change', hide: true },
-    config: { access: 'read' },
+    config: { access: 'read', ignoresUnknown: true },
     handler: async () => {
       throw new SearchError(
         'records never change, and their ids are their places: append a document with POST /{topic}/_doc, and let a compacted topic keep the newest of each key (routing)',

@@ -1,10 +1,11 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import { statusOf, type WebServices } from '../../api/index.ts';
+import { configureRoutes, statusOf, type WebServices } from '../../api/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 import { unpacked } from './compressed-bodies.ts';
+import { COMMON_PARAMETERS } from './search-parameters.ts';
 
 const JSON_TYPE = /^application\/(?:vnd\.elasticsearch\+)?json/;
 const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
@@ -13,6 +14,7 @@ const TAKES_TEXT = /\/_(?:msearch|bulk|doc)$/;
 
 /** Adapts routes to Elasticsearch's clients: their content types, the header that they check, and the error format. */
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
+  configureRoutes(app, { parameters: COMMON_PARAMETERS, checksBody: true });
   app.removeAllContentTypeParsers();
   // Numbers keep all their digits, which JSON.parse would not do.
   app.addContentTypeParser(JSON_TYPE, { parseAs: 'string' }, async (request: FastifyRequest, text: string) => {

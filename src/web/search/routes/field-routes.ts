@@ -7,7 +7,7 @@ import { listOf, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { type Mapping, mappingOf, typesIn } from './mapping.ts';
-import { checkParameters, choiceIn } from './search-parameters.ts';
+import { choiceIn } from './search-parameters.ts';
 
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonly<Record<string, string>> }>;
 
@@ -28,11 +28,9 @@ export function fieldRoutes(app: FastifyInstance, engine: SearchEngine): void {
     return found;
   };
   const mapping = async (request: Request, reply: FastifyReply): Promise<object> => {
-    checkParameters(request.query, ['master_timeout', 'local']);
     return Object.fromEntries([...(await mappings(request, reply))].map(([name, own]) => [name, { mappings: own }]));
   };
   const capabilities = async (request: Request, reply: FastifyReply): Promise<object> => {
-    checkParameters(request.query, ['fields']);
     const body = new Options(request.body ?? {}, 'field_caps');
     const names = listOf(body.any('fields') ?? request.query['fields']).flatMap((each) => String(each).split(','));
     body.end();
@@ -44,12 +42,13 @@ export function fieldRoutes(app: FastifyInstance, engine: SearchEngine): void {
       tags: ['Search'],
       summary: `Fields of ${prefix === '' ? 'all ' : ''}topics, from their newest records`,
     };
-    app.get(`${prefix}/_mapping`, { schema: { ...about, response: ANSWERS.mapping } }, mapping);
+    const config = { parameters: ['master_timeout', 'local'] };
+    app.get(`${prefix}/_mapping`, { schema: { ...about, response: ANSWERS.mapping }, config }, mapping);
     app.route({
       method: ['GET', 'POST'],
       url: `${prefix}/_field_caps`,
       schema: { ...about, response: ANSWERS.capabilities },
-      config: { access: 'read' },
+      config: { access: 'read', parameters: ['fields'] },
       handler: capabilities,
     });
   }

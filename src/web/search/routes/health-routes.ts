@@ -6,7 +6,7 @@ import { chosenTopics } from '../engine/topics.ts';
 import { Options } from '../request/json-object.ts';
 import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
-import { checkParameters, choiceIn } from './search-parameters.ts';
+import { choiceIn } from './search-parameters.ts';
 
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonly<Record<string, string>> }>;
 
@@ -25,7 +25,8 @@ export function healthOf(partitions: MetadataResponseTopic['partitions']): (type
 export function healthRoutes(app: FastifyInstance): void {
   const tags = ['Search'];
   const schema = { tags, summary: 'Whether partitions have leaders, and replicas in sync', response: ANSWERS.health };
-  for (const url of ['/_cluster/health', '/_cluster/health/:topic']) app.get(url, { schema }, health);
+  const config = { parameters: ['wait_for_status', 'timeout', 'master_timeout', 'local'] };
+  for (const url of ['/_cluster/health', '/_cluster/health/:topic']) app.get(url, { schema, config }, health);
   for (const url of ['/_refresh', '/:topic/_refresh'])
     app.route({
       method: ['GET', 'POST'],
@@ -41,7 +42,6 @@ export function healthRoutes(app: FastifyInstance): void {
 }
 
 async function health({ params, query, services: { kafka } }: Request, reply: FastifyReply): Promise<FastifyReply> {
-  checkParameters(query, ['wait_for_status', 'timeout', 'master_timeout', 'local']);
   const options = new Options(query, 'health');
   const wanted = STATES.indexOf(options.choice('wait_for_status', STATES) ?? 'red');
   const endMs = performance.now() + Math.min(WAIT_MS_MAX, durationMs(options.string('timeout') ?? '30s'));
@@ -80,7 +80,6 @@ async function health({ params, query, services: { kafka } }: Request, reply: Fa
 }
 
 async function refresh({ params, query, services: { kafka } }: Request): Promise<object> {
-  checkParameters(query, []);
   const topics = await chosenTopics(kafka, params.topic ?? '', choiceIn(query));
   const total = topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
   return { _shards: { total, successful: total, failed: 0 } };

@@ -4,7 +4,7 @@ import { openPointInTime } from '../engine/point-in-time.ts';
 import { Options } from '../request/json-object.ts';
 import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
-import { checkParameters, choiceIn } from './search-parameters.ts';
+import { choiceIn } from './search-parameters.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
 
@@ -15,20 +15,18 @@ export function pointInTimeRoutes(app: FastifyInstance): void {
     '/:topic/_pit',
     {
       schema: { tags, summary: 'Begin a point in time, for searches without later records', response: ANSWERS.opened },
-      config,
+      config: { ...config, parameters: ['keep_alive'] },
     },
     async ({ params, query, body, services }) => {
-      checkParameters(query, ['keep_alive']);
       durationMs(new Options(query, 'pit').string('keep_alive') ?? '1m');
       new Options(body ?? {}, 'pit').end();
       return openPointInTime(services.kafka, params.topic, choiceIn(query));
     },
   );
-  app.delete<{ Querystring: Query }>(
+  app.delete(
     '/_pit',
     { schema: { tags, summary: 'End a point in time; the server keeps nothing', response: ANSWERS.cleared }, config },
-    async ({ query, body }) => {
-      checkParameters(query, []);
+    async ({ body }) => {
       const options = new Options(body ?? {}, 'pit');
       readPointInTime(options.string('id') ?? '');
       options.end();

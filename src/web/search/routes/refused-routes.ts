@@ -1,7 +1,10 @@
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { chosenTopics } from '../engine/topics.ts';
 import { SearchError } from '../request/search-error.ts';
+import { errorAnswer } from './elastic.ts';
 
+/** Elasticsearch's routes have a part that begins with an underscore, first or after the index. */
+const ELASTIC_PATH = /^(?!\/_(?:api|sql|session|vector)(?:\/|$))(?:\/[^/]+)?\/_/;
 const NO_CHANGES = 'records never change';
 const USE_CATALOGUE = 'use /_cat/indices/{topic}, or /{topic}/_mapping';
 
@@ -21,7 +24,7 @@ export function refusedRoutes(app: FastifyInstance): void {
   const schema = { tags: ['Search'], summary: 'Refused', hide: true };
   app.get<{ Params: { topic: string } }>(
     '/:topic',
-    { schema, exposeHeadRoute: false },
+    { schema, config: { ignoresUnknown: true }, exposeHeadRoute: false },
     async ({ params, services }, reply) => {
       // Every unknown address of one level comes here.
       const topics = await chosenTopics(services.kafka, params.topic, { ignoresUnavailable: true });
@@ -35,9 +38,23 @@ export function refusedRoutes(app: FastifyInstance): void {
         method: ['GET', 'POST', 'PUT', 'DELETE'],
         url: prefix + url,
         schema,
-        config: { access: 'read' },
+        config: { access: 'read', ignoresUnknown: true },
         handler: async () => {
           throw new SearchError(`[${url.slice(1)}] is not supported: ${advice}`, 'illegal_argument_exception');
         },
       });
+}
+
+/** Answers a request without a route as Elasticsearch does, with status 400. Returns false if it is not meant for it. */
+export function refuseUnknownElasticRoute({ method, url }: FastifyRequest, reply: FastifyReply): boolean {
+  const path = url.split('?')[0]!;
+  if (!ELASTIC_PATH.test(path)) return false;
+  const reason = `no handler found for uri [${path}] and method [${method}]: /openapi.json lists what is supported`;
+  const answer = errorAnswer(new SearchError(reason, 'illegal_argument_exception'));
+  void reply.code(answer.status).header('x-elastic-product', 'Elasticsearch').send(answer);
+  return true;
+}
+
+export function invalidIndexName(name: string, reason: string): SearchError {
+  return new SearchError(`Invalid index name [${name}], ${reason}`, 'invalid_index_name_exception');
 }

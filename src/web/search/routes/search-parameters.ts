@@ -38,7 +38,9 @@ const IGNORED = new Set([
   'lenient',
 ]);
 const CHOICES = ['ignore_unavailable', 'allow_no_indices', 'allow_partial_search_results'];
-const OWN = [
+/** What every route accepts. */
+export const COMMON_PARAMETERS = [...CHOICES, ...IGNORED];
+export const SEARCH_PARAMETERS = [
   ...COPIED,
   'q',
   'df',
@@ -81,7 +83,7 @@ export const parameterSchema = {
 
 /** Merges the URL parameters into the body. */
 export function requestBody(query: Query, body: unknown): JsonObject {
-  checkParameters(query, OWN);
+  checkParameters(query, SEARCH_PARAMETERS);
   const given = body ?? (query['source'] === undefined ? {} : parseBody(query['source']));
   if (!isObject(given)) throw new SearchError('the request must be a JSON object');
   const joined: Record<string, unknown> = { ...given };
@@ -120,6 +122,6 @@ export function choiceIn(given: JsonObject): TopicChoice {
 /** Refuses parameters that are neither in `own` nor ignored. */
 export function checkParameters(given: JsonObject, own: readonly string[]): void {
   for (const name of Object.keys(given))
-    if (!own.includes(name) && !CHOICES.includes(name) && !IGNORED.has(name))
+    if (!own.includes(name) && !COMMON_PARAMETERS.includes(name))
       throw new SearchError(`the parameter [${name}] is not supported`, 'illegal_argument_exception');
 }

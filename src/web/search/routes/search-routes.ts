@@ -12,7 +12,7 @@ import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { errorAnswer, sendJson } from './elastic.ts';
 import { pathFilter } from './filter-path.ts';
-import { checkParameters, choiceIn, parameterSchema, requestBody } from './search-parameters.ts';
+import { checkParameters, choiceIn, parameterSchema, requestBody, SEARCH_PARAMETERS } from './search-parameters.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Query }>;
@@ -95,7 +95,7 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     return sendJson(reply, `{"took":${Math.round(performance.now() - startMs)},"responses":[${answers.join(',')}]}`);
   };
 
-  const config = { access: 'read' } as const;
+  const config = { access: 'read', parameters: SEARCH_PARAMETERS } as const;
   for (const prefix of ['', '/:topic']) {
     const schema = (summary: string, response: object): object => ({
       tags: TAGS,
