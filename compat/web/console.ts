@@ -15,8 +15,10 @@ import { deadLetters } from './console/checks/dead-letters.ts';
 import { failover } from './console/checks/failover.ts';
 import { fewRights } from './console/checks/few-rights.ts';
 import { firstView } from './console/checks/first-view.ts';
+import { harm } from './console/checks/harm.ts';
 import { hitTable } from './console/checks/hit-table.ts';
 import { iceberg } from './console/checks/iceberg.ts';
+import { imports } from './console/checks/imports.ts';
 import { keys } from './console/checks/keys.ts';
 import { lagHistory } from './console/checks/lag-history.ts';
 import { links } from './console/checks/links.ts';
@@ -65,6 +67,8 @@ const checks: Readonly<Record<string, Check>> = {
   tiering,
   iceberg,
   units,
+  harm,
+  imports,
   audit,
   pages,
   'sign-on': signOnCheck,

@@ -15,6 +15,16 @@ export class RequestError extends Error {
   }
 }
 
+/** Whether the server may have carried out the request that failed with this error. 502 and 504 come from proxies. */
+export function isUnanswered(error: unknown): boolean {
+  return !(error instanceof RequestError) || [0, 502, 504].includes(error.status);
+}
+
+/** A name for a request. `crypto.randomUUID` exists only with HTTPS or on localhost. */
+export function newRequestId(): string {
+  return crypto.getRandomValues(new Uint32Array(4)).join('-');
+}
+
 export interface RequestOptions {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** Sent as JSON. */

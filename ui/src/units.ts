@@ -51,6 +51,15 @@ export function readAmount(input: string, unit: Unit): Amount {
   return isWhole ? { value: String(whole) } : { error: `${text} is not a whole number of ${unit}.` };
 }
 
+/** A number of milliseconds in the largest unit that keeps it exact, as `readAmount` reads it. */
+export function durationText(ms: string): string {
+  if (!/^\d+$/.test(ms)) return ms;
+  // Kafka's largest numbers mean no limit.
+  if (!Number.isSafeInteger(Number(ms))) return '-1';
+  const unit = ['d', 'h', 'min', 's', 'ms'].find((each) => Number(ms) % millisecondsOf(each) === 0)!;
+  return `${Number(ms) / millisecondsOf(unit)} ${unit}`;
+}
+
 function bytesIn(text: string): number {
   const [, number, prefix, binary] = /^(\d+(?:\.\d+)?) *(?:([kmgtp])(i)?b|b|bytes?)(?:\/s)?$/i.exec(text) ?? [];
   const power = prefix === undefined ? 0 : PREFIXES.indexOf(prefix.toLowerCase()) + 1;

@@ -34,6 +34,9 @@ test('users are created, get other passwords and are deleted, and no answer has 
   assert.doesNotMatch(JSON.stringify([created, await read('users')]), /sesame/);
   assert.deepEqual(await read('users'), [{ name: 'al/ice', mechanisms: ['SCRAM-SHA-256', 'SCRAM-SHA-512'], acls: 0 }]);
   assert.match((await change('PUT', `${path}?dryRun=true`, {})).effects[0], /is replaced/);
+  const put = async (address: string) =>
+    (await web.request(address, { method: 'PUT', body: { password: 'x' } })).status;
+  assert.deepEqual([await put(`${path}?exists=false`), await put(`${path}2?exists=true`)], [409, 404]);
   const deleted = await change('DELETE', `${path}?dryRun=true`);
   assert.equal(deleted.confirm, 'al/ice');
   assert.equal((await read('users')).length, 1);

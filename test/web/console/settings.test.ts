@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { createTopics, sendRecords } from '../../../src/client/index.ts';
 import { topicsModule } from '../../../src/web/console/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
@@ -72,4 +73,37 @@ test('what makes no sense is refused with a reason', async () => {
   await refused(patch(pathOf('topic', 'orders'), { 'retention.ms': 'soon' }), 400, /soon/);
   await refused(patch(pathOf('broker', web.chronik.nodeId), { 'kafka.port': '1' }), 400, /while the server runs/);
   await refused(patch(pathOf('topic', 'orders'), {}), 400, /./);
+});
+
+test('a default for all nodes says which topics lose records, and asks for a confirmation', async () => {
+  const { kafka } = web.services;
+  for (const [name, settings] of [
+    ['inheriting', []],
+    [
+      'own',
+      [
+        ['retention.ms', '-1'],
+        ['cleanup.policy', 'delete'],
+      ],
+    ],
+  ] as const) {
+    await createTopics(kafka, [{ name, partitions: 1, replicationFactor: 1, settings }]);
+    await sendRecords(kafka, { topic: name, partition: 0 }, [
+      { value: Buffer.from('a'), timestamp: Date.now() - 60_000 },
+    ]);
+  }
+  const preview = async (changes: object) => (await patch(`${pathOf('broker', '')}&dryRun=true`, changes)).body;
+  for (const [name, value, effect] of [
+    ['log.retention.ms', '7', /^inheriting: 1 record is older/],
+    ['log.cleanup.policy', 'compact', /^inheriting: Of records with the same key/],
+  ] as const) {
+    const { effects, confirm } = await preview({ [name]: value });
+    assert.equal(confirm, name);
+    assert.ok(
+      effects.some((each: string) => effect.test(each)),
+      effects.join(),
+    );
+    assert.doesNotMatch(effects.join(), /own:/);
+  }
+  assert.equal((await preview({ 'log.retention.ms': '86400000' })).confirm, undefined);
 });

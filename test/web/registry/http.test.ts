@@ -196,11 +196,27 @@ test('the console is told what a change would do, and nothing happens', async ()
   assert.deepEqual(await send('GET', '/config/preview'), [404, 40408]);
   await send('PUT', `${path}/settings`, settings);
   assert.match((await send('DELETE', `${path}?dryRun=true`)).refusal, /read-only mode/);
+  assert.deepEqual(await send('DELETE', path), [422, 42205]);
   await send('PUT', `${path}/settings`, { compatibility: null, mode: null });
   const subject = await send('GET', path);
   assert.deepEqual([subject.versions.length, subject.compatibilitySource, subject.ownMode], [1, 'default', null]);
   const list = await send('GET', '/_api/schemas/subjects?filter=PREV&sort=-id&limit=1');
   assert.deepEqual([list.total, list.subjects[0].subject], [1, 'preview']);
+});
+
+test('the console deletes for good only on request, however often a deletion is repeated', async () => {
+  await register('repeated', user(name));
+  const path = '/_api/schemas/subjects/repeated';
+  for (const address of [`${path}/versions/1`, `${path}/versions/1`, path]) await send('DELETE', address);
+  assert.equal((await send('GET', path)).versions.length, 1);
+  assert.equal((await send('DELETE', `${path}?permanent=true&dryRun=true`)).confirm, 'repeated');
+  await send('DELETE', `${path}?permanent=true`);
+  assert.deepEqual(await send('GET', path), [404, 40401]);
+});
+
+test("Confluent's routes ignore unknown options, and those of the console refuse them", async () => {
+  assert.ok((await send('POST', '/subjects/lenient/versions?new=1', { schema: user(name), newer: 1 })).id > 0);
+  assert.deepEqual(await send('PUT', '/_api/schemas/settings', { compatibility: 'FULL', newer: 1 }), [400, 400]);
 });
 
 test('clients may send no body with the type of one', async () => {

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { useSettled } from '../load.ts';
-import { request, withQuery } from '../request.ts';
+import { isUnanswered, request, withQuery } from '../request.ts';
 import { Button } from './button.tsx';
 import { Command } from './copy.tsx';
 import { Dialog } from './dialog.tsx';
@@ -22,6 +22,8 @@ export interface ChangePreview {
   /** A name that must be typed first, because the change can't be taken back. */
   readonly confirm?: string;
 }
+
+const UNSURE = 'No response came, so the change may have been made. Close this dialog, and look before you repeat it.';
 
 interface ChangeDialogProps<Answer> {
   readonly title: string;
@@ -82,7 +84,15 @@ export function ChangeDialog<Answer = unknown>(props: ChangeDialogProps<Answer>)
   const apply = async (): Promise<void> => {
     if (!mayApply || isBusy) return;
     setBusy(true);
+    let isSent = false;
     try {
+      // Others may have changed something since the preview, so that this change would now delete data.
+      const now = await request<ChangePreview>(withQuery(path, { dryRun: true }), { method, body });
+      if (now.refusal !== undefined || (now.confirm !== undefined && now.confirm !== typed)) {
+        setPreview({ asked, value: now });
+        return setBusy(false);
+      }
+      isSent = true;
       const answer = await request<Answer>(path, {
         method,
         body: secret === undefined ? body : { ...(body ?? {}), ...secret },
@@ -91,7 +101,9 @@ export function ChangeDialog<Answer = unknown>(props: ChangeDialogProps<Answer>)
       onClose();
       onDone?.(answer);
     } catch (error) {
-      setFailure(error as Error);
+      const isUnsure = isSent && isUnanswered(error);
+      if (isUnsure) setPreview(undefined);
+      setFailure(isUnsure ? new Error(UNSURE) : (error as Error));
       setBusy(false);
     }
   };

@@ -11,12 +11,25 @@ interface FieldProps {
   readonly placeholder?: string;
   /** Makes the field a text area with this many rows. */
   readonly rows?: number;
+  /** In a text area, only Shift+Enter begins a new line. */
+  readonly isOneLine?: boolean;
   /** For code and data. */
   readonly isCode?: boolean;
 }
 
 /** A labelled input, with its explanation and error where screen readers find them. */
-export function Field({ label, value, onInput, hint, error, type = 'text', placeholder, rows, isCode }: FieldProps) {
+export function Field({
+  label,
+  value,
+  onInput,
+  hint,
+  error,
+  type = 'text',
+  placeholder,
+  rows,
+  isOneLine,
+  isCode,
+}: FieldProps) {
   const id = useId();
   const shared = {
     id,
@@ -29,10 +42,17 @@ export function Field({ label, value, onInput, hint, error, type = 'text', place
     autocomplete: 'off',
     onInput: (event: Event) => onInput((event.currentTarget as HTMLInputElement).value),
   } as const;
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (isOneLine && event.key === 'Enter' && !event.shiftKey && !event.isComposing) event.preventDefault();
+  };
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      {rows === undefined ? <input {...shared} type={type as 'text'} /> : <textarea rows={rows} {...shared} />}
+      {rows === undefined ? (
+        <input {...shared} type={type as 'text'} />
+      ) : (
+        <textarea rows={rows} onKeyDown={onKeyDown} {...shared} />
+      )}
       {(error ?? hint) !== undefined && (
         <p id={`${id}-more`} class={error === undefined ? 'hint' : 'hint bad'}>
           {error ?? hint}

@@ -26,7 +26,9 @@ export function userRoutes(app: FastifyInstance): void {
     },
   );
 
-  app.put<UserChange & { readonly Body: { readonly password?: string } }>(
+  app.put<
+    UserChange & { readonly Querystring: { readonly exists?: boolean }; readonly Body: { readonly password?: string } }
+  >(
     '/_api/access/users/:user',
     {
       config: { access: 'change' },
@@ -34,7 +36,13 @@ export function userRoutes(app: FastifyInstance): void {
         tags,
         summary: 'Creates a user, or gives one another password',
         params,
-        querystring,
+        querystring: {
+          type: 'object',
+          properties: {
+            ...dryRunQuery,
+            exists: { type: 'boolean', description: 'false only creates, true only changes' },
+          },
+        },
         body: {
           type: 'object',
           properties: {
@@ -45,6 +53,8 @@ export function userRoutes(app: FastifyInstance): void {
     },
     async ({ params: { user }, query, body, services }): Promise<Preview> => {
       const isKnown = (await listUsers(services.kafka)).some(({ name }) => name === user);
+      if (isKnown && query.exists === false) throw new HttpError(409, `the user ${user} exists already`);
+      if (!isKnown && query.exists === true) throw new HttpError(404, `there is no user ${user}`);
       if (!query.dryRun) {
         if (!body.password) throw new HttpError(400, 'a user needs a password');
         const notice = await changePasswords(services.kafka, user, body.password);

@@ -3,9 +3,10 @@ import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, type Preview, period, sized } from '../preview.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { findTopic } from '../topics/find-topic.ts';
+import { defaultImpact } from './default-impact.ts';
 import { listSettings, type ShownSetting } from './list-settings.ts';
 import { commandName, type ResourceQuery, spokenName, toResource } from './resources.ts';
-import { type Impact, topicImpact } from './topic-impact.ts';
+import { type Impact, NO_IMPACT, topicImpact } from './topic-impact.ts';
 
 /** New values by name; null restores the inherited value. */
 export type SettingChanges = Readonly<Record<string, string | null>>;
@@ -36,7 +37,7 @@ export async function previewSettings(
       ...(query.type === 'logger' ? ['A change of log levels lasts until the node stops.'] : []),
     ],
     command: chronikCommand(services.node.facts, 'config', 'set', commandName(query), ...words),
-    ...(impact.losesRecords ? { confirm: query.name } : {}),
+    ...(impact.losesRecords ? { confirm: query.type === 'topic' ? query.name : effective[0]![0] } : {}),
   };
 }
 
@@ -74,7 +75,11 @@ async function impactOf(
   known: ReadonlyMap<string, ShownSetting>,
   changes: readonly (readonly [string, string | null])[],
 ): Promise<Impact> {
-  if (query.type !== 'topic') return { effects: [], warnings: [], losesRecords: false };
+  if (query.type === 'broker') {
+    const { topics } = await snapshotsOf(services).renew();
+    return defaultImpact(services.kafka, [...topics.values()], query, new Map(changes));
+  }
+  if (query.type !== 'topic') return NO_IMPACT;
   const { topic } = await findTopic(services.kafka, snapshotsOf(services), query.name);
   const before = new Map([...known.values()].map(({ name, value }) => [name, value]));
   const after = new Map(before);

@@ -15,6 +15,8 @@ export interface Impact {
   readonly losesRecords: boolean;
 }
 
+export const NO_IMPACT: Impact = { effects: [], warnings: [], losesRecords: false };
+
 /** What a change of settings means for the records of a topic. */
 export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, values: Values): Promise<Impact> {
   const { before, after } = values;

@@ -55,16 +55,20 @@ export async function registerInConsole(
   }
 }
 
-/** Deletes a subject, or for good if it is deleted already. */
+export interface Deletion {
+  readonly dryRun: boolean;
+  /** Removes for good what was deleted before. */
+  readonly permanent: boolean;
+}
+
 export async function deleteSubjectInConsole(
   registry: SchemaRegistry,
   subject: string,
-  isDryRun: boolean,
+  { dryRun: isDryRun, permanent: isPermanent }: Deletion,
 ): Promise<Preview> {
   const state = await registry.store.read();
   const versions = state.versions(subject);
-  const isPermanent = versions.length > 0 && versions.every(({ isDeleted }) => isDeleted);
-  return refusable(async () => {
+  return refusable(isDryRun, async () => {
     const deleted = await deleteSubject(isDryRun ? registry.dryRun : registry, subject, isPermanent);
     const what = deleted.length === 1 ? 'the only version' : `all ${deleted.length} versions`;
     const hasSettings = state.config(subject) !== undefined || state.mode(subject) !== undefined;
@@ -80,22 +84,20 @@ export async function deleteSubjectInConsole(
   });
 }
 
-/** Deletes a version, or for good if it is deleted already. */
-export async function deleteVersionInConsole(
+export function deleteVersionInConsole(
   registry: SchemaRegistry,
   subject: string,
   version: number,
-  isDryRun: boolean,
+  { dryRun: isDryRun, permanent: isPermanent }: Deletion,
 ): Promise<Preview> {
   const choose = (state: SchemaState) => {
     const found = state.versions(subject).find((each) => each.version === version);
     if (found === undefined) throw errors.noVersion(version);
     return found;
   };
-  const { isDeleted } = choose(await registry.store.read());
-  return refusable(async () => {
-    await deleteVersion(isDryRun ? registry.dryRun : registry, subject, choose, isDeleted);
-    if (isDeleted) return { ...forGood(`version ${version} of ${subject}`), confirm: String(version) };
+  return refusable(isDryRun, async () => {
+    await deleteVersion(isDryRun ? registry.dryRun : registry, subject, choose, isPermanent);
+    if (isPermanent) return { ...forGood(`version ${version} of ${subject}`), confirm: String(version) };
     return {
       effects: [
         `Deletes version ${version} of ${subject}. New schemas are no longer compared with it.`,
@@ -129,9 +131,10 @@ export function changeSettingsInConsole(
 ): Promise<Preview> {
   const target = isDryRun ? registry.dryRun : registry;
   const whose = subject ?? 'all subjects of the default context without their own';
-  return refusable(async () => {
+  return refusable(isDryRun, async () => {
     const state = await registry.store.read();
     const effects: string[] = [];
+    let confirm: string | undefined;
     const changeLevel = async (): Promise<void> => {
       const own = state.config(subject)?.compatibilityLevel ?? null;
       if (compatibility === undefined || compatibility === own) return;
@@ -144,24 +147,26 @@ export function changeSettingsInConsole(
     const changeMode = async (): Promise<void> => {
       if (mode === undefined || mode === (state.mode(subject) ?? null)) return;
       effects.push(mode === null ? `Removes the mode of ${whose}.` : `Sets the mode of ${whose} to ${mode}.`);
-      if (mode === 'IMPORT' && state.versionsAt(subject).some(({ isDeleted }) => isDeleted))
+      if (mode === 'IMPORT' && state.versionsAt(subject).some(({ isDeleted }) => isDeleted)) {
         effects.push('Removes deleted versions for good, so that their ids can be imported.');
+        confirm = subject ?? mode;
+      }
       if (mode === null) await removeMode(target, subject);
       else await setMode(target, subject, mode, false);
     };
     // In a read-only mode nothing else can be changed: it comes last, and goes first.
     const isOpened = mode !== undefined && mode?.startsWith('READONLY') !== true;
     for (const step of isOpened ? [changeMode, changeLevel] : [changeLevel, changeMode]) await step();
-    return { effects };
+    return { effects, ...(confirm !== undefined && { confirm }) };
   });
 }
 
-/** Why a change is refused belongs into the form, not into an error. */
-async function refusable(work: () => Promise<Preview>): Promise<Preview> {
+/** In a preview, why a change is refused belongs into the form, not into an error. */
+async function refusable(isDryRun: boolean, work: () => Promise<Preview>): Promise<Preview> {
   try {
     return await work();
   } catch (error) {
-    if (!(error instanceof RegistryError) || error.errorCode < 42205) throw error;
+    if (!isDryRun || !(error instanceof RegistryError) || error.errorCode < 42205) throw error;
     return { effects: ['The registry refuses this.'], refusal: error.message };
   }
 }

@@ -5,6 +5,7 @@ import { contextOf } from '../state/subject-names.ts';
 import { schemaOf } from './bodies.ts';
 import {
   changeSettingsInConsole,
+  type Deletion,
   deleteSubjectInConsole,
   deleteVersionInConsole,
   registerInConsole,
@@ -23,6 +24,10 @@ const listQuery = {
   deleted: { type: 'boolean', default: false, description: 'only deleted subjects, instead of the others' },
 };
 const dryRunQuery = { dryRun: { type: 'boolean', default: false, description: 'only says what would happen' } };
+const deletionQuery = {
+  ...dryRunQuery,
+  permanent: { type: 'boolean', default: false, description: 'removes for good what was deleted before' },
+};
 const settings = {
   compatibility: { type: 'string', nullable: true, enum: [...LEVELS, null] },
   mode: { type: 'string', nullable: true, enum: [...MODES, null] },
@@ -50,17 +55,20 @@ export function consoleRoutes(app: FastifyInstance): void {
     (request) =>
       registerInConsole(registryOf(request), parameter(request, 'subject'), schemaOf(request), isDryRun(request)),
   );
-  app.delete(
-    `${base}/subjects/:subject`,
-    { ...change, schema: schema('Delete a subject, for good if it is deleted already', dryRunQuery) },
-    (request) => deleteSubjectInConsole(registryOf(request), parameter(request, 'subject'), isDryRun(request)),
+  app.delete(`${base}/subjects/:subject`, { ...change, schema: schema('Delete a subject', deletionQuery) }, (request) =>
+    deleteSubjectInConsole(registryOf(request), parameter(request, 'subject'), request.query as Deletion),
   );
   app.delete(
     `${base}/subjects/:subject/versions/:version`,
-    { ...change, schema: schema('Delete a version, for good if it is deleted already', dryRunQuery) },
+    { ...change, schema: schema('Delete a version', deletionQuery) },
     (request) => {
       const version = Number(parameter(request, 'version'));
-      return deleteVersionInConsole(registryOf(request), parameter(request, 'subject'), version, isDryRun(request));
+      return deleteVersionInConsole(
+        registryOf(request),
+        parameter(request, 'subject'),
+        version,
+        request.query as Deletion,
+      );
     },
   );
   for (const path of ['/settings', '/subjects/:subject/settings'])

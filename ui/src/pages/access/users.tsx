@@ -3,6 +3,7 @@ import { Button, ChangeDialog, ErrorNotice, Field, SearchBox, Table } from '../.
 import { useFilter } from '../../list.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
+import { withQuery } from '../../request.ts';
 
 interface User {
   readonly name: string;
@@ -87,14 +88,15 @@ export function Users() {
 
 /** `name` is undefined for a new user. The password is discarded when the dialog closes. */
 function SetPassword(props: { name: string | undefined; onClose: () => void; onDone: () => void }) {
-  const [name, setName] = useState(props.name ?? '');
+  const [typed, setTyped] = useState('');
+  const name = props.name ?? typed.trim();
   const [password, setPassword] = useState('');
   const isNew = props.name === undefined;
   return (
     <ChangeDialog
       title={isNew ? 'Create a user' : `Change the password of ${name}`}
       method="PUT"
-      path={pathOf(name)}
+      path={withQuery(pathOf(name), { exists: !isNew })}
       body={{}}
       secret={{ password }}
       isComplete={name !== '' && password !== ''}
@@ -103,7 +105,7 @@ function SetPassword(props: { name: string | undefined; onClose: () => void; onD
       onClose={props.onClose}
       onDone={props.onDone}
     >
-      {isNew && <Field label="Name" value={name} onInput={setName} />}
+      {isNew && <Field label="Name" value={typed} onInput={setTyped} />}
       <Field
         label="Password"
         type="password"

@@ -13,6 +13,7 @@ import {
 } from '../../components/index.ts';
 import { useLoad } from '../../load.ts';
 import { go, href, place, setQuery } from '../../navigation.ts';
+import { withQuery } from '../../request.ts';
 import { Difference } from './difference.tsx';
 import { RegisterDialog } from './register.tsx';
 import { SettingsDialog } from './settings.tsx';
@@ -105,7 +106,7 @@ export function SubjectView({ subject }: { subject: string }) {
         <ChangeDialog
           title={`Delete version ${shown.version}`}
           method="DELETE"
-          path={`${path}/versions/${shown.version}`}
+          path={withQuery(`${path}/versions/${shown.version}`, { permanent: shown.isDeleted })}
           action="Delete version"
           isDangerous
           done={`Version ${shown.version} is deleted`}
@@ -117,7 +118,7 @@ export function SubjectView({ subject }: { subject: string }) {
         <ChangeDialog
           title={`Delete ${subject}`}
           method="DELETE"
-          path={path}
+          path={withQuery(path, { permanent: data.isDeleted })}
           action="Delete subject"
           isDangerous
           done={`${subject} is deleted`}

@@ -21,7 +21,7 @@ export function EditSetting({ resource, setting, onDone, onClose }: EditProps) {
   const allowed = allowedText(setting);
   const hint = allowed === undefined ? undefined : `Allowed: ${allowed}`;
   const unit = choices === null ? unitOf(name) : undefined;
-  const wanted = unit === undefined ? value : readAmount(value, unit).value;
+  const wanted = unit === undefined ? value : readAmount(value, unit).value || undefined;
   const inheritedText = `${inherited || 'empty'}${suffix(meaningOf(name, inherited))}`;
   return (
     <ChangeDialog

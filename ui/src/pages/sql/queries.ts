@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { store } from '../../preferences.ts';
 
 /** Queries that this browser remembers. */
 export interface KnownQuery {
@@ -11,41 +12,47 @@ export interface KnownQuery {
 
 const HISTORY_MAX = 100;
 
-function stored(key: string): readonly KnownQuery[] {
-  try {
-    const known = JSON.parse(localStorage.getItem(key) ?? '[]');
-    return Array.isArray(known) ? known : [];
-  } catch {
-    return [];
-  }
+/** A list in the browser's storage, which all its tabs share. */
+function storedList(key: string) {
+  const list = signal<readonly KnownQuery[]>([]);
+  const read = (): void => {
+    try {
+      const known = JSON.parse(localStorage.getItem(key) ?? '[]');
+      list.value = Array.isArray(known) ? known : [];
+    } catch {
+      // Without storage, queries last until the page is closed.
+    }
+  };
+  read();
+  addEventListener('storage', read);
+  const change = (changed: (queries: readonly KnownQuery[]) => readonly KnownQuery[]): void => {
+    read();
+    list.value = changed(list.value);
+    store(key, JSON.stringify(list.value));
+  };
+  return [list, change] as const;
 }
 
-function store(key: string, queries: readonly KnownQuery[]): void {
-  try {
-    localStorage.setItem(key, JSON.stringify(queries));
-  } catch {
-    // Without storage, queries last until the page is closed.
-  }
-}
+const [history, changeHistory] = storedList('chronik.sql.history');
+const [saved, changeSaved] = storedList('chronik.sql.saved');
 
-export const history = signal(stored('chronik.sql.history'));
-export const saved = signal(stored('chronik.sql.saved'));
+export { history, saved };
 
 export function remember(query: string): void {
-  const others = history.value.filter((each) => each.query !== query);
-  history.value = [{ query, at: Date.now() }, ...others].slice(0, HISTORY_MAX);
-  store('chronik.sql.history', history.value);
+  changeHistory((all) =>
+    [{ query, at: Date.now() }, ...all.filter((each) => each.query !== query)].slice(0, HISTORY_MAX),
+  );
 }
 
 export function save(name: string, query: string): void {
-  const others = saved.value.filter((each) => each.name !== name);
-  saved.value = [...others, { name, query, at: Date.now() }].sort((a, b) => (a.name! < b.name! ? -1 : 1));
-  store('chronik.sql.saved', saved.value);
+  changeSaved((all) =>
+    [...all.filter((each) => each.name !== name), { name, query, at: Date.now() }].sort((a, b) =>
+      a.name! < b.name! ? -1 : 1,
+    ),
+  );
 }
 
-export function forget(query: KnownQuery): void {
-  saved.value = saved.value.filter((each) => each !== query);
-  history.value = history.value.filter((each) => each !== query);
-  store('chronik.sql.saved', saved.value);
-  store('chronik.sql.history', history.value);
+export function forget({ name, query }: KnownQuery): void {
+  if (name === undefined) changeHistory((all) => all.filter((each) => each.query !== query));
+  else changeSaved((all) => all.filter((each) => each.name !== name));
 }

@@ -153,7 +153,7 @@ export function Messages({
           draft={dialog}
           onClose={() => setDialog(undefined)}
           onSent={(place) => {
-            setQuery(place);
+            if (place !== undefined) setQuery(place);
             reload();
           }}
         />

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { AmountField, ChangeDialog, Field, Select } from '../../components/index.ts';
 import { go } from '../../navigation.ts';
-import { readAmount, unitOf } from '../../units.ts';
+import { durationText, readAmount, unitOf } from '../../units.ts';
 
 const POLICIES = [
   ['', 'Default of the server'],
@@ -20,11 +20,11 @@ export interface TopicPattern {
 
 /** The form for a new topic. Fields that are left empty take the defaults of the broker. */
 export function CreateTopic({ onClose, like }: { onClose: () => void; like?: TopicPattern }) {
-  const { 'cleanup.policy': likePolicy = '', ...others } = like?.settings ?? {};
+  const { 'cleanup.policy': likePolicy = '', 'retention.ms': likeRetention = '', ...others } = like?.settings ?? {};
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState(String(like?.partitions ?? ''));
   const [replicas, setReplicas] = useState(String(like?.replicas ?? ''));
-  const [retention, setRetention] = useState('');
+  const [retention, setRetention] = useState(durationText(likeRetention));
   const [policy, setPolicy] = useState(likePolicy as Policy);
   const [more, setMore] = useState(
     Object.entries(others)
@@ -34,11 +34,13 @@ export function CreateTopic({ onClose, like }: { onClose: () => void; like?: Top
   // Somebody who types 7 does not mean milliseconds.
   const lacksUnit = /^\s*[\d.]+\s*$/.test(retention);
   const retentionMs = lacksUnit ? undefined : readAmount(retention, 'ms').value;
-  const settings = {
+  const fields = {
     ...(policy === '' ? {} : { 'cleanup.policy': policy }),
     ...(retentionMs ? { 'retention.ms': retentionMs } : {}),
-    ...parseLines(more),
   };
+  const lines = parseLines(more);
+  const twice = Object.keys(fields).find((setting) => setting in lines);
+  const settings = { ...lines, ...fields };
   const body = { name, partitions: Number(partitions || -1), replicationFactor: Number(replicas || -1), settings };
   return (
     <ChangeDialog
@@ -46,7 +48,7 @@ export function CreateTopic({ onClose, like }: { onClose: () => void; like?: Top
       method="POST"
       path="_api/topics"
       body={body}
-      isComplete={name !== '' && retentionMs !== undefined}
+      isComplete={name !== '' && retentionMs !== undefined && twice === undefined}
       action="Create topic"
       done={`Created ${name}`}
       onDone={() => go(['topics', name])}
@@ -75,6 +77,7 @@ export function CreateTopic({ onClose, like }: { onClose: () => void; like?: Top
           onInput={setMore}
           rows={3}
           placeholder="max.message.bytes=2 MB"
+          error={twice && `${twice} has a field above: remove one of the two.`}
           isCode
         />
       </details>

@@ -18,6 +18,8 @@ export interface DraftSide {
   /** The edited record's schema id; without one, the latest schema is used. */
   readonly schemaId?: number | undefined;
   readonly type?: string | undefined;
+  /** Whether the edited record has JSON here. */
+  readonly wasJson?: boolean;
 }
 
 /** A record that is being written. */
@@ -77,6 +79,7 @@ export function draftOf(record: RecordRow): Draft {
       format,
       schemaId: record[`${name}SchemaId`],
       type: record[`${name}Type`],
+      wasJson: record[`${name}Format`] === 'json',
     };
   };
   const lines = headersOf(record).map((header) => {
@@ -102,8 +105,17 @@ export function faultOf({ text, format }: DraftSide): string | undefined {
   }
 }
 
+/** Why a text that is probably meant as JSON is none; it can be sent all the same. */
+export function doubtOf({ text, format, wasJson = /^\s*\{/.test(text) }: DraftSide): string | undefined {
+  return format === 'text' && wasJson ? faultOf({ text, format: 'schema' })?.replace('must be', 'is no') : undefined;
+}
+
 /** Sends the draft and returns its partition and offset. The JSON is built as text, so that no number is rounded. */
-export async function sendDraft(topic: string, draft: Draft): Promise<{ partition: number; offset: number }> {
+export async function sendDraft(
+  topic: string,
+  draft: Draft,
+  id: string,
+): Promise<{ partition: number; offset: number }> {
   const fields = [...sideJson('key', draft.key), ...sideJson('value', draft.value)];
   if (draft.partition.trim() !== '') fields.push(`"partition":${Number(draft.partition)}`);
   const headers = draft.headers.split('\n').filter((line) => line.trim() !== '');
@@ -117,7 +129,7 @@ export async function sendDraft(topic: string, draft: Draft): Promise<{ partitio
   });
   fields.push(`"headerList":${JSON.stringify(list)}`);
   const content = { type: 'application/json', data: `{${fields.join(',')}}` };
-  const response = await send(`${topicPath(topic)}/records`, { method: 'POST', content });
+  const response = await send(`${topicPath(topic)}/records?id=${id}`, { method: 'POST', content });
   return (await response.json()).offsets[0];
 }
 

@@ -1,13 +1,17 @@
 import { useState } from 'preact/hooks';
-import { Button, Dialog, Field, Notice, Select, toast } from '../../../components/index.ts';
+import { Button, Checkbox, Dialog, Field, Notice, Select, toast } from '../../../components/index.ts';
 import { formatCount } from '../../../format.ts';
-import { type Draft, type DraftFormat, type DraftSide, faultOf, sendDraft } from './draft.ts';
+import { isUnanswered, newRequestId } from '../../../request.ts';
+import { type Draft, type DraftFormat, type DraftSide, doubtOf, faultOf, sendDraft } from './draft.ts';
 import { NUMBER_FORMATS } from './types.ts';
+
+const UNSURE = 'No response came, so the record may have been stored. Look for it before you send it again.';
 
 interface SendDialogProps {
   readonly topic: string;
   readonly draft: Draft;
-  readonly onSent: (place: { readonly partition: number; readonly offset: number }) => void;
+  /** Without a place if it is not known whether the record was stored. */
+  readonly onSent: (place?: { readonly partition: number; readonly offset: number }) => void;
   readonly onClose: () => void;
 }
 
@@ -16,19 +20,25 @@ export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialo
   const [draft, setDraft] = useState(initial);
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
+  const [id] = useState(newRequestId);
+  const [isUnsure, setUnsure] = useState(false);
+  const [isTextMeant, setTextMeant] = useState(false);
   const change = (changes: Partial<Draft>): void => setDraft({ ...draft, ...changes });
-  const isComplete = faultOf(draft.key) === undefined && faultOf(draft.value) === undefined;
+  const hasDoubt = (doubtOf(draft.key) ?? doubtOf(draft.value)) !== undefined;
+  const isComplete = (faultOf(draft.key) ?? faultOf(draft.value)) === undefined && (!hasDoubt || isTextMeant);
 
   const submit = async (): Promise<void> => {
-    if (!isComplete || isBusy) return;
+    if (!isComplete || isBusy || isUnsure) return;
     setBusy(true);
     try {
-      const place = await sendDraft(topic, draft);
+      const place = await sendDraft(topic, draft, id);
       toast(`Sent to partition ${place.partition}, offset ${formatCount(place.offset)}`);
       onClose();
       onSent(place);
     } catch (failure) {
-      setError(failure as Error);
+      // The browser may have repeated the request by itself, which the server refuses with 409.
+      setUnsure(isUnanswered(failure) || /with this id/.test(String(failure)));
+      setError(isUnanswered(failure) ? new Error(UNSURE) : (failure as Error));
       setBusy(false);
     }
   };
@@ -66,12 +76,27 @@ export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialo
             hint="Empty: the key decides, as in Kafka's clients."
           />
         </div>
+        {hasDoubt && (
+          <Checkbox label="Send it as text, although it is no JSON" checked={isTextMeant} onChange={setTextMeant} />
+        )}
         {error !== undefined && <Notice tone="bad">{error.message}</Notice>}
         <footer>
           <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" kind="primary" disabled={!isComplete} isBusy={isBusy}>
-            Send
-          </Button>
+          {isUnsure ? (
+            <Button
+              kind="primary"
+              onClick={() => {
+                onClose();
+                onSent();
+              }}
+            >
+              Show the records
+            </Button>
+          ) : (
+            <Button type="submit" kind="primary" disabled={!isComplete} isBusy={isBusy}>
+              Send
+            </Button>
+          )}
         </footer>
       </form>
     </Dialog>
@@ -116,7 +141,8 @@ function Side({ name, topic, side, rows, onChange }: SideProps) {
           rows={rows}
           isCode
           onInput={(text) => onChange({ ...side, text })}
-          error={side.text === '' ? undefined : faultOf(side)}
+          error={side.text === '' ? undefined : (faultOf(side) ?? doubtOf(side))}
+          isOneLine={name === 'key'}
         />
       )}
     </div>
