@@ -136,7 +136,7 @@ test('a user in a JAAS entry keeps that password, which command and console repo
       const response = await fetch(`http://127.0.0.1:${consolePort}/_api/access/users/max`, {
         method,
         headers: { authorization: `Basic ${btoa('max:old')}`, 'content-type': 'application/json' },
-        body: JSON.stringify({ password: 'new' }),
+        body: JSON.stringify(method === 'PUT' ? { password: 'new' } : {}),
       });
       assert.match(await response.text(), advice);
       assert.equal(response.status, 409);

@@ -221,15 +221,16 @@ describe('sessions of browsers', () => {
   test('the audit log names what was changed, however long the request is', async () => {
     const start = site.log.length;
     const padding = Object.fromEntries(Array.from({ length: 60 }, (_, at) => [`padding-${at}`, null]));
-    await site.change('POST', '_api/topics', { ...padding, name: 'padded' });
+    await assert.rejects(site.change('POST', '_api/topics', { ...padding, name: 'padded' }), /400/);
+    await site.change('POST', '_api/topics', { name: 'padded' });
     // A request line may have a whole URL, whose host the router ignores.
     const path = `http://${'a'.repeat(1_000)}.localhost/_api/topics/padded`;
     const asked = request({ host: '127.0.0.1', port: site.node(1).webPort, method: 'DELETE', path, headers: ADMIN });
     (await once(asked.end(), 'response'))[0].resume();
     const lines = await eventually(() => {
       const changes = site.log.slice(start).filter((line) => line['event'] === 'change');
-      return changes.length === 2 && changes;
-    }, 'the lines about both changes');
+      return changes.length === 3 && changes.slice(1);
+    }, 'the lines about the refusal and both changes');
     // With the fields that have defaults.
     assert.deepEqual(lines[0]!['fields'], ['name', 'partitions', 'replicationFactor', 'settings']);
     assert.equal(lines[1]!['path'], '/_api/topics/padded');

@@ -215,7 +215,7 @@ test('the console deletes for good only on request, however often a deletion is 
 });
 
 test("Confluent's routes ignore unknown options, and those of the console refuse them", async () => {
-  assert.ok((await send('POST', '/subjects/lenient/versions?new=1', { schema: user(name), newer: 1 })).id > 0);
+  assert.ok((await send('POST', '/subjects/newer-client/versions?new=1', { schema: user(name), newer: 1 })).id > 0);
   assert.deepEqual(await send('PUT', '/_api/schemas/settings', { compatibility: 'FULL', newer: 1 }), [400, 400]);
 });
 

@@ -90,7 +90,7 @@ function pathOf({ routeOptions, params }: FastifyRequest): string {
   );
 }
 
-/** A route that does not know the parameter makes its change in spite of it. */
+/** The routes of the schema registry ignore a parameter such as `check`, and make their change. */
 function isPreview({ routeOptions, query }: FastifyRequest): boolean {
   const known = PREVIEWS.filter((name) => name in declared(routeOptions.schema?.querystring));
   return known.some((name) => (query as Values)[name] === true || (query as Values)[name] === 'true');
@@ -101,7 +101,7 @@ function detailsOf({ routeOptions: { schema, url }, query, body }: FastifyReques
   // Elsewhere, the body is a record or a schema.
   if (isRefusal || url?.startsWith('/_api/') !== true || schema?.body === undefined || !isPlainObject(body))
     return { subject };
-  // A body without declared fields is a list of settings. Others may have fields that nothing reads.
+  // A body without declared fields is a list of settings.
   const known = Object.keys(declared(schema?.body));
   const names = Object.keys(body)
     .filter((name) => known.length === 0 || known.includes(name))

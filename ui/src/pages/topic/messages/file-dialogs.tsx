@@ -73,7 +73,7 @@ export function ImportDialog({ topic, onSent, onClose }: { topic: string; onSent
   const [file, setFile] = useState<File>();
   const [checked, setChecked] = useState<Checked>({});
   /** The id of the request that is being sent. */
-  const sending = useRef<string>();
+  const sending = useRef<string | undefined>(undefined);
   const isClosed = useRef(false);
   const [isBusy, setBusy] = useState(false);
   const path = `${topicPath(topic)}/records`;
