@@ -17,7 +17,7 @@ TEST_TARBALL=$tarball npm run --silent test:unit -- 'test/package/*.long.ts'
 tar -tzf "$tarball" | sed 's|^package/||' | sort > "$work/content"
 for file in package.json README.md CHANGELOG.md LICENSE bin/chronik bin/chronik-server bin/chronik.cjs bin/chronik-server.cjs \
   bin/portable.cjs bin/launch.mjs bundle/main.js bundle/cli.js bundle/web.js bundle/ui/index.html docs/README.md dist/main.js \
-  dist/server/index.js dist/server/index.d.ts dist/protocol/index.d.ts dist/server/testing.d.ts; do
+  dist/server/package.js dist/server/package.d.ts dist/protocol/package.d.ts dist/server/testing.d.ts; do
   grep -qx "$file" "$work/content" || { echo "the package has no $file"; exit 1; }
 done
 if grep -E '^(src|test|tools|bench|compat|\.ci|data)/' "$work/content" | grep -v '/README\.md$'; then

@@ -5,12 +5,14 @@ import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { readFlags } from '../support/flags.ts';
 import { printTotals } from '../support/verdict.ts';
 import { type Example, examplesOf } from './manual/examples.ts';
+import { unexplained, unpackPreviousManual } from './manual/previous-release.ts';
 import { runPage } from './manual/run-page.ts';
 
 const { values, positionals } = readFlags(
   {
     '--jobs N': ['pages that run at the same time', '3'],
     '--timeout SECONDS': ['the limit for one block', '120'],
+    '--previous': 'run the pages of the previous release, from compat/promise/',
     '--keep': 'keep the folder of each page, with the output of its blocks',
   },
   {
@@ -20,12 +22,14 @@ Needs Linux, curl, ip, and the right to make namespaces. CONTRIBUTING.md has the
   },
 );
 
-await main();
+const previous = values.previous ? temporaryDirectory('previous-manual') : undefined;
+if (previous !== undefined) unpackPreviousManual(previous.path);
+await main(previous?.path ?? repositoryRoot).finally(() => previous?.remove());
 
-async function main(): Promise<void> {
-  const paths = positionals.length > 0 ? positionals : globSync(['README.md', 'docs/**/*.md'], { cwd: repositoryRoot });
+async function main(root: string): Promise<void> {
+  const paths = positionals.length > 0 ? positionals : globSync(['README.md', 'docs/**/*.md'], { cwd: root });
   const queue = paths
-    .map((path) => ({ path, examples: examplesOf(readFileSync(join(repositoryRoot, path), 'utf8')) }))
+    .map((path) => ({ path, examples: examplesOf(readFileSync(join(root, path), 'utf8')) }))
     .filter(({ examples }) => examples.length > 0)
     // Long pages first, so that short ones fill the gaps.
     .sort((a, b) => b.examples.length - a.examples.length);
@@ -47,7 +51,8 @@ async function check(path: string, examples: readonly Example[], signal: AbortSi
   const folder = temporaryDirectory('manual');
   try {
     const blockTimeoutMs = Number(values.timeout) * 1000;
-    const problems = await runPage(path, examples, { folder: folder.path, blockTimeoutMs, signal });
+    const found = await runPage(path, examples, { folder: folder.path, blockTimeoutMs, signal });
+    const problems = values.previous ? unexplained(path, found) : found;
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
     const outcome = problems.length === 0 ? 'passed' : 'FAILED';
     console.log(

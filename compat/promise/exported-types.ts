@@ -3,7 +3,7 @@ import ts from 'typescript';
 import { hasModifier, isAnonymous, opposite, publicMembers, type Role, rolesOf } from './roles.ts';
 import { UpperBounds } from './upper-bounds.ts';
 
-const ENTRIES = { '.': 'src/server/index.ts', protocol: 'src/protocol/index.ts', testing: 'src/server/testing.ts' };
+const ENTRIES = { '.': 'src/server/package.ts', protocol: 'src/protocol/package.ts', testing: 'src/server/testing.ts' };
 const WHOLE = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
 /** Coarse, because a result may gain literals, such as a new error code. All else is an `object`. */
 const KINDS = {

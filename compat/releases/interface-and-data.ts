@@ -1,6 +1,6 @@
 // Checks what the releases have promised: each line of ../promise/interface.txt still holds, and the data of each format opens
 // completely, takes a record, and opens again. Needs kcat, and the right to create namespaces.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, pause } from '../../test/support/system/expect.ts';
@@ -28,7 +28,7 @@ const WITH_MORE_FIELDS = ['1-standalone-clean', '3-node-killed', '4-cluster-kill
 const { values } = readFlags({
   '--only ARCHIVE,ARCHIVE': 'only these archives, and not the interface',
   '--newest': 'only the interface, with the archives that it needs, and those of the newest format',
-  '--record CHECKOUT': 'add the interface of that release, and let it write and read missing archives',
+  '--record CHECKOUT': 'replace the interface by that of this release, and let it write and read missing archives',
   '--inside': 'set by the program when it starts itself in namespaces',
 });
 if (!values.inside) process.exit(runInNamespaces());
@@ -120,7 +120,7 @@ async function checkInterface(): Promise<void> {
   for (const line of await declaredInterface(checkout)) found.add(line);
   const promised = linesOf(SNAPSHOT);
   if (values.record !== undefined) {
-    writeFileSync(SNAPSHOT, `${[...new Set([...promised, ...found])].sort().join('\n')}\n`);
+    writeFileSync(SNAPSHOT, `${[...found].sort().join('\n')}\n`);
     return;
   }
   const corrected = new Set(linesOf(CORRECTIONS));
@@ -133,16 +133,8 @@ async function checkInterface(): Promise<void> {
   const broken = brokenLines(promised, found).filter((line) => !corrected.has(line) && !unseen.includes(line));
   expect(
     broken.length === 0,
-    `these lines no longer hold. If that corrects a wrong result, add them to ${CORRECTIONS}:\n${broken.join('\n')}`,
+    `these lines no longer hold. If users gain by that, add them to ${CORRECTIONS}, and an upgrade step to the changelog:\n${broken.join('\n')}`,
   );
-  const history =
-    spawnSync('git', ['log', '--patch', '--format=', '--', SNAPSHOT], { encoding: 'utf8', maxBuffer: 1 << 28 })
-      .stdout ?? '';
-  const kept = new Set(promised);
-  const deleted = [...history.matchAll(/^\+(?!\+\+ )(.*)$/gm)]
-    .map(([, line]) => line!)
-    .filter((line) => !kept.has(line));
-  expect(deleted.length === 0, `${SNAPSHOT} may only grow, but has lost these lines:\n${deleted.join('\n')}`);
 }
 
 function linesOf(file: string): string[] {

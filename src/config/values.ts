@@ -39,7 +39,7 @@ export function normalValue(setting: Setting, text: string): string {
   return setting.type === 'list' ? splitList(value).map(spelled).join(',') : spelled(value);
 }
 
-/** A value as Kafka reports it, parsed by its type. Doubles keep their spelling, as in earlier releases. */
+/** A value as Kafka reports it, parsed by its type. Doubles keep their spelling. */
 export function reportedValue({ type }: Setting, text: string): string {
   const value = text.trim();
   if (type === 'boolean') return value.toLowerCase();

@@ -17,11 +17,7 @@ import type { PortReview } from './review/port.ts';
 import { reviewSecurity } from './review/review.ts';
 import type { WebAnswers } from './web/process.ts';
 
-/**
- * A running server.
- *
- * @deprecated Use Chronik.
- */
+/** A running server. */
 export interface Server {
   readonly clusterId: string;
   readonly nodeId: number;
@@ -61,11 +57,7 @@ export interface Server {
   stop(): Promise<void>;
 }
 
-/**
- * Assembles a node from its components, from the log upwards, and starts it. Throws StartError.
- *
- * @deprecated Use Chronik.start, whose options are Kafka's settings.
- */
+/** Assembles a node from its components, from the log upwards, and starts it. Throws StartError. */
 export async function startServer(options: ServerOptions, dependencies: ServerDependencies): Promise<Server> {
   const context = nodeContext(options, dependencies);
   try {

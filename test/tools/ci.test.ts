@@ -285,7 +285,7 @@ test('a name stands for a whole suite or one check, and --without leaves out eit
   const names = ['releases', 'web', 'storage/crash', '--without', 'web', '--without', 'releases/upgrade'];
   assert.match(
     (await ci('--plan', ...names)).stdout,
-    /^seed 1; .*\nstorage +runs +crash\nreleases +runs +newest-data interface-and-data way-back older-upgrades\n$/,
+    /^seed 1; .*\nstorage +runs +crash\nreleases +runs +newest-data interface-and-data previous-manual way-back older-upgrades\n$/,
   );
   assert.ok(!existsSync(join(folder, 'none')));
 });

@@ -44,7 +44,7 @@ export interface NodeHooks {
   readonly onReplicas?: (replicas: ReplicaManager) => void;
 }
 
-/** @deprecated Its parts cannot be created outside of this package: use ChronikOptions. */
+/** What a node gets from the process, the test mode or the simulator that runs it. */
 export interface ServerDependencies {
   readonly logger: Logger;
   /** Stores data in memory instead of in `options.dataDir`. */

@@ -18,12 +18,7 @@ import { stopOnSignals } from './signals.ts';
  */
 const STOP_TIMEOUT_MS = 20_000;
 
-/**
- * Runs a server as this process until a signal stops it or an error ends it; see ExitCode. Throws StartError.
- *
- * @deprecated Its options cannot be created outside of this package: run the command chronik-server, or use
- * Chronik.start.
- */
+/** Runs a server as this process until a signal stops it or an error ends it; see ExitCode. Throws StartError. */
 export async function runServer(options: ServerOptions): Promise<void> {
   const person = options.logFormat === 'pretty' || (options.logFormat === 'auto' && process.stdout.isTTY === true);
   const level = options.logLevel as 'debug' | 'info' | 'warn' | 'error';

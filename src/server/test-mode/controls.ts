@@ -157,7 +157,6 @@ export function controlsOf(mode: TestMode): TestControls {
     rebalance: (group) => act('POST rebalance', { group }),
     fenceProducer: (transactionalId) => act('POST fence-producer', { transactionalId }),
     cleanLogs: () => act('POST clean-logs'),
-    // The other methods ignore surplus arguments, because programs for 0.4.0 may pass some, as `ids.map(killNode)` does.
     advanceTime: async (ms, ...surplus: unknown[]) => {
       if (surplus.some((each) => each !== undefined))
         throw new TypeError('advanceTime takes only one argument, the milliseconds, as in advanceTime(60_000)');
