@@ -359,6 +359,7 @@ test('the programs that read pages are known, so that `reads` of their checks ca
   const readsPage = /['`/](docs\/[\w/*-]+|README|CHANGELOG)\.md['`]|'docs',|docs\/pages\.ts/;
   assert.deepEqual(programs.filter((file) => readsPage.test(readFileSync(file, 'utf8'))).sort(), [
     'compat/basics/manual.ts',
+    'compat/basics/manual/previous-release.ts',
     'compat/deployment/dashboards.ts',
     'compat/promise/declared.ts',
     'compat/protocol/access.ts',
