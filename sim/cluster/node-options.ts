@@ -73,6 +73,8 @@ function settingsOf(plan: ClusterPlan, nodeId: number): Record<string, string> {
     settings['remote.log.storage.system.enable'] = true;
     settings['remote.log.manager.task.interval.ms'] = tiering.taskMs;
     settings['remote.log.manager.orphan.search.interval.ms'] = tiering.searchMs;
+    // The plan of a topic chooses its interval.
+    settings['log.remote.copy.interval.ms'] = -1;
     settings['recovery.copy.interval.ms'] = COPY_MS;
     settings['log.retention.check.interval.ms'] = tiering.taskMs;
   }

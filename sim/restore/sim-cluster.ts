@@ -29,6 +29,8 @@ const SETTINGS = {
   'remote.log.storage.system.enable': true,
   'remote.log.manager.task.interval.ms': 250,
   'remote.source.interval.ms': 250,
+  // The plan of a topic chooses its interval.
+  'log.remote.copy.interval.ms': -1,
   'recovery.copy.interval.ms': 400,
   'raft.heartbeat.interval.ms': 200,
   'raft.election.timeout.ms': 1_000,

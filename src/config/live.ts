@@ -189,6 +189,11 @@ export class ServerConfig implements LiveConfig {
     const flag = (name: string): boolean => isTrue(overrides.get(name) ?? topicSchema.get(name)!.defaultValue);
     /** -2 stands for the other setting. */
     const orElse = (name: string, other: string): number => (number(name) === -2 ? number(other) : number(name));
+    // The default interval would upload the records that a lag is meant to hold back.
+    const hasInterval =
+      number('remote.copy.lag.ms') === 0 ||
+      overrides.has('remote.copy.interval.ms') ||
+      this.sources('log.remote.copy.interval.ms')[0]?.source !== ConfigSource.Default;
     const cleanup = splitList(text('cleanup.policy'));
     const isLinked = overrides.has('link.source');
     return {
@@ -219,7 +224,7 @@ export class ServerConfig implements LiveConfig {
       compressionType: text('compression.type'),
       minInsyncReplicas: number('min.insync.replicas'),
       remoteDeleteOnDisable: flag('remote.log.delete.on.disable'),
-      remoteCopyIntervalMs: number('remote.copy.interval.ms'),
+      remoteCopyIntervalMs: hasInterval ? number('remote.copy.interval.ms') : -1,
       remoteCopyLagMs: number('remote.copy.lag.ms'),
       remoteCopyLagBytes: number('remote.copy.lag.bytes'),
       remoteSource: overrides.get('remote.source') ?? '',

@@ -260,3 +260,13 @@ describe('described settings', () => {
     assert.deepEqual([row?.value, row?.source, row?.synonyms.length], ['50000', ConfigSource.Group, 2]);
   });
 });
+
+it('open segments are uploaded hourly, unless a lag delays uploads and no interval is chosen', () => {
+  const intervalOf = (topic: Record<string, string>, broker: Record<string, string> = {}): number =>
+    new ServerConfig(map(broker)).topicSettings(map(topic)).remoteCopyIntervalMs;
+  const lag = { 'remote.copy.lag.ms': '86400000' };
+  assert.equal(intervalOf({}), 3_600_000);
+  assert.equal(intervalOf(lag), -1);
+  assert.equal(intervalOf({ ...lag, 'remote.copy.interval.ms': '3600000' }), 3_600_000);
+  assert.equal(intervalOf(lag, { 'log.remote.copy.interval.ms': '60000' }), 60_000);
+});

@@ -60,7 +60,7 @@ export const logSettings: readonly Setting[] = [
   }),
   long('log.local.retention.bytes', -2, 'Default of the topic setting local.retention.bytes.', { ...dynamic, min: -2 }),
   long('log.local.retention.ms', -2, 'Default of the topic setting local.retention.ms.', { ...dynamic, min: -2 }),
-  long('log.remote.copy.interval.ms', -1, 'Default of the topic setting remote.copy.interval.ms.', {
+  long('log.remote.copy.interval.ms', 3_600_000, 'Default of the topic setting remote.copy.interval.ms.', {
     ...dynamic,
     min: -1,
   }),

@@ -129,8 +129,8 @@ export const topicSettings: readonly Setting[] = [
   unused(boolean('preallocate', false, 'Segments are written in large pieces and are not preallocated.')),
   long(
     'remote.copy.interval.ms',
-    -1,
-    'Maximum time until records are copied to the object store, which limits the records that are lost with all nodes; -1: until their segment is closed.',
+    3_600_000,
+    'Maximum time until records are copied to the object store, which limits the records that are lost with all nodes; -1: until their segment is closed. The default does not apply with a remote.copy.lag.ms.',
     { min: -1, check: checkInterval },
   ),
   long(

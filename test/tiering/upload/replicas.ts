@@ -23,6 +23,7 @@ import { newCopier, type TestCopier } from './support.ts';
 const TRANSACTIONAL = 0x10;
 const BASE = {
   'remote.storage.enable': 'true',
+  'remote.copy.interval.ms': '-1',
   'retention.ms': '-1',
   'segment.bytes': '1000',
   'delete.retention.ms': '1000',

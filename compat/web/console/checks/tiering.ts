@@ -12,7 +12,9 @@ export const tiering: Check = {
     using cleanUp = new DisposableStack();
     const folder = cleanUp.adopt(temporaryDirectory('tiering'), (each) => each.remove());
     await using chronik = await Chronik.start({
-      topics: [{ name: 'archive', partitions: 2, configs: { 'remote.storage.enable': true } }],
+      topics: [
+        { name: 'archive', partitions: 2, configs: { 'remote.storage.enable': true, 'remote.copy.interval.ms': -1 } },
+      ],
       consolePort: 0,
       settings: {
         'object.store.url': folder.path,

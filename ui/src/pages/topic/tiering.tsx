@@ -87,8 +87,8 @@ export function Tiering({ topic }: { topic: string }) {
       />
       <Table label="Copies of the partitions" columns={columns} rows={partitions} keyOf={(row) => row.partition} />
       <p class="hint tiering-note">
-        If all nodes are lost, the records from the recovery point on are lost too. The open segment is copied only with{' '}
-        <code>remote.copy.interval.ms</code>.
+        If all nodes are lost, the records from the recovery point on are lost too. The open segment is copied once in
+        each <code>remote.copy.interval.ms</code>.
       </p>
     </>
   );
