@@ -142,6 +142,10 @@ export class AdminClient {
       yield stepFromReply(step);
   }
 
+  async freeNames(): Promise<void> {
+    await this.#call(methods.FreeNames, {}, CALL_TIMEOUT_MS);
+  }
+
   async *restoreTopic({ topic, as, to }: TopicRestoreRequest, signal: AbortSignal): AsyncGenerator<RestoreStep> {
     const point = { offset: 0, timestampMs: 0, ...(to === 'end' ? {} : to) };
     for await (const step of this.#stream(methods.RestoreTopic, { topic, as, ...point }, signal)) {

@@ -61,5 +61,6 @@ export const methods = {
   Reassign: method('Reassign', ReassignRequest, ReassignReply, false),
   CheckMoves: method('CheckMoves', ReassignRequest, ReassignReply, false),
   RestoreCluster: method('RestoreCluster', RestoreClusterRequest, RestoreStep, true),
+  FreeNames: method('FreeNames', Empty, Empty, false),
   RestoreTopic: method('RestoreTopic', RestoreTopicRequest, RestoreStep, true),
 };

@@ -146,6 +146,10 @@ function handlersOf({ cluster, audit }: AdminServerDependencies): ReadonlyMap<st
   stream(methods.RestoreCluster, (request, { recovery }, signal) =>
     replies(recoveryOf(recovery).restoreCluster(request, signal)),
   );
+  unary(methods.FreeNames, async (_request, { recovery }) => {
+    await recoveryOf(recovery).freeNames();
+    return {};
+  });
   stream(methods.RestoreTopic, ({ topic, as, offset, timestampMs }, { recovery }, signal) => {
     const to = offset > 0 ? { offset } : timestampMs > 0 ? { timestampMs } : 'end';
     return replies(recoveryOf(recovery).restoreTopic({ topic, as, to }, signal));

@@ -131,7 +131,13 @@ export interface DiagnosisInput {
   /** Absent before release 0.7. */
   readonly vectors?: readonly VectorTrouble[] | undefined;
   /** The topics that a restore keeps closed to clients. Absent before release 0.7. */
-  readonly closed?: readonly { readonly topic: string }[] | undefined;
+  readonly closed?: readonly ClosedTopic[] | undefined;
+}
+
+interface ClosedTopic {
+  readonly topic: string;
+  /** It does not exist yet, and a cluster restore has reserved its name. */
+  readonly isReserved?: boolean;
 }
 
 /** Begins the name of a topic that the client may not describe. No real name can contain it. */

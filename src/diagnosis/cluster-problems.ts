@@ -1,5 +1,6 @@
 import {
   type ClusterFacts,
+  type DiagnosisInput,
   type ImpairedPartitionFacts,
   laggingReplicas,
   type MemberFacts,
@@ -180,12 +181,24 @@ export function tableProblems(tables: readonly TroubledTable[], isVisible: IsVis
   });
 }
 
-export function closedProblems(closed: readonly { readonly topic: string }[], isVisible: IsVisible): Problem[] {
-  if (closed.length === 0) return [];
-  const topics = closed.every(isVisible) ? listed(closed.map(({ topic }) => topic)) : counted(closed.length, 'topic');
-  const advice =
-    'Clients get NOT_LEADER_OR_FOLLOWER until it is complete. If the restore is not running, repeat its command.';
-  return [{ tone: 'warn', text: `An unfinished restore keeps ${topics} closed`, advice, path: ['topics'] }];
+export function closedProblems(closed: NonNullable<DiagnosisInput['closed']>, isVisible: IsVisible): Problem[] {
+  const repeat = 'If the restore is not running, repeat its command';
+  return Array.from(
+    Map.groupBy(closed, ({ isReserved }) => isReserved === true),
+    ([isReserved, some]) => {
+      const topics = some.every(isVisible) ? listed(some.map(({ topic }) => topic)) : counted(some.length, 'topic');
+      const [text, advice] = isReserved
+        ? [
+            `An unfinished cluster restore has reserved the names of ${topics}`,
+            `Clients cannot create these topics. ${repeat}, or give it up with chronik cluster free-names.`,
+          ]
+        : [
+            `An unfinished restore keeps ${topics} closed`,
+            `Clients get NOT_LEADER_OR_FOLLOWER until it is complete. ${repeat}.`,
+          ];
+      return { tone: 'warn', text, advice, path: ['topics'] };
+    },
+  );
 }
 
 function securityProblem(advice: string): Problem {

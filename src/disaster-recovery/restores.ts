@@ -8,6 +8,7 @@ import type { PartitionDirectory } from '../replication/index.ts';
 import type { AttachedSources } from './attached/attached-sources.ts';
 import { ClusterRestore, type ClusterRestoreOptions } from './restore/cluster-restore.ts';
 import { type RefilledPartitions, serveRefill } from './restore/refill.ts';
+import { reserveNames } from './restore/reserved-names.ts';
 import { serveOffsets } from './restore/restore-offsets.ts';
 import { serveRunningGroups } from './restore/running-groups.ts';
 import { serveLogEnds } from './restore/target-check.ts';
@@ -42,26 +43,39 @@ export class Restores implements ClusterRecovery {
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {
-    const { store, metadata, sources } = this.#options;
-    // Only the controller restores, since restores on two nodes would do everything twice.
-    if (!request.dryRun && metadata.controllerId !== metadata.nodeId) {
-      throw new ApiError(ErrorCode.NOT_CONTROLLER, `Ask the controller, node ${metadata.controllerId}.`);
-    }
+    const { store, sources } = this.#options;
+    if (!request.dryRun) this.#requireController();
     const source = request.from === '' ? store : await sources.open(request.from).catch(fail);
     yield* this.#alone(new ClusterRestore({ ...this.#options, source, request, signal }).run());
+  }
+
+  async freeNames(): Promise<void> {
+    this.#requireController();
+    this.#requireIdle();
+    await reserveNames(this.#options, []);
   }
 
   restoreTopic(request: TopicRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep> {
     return this.#alone(copyTopic({ ...this.#options, store: this.#options.ownedStore, request, signal }));
   }
 
+  /** Only the controller restores, since restores on two nodes would do everything twice. */
+  #requireController(): void {
+    const { controllerId, nodeId } = this.#options.metadata;
+    if (controllerId !== nodeId)
+      throw new ApiError(ErrorCode.NOT_CONTROLLER, `Ask the controller, node ${controllerId}.`);
+  }
+
+  #requireIdle(): void {
+    if (!this.#isBusy) return;
+    throw new ApiError(
+      ErrorCode.INVALID_REQUEST,
+      'This node is restoring something already. Wait until that has ended.',
+    );
+  }
+
   async *#alone(steps: AsyncIterable<RestoreStep>): AsyncIterable<RestoreStep> {
-    if (this.#isBusy) {
-      throw new ApiError(
-        ErrorCode.INVALID_REQUEST,
-        'This node is restoring something already. Wait until that has ended.',
-      );
-    }
+    this.#requireIdle();
     this.#isBusy = true;
     try {
       yield* steps;

@@ -48,7 +48,7 @@ export type { PlacementNode } from './placement.ts';
 export { PrivateResource } from './private-resources.ts';
 export { PrivateStore, type PrivateStoreServices } from './private-store.ts';
 export { SOURCE_SETTINGS, withoutRepeats } from './repeated-settings.ts';
-export { isDeletedRestore, isReservedByRestore, RESERVED_NAMES, RESTORING } from './restoring.ts';
+export { isDeletedRestore, isReservedByRestore, RESERVED_NAMES, RESTORING, reservedNames } from './restoring.ts';
 export { MetadataState } from './state.ts';
 export {
   GENERATIONS_SKIPPED,

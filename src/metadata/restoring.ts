@@ -8,6 +8,10 @@ export { RESTORING } from '../config/index.ts';
 /** The resource of `PrivateResource.Restore` with a key for each topic that a cluster restore has yet to create. */
 export const RESERVED_NAMES = 'names';
 
+export function reservedNames(metadata: Pick<MetadataView, 'dynamicConfigs'>): string[] {
+  return [...metadata.dynamicConfigs(PrivateResource.Restore, RESERVED_NAMES).keys()];
+}
+
 export function isReservedByRestore(metadata: Pick<MetadataView, 'dynamicConfigs'>, topic: string): boolean {
   return metadata.dynamicConfigs(PrivateResource.Restore, RESERVED_NAMES).has(topic);
 }

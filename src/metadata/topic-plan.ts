@@ -6,6 +6,7 @@ import { coordinatorTopics } from './internal-topics.ts';
 import type { Member } from './members.ts';
 import { placeReplicas } from './placement.ts';
 import { withoutRepeats } from './repeated-settings.ts';
+import { isReservedByRestore } from './restoring.ts';
 import type { MetadataState } from './state.ts';
 import { invalidTopicName, METADATA_TOPIC, SHARE_GROUP_STATE, TRANSACTION_STATE } from './topic-names.ts';
 import { ApiError, type NewTopic, type TopicImage } from './types.ts';
@@ -41,6 +42,13 @@ export function planTopic(
 ): TopicPlan {
   const coordinatorTopic = coordinatorTopics.get(topic.name);
   checkNewName(topic.name, internal && coordinatorTopic !== undefined, state);
+  // Applications that create their topics take this error for success, and wait for the topic.
+  if (topic.isRestored !== true && isReservedByRestore(state, topic.name)) {
+    throw new ApiError(
+      ErrorCode.TOPIC_ALREADY_EXISTS,
+      `Topic '${topic.name}' is reserved for an unfinished cluster restore. If that is given up, run "chronik cluster free-names".`,
+    );
+  }
   const configs = checkConfigs(topic, config, state.featureLevel);
   const partitionsDefault = config.number(coordinatorTopic?.partitions ?? 'num.partitions');
   const defaults = { partitions: partitionsDefault, replicationFactor: defaultFactor(topic, config) };

@@ -9,7 +9,7 @@ import {
   ErrorCode,
 } from '../../protocol/index.ts';
 import { knowsHighWatermark } from '../partitions/leader-epochs.ts';
-import { leaderError, localPartition } from '../partitions/partition-lookup.ts';
+import { leaderError, localPartition, restoringError } from '../partitions/partition-lookup.ts';
 import { asRefusal, withinTimeout } from '../requests/api-errors.ts';
 import type { BrokerServices } from '../types.ts';
 
@@ -60,7 +60,7 @@ async function deleteIn(
   }
   const partition = localPartition(services, topic, partitionIndex);
   if (typeof partition === 'number') return refusal(partitionIndex, partition);
-  const errorCode = leaderError(partition);
+  const errorCode = leaderError(partition) || restoringError(partition);
   if (errorCode !== ErrorCode.NONE) return refusal(partitionIndex, errorCode);
   // A compacted topic keeps the latest record of each key; only compaction may remove records.
   const { cleanupCompact, cleanupDelete, isLinked } = partition.settings;

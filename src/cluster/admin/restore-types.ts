@@ -96,6 +96,8 @@ export interface TopicRestoreRequest {
  */
 export interface ClusterRecovery {
   restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep>;
+  /** Lets clients create the topics that an unfinished restore of the cluster has reserved. */
+  freeNames(): Promise<void>;
   /** Restores a topic up to a point as a new topic, within the same store. */
   restoreTopic(request: TopicRestoreRequest, signal: AbortSignal): AsyncIterable<RestoreStep>;
 }

@@ -4,8 +4,8 @@ import { type Controller, type Metadata, PrivateResource, PrivateStore, RESERVED
 const NAMES_AT_ONCE = 1_000;
 
 /**
- * Makes these the names under which no topic is created automatically. A running consumer would find that topic empty,
- * and give up its position. Rejects with ApiError.
+ * Makes these the names under which only a restore creates topics. A running application would find its own topic
+ * empty, and give up its position or its state. Rejects with ApiError.
  */
 export async function reserveNames(
   services: { readonly metadata: Metadata; readonly controller: Controller },

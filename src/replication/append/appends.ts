@@ -276,11 +276,11 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   /** Undefined unless the partition is a read-only copy that does not take the batch. */
   #verdictOfCopy(records: Buffer, options: AppendOptions): WaitEnd | 'needless' | undefined {
     const { log } = this.#group;
-    const { isLinked, remoteSource } = this.#partition.settings;
+    const { isLinked, isRestoring, remoteSource } = this.#partition.settings;
     if (isLinked || options.isMirrored === true) return linkVerdict(records, options, log, this.isPromoting);
     // A producer that was refused here aborts its transaction.
-    const hasSource = remoteSource !== '' && remoteSource !== REPLACING;
-    return hasSource && isOwnMarker(records, options) ? markerVerdict(records, log) : undefined;
+    const isCopy = (isRestoring || remoteSource !== '') && remoteSource !== REPLACING;
+    return isCopy && isOwnMarker(records, options) ? markerVerdict(records, log) : undefined;
   }
 
   #refusal({ acks, origin }: AppendOptions): WaitEnd | undefined {

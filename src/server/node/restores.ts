@@ -52,6 +52,7 @@ export async function openRestores(options: NodeRestoresOptions): Promise<NodeRe
   return {
     attachTopic: attach,
     restoreCluster: (request, signal) => recovery.restoreCluster(request, signal),
+    freeNames: () => recovery.freeNames(),
     restoreTopic: (request, signal) => recovery.restoreTopic(request, signal),
     ownedStore,
     points: copies.points,

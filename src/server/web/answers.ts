@@ -4,7 +4,7 @@ import type { AuditLog } from '../../audit/index.ts';
 import type { ClusterAdmin } from '../../cluster/index.ts';
 import { analyzerName, isRestoring, isSearchable, type LiveConfig } from '../../config/index.ts';
 import type { LogManager } from '../../log/index.ts';
-import { LINK_SOURCE, type MetadataView } from '../../metadata/index.ts';
+import { LINK_SOURCE, type MetadataView, reservedNames } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
@@ -22,13 +22,21 @@ export interface WebSources {
   readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops' | 'ask' | 'isOwn'>;
   readonly searchable: Pick<SearchableTopics, 'vectorTopics' | 'vectorTroubles'>;
   readonly logs: Pick<LogManager, 'logs'>;
-  readonly metadata: Pick<MetadataView, 'topic' | 'topics' | 'featureLevelsKnown'>;
+  readonly metadata: Pick<MetadataView, 'topic' | 'topics' | 'featureLevelsKnown' | 'dynamicConfigs'>;
   readonly config: LiveConfig;
   readonly requests: NodeRequests;
   readonly audit: Pick<AuditLog, 'record' | 'stored'>;
   readonly iceberg: IcebergTables;
   /** Undefined if this node serves no console. */
   readonly history: () => ClusterHistory | undefined;
+}
+
+/** The topics that a restore keeps from clients, and those that it has yet to create. */
+function closedTopics(metadata: Pick<MetadataView, 'topic' | 'topics' | 'dynamicConfigs'>) {
+  return [
+    ...metadata.topics().flatMap(({ name, configs }) => (isRestoring(configs) ? { topic: name } : [])),
+    ...reservedNames(metadata).flatMap((topic) => (metadata.topic(topic) ? [] : { topic, isReserved: true })),
+  ];
 }
 
 /** Creates the handlers for the requests of the web process. */
@@ -78,7 +86,7 @@ export function webAnswers({
       await audit.stored();
       return null;
     },
-    closedTopics: () => metadata.topics().flatMap(({ name, configs }) => (isRestoring(configs) ? { topic: name } : [])),
+    closedTopics: () => closedTopics(metadata),
     vectorTopics: (topic) => searchable.vectorTopics(topic),
     vectorPeers: async (which) =>
       (await nodes.all('vectorPeer', which)).map(({ nodeId, answer }) => ({

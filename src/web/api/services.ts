@@ -1,4 +1,4 @@
-import type { AuditActor, AuditChange, ClusterFacts, UploadState } from '../../api/index.ts';
+import type { AuditActor, AuditChange, ClusterFacts, DiagnosisInput, UploadState } from '../../api/index.ts';
 import type { Logger } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import type { AnalyzerName, LiveConfig } from '../../config/index.ts';
@@ -36,7 +36,7 @@ export interface NodeQuestions extends SessionQuestions, IcebergQuestions, Vecto
   /** Members and impaired partitions. Waits up to 2 s for nodes that do not respond. */
   readonly clusterStatus: { readonly parameter: null; readonly answer: ClusterFacts };
   /** The topics that a restore keeps closed to clients. */
-  readonly closedTopics: { readonly parameter: null; readonly answer: readonly { readonly topic: string }[] };
+  readonly closedTopics: { readonly parameter: null; readonly answer: NonNullable<DiagnosisInput['closed']> };
   /** Whether the user may change the cluster itself, such as its members. */
   readonly mayChangeCluster: { readonly parameter: null; readonly answer: boolean };
   /**

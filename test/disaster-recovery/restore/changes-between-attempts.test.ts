@@ -134,6 +134,7 @@ test('a repeated restore commits offsets again that were deleted with a topic th
       if (message.startsWith('restoring topics')) abort.abort();
     }
   }, /interrupted/);
+  await done(cluster, 'cluster free-names');
   await done(cluster, 'topic create orders --partitions 1');
   await done(cluster, 'group reset-offsets of-orders --topic orders --to-earliest');
   await done(cluster, 'cluster restore');

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { commitOffsets, KafkaClient } from '../../../src/client/index.ts';
 import { writeAssignment } from '../../../src/coordinator/group/core/embedded-protocol.ts';
+import { ApiError } from '../../../src/metadata/index.ts';
 import { memoryStore } from '../../../src/object-store/index.ts';
+import { deleteRecordsApi } from '../../../src/protocol/generated/delete-records.ts';
 import { fetchApi } from '../../../src/protocol/generated/fetch.ts';
 import { heartbeatApi } from '../../../src/protocol/generated/heartbeat.ts';
 import { joinGroupApi } from '../../../src/protocol/generated/join-group.ts';
@@ -14,10 +16,11 @@ import { syncGroupApi } from '../../../src/protocol/generated/sync-group.ts';
 import { buildBatch, ErrorCode } from '../../../src/protocol/index.ts';
 import { backupsOf } from '../../backup/support.ts';
 import { eventually } from '../../support/patience.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
 import { keysOf, partitionOf, refuse, savedEnd, TIERED, upload } from '../disasters.ts';
 import { done, type LostCluster, run, startCluster } from '../lab.ts';
 
-const [OPEN, CLOSED] = [ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER].map((code) => Array(4).fill(code));
+const [OPEN, CLOSED] = [ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER].map((code) => Array(5).fill(code));
 
 function clientOf(t: TestContext, { bootstrapServers }: LostCluster) {
   const client = new KafkaClient([{ host: '127.0.0.1', port: Number(bootstrapServers.split(':')[1]) }]);
@@ -53,12 +56,14 @@ function clientOf(t: TestContext, { bootstrapServers }: LostCluster) {
       assert.equal(fetched.currentLeader.leaderId, -1);
       const end = { replicaId: -1, topics: [{ name: topic, partitions: [{ partitionIndex: 0, timestamp: -1 }] }] };
       const epoch = { replicaId: -1, topics: [{ topic, partitions: [{ partition, leaderEpoch: 0 }] }] };
+      const purge = { timeoutMs: 5000, topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset: 0 }] }] };
       const records = buildBatch([{ key: Buffer.from('k'), value: Buffer.from('new'), timestamp: Date.now() }]);
       const write = { acks: -1, timeoutMs: 5000, topicData: [{ name: topic, partitionData: [{ index: 0, records }] }] };
       return [
         fetched,
         (await client.ask(listOffsetsApi, end)).topics[0]!.partitions[0]!,
         (await client.ask(offsetForLeaderEpochApi, epoch)).topics[0]!.partitions[0]!,
+        (await client.ask(deleteRecordsApi, purge)).topics[0]!.partitions[0]!,
         (await client.ask(produceApi, write, 12)).responses[0]!.partitionResponses[0]!,
       ].map(({ errorCode }) => errorCode);
     },
@@ -69,7 +74,7 @@ function clientOf(t: TestContext, { bootstrapServers }: LostCluster) {
   };
 }
 
-async function lostCluster(t: TestContext, policy = ' --config cleanup.policy=compact') {
+async function lostCluster(t: TestContext, policy = ' --config cleanup.policy=compact,delete') {
   const store = memoryStore();
   const lost = await startCluster(t, store);
   await done(lost, `topic create orders --partitions 1 ${TIERED}${policy}`);
@@ -140,6 +145,35 @@ test('a member that has come before the restore gives up the empty topic, and th
   const { code, stderr } = await restoring;
   assert.deepEqual([code, /Members of the group/.test(stderr)], [0, false]);
   assert.equal(await heartbeat(), ErrorCode.REBALANCE_IN_PROGRESS);
+});
+
+test('nobody can create a topic that an unfinished cluster restore lacks, until its name is freed', async (t) => {
+  const store = await lostCluster(t);
+  const cluster = await startCluster(t, store);
+  const { controller } = cluster.servers[0]!.parts.node;
+  const failing = t.mock.method(controller, 'allocateProducerIds', () =>
+    Promise.reject(new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'late')),
+  );
+  assert.equal((await run(cluster, 'cluster restore')).code, 1);
+  failing.mock.restore();
+  assert.match((await run(cluster, 'topic create orders')).stderr, /reserved for an unfinished cluster restore/);
+  assert.match((await run(cluster, 'doctor')).stdout, /has reserved the names of orders/);
+  await done(cluster, 'cluster free-names');
+  assert.doesNotMatch((await run(cluster, 'doctor')).stdout, /reserved/);
+  await done(cluster, 'topic create orders');
+});
+
+test('the marker of a refused producer takes no offset of a closed topic', async (t) => {
+  const cluster = await startCluster(t, memoryStore());
+  await done(cluster, 'topic create orders --partitions 1 --config restore.point=closed');
+  await done(cluster, 'topic create other --partitions 1');
+  const producer = await TransactionalClient.start(cluster.servers[0]!.kafka.port, 'checkout', 1);
+  t.after(() => producer.close());
+  await eventually(async () => (await producer.addPartitions('orders', [0])) === ErrorCode.NONE, 'the partition');
+  assert.equal(await producer.end(false), ErrorCode.NONE);
+  // The next transaction begins only when the markers are written.
+  await eventually(async () => (await producer.addPartitions('other', [0])) === ErrorCode.NONE, 'the next transaction');
+  assert.equal(partitionOf(cluster, 'orders').status.logEndOffset, 0);
 });
 
 test('a refused cluster restore leaves no name reserved', async (t) => {

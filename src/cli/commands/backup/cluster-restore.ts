@@ -1,6 +1,8 @@
+import type { AdminClient } from '../../../admin/index.ts';
 import { formatAddress } from '../../../base/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
 import { CommandError } from '../../failure.ts';
+import { report } from '../../output/output.ts';
 import { followRestore, printClusterReport } from './restore-report.ts';
 
 export interface ClusterRestoreOptions extends ClusterOptions {
@@ -14,9 +16,7 @@ export interface ClusterRestoreOptions extends ClusterOptions {
 export async function restoreCluster(options: ClusterRestoreOptions): Promise<void> {
   const { from = '', cluster: clusterId = '', point = '', dryRun = false } = options;
   await withCluster(options, async (client) => {
-    const { members, controllerId } = await client.status();
-    const controller = members.filter(({ nodeId }) => nodeId === controllerId);
-    await client.prefer(controller.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
+    await preferController(client);
     // A node of release 0.5 ignores the point, and would restore the newest state.
     const trial =
       point === '' ? [] : client.restoreCluster({ from, clusterId, point, dryRun: true }, new AbortController().signal);
@@ -31,4 +31,19 @@ export async function restoreCluster(options: ClusterRestoreOptions): Promise<vo
       dryRun,
     );
   });
+}
+
+/** `chronik cluster free-names` */
+export async function freeNames(options: ClusterOptions): Promise<void> {
+  await withCluster(options, async (client) => {
+    await preferController(client);
+    await client.freeNames();
+  });
+  report(options.output, { freed: true }, 'no names are reserved for a restore any more');
+}
+
+async function preferController(client: AdminClient): Promise<void> {
+  const { members, controllerId } = await client.status();
+  const controller = members.filter(({ nodeId }) => nodeId === controllerId);
+  await client.prefer(controller.map(({ raftHost, raftPort }) => formatAddress(raftHost, raftPort)));
 }

@@ -5,7 +5,7 @@ import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { printJson, printLine, printTable } from '../../output/output.ts';
 import { watchable } from '../../output/watch.ts';
-import { restoreCluster } from '../backup/cluster-restore.ts';
+import { freeNames, restoreCluster } from '../backup/cluster-restore.ts';
 import { addNode, reassign, rebalance, removeNode, restartPartition, transferLeader } from './cluster-changes.ts';
 import { finalize } from './cluster-finalize.ts';
 import { showStatus } from './cluster-status.ts';
@@ -111,6 +111,10 @@ function addRecoveryCommands(cluster: Command): void {
     .option(...POINT)
     .option('--dry-run', 'only show what would be restored and what is lost')
     .action((_: unknown, command: Command) => restoreCluster(command.optsWithGlobals()));
+
+  onNodes(cluster.command('free-names'))
+    .description('give up an unfinished restore: let clients create the topics that it has not created yet')
+    .action((_: unknown, command: Command) => freeNames(command.optsWithGlobals()));
 
   const load = () => import('../backup/cluster-drill.ts');
   onStore(cluster.command('drill'))
