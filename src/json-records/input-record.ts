@@ -81,7 +81,10 @@ function headersOf(json: Json, fail: (message: string) => HttpError): Headers {
   return given.map((each: unknown) => {
     const name = isObject(each) ? (each['name'] ?? each['key']) : undefined;
     if (typeof name !== 'string') throw fail('a header in a list must be {"name":"n","value":"v"}');
-    const { value, valueBase64 } = each as Json;
+    const { name: _, key: __, value, valueBase64, ...others } = each as Json;
+    const [other] = Object.keys(others);
+    if (other !== undefined)
+      throw fail(`a header has no field ${JSON.stringify(other)}; there are name, value, valueBase64`);
     if (valueBase64 === undefined || valueBase64 === null) return header(name, value);
     const bytes = bytesOf(valueBase64);
     if (bytes === undefined) throw fail(`valueBase64 of the header ${JSON.stringify(name)} is no Base64`);

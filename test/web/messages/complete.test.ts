@@ -80,6 +80,7 @@ describe('an import', () => {
       [{ value: 'v' }, /^record 2: the record has no key/],
       [{ ...good, value: 'v'.repeat(1_000) }, /^record 2: .*takes 1000 at most/],
       [{ ...good, timestamp: Date.now() * 2 }, /^record 2: .*message\.timestamp\.after\.max\.ms/],
+      [{ ...good, headers: [{ name: 'h', valeu: 'x' }] }, /^record 2: a header has no field "valeu"/],
       [{ ...good, partition: 1 }, /^record 2: state has no partition 1/],
     ] as const)
       for (const query of ['', '?dryRun=true'])
