@@ -80,6 +80,12 @@ export class KafkaClient {
     this.#options = { clientId, security, signal: this.#closing.signal };
   }
 
+  /** A client of the same cluster and user, with connections of its own. */
+  another(): KafkaClient {
+    const { clientId, security } = this.#options;
+    return new KafkaClient(this.#bootstrap, clientId, security, { clock: this.clock, open: this.#connect });
+  }
+
   close(): void {
     this.#closing.abort();
     for (const connection of this.#connections.values()) connection.close();

@@ -406,3 +406,16 @@ for (const [index, answer] of (['out of range', 'empty', 'unstable'] as const).e
     assert.deepEqual(await redriveDeadLetters(kafka, { ...options, signal: AbortSignal.abort() }), []);
   });
 }
+
+test('of two redrives that overlap, one is refused, and each letter is sent once', async () => {
+  await create('raced');
+  await create('raced.dead');
+  await sendRecords(kafka, { topic: 'raced.dead', partition: 0 }, lettersFor('raced', 'a'));
+  const results = await Promise.allSettled([redrive('raced.dead'), redrive('raced.dead')]);
+  assert.deepEqual(await values('raced'), ['a']);
+  assert.match(
+    results.find((each) => each.status === 'rejected')!.reason.message,
+    /a redrive of raced\.dead is running/,
+  );
+  assert.deepEqual(await redrive('raced.dead'), []);
+});

@@ -112,12 +112,18 @@ export async function offsetsOrThrow(
   );
 }
 
+export interface Member {
+  readonly memberId: string;
+  readonly generationId: number;
+}
+
 /** Commits offsets for a group without members. */
 export async function commitOffsets(
   client: KafkaClient,
   group: string,
   topic: string,
   rows: readonly { readonly partition: number; readonly after: number; readonly metadata?: string }[],
+  { memberId, generationId }: Member = { memberId: '', generationId: -1 },
 ): Promise<void> {
   const partitions = rows.map(({ partition, after, metadata = '' }) => ({
     partitionIndex: partition,
@@ -128,14 +134,14 @@ export async function commitOffsets(
     const coordinator = await client.coordinator(group);
     const { topics } = await coordinator.ask(
       offsetCommitApi,
-      { groupId: group, memberId: '', topics: [{ name: topic, partitions }] },
+      { groupId: group, memberId, generationIdOrMemberEpoch: generationId, topics: [{ name: topic, partitions }] },
       8,
     );
     const refused = topics.flatMap((each) => each.partitions).find(({ errorCode }) => errorCode !== NONE);
     if (refused === undefined) return;
     const error = new KafkaError(refused.errorCode, undefined, `${topic}-${refused.partitionIndex}`);
     // A group with members rejects commits from non-members.
-    if (error.is(UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, STALE_MEMBER_EPOCH)) throw hasMembers(group);
+    if (memberId === '' && error.is(UNKNOWN_MEMBER_ID, ILLEGAL_GENERATION, STALE_MEMBER_EPOCH)) throw hasMembers(group);
     // Groups without committed offsets are created, but share groups keep theirs elsewhere.
     if (error.is(GROUP_ID_NOT_FOUND))
       throw new ExplainedError(error.code, `group ${group} is a share group: use chronik share-group reset`);

@@ -13,7 +13,8 @@ import { sendValidRecords } from '../partitions/partition-records.ts';
 import { eachRecord, type Fetched, visibleRecords } from '../reading/fetched.ts';
 import { Fetcher } from '../reading/fetcher.ts';
 import { type DeadLetter, deadLetterOf } from './dead-letters.ts';
-import { commitOffsets } from './group-offsets.ts';
+import { withGroupLock } from './group-lock.ts';
+import { commitOffsets, type Member } from './group-offsets.ts';
 import { committedOffsets } from './group-state.ts';
 import { type Input, type Originals, originalsOf, recordsToSend } from './redrive-originals.ts';
 import { markIn, markOf, progressMetadata, resumeOffset } from './redrive-progress.ts';
@@ -81,6 +82,7 @@ class Redrive {
   readonly #client: KafkaClient;
   readonly #options: RedriveOptions;
   readonly #fetcher: Fetcher;
+  #member: Member | undefined;
   #refusedCount = 0;
   #firstRefused: string | undefined;
 
@@ -94,7 +96,18 @@ class Redrive {
     return this.#refusedCount > 0;
   }
 
-  async run(selection: Selection): Promise<void> {
+  /** Runs that overlap would begin at the same progress, and each would send every letter. */
+  run(selection: Selection): Promise<void> {
+    const { topic, isDryRun } = this.#options;
+    if (isDryRun) return this.#sendAll(selection);
+    const whenTaken = `a redrive of ${topic} is running, or the group ${selection.memory} has other members: try again when it has none`;
+    return withGroupLock(this.#client, selection.memory, whenTaken, (member) => {
+      this.#member = member;
+      return this.#sendAll(selection);
+    });
+  }
+
+  async #sendAll(selection: Selection): Promise<void> {
     const { memory } = selection;
     const { topic, isAgain, isDryRun, signal } = this.#options;
     const { topicId, partitions } = (await existingTopics(this.#client, [topic]))[0]!;
@@ -105,12 +118,12 @@ class Redrive {
     ]);
     const progress = new Map(committed.map((each) => [partitionKey(each), each]));
     if (!isDryRun) {
-      // Each offset expires on its own. A run that may not commit also ends here, before it has sent anything.
+      // In Apache Kafka, each offset expires on its own. A run that may not commit also ends here, before it has sent anything.
       const rows = indexes.map((partition) => {
         const { committed: after = 0, metadata = '' } = progress.get(partitionKey({ topic, partition })) ?? {};
         return { partition, after, metadata };
       });
-      await commitOffsets(this.#client, memory, topic, rows);
+      await commitOffsets(this.#client, memory, topic, rows, this.#member);
     }
     for (const partition of indexes) {
       const place = { topic, topicId, partition };
@@ -179,7 +192,7 @@ class Redrive {
       if (done !== undefined && !this.#options.isDryRun) {
         const { topic, partition } = fetched.position;
         const metadata = progressMetadata(fetched, done.after, done.mark);
-        await commitOffsets(this.#client, memory, topic, [{ partition, after: done.after, metadata }]);
+        await commitOffsets(this.#client, memory, topic, [{ partition, after: done.after, metadata }], this.#member);
       }
     }
   }

@@ -17,7 +17,6 @@ export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { configureRoutes } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
 export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
-export { redriveAlone } from './redrive-alone.ts';
 export { requestUtf8 } from './request-text.ts';
 export { hasIndexes, indexFolder, type SearchablePartition } from './searchable.ts';
 export type {

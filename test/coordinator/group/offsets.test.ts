@@ -306,6 +306,14 @@ describe('Expiry and deletion of offsets', () => {
     assert.equal(harness.core.offsets.get(GROUP, 'old', 0), undefined);
   });
 
+  it('the progress of a redrive does not expire', () => {
+    const harness = new CoreHarness();
+    for (const groupId of [GROUP, 'jobs.redrive']) commit(harness, { groupId });
+    harness.advance(2 * harness.core.env.settings.offsetsRetentionMs);
+    finish(expireOffsets(harness.core));
+    assert.deepEqual([committed(harness), harness.core.offsets.get('jobs.redrive', 't', 0)?.offset], [-1, 5]);
+  });
+
   it('offsets expire after the retention time that an old client requested', () => {
     const harness = new CoreHarness();
     commit(harness, { retentionTimeMs: 1000, apiVersion: 4 });

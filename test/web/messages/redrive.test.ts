@@ -87,7 +87,7 @@ test('a redrive is refused while another one sends the letters of the topic', as
   const redrive = (query = '') => web.request(`/_api/topics/busy/redrive${query}`, { method: 'POST' });
   const [began, mayGoOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const { coordinator } = KafkaClient.prototype;
-  const { mock } = t.mock.method(KafkaClient.prototype, 'coordinator');
+  const { mock } = t.mock.method(web.services.kafka, 'coordinator');
   mock.mockImplementationOnce(async function (this: KafkaClient, ...request: Parameters<typeof coordinator>) {
     began.resolve();
     await mayGoOn.promise;

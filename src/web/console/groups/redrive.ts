@@ -1,13 +1,13 @@
 import { HttpError } from '../../../base/index.ts';
 import { describeSettings, type Redriven, ResourceType, redriveDeadLetters } from '../../../client/index.ts';
-import { redriveAlone, type WebServices } from '../../api/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
 
 const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
 
 /** Sends a share group's dead letters back to their original partitions, or previews that. */
 export async function redriveGroup(
-  { kafka, node, host }: WebServices,
+  { kafka, node }: WebServices,
   group: string,
   isDryRun: boolean,
   signal: AbortSignal,
@@ -17,16 +17,14 @@ export async function redriveGroup(
   const topic = settings?.[0]?.value ?? '';
   if (topic === '')
     throw new HttpError(409, `${group} has no topic for dead letters: name one in its setting ${TOPIC_SETTING}`);
-  const redriven = await redriveAlone(host, { topic, isDryRun }, () =>
-    redriveDeadLetters(kafka, {
-      topic,
-      // Shares its progress group with the command, so that each dead letter is sent back once.
-      memory: `${group}.redrive`,
-      accepts: ({ source, name }) => source === 'share-group' && name === group,
-      isDryRun,
-      signal,
-    }),
-  );
+  const redriven = await redriveDeadLetters(kafka, {
+    topic,
+    // Shares its progress group with the command, so that each dead letter is sent back once.
+    memory: `${group}.redrive`,
+    accepts: ({ source, name }) => source === 'share-group' && name === group,
+    isDryRun,
+    signal,
+  });
   return {
     effects: redriven.filter(({ sent }) => sent > 0).map(sentenceOf),
     warnings: [

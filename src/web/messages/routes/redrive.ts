@@ -7,7 +7,7 @@ import {
   redriveDeadLetters,
   redriveSelections,
 } from '../../../client/index.ts';
-import { disconnectSignal, redriveAlone } from '../../api/index.ts';
+import { disconnectSignal } from '../../api/index.ts';
 import { topicParams } from './record-query.ts';
 
 /** Sends dead letters back to where they come from. */
@@ -20,7 +20,7 @@ export function redriveRoutes(app: FastifyInstance): void {
         tags: ['records'],
         summary: 'Sends dead letters back to the partitions where they come from',
         description:
-          'Knows the dead letters of share groups, Spring for Apache Kafka and Kafka Connect by their headers. Leaves out those that an earlier redrive has sent, also if `chronik share-group redrive` did it. Answers 409 while this node runs another redrive of the topic. A redrive that runs at the same time through another node or the command sends the same letters again.',
+          'Knows the dead letters of share groups, Spring for Apache Kafka and Kafka Connect by their headers. Leaves out those that an earlier redrive has sent, also if `chronik share-group redrive` did it. Answers 409 while another redrive sends the same letters.',
         params: topicParams,
         querystring: {
           type: 'object',
@@ -37,9 +37,8 @@ export function redriveRoutes(app: FastifyInstance): void {
         },
       },
     },
-    async ({ params: { topic }, query: { dryRun: isDryRun }, services: { kafka, host } }, reply) => {
-      const redrive = () => redriveAll(kafka, topic, isDryRun, disconnectSignal(reply));
-      return describe(await redriveAlone(host, { topic, isDryRun }, redrive));
+    async ({ params: { topic }, query: { dryRun: isDryRun }, services: { kafka } }, reply) => {
+      return describe(await redriveAll(kafka, topic, isDryRun, disconnectSignal(reply)));
     },
   );
 }

@@ -100,6 +100,8 @@ export function* expireOffsets(core: GroupCore, nowMs = core.env.wallMs()): Gene
   for (const group of core.groups.values()) {
     // A share group without members still has its start offsets, which do not expire, as in Kafka.
     if (group.kind === 'share') continue;
+    // Without its progress, a redrive would send all dead letters again. The offsets go with their topic.
+    if (group.groupId.endsWith('.redrive') && core.offsets.hasAny(group.groupId)) continue;
     const records: GroupRecord[] = [];
     let kept = 0;
     for (const { topic, partition, value } of core.offsets.ofGroup(group.groupId)) {
