@@ -2,6 +2,7 @@ import type { AvroType, MessageType, SchemaSource } from '../schemas/index.ts';
 import { ByTopic } from './by-topic.ts';
 import { ConnectValues } from './connect/connect-values.ts';
 import type { KeepsField } from './connect/reading.ts';
+import { isRuledOutName, KeySchemas, ruledOutName } from './key-schemas.ts';
 import { Projection } from './projection.ts';
 import { readJson, type SchemaCodec } from './schema-codec.ts';
 import { type Found, SchemaCodecs } from './schema-codecs.ts';
@@ -38,6 +39,7 @@ interface DecoderOptions {
 /** Turns the bytes of keys and values into JavaScript values. */
 export class Decoder {
   readonly #codecs: Readonly<Record<Side, SchemaCodecs>>;
+  readonly #keySchemas: KeySchemas;
   readonly #connect: ConnectValues;
   readonly #needsRegistry: boolean;
   readonly #byTopic: ByTopic<Decoder>;
@@ -51,6 +53,7 @@ export class Decoder {
     const { needsRegistry = false, followsCurrentSchema = false, topic, keeps } = options;
     this.#connect = new ConnectValues(keeps);
     this.#needsRegistry = needsRegistry;
+    this.#keySchemas = new KeySchemas(schemas, topic);
     const value = new SchemaCodecs(schemas, topic, followsCurrentSchema ? 'value' : undefined);
     this.#codecs = { key: followsCurrentSchema ? new SchemaCodecs(schemas, topic, 'key') : value, value };
     this.#byTopic = new ByTopic((each) => {
@@ -67,6 +70,7 @@ export class Decoder {
 
   /** Each schema is looked up again at its next use. */
   expireSchemas(): void {
+    this.#keySchemas.expire();
     this.#codecs.key.expire();
     this.#codecs.value.expire();
     for (const decoder of this.#byTopic.values()) decoder.expireSchemas();
@@ -74,11 +78,13 @@ export class Decoder {
 
   /** What `onSchema` would now report for one of its keys. */
   async fingerprint(key: number | string): Promise<string> {
+    if (isRuledOutName(key)) return this.#keySchemas.fingerprint(key, await this.#keySchemas.ids());
     return (await this.#find(key)).fingerprint;
   }
 
   /** `Decoded.unresolved` for the records of a key of `onSchema`. */
   async whyUnresolved(key: number | string): Promise<string | undefined> {
+    if (isRuledOutName(key)) return undefined;
     const found = await this.#find(key);
     return 'problem' in found ? found.problem : undefined;
   }
@@ -111,14 +117,19 @@ export class Decoder {
   /** Decodes a key. Unlike a value, an otherwise unrecognized key of 4 or 8 bytes is read as an integer. */
   key(record: RecordLike, format?: Format, projection = Projection.WHOLE): Decoded | Promise<Decoded> {
     const { key } = record;
-    const decoded = this.#decode('key', key, format, schemaHeader(record.headers, 'key'), projection, false);
-    if ((format !== undefined && format !== 'connect') || (key?.length !== 4 && key?.length !== 8)) return decoded;
+    const header = schemaHeader(record.headers, 'key');
+    if ((format !== undefined && format !== 'connect') || (key?.length !== 4 && key?.length !== 8))
+      return this.#decode('key', key, format, header, projection, false);
+    const bytes = asBuffer(key);
+    const id = header ? undefined : (markBefore(bytes)?.schema as number | undefined);
     const orInteger = (found: Decoded): Decoded =>
-      found.format === 'binary' ? (recognizeInteger(asBuffer(key)) ?? found) : found;
-    if (!(decoded instanceof Promise)) return orInteger(decoded);
-    const decoding = decoded.then(orInteger);
-    decoding.catch(() => {});
-    return decoding;
+      found.format === 'binary' ? (recognizeInteger(bytes) ?? found) : found;
+    return whenKnown(id === undefined ? undefined : this.#keySchemas.ids(), (ids) => {
+      if (ids?.has(id!) !== false)
+        return whenKnown(this.#decode('key', key, format, header, projection, false), orInteger);
+      this.onSchema?.(ruledOutName(id!), this.#keySchemas.fingerprint(ruledOutName(id!), ids));
+      return readNumber('int64', bytes);
+    });
   }
 
   /** An empty projection only loads the schema, and gives null. */
@@ -185,12 +196,9 @@ export class Decoder {
     const codec = this.#codecs[side].find(mark.schema);
     if (!(codec instanceof Promise || 'isUnavailable' in codec))
       return this.#bySchema(side, codec, mark, buffer, format, projection, namesMembers);
-    const decoding = Promise.resolve(codec).then((found) =>
+    return whenKnown(Promise.resolve(codec), (found) =>
       this.#bySchema(side, found, mark, buffer, format, projection, namesMembers),
     );
-    // Avoid an unhandled rejection: callers await the key before the value, and both can fail.
-    decoding.catch(() => {});
-    return decoding;
   }
 
   #bySchema(
@@ -218,6 +226,17 @@ export class Decoder {
     const decoded = recognize(bytes) ?? binary(bytes);
     return decoded.format === 'json' ? this.#connect.ofJson(decoded) : decoded;
   }
+}
+
+/** Stays synchronous if it can. Callers await the key before the value, so a rejection must not count as unhandled. */
+function whenKnown<Value>(
+  value: Value | Promise<Value>,
+  use: (known: Value) => Decoded | Promise<Decoded>,
+): Decoded | Promise<Decoded> {
+  if (!(value instanceof Promise)) return use(value);
+  const decoding = value.then(use);
+  decoding.catch(() => {});
+  return decoding;
 }
 
 function markOf(bytes: Buffer, header: Uint8Array | null | undefined): SchemaMark | undefined {

@@ -1,6 +1,7 @@
 export type { SchemaSource, StoredSchema } from '../schemas/index.ts';
 export { readAvro } from './avro/read.ts';
 export { writeAvro } from './avro/write.ts';
+export { DELETE_FIELDS, DELETE_MARKS, EVENT_PATHS, isDelete } from './connect/deletes.ts';
 export { unresolvedWarning } from './current-schema.ts';
 export { Decoder } from './decoder.ts';
 export { ENCODINGS, type EncodeOptions, Encoder } from './encoder.ts';

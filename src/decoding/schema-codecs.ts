@@ -9,7 +9,7 @@ import type { Side } from './types.ts';
 /** Maximum number of cached codecs. */
 const COUNT_MAX = 1_000;
 /** Schemas are looked up again at this interval: a missing one may be registered, and the registry may be replaced. */
-const RECHECK_MS = 2_000;
+export const RECHECK_MS = 2_000;
 
 /** Why there is no codec. */
 export interface NoCodec {

@@ -16,6 +16,7 @@ export { InvalidSchemaError, RegistryError } from './errors.ts';
 export { compilePattern } from './json/pattern.ts';
 export type { MessageField, MessageType, ProtobufTypes } from './protobuf/message-types.ts';
 export {
+  isKeySubject,
   remoteSchemas,
   type SchemaMethods,
   type SchemaSource,

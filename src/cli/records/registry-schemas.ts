@@ -1,5 +1,11 @@
 import type { SchemaSource, StoredSchema } from '../../decoding/index.ts';
+import { isKeySubject } from '../../schemas/index.ts';
 import { type RegisteredSchema, type Registry, subjectPath } from '../connection/registry.ts';
+
+interface ListedSchema {
+  readonly subject: string;
+  readonly id: number;
+}
 
 /**
  * The schemas of a registry, for decoding and encoding. Results are cached, so that one run uses one latest version.
@@ -7,6 +13,7 @@ import { type RegisteredSchema, type Registry, subjectPath } from '../connection
 export class RegistrySchemas implements SchemaSource {
   readonly #registry: Registry;
   readonly #known = new Map<string, StoredSchema>();
+  #all: readonly ListedSchema[] | undefined;
 
   constructor(registry: Registry) {
     this.#registry = registry;
@@ -19,6 +26,11 @@ export class RegistrySchemas implements SchemaSource {
 
   byGuid(guid: string): Promise<StoredSchema | undefined> {
     return this.#read(`/schemas/guids/${guid}`);
+  }
+
+  async keyIds(topic: string): Promise<readonly number[]> {
+    this.#all ??= await this.#registry.ask<readonly ListedSchema[]>('/schemas?deleted=true');
+    return this.#all.filter(({ subject }) => isKeySubject(subject, topic)).map(({ id }) => id);
   }
 
   latest(subject: string): Promise<StoredSchema | undefined> {

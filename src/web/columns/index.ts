@@ -30,7 +30,7 @@ export {
   usableParts,
 } from './parts/usable-parts.ts';
 export { RecordRows } from './record-rows.ts';
-export { headersJson, whyUndecoded } from './record-texts.ts';
+export { BROKEN_JSON, headersJson, OPAQUE, whyUndecoded } from './record-texts.ts';
 export {
   columnName,
   commonShape,

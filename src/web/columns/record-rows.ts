@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { Decoded } from '../../decoding/index.ts';
+import { type Decoded, isDelete } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
 import type { Undecoded } from './column-file.ts';
 import type { Rows } from './file-writer.ts';
@@ -20,9 +20,9 @@ export interface DecodedRecord {
 
 /**
  * The rows of records. `key`, `value` and `headers` have what searches see. `_partition`, `_offset`, `_timestamp`,
- * `_key` and `_headers` are as in SQL. The other columns are true or missing:
+ * `_key` and `_headers` are as in SQL. `_undecoded` says why the value cannot be decoded. The other columns are true or missing:
  *
- * - `_is_append_time`, `_is_tombstone`, and `_is_binary` if the value is not UTF-8.
+ * - `_is_append_time`, `_is_tombstone`, `_is_delete` for those of Debezium, and `_is_binary` if the value is not UTF-8.
  * - `_lacks_key`, `_lacks_value`: SQL has NULL for the decoded key or value.
  * - `_is_irregular`: the record has JSON that DuckDB reads differently, so SQL scans it.
  */
@@ -43,6 +43,8 @@ export class RecordRows extends RowBuilder implements Rows {
     if (isAppendTime) this.set('_is_append_time', true);
     if (record.value === null) this.set('_is_tombstone', true);
     else if (value.format !== 'json' && !isUtf8(record.value)) this.set('_is_binary', true);
+    if (isDelete(value.value)) this.set('_is_delete', true);
+    this.set('_undecoded', whyUndecoded(value));
     if (record.key !== null) this.set('_key', isUtf8(record.key) ? record.key.toString() : record.key);
     this.#addSide('key', key, record.offset);
     this.#addSide('value', value, record.offset);

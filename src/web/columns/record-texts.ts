@@ -16,8 +16,11 @@ export function headersJson(headers: KafkaRecord['headers']): string {
   return `{${entries.join(',')}}`;
 }
 
+export const OPAQUE = 'it is binary, or text that is not in UTF-8';
+export const BROKEN_JSON = 'it is no valid JSON';
+
 /** The reason for a warning that a key or value counts as NULL. */
 export function whyUndecoded({ format, value, reason }: Decoded): string | undefined {
-  if (format === 'binary') return reason ?? 'it is binary, or text that is not in UTF-8';
-  return format === 'text' && /^\s*\{\s*"/.test(value as string) ? 'it is no valid JSON' : undefined;
+  if (format === 'binary') return reason ?? OPAQUE;
+  return format === 'text' && /^\s*\{\s*"/.test(value as string) ? BROKEN_JSON : undefined;
 }

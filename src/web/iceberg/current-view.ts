@@ -1,5 +1,7 @@
 // The view with the current row of each key of a compacted topic. It follows from the table's metadata, and is not stored.
+
 import { createHash } from 'node:crypto';
+import { DELETE_MARKS, EVENT_PATHS } from '../../decoding/index.ts';
 import { PARTITION_PREFIX } from './format/partition-spec.ts';
 import type { Field } from './format/schema.ts';
 import { schemaOf, type TableMetadata } from './format/table-metadata.ts';
@@ -57,26 +59,20 @@ from (
  * since a tombstone need not follow a delete.
  */
 function contentOf(all: readonly Column[]): { readonly columns: readonly Column[]; readonly conditions: string[] } {
-  const isNot = ({ sql }: Column, text: string): string => `coalesce(${sql}, '') <> '${text}'`;
-  for (const event of [all, inside(all, 'payload')]) {
-    // ExtractNewRecordState marks deletes with this.
-    const deleted = textColumn(event, '__deleted');
-    if (deleted !== undefined) return { columns: all, conditions: [isNot(deleted, 'true')] };
-    const operation = textColumn(event, 'op');
-    if (operation === undefined || !hasChange(event)) continue;
-    const row = inside(event, 'after');
-    const names = new Set(row.map(({ field }) => field.name.toLowerCase()));
-    const beside = all.filter(({ field }) => BESIDE_ROW.includes(field.name) && !names.has(field.name));
-    return { columns: row.length === 0 ? all : [...row, ...beside], conditions: [isNot(operation, 'd')] };
-  }
-  return { columns: all, conditions: [] };
-}
-
-/** Without a schema, `before` and `after` have no columns while they are null. */
-function hasChange(event: readonly Column[]): boolean {
-  const source = inside(event, 'source');
-  const hasRow = event.some(({ field }) => field.name === 'before' || field.name === 'after');
-  return hasRow ? source.length > 0 : textColumn(source, 'connector') !== undefined;
+  const events = EVENT_PATHS.map((path) => path.reduce(inside, all));
+  const conditions = events.flatMap((event) =>
+    DELETE_MARKS.flatMap(({ field: name, text, beside }) => {
+      const { field, sql } = event.find((each) => each.field.name === name) ?? {};
+      if (beside !== undefined && inside(event, beside).length === 0) return [];
+      if (field?.type === 'boolean' && text === 'true') return `not coalesce(${sql}, false)`;
+      return field?.type === 'string' ? `coalesce(${sql}, '') <> '${text}'` : [];
+    }),
+  );
+  const change = events.find((event) => textColumn(event, 'op') !== undefined && inside(event, 'source').length > 0);
+  const row = inside(change ?? [], 'after');
+  const names = new Set(row.map(({ field }) => field.name.toLowerCase()));
+  const beside = all.filter(({ field }) => BESIDE_ROW.includes(field.name) && !names.has(field.name));
+  return { columns: row.length === 0 ? all : [...row, ...beside], conditions };
 }
 
 function columnsIn(fields: readonly Field[], prefix: string): Column[] {

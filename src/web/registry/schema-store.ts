@@ -3,12 +3,18 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { Limiter } from '../../base/index.ts';
 import type { KafkaClient, ReadNetwork } from '../../client/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import type { SchemaSource, StoredSchema } from '../../schemas/index.ts';
-import { type ParsedSchema, parseSchema } from '../../schemas/index.ts';
+import {
+  isKeySubject,
+  type ParsedSchema,
+  parseSchema,
+  type SchemaSource,
+  type StoredSchema,
+} from '../../schemas/index.ts';
 import { RegistryError } from './errors.ts';
 import { resolveReferences, toStored } from './references.ts';
 import { aliased, findById, findInSubject, inAnyContext } from './state/contexts.ts';
 import { SchemaState, type SchemaVersion } from './state/schema-state.ts';
+import { plainName } from './state/subject-names.ts';
 import { type Change, decodeChange } from './storage/records.ts';
 import { SchemaLog } from './storage/schema-log.ts';
 
@@ -187,6 +193,14 @@ export class SchemaStore implements SchemaSource {
       .slice(Math.max(0, end - count), end)
       .reverse()
       .map((each) => this.stored(each));
+  }
+
+  async keyIds(topic: string): Promise<readonly number[]> {
+    const state = await this.read();
+    const subjects = state.subjects().filter((subject) => isKeySubject(plainName(subject), topic));
+    return [...subjects, aliased(state, `${topic}-key`)].flatMap((subject) =>
+      state.versions(subject).map(({ id }) => id),
+    );
   }
 
   /** Looks up a schema; on a cache miss, reads the topic again. */

@@ -1,5 +1,5 @@
 export { describeGaps, type Gap, gapError, gapOf, gapWarnings } from './gaps.ts';
-export { heldWarnings } from './held-warnings.ts';
+export { heldIn, isInSpans } from './held.ts';
 export type { MakeMatcher, Match, Matcher } from './matcher.ts';
 export { type KnownPartition, readBatches, readCommittedRange } from './read-batches.ts';
 export { type RangeOptions, type RangePoint, READABLE_ONLY, resolveRange } from './resolve-range.ts';
@@ -7,6 +7,7 @@ export { scanHints } from './scan-hints.ts';
 export { scanSource, topicSource } from './scan-source.ts';
 export { Scanner } from './scanner.ts';
 export type {
+  Held,
   ScanEvent,
   ScanHit,
   ScanProgress,

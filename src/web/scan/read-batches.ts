@@ -11,7 +11,7 @@ import type { SearchablePartition } from '../api/index.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readAside } from './reading/segment-file.ts';
 import { withClient } from './shared-client.ts';
-import type { ScanSource } from './types.ts';
+import type { Held, ScanSource } from './types.ts';
 
 interface BatchesPartition extends TopicPartition {
   /** Includes batches of open and aborted transactions, up to the high watermark. */
@@ -49,9 +49,11 @@ async function* readWith(
     existingTopics(kafka, [topic]),
     findOffsets(kafka, topic, [partition], LATEST, readUncommitted),
   ]);
-  const read = { topic, topicId: description!.topicId, partition, readUncommitted };
+  const held = source.held?.get(partition);
+  const end = held?.to ?? ends.get(partition)!.offset;
+  const read = { topic, topicId: description!.topicId, partition, readUncommitted, held };
   const local = { dataDir: source.dataDir, flushedOffset: source.flushedOffsets?.[partition] ?? -1 };
-  yield* readRange(kafka, { ...read, ...local }, from, Math.min(to, ends.get(partition)!.offset), signal);
+  yield* readRange(kafka, { ...read, ...local }, from, Math.min(to, end), signal);
 }
 
 /**
@@ -71,7 +73,15 @@ export function readCommittedRange(
 
 async function* readRange(
   network: ReadNetwork,
-  { topic, topicId, partition, dataDir, flushedOffset, readUncommitted = false }: KnownPartition & BatchesPartition,
+  {
+    topic,
+    topicId,
+    partition,
+    dataDir,
+    flushedOffset,
+    readUncommitted = false,
+    held,
+  }: KnownPartition & BatchesPartition & { readonly held?: Held | undefined },
   from: number,
   to: number,
   signal: AbortSignal | undefined,
@@ -79,7 +89,7 @@ async function* readRange(
 ): AsyncGenerator<Buffer, void> {
   const reader = new PartitionReader(
     network,
-    { topic, topicId, partition, readUncommitted },
+    { topic, topicId, partition, readUncommitted, held },
     { from, to },
     dataDir === null ? undefined : { dataDir, flushedOffset, read: readAside, reusesBuffers: false },
   );

@@ -1,3 +1,4 @@
+import { Limiter } from '../../base/index.ts';
 import {
   EARLIEST,
   existingTopics,
@@ -11,10 +12,12 @@ import {
 import type { MetadataResponseTopic } from '../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { cannotElect, type Gap, gapError, gapOf } from './gaps.ts';
-import type { ScanRange } from './types.ts';
+import { findHeld } from './held.ts';
+import type { Held, ScanRange } from './types.ts';
 
 /** Long enough for several rounds of an election. */
 const ELECTION_MS = 5_000;
+const PARTITIONS_AT_ONCE = 8;
 
 /**
  * A position in each partition: its start or end, an offset, the first record at or after a time, or a number of
@@ -35,6 +38,8 @@ export interface RangeOptions {
   /** Default: all. */
   readonly partitions?: readonly number[] | ((partition: number) => boolean) | undefined;
   readonly readUncommitted?: boolean | undefined;
+  /** A range goes on behind an open transaction, and then has `held`, which its readers need. */
+  readonly passesOpen?: boolean | undefined;
   /** Gets each partition that cannot be read, which then has no range. Without it, such a partition is an error. */
   readonly onGap?: ((gap: Gap) => void) | undefined;
   /** How long to wait for a partition that may elect a leader. Default: 5 s. */
@@ -59,9 +64,10 @@ export async function resolveRange(kafka: KafkaClient, topic: string, options: R
     .sort((a, b) => a.partitionIndex - b.partitionIndex);
   const gaps = new Map(chosen.filter(cannotElect).map((each) => [each.partitionIndex, gapOf(each)]));
   const open = () => chosen.filter(({ partitionIndex }) => !gaps.has(partitionIndex));
-  const find = async (timestamp: number): Promise<Map<number, number>> => {
+  const passesOpen = options.passesOpen === true && !readUncommitted;
+  const find = async (timestamp: number, isStable = !readUncommitted && !passesOpen): Promise<Map<number, number>> => {
     const asked = open().map((state) => ({ topic, partition: state.partitionIndex, state }));
-    const found = await offsetsAt(kafka, asked, timestamp, { patienceMs, isStable: !readUncommitted });
+    const found = await offsetsAt(kafka, asked, timestamp, { patienceMs, isStable });
     const offsets = new Map<number, number>();
     for (const each of asked) {
       const answer = found.get(partitionKey(each)) ?? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE);
@@ -71,7 +77,26 @@ export async function resolveRange(kafka: KafkaClient, topic: string, options: R
     }
     return offsets;
   };
-  const [starts, ends] = await Promise.all([find(EARLIEST), find(LATEST)]);
+  const [starts, ends, stable] = await Promise.all([
+    find(EARLIEST),
+    find(LATEST),
+    passesOpen ? find(LATEST, true) : undefined,
+  ]);
+  const held = new Map<number, Held>();
+  const limiter = new Limiter(PARTITIONS_AT_ONCE);
+  const noteHeld = async (state: (typeof chosen)[number]): Promise<void> => {
+    const partition = state.partitionIndex;
+    const [first, end] = [stable!.get(partition)!, ends.get(partition)!];
+    // A transaction may have ended between the two answers, and would be cut at the earlier one.
+    if (first >= end) return void ends.set(partition, first);
+    try {
+      held.set(partition, await findHeld(kafka, { topic, topicId: description!.topicId, partition }, first, end));
+    } catch (error) {
+      if (!(error instanceof KafkaError && isRetriable(error.code))) throw error;
+      gaps.set(partition, gapOf(state, error));
+    }
+  };
+  if (passesOpen) await Promise.all(open().map((state) => limiter.run(() => noteHeld(state))));
   const resolve = async (point: RangePoint): Promise<(partition: number) => number> => {
     if (point === 'earliest') return (partition) => starts.get(partition)!;
     if (point === 'latest') return (partition) => ends.get(partition)!;
@@ -91,6 +116,11 @@ export async function resolveRange(kafka: KafkaClient, topic: string, options: R
     const end = Math.max(start, ends.get(partition)!);
     const clamp = (offset: number): number => Math.min(Math.max(offset, start), end);
     const first = clamp(fromOf(partition));
-    return { partition, from: first, to: Math.max(first, clamp(toOf(partition))) };
+    return {
+      partition,
+      from: first,
+      to: Math.max(first, clamp(toOf(partition))),
+      ...(held.has(partition) && { held: held.get(partition) }),
+    };
   });
 }

@@ -56,7 +56,7 @@ async function scanSlice(kafka: KafkaClient, order: SliceOrder): Promise<SliceRe
   const flushedOffset = source.flushedOffsets?.[partition] ?? -1;
   const { dataDir } = source;
   const local = dataDir === null ? undefined : { dataDir, flushedOffset, read: readBlocking, reusesBuffers: true };
-  const read = { topic, topicId, partition, readUncommitted };
+  const read = { topic, topicId, partition, readUncommitted, held: source.held?.get(partition) };
   const reader = new PartitionReader(kafka, read, range, local);
   try {
     const watched = new WatchedMatcher(matcher, watch, topic, partition);

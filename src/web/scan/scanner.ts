@@ -111,7 +111,7 @@ export class Scanner {
 
   /** Looks up the offsets and files of the topic. Throws KafkaError. */
   async #prepare(request: ScanRequest): Promise<ScanRun> {
-    const { topic, ranges, skips, order, matcher, hitsMax, readUncommitted = false } = request;
+    const { topic, ranges, skips, order, matcher, hitsMax, readUncommitted = false, held } = request;
     const { kafka } = this.#services;
     const isNewestFirst = order === 'newest';
     const partitions = ranges.map(({ partition }) => partition);
@@ -129,7 +129,7 @@ export class Scanner {
     ]);
     const task: ScanTask = {
       id: this.#threads.nextTaskId(),
-      source,
+      source: { ...source, held },
       topic,
       topicId,
       matcher: matcher && { program: matcher.program.href, parameter: matcher.parameter },
@@ -138,7 +138,11 @@ export class Scanner {
     };
     const present = ranges.map(({ partition, from, to }): ScanRange => {
       const first = Math.max(from, starts.get(partition)!.offset);
-      return { partition, from: first, to: Math.max(first, Math.min(to, ends.get(partition)!.offset)) };
+      return {
+        partition,
+        from: first,
+        to: Math.max(first, Math.min(to, held?.get(partition)?.to ?? ends.get(partition)!.offset)),
+      };
     });
     const known = [...newest].filter(([, { timestamp }]) => timestamp >= 0);
     return new ScanRun({

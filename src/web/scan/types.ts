@@ -13,6 +13,18 @@ export interface ScanSource {
    * `scanSource`. Without it, the newest segment is read through the leader.
    */
   readonly flushedOffsets?: Readonly<Record<number, number>>;
+  /** See `heldIn`. Without it, reading ends at the last stable offset. */
+  readonly held?: ReadonlyMap<number, Held> | undefined;
+}
+
+export type OffsetSpan = readonly [from: number, to: number];
+
+/** The offsets from the last stable offset to the high watermark at one moment, and those not committed by then. */
+export interface Held {
+  readonly from: number;
+  readonly to: number;
+  readonly open: readonly OffsetSpan[];
+  readonly aborted: readonly OffsetSpan[];
 }
 
 /** Offsets [from, to) of a partition. */
@@ -20,9 +32,11 @@ export interface ScanRange {
   readonly partition: number;
   readonly from: number;
   readonly to: number;
+  /** See `RangeOptions.passesOpen`. */
+  readonly held?: Held | undefined;
 }
 
-export interface ScanRequest {
+export interface ScanRequest extends Pick<ScanSource, 'held'> {
   readonly topic: string;
   /** At most one for each partition; see resolveRange. Missing and uncommitted records are skipped. */
   readonly ranges: readonly ScanRange[];

@@ -145,9 +145,9 @@ test('a commit is seen by the next look-up; aborted and open transactions do not
   assert.deepEqual(await store.key('paid', { key: 'b' }), { record: null });
   assert.match((await store.key('paid', { key: 'a', encoding: 'hex' })).error, /additional properties: encoding/);
   assert.deepEqual(await allCurrent('paid'), [19]);
-  const [sql, search] = [await store.sql('from paid__current'), await store.search('paid', { current: true })];
-  for (const each of [sql.warnings, search.answer.warnings])
-    assert.match(String(each), /keys may have newer values.*paid in partition 0/);
+  await store.send('paid', [put('a', 22), put('b', 23)]);
+  assert.deepEqual((await store.key('paid', { key: 'a' })).warnings, undefined);
+  assert.deepEqual([await currentOf('paid', 'a'), await allCurrent('paid')], [22, [22, 23]]);
   await client.end(false);
   client.close();
 });
@@ -204,13 +204,46 @@ test('conditions and limits apply after the current rows are chosen', async () =
   assert.match(String((await store.key('narrow', { key: 'b' })).warnings), /same timestamp/);
 });
 
-test('the view leaves out the deletes of Debezium', async () => {
-  await store.create('changes');
-  const change = (id: number, op: string) =>
-    json({ after: op === 'd' ? null : { id }, source: { connector: 'mysql' }, op }, { key: Buffer.from(`${id}`) });
-  await store.send('changes', [change(1, 'c'), change(2, 'c'), change(1, 'd')]);
-  await store.covers('changes');
-  assert.deepEqual((await store.sql('select after.* from changes__current')).rows, [['2']]);
+test("Debezium's deletes end a key in look-ups, searches and SQL", async () => {
+  const change = (op: string) => ({ source: { connector: 'mysql' }, op });
+  const forms = {
+    plain: change,
+    wrapped: (op: string) => ({ payload: change(op) }),
+    flat: (op: string) => ({ __deleted: String(op === 'd') }),
+    typed: (op: string) => ({ __deleted: op === 'd' }),
+  };
+  for (const [topic, form] of Object.entries(forms)) {
+    await store.create(topic);
+    await store.send(
+      topic,
+      ['c', 'c', 'd'].map((op, n) => json({ n, ...form(op) }, { key: Buffer.from(`${n % 2}`) })),
+    );
+    await store.covers(topic);
+    const { record, tombstone } = await store.key(topic, { key: '0' });
+    assert.deepEqual([await allCurrent(topic), record, tombstone.offset], [[1], null, 2], topic);
+  }
+});
+
+test('a long key is a number unless its first bytes name a schema of the keys of its topic', async () => {
+  const mark = await store.register('numbered-key', { schema: '"int"' });
+  const lookalike = Buffer.concat([mark, avro.Type.forSchema('int').toBuffer(100_000)]);
+  const long = (number: bigint) => Buffer.from(number.toString(16).padStart(16, '0'), 'hex');
+  const many = Array.from({ length: 1_500 }, (_, n) => put(long(4_000_000_000_000n + BigInt(n) * 987_654_321n), n + 1));
+  for (const [topic, shown] of [
+    ['numbered', 100_000],
+    ['numbered.dlq', 100_000],
+    ['counts', Number(lookalike.readBigInt64BE())],
+  ] as const) {
+    await store.create(topic);
+    await store.send(topic, [put(lookalike, 0), ...many]);
+    await store.covers(topic);
+    assert.equal(await currentOf(topic, String(shown)), 0, topic);
+    assert.equal(await currentOf(topic, '4000987654321'), 2, topic);
+    const { rows, source } = await store.sql(`select min(_decoded_key), max(n) from "${topic}"`);
+    assert.deepEqual([rows, source], [[[String(shown), '1500']], 'store'], topic);
+  }
+  await store.register('counts-key', { schema: '"int"' });
+  assert.equal((await store.search('counts', { query: { term: { key: 100_000 } } })).answer.hits.total.value, 1);
 });
 
 test('a history ends at its maximum size, and says so', async () => {

@@ -55,7 +55,10 @@ function partsIn(own: StoredPartition, range: ScanRange, onInvalid: PartTools['o
   const found: UsablePart[] = [];
   for (const { path: wordsPath, parts } of indexFiles(own.folder)) {
     for (const { path, first, next } of parts) {
-      const [from, to] = [Math.max(first, range.from, own.from), Math.min(next, range.to, own.to)];
+      const [from, to] = [
+        Math.max(first, range.from, own.from),
+        Math.min(next, range.to, own.to, range.held?.from ?? next),
+      ];
       if (from >= to || from < (found.at(-1)?.to ?? 0)) continue;
       try {
         const description = describeFile(path);

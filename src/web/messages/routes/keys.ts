@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { HttpError, Limiter } from '../../../base/index.ts';
-import { EncodeError, Encoder } from '../../../decoding/index.ts';
+import { DELETE_FIELDS, EncodeError, Encoder, isDelete } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { gapError, type ScanHit } from '../../scan/index.ts';
 import { type KeyResult, lookUpKey } from '../../search/index.ts';
@@ -58,7 +58,10 @@ export function keyRoutes(app: FastifyInstance, context: MessagesContext): void 
             type: 'object',
             properties: {
               record: { ...foundRecordSchema, type: ['object', 'null'], description: 'null if the key has no value' },
-              tombstone: { ...foundRecordSchema, description: 'the record that has deleted the key, if there is one' },
+              tombstone: {
+                ...foundRecordSchema,
+                description: "the record that has deleted the key, if there is one: a tombstone, or Debezium's delete",
+              },
               gaps,
               warnings,
               hints,
@@ -72,7 +75,9 @@ export function keyRoutes(app: FastifyInstance, context: MessagesContext): void 
       const [hit] = result.hits;
       if (hit === undefined) return send(reply, '"record":null', result);
       const json = await jsonOf(context, request, hit);
-      return send(reply, hit.value === null ? `"record":null,"tombstone":${json}` : `"record":${json}`, result);
+      const { decoder } = context.sides.forTopic(request.params.topic);
+      const isDeleted = hit.value === null || isDelete((await decoder.value(hit, undefined, DELETE_FIELDS)).value);
+      return send(reply, isDeleted ? `"record":null,"tombstone":${json}` : `"record":${json}`, result);
     },
   );
 

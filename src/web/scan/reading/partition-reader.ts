@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { type AbortedTransaction, type ReadNetwork, TransactionBatches } from '../../../client/index.ts';
 import { batchHeader } from '../../../protocol/index.ts';
+import { committedRuns } from '../held.ts';
+import type { Held } from '../types.ts';
 import { findBatch } from './batch-search.ts';
 import { spanBatches, TRANSACTION_BITS } from './batch-span.ts';
 import { LeaderReader, type ReadPartition } from './leader-reader.ts';
@@ -58,6 +60,8 @@ export interface LocalLog {
 export class PartitionReader {
   readonly #leader: LeaderReader;
   readonly #readUncommitted: boolean;
+  /** The offsets behind an open transaction, which the leader sends only as uncommitted. */
+  readonly #behind: { readonly held: Held; readonly leader: LeaderReader } | undefined;
   readonly #folder: SegmentFolder | undefined;
   readonly #reusesBuffers: boolean;
   #offset: number;
@@ -73,12 +77,14 @@ export class PartitionReader {
 
   constructor(
     network: ReadNetwork,
-    partition: ReadPartition,
+    partition: ReadPartition & { readonly held?: Held | undefined },
     range: { readonly from: number; readonly to: number },
     local: LocalLog | undefined,
   ) {
     this.#leader = new LeaderReader(network, partition);
     this.#readUncommitted = partition.readUncommitted;
+    const held = partition.readUncommitted ? undefined : partition.held;
+    this.#behind = held && { held, leader: new LeaderReader(network, { ...partition, readUncommitted: true }) };
     this.#offset = range.from;
     this.#toOffset = range.to;
     this.#reusesBuffers = local?.reusesBuffers ?? false;
@@ -108,7 +114,7 @@ export class PartitionReader {
 
   /** The batch with this offset from the leader, or none if it was deleted or compacted away. */
   async readAgain(offset: number): Promise<Buffer> {
-    const { bytes: records } = await this.#leader.read(offset, 1);
+    const { bytes: records } = await this.#leaderAt(offset).read(offset, 1);
     return records.length === 0 || batchHeader.baseOffset(records, 0) > offset ? records.subarray(0, 0) : records;
   }
 
@@ -117,12 +123,23 @@ export class PartitionReader {
     this.#file = undefined;
   }
 
+  #leaderAt(offset: number): LeaderReader {
+    return this.#behind !== undefined && offset >= this.#behind.held.from ? this.#behind.leader : this.#leader;
+  }
+
+  /** Where the next piece ends at the latest: it lies either before the held offsets, or within them. */
+  get #pieceEnd(): number {
+    const held = this.#behind?.held.from ?? 0;
+    return this.#offset < held ? Math.min(held, this.#toOffset) : this.#toOffset;
+  }
+
   /** Returns undefined at the end of the file and at unexpected data; reading then continues from the leader. */
   async #readFile(): Promise<Piece | undefined> {
     const file = this.#file;
     if (file === undefined) return undefined;
     const from = this.#offset;
-    const to = Math.min(this.#toOffset, file.endOffset);
+    const end = this.#pieceEnd;
+    const to = Math.min(end, file.endOffset);
     for (;;) {
       this.#buffer ??= Buffer.allocUnsafeSlow(this.#pieceBytes);
       const length = await file.read(this.#buffer, this.#buffer.length, this.#position);
@@ -138,7 +155,7 @@ export class PartitionReader {
         this.#misses++;
         break;
       }
-      if (span.end === 'offset' && to === this.#toOffset) this.#offset = to;
+      if (span.end === 'offset' && to === end) this.#offset = to;
       // A short read is the end of the file, which the node shortens after it has deleted the segment.
       const isLarger = length === this.#buffer.length && span.largerBatchBytes > length;
       const isCut = isLarger && this.#position + span.largerBatchBytes <= file.sizeBytes;
@@ -152,13 +169,14 @@ export class PartitionReader {
   /** Undefined if there is nothing at this offset, or nothing yet. */
   async #readLeader(): Promise<Piece | undefined> {
     const from = this.#offset;
-    if (from >= this.#toOffset) return undefined;
+    const end = this.#pieceEnd;
+    if (from >= end) return undefined;
     const {
       bytes: records,
       aborted = [],
       logStartOffset,
       nextOffset,
-    } = await this.#leader.read(from, this.#leaderBytes);
+    } = await this.#leaderAt(from).read(from, this.#leaderBytes);
     this.#logStartOffset = Math.max(this.#logStartOffset, logStartOffset);
     if (records.length === 0) {
       if (nextOffset > from) this.#offset = nextOffset;
@@ -168,11 +186,11 @@ export class PartitionReader {
       return undefined;
     }
     this.#emptyReads = 0;
-    const span = spanBatches(records, records.length, 0, this.#toOffset);
+    const span = spanBatches(records, records.length, 0, end);
     if (span.sizeBytes === 0) {
       if (span.end === 'broken') throw new Error(`the leader returns something else than a batch for offset ${from}`);
       // The next record is beyond the range.
-      this.#offset = this.#toOffset;
+      this.#offset = end;
       return undefined;
     }
     this.#offset = span.nextOffset;
@@ -212,6 +230,9 @@ export class PartitionReader {
     }
     const found = new TransactionBatches(batches);
     if (this.#readUncommitted) return { ...common, views: found.visible(undefined) };
+    const held = this.#behind?.held;
+    if (held !== undefined && batchHeader.baseOffset(batches, 0) >= held.from)
+      return { ...common, views: found.visible(undefined).flatMap((view) => committedRuns(view, held)) };
     const aborted = await findAborted(found.openOffsets);
     return aborted && { ...common, views: found.visible(aborted) };
   }

@@ -5,18 +5,14 @@ import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggr
 import { entryOf, orderOf } from './order.ts';
 import type { ValueSource } from './source.ts';
 
-/** Maximum distinct values that one thread counts. Documents with further values are only counted in total. */
-const VALUES_MAX = 50_000;
 const SIZE_MAX = 2 ** 31 - 1;
 
 interface State {
   readonly buckets: Map<Scalar, Bucket>;
-  /** Documents whose value was first seen after the limit was reached. */
-  uncounted: number;
   hasDates: boolean;
 }
 
-/** The most frequent values of a field. */
+/** The most frequent values of a field. It counts all values exactly, and fails if they exceed the limits of `Entries`. */
 export function terms(options: Options, source: ValueSource, buckets: Buckets): Aggregation {
   const size = options.integer('size', 1, SIZE_MAX) ?? 10;
   const minCount = options.integer('min_doc_count', 1, Number.MAX_SAFE_INTEGER) ?? 1;
@@ -35,39 +31,31 @@ export function terms(options: Options, source: ValueSource, buckets: Buckets): 
     return isDate ? { key, key_as_string: source.dates.print(key) } : { key };
   };
   return aggregation<State>({
-    start: () => ({ buckets: new Map(), uncounted: 0, hasDates: false }),
+    start: () => ({ buckets: new Map(), hasDates: false }),
     add(state, document) {
       const keys = source.leaves(document).map((leaf) => keyIn(state, leaf));
-      for (const key of keys.length > 1 ? new Set(keys) : keys) {
-        if (key === undefined) continue;
-        if (state.buckets.size < VALUES_MAX || state.buckets.has(key)) buckets.addTo(state.buckets, key, document);
-        else state.uncounted++;
-      }
+      for (const key of keys.length > 1 ? new Set(keys) : keys)
+        if (key !== undefined) buckets.addTo(state.buckets, key, document);
     },
     addRows(state, table, rows) {
       const vectors = source.vectors(table);
       if (vectors === undefined) return false;
-      for (const [key, own] of groupRows(vectors, rows, { ofLeaf: (leaf) => keyIn(state, leaf) })) {
-        if (state.buckets.size < VALUES_MAX || state.buckets.has(key))
-          buckets.addRowsTo(state.buckets, key, table, own);
-        else state.uncounted += own.length;
-      }
+      for (const [key, own] of groupRows(vectors, rows, { ofLeaf: (leaf) => keyIn(state, leaf) }))
+        buckets.addRowsTo(state.buckets, key, table, own);
       return true;
     },
     merge(into, from) {
-      into.uncounted += from.uncounted;
       into.hasDates ||= from.hasDates;
       buckets.mergeMaps(into.buckets, from.buckets);
     },
     finish(state) {
-      const { uncounted } = state;
       const all = Array.from(state.buckets, ([key, bucket]) => entryOf(key, bucket, buckets)).sort(compare);
       const shown = all.filter(({ count }) => count >= minCount).slice(0, size);
       const countOf = (entries: typeof all): number => entries.reduce((sum, { count }) => sum + count, 0);
-      const error = showsError ? { doc_count_error_upper_bound: uncounted } : {};
+      const error = showsError ? { doc_count_error_upper_bound: 0 } : {};
       return {
-        doc_count_error_upper_bound: uncounted,
-        sum_other_doc_count: countOf(all.filter(({ count }) => count >= minCount)) - countOf(shown) + uncounted,
+        doc_count_error_upper_bound: 0,
+        sum_other_doc_count: countOf(all.filter(({ count }) => count >= minCount)) - countOf(shown),
         buckets: shown.map(({ key, finished }) => ({ ...headOf(key, state), ...error, ...finished() })),
       };
     },

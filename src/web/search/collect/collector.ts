@@ -7,6 +7,7 @@ import { comparePlaces, compareRanked, compareValues, type Ranked, type SortValu
 import { firstFrom, NO_ROWS, type Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import { PlaceList, type Places } from './places.ts';
+import { type UndecodedRecord, undecodedTest } from './undecoded.ts';
 
 /** Maximum characters of the hits that one thread sends to the main thread. */
 const HITS_LENGTH_MAX = 64 * 1024 * 1024;
@@ -35,6 +36,8 @@ export interface Findings {
   readonly lacksHits?: boolean;
   /** `Decoded.unresolved` of some record in the searched ranges. */
   readonly unresolved?: string | undefined;
+  /** For each partition, a record that is missing from the result because its value cannot be decoded. */
+  readonly undecoded?: readonly UndecodedRecord[];
   /** With `collectsPlaces`. */
   readonly places?: readonly Places[] | undefined;
   readonly total: number;
@@ -58,6 +61,8 @@ export class Collector {
   readonly #rendered = new WeakMap<Document, FoundHit>();
   readonly #aggregations: unknown[];
   readonly #places: PlaceList | undefined;
+  readonly #missesUndecoded: ReturnType<typeof undecodedTest>;
+  readonly #undecoded = new Map<number, UndecodedRecord>();
   #total = 0;
   #scoreMax = 0;
   #isCut = false;
@@ -66,6 +71,7 @@ export class Collector {
     this.#request = request;
     this.#aggregations = request.aggregations.start();
     this.#best = new Best(request);
+    this.#missesUndecoded = undecodedTest(request);
     this.#places = request.collectsPlaces ? new PlaceList() : undefined;
   }
 
@@ -73,10 +79,27 @@ export class Collector {
     return this.#total;
   }
 
+  get readsValues(): boolean {
+    return this.#missesUndecoded !== undefined;
+  }
+
+  /** Notes the rows, matching or not, whose values cannot be decoded. */
+  noteUndecodedRows(table: Table, rows: Rows): void {
+    if (this.readsValues) for (const [document, reason] of table.undecoded(rows)) this.#noteUndecoded(document, reason);
+  }
+
+  #noteUndecoded(document: Document, reason: string): void {
+    const { partition, offset } = document;
+    if (offset >= (this.#undecoded.get(partition)?.offset ?? Infinity) || this.#isSuperseded(partition, offset)) return;
+    if (this.#missesUndecoded?.(document, reason) === true)
+      this.#undecoded.set(partition, { partition, offset, reason });
+  }
+
   /** Returns whether the document matches. */
   add(document: Document): boolean {
     const { clause, minScore } = this.#request;
     if (this.#isSuperseded(document.partition, document.offset)) return false;
+    if (document.undecoded !== undefined) this.#noteUndecoded(document, document.undecoded);
     // Elasticsearch's scores have 32 bits. Rounding also makes a sum independent of the order of its terms.
     const score = Math.fround(clause.score(document));
     if (score === NO_MATCH || score < Math.fround(minScore)) return false;
@@ -167,6 +190,7 @@ export class Collector {
     }
     return {
       places: this.#places?.all,
+      undecoded: [...this.#undecoded.values()],
       total: this.#total,
       isCut: this.#isCut,
       lacksHits,

@@ -1,6 +1,7 @@
 import type { NameTest } from '../../../base/index.ts';
 import { Decimal, type Decoded, type Decoder, type Format, type Projection } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
+import { whyUndecoded } from '../../columns/index.ts';
 import type { Leaf } from './values.ts';
 
 /** A record's location and timestamp, which the index knows without reading the record. */
@@ -22,6 +23,8 @@ export interface Document extends Place {
   readonly hasBytes: boolean;
   /** See `Decoded.unresolved`. */
   readonly unresolved?: string | undefined;
+  /** Why the value cannot be decoded. */
+  readonly undecoded?: string | undefined;
   /** Set if the document has only the needed fields. Decodes all of them, as long as the record is the current one. */
   readonly whole?: (() => Document) | undefined;
   /** Set if the fields are a row of columns, in place of `key`, `value` and `headers`. */
@@ -103,6 +106,7 @@ function document(
     headers: hasHeaders ? headersOf(record.headers) : NO_HEADERS,
     hasBytes: whole !== undefined || !WITHOUT_BYTES.has(key.format) || !WITHOUT_BYTES.has(value.format),
     unresolved: value.unresolved ?? key.unresolved,
+    undecoded: whyUndecoded(value),
     whole,
   };
 }

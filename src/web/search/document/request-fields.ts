@@ -3,6 +3,8 @@ import { type Field, findField } from './field.ts';
 
 /** Finds the fields that one request names in one topic, and notes those that decide its result. */
 export class RequestFields {
+  /** The needed fields as the request writes them. */
+  readonly asked = new Set<string>();
   readonly #formerNames: FormerNames;
   readonly #needed = new Map<string, Field>();
 
@@ -23,6 +25,7 @@ export class RequestFields {
   /** For a field that is matched, sorted by or aggregated. */
   need(asked: string | Field): Field {
     const field = typeof asked === 'string' ? this.find(asked) : asked;
+    this.asked.add(field.asked);
     this.#needed.set(field.name, field);
     return field;
   }

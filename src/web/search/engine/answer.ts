@@ -33,7 +33,7 @@ export function answerOf(
   }
   const { advice, earlier } = search;
   const { correction } = advice;
-  const warnings = [...new Set([...earlier.warnings, ...search.warnings(), ...search.held, ...advice.warnings])];
+  const warnings = [...new Set([...earlier.warnings, ...search.warnings(), ...advice.warnings])];
   const hints = [...new Set([...earlier.hints, ...(advice.hints ?? [])])];
   if (warnings.length > 0) parts.push(`"warnings":${JSON.stringify(warnings)}`);
   if (correction !== undefined) parts.push(`"correction":${JSON.stringify(correction)}`);

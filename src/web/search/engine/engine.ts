@@ -8,6 +8,7 @@ import { compileRequest } from '../request/search-request.ts';
 import { type NearestScope, NearestSearch, tooSlow } from '../vectors/nearest-search.ts';
 import { needsRanking, RankedRequest } from '../vectors/ranked-request.ts';
 import { answerOf } from './answer.ts';
+import { OwnNames } from './own-names.ts';
 import { splitPointInTime } from './point-in-time.ts';
 import { fruitlessHint, visibleHints } from './query-advice.ts';
 import { RunningSearch } from './running-search.ts';
@@ -28,6 +29,7 @@ export interface Search {
 export class SearchEngine {
   readonly index: SearchIndex | undefined;
   startedCount = 0;
+  readonly #ownNames = new OwnNames(this);
   #count = 0;
 
   constructor(index: SearchIndex | undefined) {
@@ -70,8 +72,12 @@ export class SearchEngine {
       const text = request.typed.find(({ syntax }) => syntax === 'chronik')?.text;
       const isFruitless = text !== undefined && running.isComplete && !request.after && running.findings().total === 0;
       const names = topics.map(({ name }) => name!);
-      const found = isFruitless ? warningsOf([await fruitlessHint(this, services, names, text, signal)]) : undefined;
-      running.advice = { ...(found?.warnings.length ? found : running.advice), hints };
+      const found = isFruitless ? await fruitlessHint(this, services, names, text, signal) : undefined;
+      const others = async () => [
+        ...visibleHints(request.typed),
+        ...(await this.#ownNames.hints(services, topics, request.asked, signal)),
+      ];
+      running.advice = { ...warningsOf(found === undefined ? await others() : [found]), hints };
     };
     return { running, startMs, advise };
   }

@@ -79,8 +79,15 @@ function isState(value: unknown): value is ScrollState {
 
 function isRange(value: unknown): boolean {
   if (!isObject(value)) return false;
-  const { topic, partition, from, to } = value;
-  return typeof topic === 'string' && [partition, from, to].every(isCount);
+  const { topic, partition, from, to, held } = value;
+  return typeof topic === 'string' && [partition, from, to].every(isCount) && (held === undefined || isHeld(held));
+}
+
+function isHeld(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const isSpan = (span: unknown): boolean => Array.isArray(span) && span.length === 2 && span.every(isCount);
+  const { from, to, open, aborted } = value;
+  return isSpan([from, to]) && [open, aborted].every((spans) => Array.isArray(spans) && spans.every(isSpan));
 }
 
 function isTopic(value: unknown): boolean {

@@ -11,8 +11,7 @@ export async function openPointInTime(kafka: KafkaClient, expression: string, ch
   const chosen = await chosenTopics(kafka, expression, { ...choice, needsRead: true });
   const ranges: PointInTime['ranges'][number][] = [];
   for (const { name } of await withRecords(kafka, chosen))
-    for (const { partition, from, to } of await resolveRange(kafka, name!, {}))
-      ranges.push({ topic: name!, partition, from, to });
+    for (const range of await resolveRange(kafka, name!, { passesOpen: true })) ranges.push({ topic: name!, ...range });
   const topics = chosen.map(({ name, topicId }) => ({ topic: name!, topicId }));
   const partitions = chosen.reduce((sum, topic) => sum + topic.partitions.length, 0);
   return {
@@ -45,8 +44,11 @@ export function rangesAt(
   ranges: readonly ScanRange[],
 ): readonly ScanRange[] {
   if (pit === undefined) return ranges;
-  const ends = new Map(pit.ranges.filter((range) => range.topic === topic).map(({ partition, to }) => [partition, to]));
+  const then = new Map(pit.ranges.filter((range) => range.topic === topic).map((range) => [range.partition, range]));
   return ranges
-    .map((range) => ({ ...range, to: Math.min(range.to, ends.get(range.partition) ?? 0) }))
+    .map((range) => {
+      const { to = 0, held } = then.get(range.partition) ?? {};
+      return { ...range, to: Math.min(range.to, to), held };
+    })
     .filter(({ from, to }) => from < to);
 }

@@ -7,7 +7,7 @@ import {
   type Gap,
   gapError,
   gapWarnings,
-  heldWarnings,
+  heldIn,
   type RangeOptions,
   READABLE_ONLY,
   resolveRange,
@@ -79,8 +79,6 @@ export class RunningSearch {
   advice: QueryWarnings & { readonly hints?: readonly string[] } = { warnings: [] };
   /** Set by the engine: what the searches for vectors say whose results the query has. */
   earlier: Readonly<Record<'warnings' | 'hints', Iterable<string>>> = { warnings: [], hints: [] };
-  /** With `current`: warnings of open transactions. They do not make the answer incomplete. */
-  readonly held: string[] = [];
   readonly #services: WebServices;
   readonly #scanner: Scanner;
   readonly #index: SearchIndex | undefined;
@@ -264,7 +262,15 @@ export class RunningSearch {
       const before = state;
       await this.#shorten(topic, starts);
       for await (const event of this.#scanner.scan(
-        { topic, ranges: round, order, matcher, hitsMax: Number.POSITIVE_INFINITY, starts: starts.offsets },
+        {
+          topic,
+          ranges: round,
+          order,
+          matcher,
+          hitsMax: Number.POSITIVE_INFINITY,
+          starts: starts.offsets,
+          held: heldIn(ranges),
+        },
         signal,
       )) {
         const { scannedRecords, scannedBytes, unreadable } = event.progress;
@@ -287,16 +293,17 @@ export class RunningSearch {
   }
 
   #readableRanges(topic: string, request: SearchRequest): Promise<readonly ScanRange[]> {
-    return possibleRanges(this.#services.kafka, request, topic, this.#gapOptions(topic));
+    // A point in time knows what was committed then.
+    const options = { ...this.#gapOptions(topic), readUncommitted: this.pit !== undefined };
+    return possibleRanges(this.#services.kafka, request, topic, options);
   }
 
   /** Any record can supersede a match, so this reads all partitions, whatever the query. */
   async #currentOffsets(topic: string, signal: AbortSignal): Promise<CurrentOffsets> {
     const { kafka, host, config } = this.#services;
     const topicId = this.#topics.get(topic)!;
-    this.held.push(...(await heldWarnings(kafka, topic)));
-    const ranges = await resolveRange(kafka, topic, this.#gapOptions(topic));
-    const source = await topicSource(this.#services, topicId);
+    const ranges = await resolveRange(kafka, topic, { ...this.#gapOptions(topic), passesOpen: true });
+    const source = { ...(await topicSource(this.#services, topicId)), held: heldIn(ranges) };
     const tableBytes = KEY_TABLE_BYTES * memoryPlan(config).scale;
     return host.shared.get(sharedIndexes).read('current', { topic, topicId, source, ranges, tableBytes }, signal);
   }
@@ -319,6 +326,12 @@ export class RunningSearch {
   #keep(topic: string, state: TopicState): void {
     this.#aggregationBytes += aggregationBytesOf(state) - aggregationBytesOf(this.#states.get(topic));
     this.#states.set(topic, state);
+    for (const { partition, offset, reason } of [...state.indexed, ...state.scanned].flatMap(
+      ({ undecoded = [] }) => undecoded,
+    )) {
+      const message = `the value at offset ${offset} of partition ${partition} cannot be decoded: ${reason}`;
+      this.#fail({ topic, partition, error: new Error(message) });
+    }
     const { aggregationBytesMax: bytesMax = Number.POSITIVE_INFINITY } = this.#task;
     if (this.#aggregationBytes > bytesMax) throw aggregationsTooLarge(bytesMax);
   }
@@ -371,7 +384,7 @@ export async function possibleRanges(
   kafka: KafkaClient,
   request: SearchRequest,
   topic: string,
-  options: Pick<RangeOptions, 'onGap' | 'patienceMs'> = {},
+  options: Pick<RangeOptions, 'onGap' | 'patienceMs' | 'readUncommitted'> = {},
 ): Promise<readonly ScanRange[]> {
   const { prefilter } = request.clause;
   const time = boundsOf(prefilter, 'timestamp');
@@ -380,6 +393,7 @@ export async function possibleRanges(
   // The end of a time range does not bound the offsets: a record of any age can follow a newer one.
   const ranges = await resolveRange(kafka, topic, {
     ...options,
+    passesOpen: true,
     partitions: (each) => each >= partition.min && each <= partition.max,
     from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
   });

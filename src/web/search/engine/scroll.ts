@@ -143,7 +143,7 @@ export class Scroll {
     ranges: readonly TopicRange[],
     usesIndex: boolean,
   ): Promise<RunningSearch> {
-    const plain = ({ partition, from, to }: TopicRange) => ({ partition, from, to });
+    const plain = ({ partition, from, to, held }: TopicRange) => ({ partition, from, to, held });
     const running = new RunningSearch({
       services: this.#services,
       index: usesIndex ? this.#engine.index : undefined,

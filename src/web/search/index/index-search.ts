@@ -75,6 +75,7 @@ class IndexSearch {
     if (hasScores && needed.some((field) => table.isSparse(field))) return false;
     let rows: Rows | undefined;
     try {
+      this.#collector.noteUndecodedRows(table, table.rowsIn(from, to));
       rows = selectRows(clause, table, table.rowsIn(from, to));
       this.#collector.addRows(table, rows);
       return true;
@@ -88,6 +89,7 @@ class IndexSearch {
 
   /** False if a scan finds the matches faster. */
   #collectCandidates(part: UsablePart): boolean {
+    if (part.description.undecoded.value !== undefined && this.#collector.readsValues) return false;
     const countMax = this.#candidatesMax - this.#candidates.length;
     const found = this.#reader.findWords(part, this.#request.clause.prefilter, countMax);
     for (const offset of found?.offsets ?? [])

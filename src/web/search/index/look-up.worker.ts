@@ -29,7 +29,7 @@ const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(me
   search,
   find: (lookUp) => findInIndexes(lookUp, lookUp, toolsFor(lookUp)),
   count: (lookUp) => countInIndexes(lookUp, lookUp.task, toolsFor(lookUp)),
-  key: (lookUp) => asUser(lookUp, (tools) => keyRecords(lookUp, decoder.forTopic(lookUp.topic), tools)),
+  key: (lookUp) => asUser(lookUp, (tools) => keyRecords(lookUp, tools)),
   current: (lookUp) => asUser(lookUp, (tools) => currentFinder.find(lookUp, tools)),
   nearest: (lookUp) => asUser(lookUp, (tools) => topicNearest(lookUp, decoder, tools)),
 } satisfies LookUpMethods);
@@ -74,7 +74,9 @@ function toolsFor({ topic }: LookUp): ReaderTools {
 async function asUser<Result>(lookUp: KeyLookUp, work: (tools: KeyTools) => Promise<Result>): Promise<Result> {
   const onProblem = (message: string): void => parentPort!.postMessage({ kind: 'problem', message });
   try {
-    return await clients.use(lookUp.source.address, (kafka) => work({ ...toolsFor(lookUp), kafka, onProblem }));
+    return await clients.use(lookUp.source.address, (kafka) =>
+      work({ ...toolsFor(lookUp), kafka, decoder: decoder.forTopic(lookUp.topic), onProblem }),
+    );
   } catch (error) {
     // The channel keeps only the message and the status of an error.
     throw Object.assign(new Error((error as Error).message), { statusCode: statusOf(error) });

@@ -1,5 +1,7 @@
 // Finds the current record of every key of a topic, for searches with `current`. Runs in the look-up thread.
+
 import { HttpError, Limiter } from '../../../base/index.ts';
+import { DELETE_FIELDS, isDelete } from '../../../decoding/index.ts';
 import { type Column, ColumnFile, shapeAt, Texts, type UsablePart } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { CurrentOffsets } from '../request/task.ts';
@@ -106,8 +108,13 @@ async function eachKey(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, add
   if (full !== undefined) throw full;
   for (const each of rest)
     for await (const records of fromLog(lookUp, each, tools))
-      for (const { key, value, offset, timestamp } of records)
-        if (key !== null) add(key, 0, key.length, offset, timestamp, value === null);
+      for (const record of records) {
+        const { key, offset, timestamp } = record;
+        if (key === null) continue;
+        const decoding = tools.decoder.value(record, undefined, DELETE_FIELDS);
+        const { value } = decoding instanceof Promise ? await decoding : decoding;
+        add(key, 0, key.length, offset, timestamp, record.value === null || isDelete(value));
+      }
 }
 
 /** False if the part's columns may differ from the log, or lack keys. */
@@ -120,7 +127,7 @@ function eachStoredKey({ path, description, isExact, from, to }: UsablePart, add
     return chunk && file.column([name], chunk);
   };
   const [offsets, timestamps] = [columnOf('_offset', 'integer')!, columnOf('_timestamp', 'integer')!];
-  const tombstones = columnOf('_is_tombstone', 'boolean')?.starts;
+  const deletes = ['_is_tombstone', '_is_delete'].map((name) => columnOf(name, 'boolean')?.starts);
   const numberOf = ({ values, codes }: Column, row: number): number => (values as Float64Array)[codes?.[row] ?? row]!;
   for (const kind of ['string', 'bytes'] as const) {
     const keys = columnOf('_key', kind);
@@ -130,7 +137,7 @@ function eachStoredKey({ path, description, isExact, from, to }: UsablePart, add
       const offset = numberOf(offsets, row);
       if (starts[row] === starts[row + 1] || offset < from || offset >= to) continue;
       const at = codes?.[starts[row]!] ?? starts[row]!;
-      const isTombstone = tombstones !== undefined && tombstones[row] !== tombstones[row + 1];
+      const isTombstone = deletes.some((marks) => marks?.[row] !== marks?.[row + 1]);
       const timestamp = numberOf(timestamps, row);
       if (kind === 'string') add(values.bytes, values.startOf(at), values.endOf(at), offset, timestamp, isTombstone);
       else {

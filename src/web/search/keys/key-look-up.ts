@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { existingTopics, KafkaError, mayRead } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { type Gap, gapWarnings, resolveRange, type ScanHit, scanHints, topicSource } from '../../scan/index.ts';
+import { type Gap, gapWarnings, heldIn, resolveRange, type ScanHit, scanHints, topicSource } from '../../scan/index.ts';
 import { sharedIndexes } from '../index/search-indexes.ts';
 import { bytesOf, HISTORY_BYTES_MAX, type KeyRecords } from './key-records.ts';
 import type { AskedKey } from './key-text.ts';
@@ -61,7 +61,7 @@ export async function lookUpKey(services: WebServices, request: KeyRequest, sign
       ...gapWarnings(topic, gaps),
       ...held.map(
         ({ partition, offset }) =>
-          `the key has a newer record at offset ${offset} of partition ${partition}, which is in or behind an open transaction`,
+          `the key has a newer record at offset ${offset} of partition ${partition}, which is in an open transaction`,
       ),
       ...(hits.some(({ key }) => Buffer.compare(key!, first!.key!) !== 0)
         ? ['keys with different bytes match, and count as one: to choose, write the key as JSON or give its encoding']
@@ -88,16 +88,13 @@ async function lookOnce(
   const indexes = host.shared.get(sharedIndexes);
   const gaps = new Map<number, Gap>();
   const options = { description, onGap: (gap: Gap) => void gaps.set(gap.partition, gap) };
-  const [ranges, written, source] = await Promise.all([
-    resolveRange(kafka, topic, options),
-    resolveRange(kafka, topic, { ...options, readUncommitted: true }),
+  const [ranges, place] = await Promise.all([
+    resolveRange(kafka, topic, { ...options, passesOpen: true }),
     topicSource(services, topicId),
   ]);
-  const stableOffsets = new Map(ranges.map(({ partition, to }) => [partition, to]));
-  const held = written
-    .map(({ partition, to }) => ({ partition, from: stableOffsets.get(partition) ?? to, to }))
-    .filter(({ from, to }) => from < to);
-  const found = await indexes.read('key', { topic, topicId, source, ranges, key, countMax, held }, signal);
+  const stableOffsets = new Map(ranges.map(({ partition, to, held }) => [partition, held?.from ?? to]));
+  const source = { ...place, held: heldIn(ranges) };
+  const found = await indexes.read('key', { topic, topicId, source, ranges, key, countMax }, signal);
   for (const gap of found.gaps) gaps.set(gap.partition, gap);
   return { ...found, gaps: [...gaps.values()], stableOffsets };
 }

@@ -1,9 +1,8 @@
 // Finds the newest records of one key. Runs in the look-up thread.
 import { Limiter } from '../../../base/index.ts';
 import { batchRecords, eachRecord, isRetriable, KafkaError } from '../../../client/index.ts';
-import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
-import { type Gap, readBatches, type ScanHit, type ScanRange } from '../../scan/index.ts';
+import { type Gap, type Held, isInSpans, readBatches, type ScanHit, type ScanRange } from '../../scan/index.ts';
 import { type AskedKey, type KeyMatcher, keyMatcher } from './key-text.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';
 
@@ -19,14 +18,12 @@ export interface KeyTask {
   readonly key: AskedKey;
   /** Maximum number of records from each partition. */
   readonly countMax: number;
-  /** The offsets from the last stable offset to the high watermark. */
-  readonly held: readonly ScanRange[];
 }
 
 export interface KeyRecords {
   /** Newest first, and at most one more than `countMax`. */
   readonly hits: readonly ScanHit[];
-  /** For each partition, the newest record of the key that is in or behind an open transaction. */
+  /** For each partition, the newest record of the key that is in an open transaction. */
   readonly held: readonly { readonly partition: number; readonly offset: number }[];
   readonly gaps: readonly Gap[];
   /** Number of offsets that were read from the log. */
@@ -36,7 +33,8 @@ export interface KeyRecords {
 /** `rankMs`: the earliest timestamp of the record and of those after it in its partition. */
 type Ranked = ScanHit & { readonly rankMs: number };
 
-export async function keyRecords(lookUp: KeyLookUp & KeyTask, decoder: Decoder, tools: KeyTools): Promise<KeyRecords> {
+export async function keyRecords(lookUp: KeyLookUp & KeyTask, tools: KeyTools): Promise<KeyRecords> {
+  const { decoder } = tools;
   const { topic, countMax, source } = lookUp;
   const matcher = await keyMatcher(lookUp.key, decoder);
   const matches = async function* (records: Iterable<KafkaRecord>): AsyncGenerator<KafkaRecord, void> {
@@ -63,12 +61,12 @@ export async function keyRecords(lookUp: KeyLookUp & KeyTask, decoder: Decoder, 
     }
     hits = cut([...hits, ...ranked(own)].sort(byAge), countMax + 1);
   };
-  const searchHeld = async ({ partition, from, to }: ScanRange): Promise<void> => {
+  const searchHeld = async (partition: number, { from, to, open }: Held): Promise<void> => {
     for await (const batches of readBatches(source, { topic, partition, readUncommitted: true }, from, to)) {
       if (Atomics.load(lookUp.stop, 0) !== 0) return;
       for (const at of iterateBatches(batches))
         for await (const { offset } of matches(eachRecord(batchRecords(batches, at, from, to))))
-          held.set(partition, offset);
+          if (isInSpans(open, offset)) held.set(partition, offset);
     }
   };
   const limiter = new Limiter(PARTITIONS_AT_ONCE);
@@ -81,8 +79,9 @@ export async function keyRecords(lookUp: KeyLookUp & KeyTask, decoder: Decoder, 
   const possible = Map.groupBy(await possibleRanges(lookUp, matcher, tools), ({ partition }) => partition);
   await Promise.all([
     ...[...possible].map(([partition, ranges]) => inPartition(partition, () => search(ranges))),
-    ...lookUp.held.map((range) => inPartition(range.partition, () => searchHeld(range))),
+    ...[...(source.held ?? [])].map(([partition, own]) => inPartition(partition, () => searchHeld(partition, own))),
   ]);
+  for (const { partition, offset } of hits) if (offset > (held.get(partition) ?? offset)) held.delete(partition);
   return { hits, held: [...held].map(([partition, offset]) => ({ partition, offset })), gaps, scannedRecords };
 }
 

@@ -50,10 +50,10 @@ async function formsOf(asked: AskedKey, decoder: Decoder): Promise<Form[]> {
   const { format, value } = await decode(bytes);
   const forms: Form[] = [{ text: asked }];
   forms.push({ text: keyText(value), ...(format === 'json' ? { json: sortedJson(value) } : { bytes }) });
-  // Large integers of Kafka's serializers are decoded as text or bytes.
+  // Some integers of Kafka's serializers are decoded as text, as bytes, or with a schema that the topic's keys may have.
   for (const each of serializedIntegers(asked)) {
     const decoded = await decode(each);
-    if (decoded.schemaId === null) forms.push({ text: keyText(decoded.value), bytes: each });
+    forms.push({ text: keyText(decoded.value), bytes: each });
   }
   return forms;
 }

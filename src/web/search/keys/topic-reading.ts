@@ -1,7 +1,9 @@
 // What the look-up thread needs to read a topic: from the store where it has one, and otherwise from the log.
-import { Fetcher, type KafkaClient, KafkaError } from '../../../client/index.ts';
-import { ErrorCode, type KafkaRecord } from '../../../protocol/index.ts';
-import type { ScanRange, ScanSource } from '../../scan/index.ts';
+
+import { batchRecords, eachRecord, Fetcher, type KafkaClient, KafkaError } from '../../../client/index.ts';
+import type { Decoder } from '../../../decoding/index.ts';
+import { ErrorCode, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
+import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import { logRecords } from '../index/log-records.ts';
 import { type LookUp, type PartReader, type ReaderTools, readParts } from '../index/part-reader.ts';
 
@@ -14,6 +16,8 @@ export interface KeyLookUp extends LookUp {
 export interface KeyTools extends ReaderTools {
   /** With the user's credentials. */
   readonly kafka: KafkaClient;
+  /** That of the topic. */
+  readonly decoder: Decoder;
   readonly onProblem: (message: string) => void;
 }
 
@@ -41,11 +45,26 @@ export async function* fromLog(
 ): AsyncGenerator<Iterable<KafkaRecord>, void> {
   const flushedOffset = source.flushedOffsets?.[partition] ?? -1;
   const own = { topic, topicId, partition, dataDir: source.dataDir, flushedOffset };
-  let reached = from;
-  for await (const { records, next } of logRecords({ network: kafka, fetcher: new Fetcher(kafka) }, own, from, to)) {
+  const assertWanted = (): void => {
     if (Atomics.load(stop, 0) !== 0) throw new Error('the request has ended');
+  };
+  const stable = Math.max(from, Math.min(to, source.held?.get(partition)?.from ?? to));
+  let reached = from;
+  for await (const { records, next } of logRecords(
+    { network: kafka, fetcher: new Fetcher(kafka) },
+    own,
+    from,
+    stable,
+  )) {
+    assertWanted();
     yield records;
     reached = next;
   }
-  if (reached < to) throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, 'its leader is new', `${topic}-${partition}`);
+  if (reached < stable)
+    throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, 'its leader is new', `${topic}-${partition}`);
+  if (stable === to) return;
+  for await (const batches of readBatches(source, { topic, partition }, stable, to)) {
+    assertWanted();
+    for (const at of iterateBatches(batches)) yield eachRecord(batchRecords(batches, at, stable, to));
+  }
 }

@@ -36,6 +36,8 @@ export interface SearchRequest {
    * in it and may be a pattern; `@timestamp` reads `value.@timestamp`. Rendering a hit needs its whole record.
    */
   readonly needed: readonly Field[];
+  /** Their names as the request writes them. */
+  readonly asked: ReadonlySet<string>;
   /** The statistics that `clause` needs for scoring. */
   readonly wanted: Wanted;
   /** The queries that have a `_name`. */
@@ -135,6 +137,7 @@ export function compileRequest(
     clause,
     analyzer,
     needed: names.needed,
+    asked: names.asked,
     wanted,
     named,
     typed,

@@ -51,7 +51,7 @@ const MODES = ['min', 'max', 'sum', 'avg', 'median'] as const;
 export function parseSort(sort: unknown, nowMs: number, fields: RequestFields): Sort {
   const given = listOf(sort).flatMap(entriesOf);
   if (given.length > KEYS_MAX) throw new SearchError(`[sort] may have ${KEYS_MAX} fields`);
-  const keys = (given.length === 0 ? entriesOf('timestamp:desc') : given).map(([name, options]) =>
+  const keys = (given.length === 0 ? entriesOf('_timestamp:desc') : given).map(([name, options]) =>
     sortKey(name, new Options(isObject(options) ? options : { order: options }, 'sort'), nowMs, fields),
   );
   const [first] = keys;
@@ -69,7 +69,7 @@ function entriesOf(entry: unknown): [name: string, options: unknown][] {
 function sortKey(asked: string, options: Options, nowMs: number, fields: RequestFields): SortKey {
   if (asked === '_script' || asked === '_geo_distance') throw new SearchError(`[sort] does not support [${asked}]`);
   const isScore = asked === '_score';
-  const field = fields.find(asked === '_doc' || asked === '_shard_doc' ? 'offset' : asked);
+  const field = fields.find(asked === '_doc' || asked === '_shard_doc' ? '_offset' : asked);
   const isDescending = (options.choice('order', ['asc', 'desc']) ?? (isScore ? 'desc' : 'asc')) === 'desc';
   const missing = options.any('missing') ?? '_last';
   const mode = options.choice('mode', MODES) ?? (isDescending ? 'max' : 'min');

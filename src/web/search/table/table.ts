@@ -89,6 +89,13 @@ export class Table implements StoredLeaves, Disposable {
     };
   }
 
+  /** Those of the rows whose value cannot be decoded, with the reasons. */
+  *undecoded(rows: Rows): Generator<readonly [Document, string], void> {
+    for (const row of this.#vectors.get('_undecoded')?.[0]?.select({ matches: () => true, isAlwaysTrue: true }, rows) ??
+      [])
+      yield [this.document(row), this.addLeaves('_undecoded', row, [])[0] as string];
+  }
+
   lacks(field: Pick<Field, 'name' | 'covers'>): boolean {
     const own = field.name === '@timestamp' ? OWN_EVENT_TIME : field;
     return namesOf(own.name).some((full) => {

@@ -87,7 +87,8 @@ export class Adaptation {
   ): Promise<void> {
     const { catalog } = this.#parts;
     const { version } = table;
-    await catalog.learn(table, [{ partition, from: offset, to: offset + 1 }], this.#signal);
+    const held = read.all.find((range) => range.partition === partition)?.held;
+    await catalog.learn(table, [{ partition, held, from: offset, to: offset + 1 }], this.#signal);
     if (table.version === version && check < checks.length) table.widen(checks[check]!);
     // Partitions are read in order.
     const next = read.all

@@ -8,6 +8,7 @@ import { NoDecimalError, NoTextError } from './page-builder.ts';
 import type { EngineParts } from './parts.ts';
 import type { Piece, RowOutbox } from './row-outbox.ts';
 import type { Syntax } from './syntax.ts';
+import type { Undecoded } from './undecoded.ts';
 import type { TopicView, Views } from './views.ts';
 
 const PROGRESS_MS = 250;
@@ -20,6 +21,7 @@ export interface Result extends SqlEnd {
   /** The buffered rows. */
   readonly pieces: readonly Piece[];
   readonly warnings: readonly string[];
+  readonly undecoded: readonly Undecoded[];
 }
 
 /** Runs a query once over its views. Returns 'too large' if the rows exceed the buffer. */
@@ -68,7 +70,14 @@ export async function attempt(
     if ('type' in result) return feeds.failure === undefined ? result : feedFailure(feeds.failure, feeds, views);
     const warnings = [...views.byId.values()].flatMap((each) => [...each.columns.warnings]);
     const { rowCount, isTruncated } = result;
-    return { rowCount, isTruncated, columns, pieces, warnings: [...new Set([...warnings, ...feeds.warnings])] };
+    return {
+      rowCount,
+      isTruncated,
+      columns,
+      pieces,
+      undecoded: feeds.undecoded,
+      warnings: [...new Set([...warnings, ...feeds.warnings])],
+    };
   } finally {
     clearInterval(timer);
     over.abort();

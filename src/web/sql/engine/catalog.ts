@@ -4,7 +4,7 @@ import { iterateBatches } from '../../../protocol/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
 import {
   type Gap,
-  heldWarnings,
+  heldIn,
   READABLE_ONLY,
   readBatches,
   resolveRange,
@@ -29,6 +29,7 @@ const SAMPLE_BYTES = 4 * 1024 * 1024;
 const SAMPLED_PARTITIONS_MAX = 8;
 /** Maximum number of cached tables. */
 const TABLES_MAX = 1_000;
+const SAMPLED = { ...READABLE_ONLY, passesOpen: true };
 
 interface Topic {
   readonly name: string;
@@ -119,7 +120,7 @@ export class Catalog {
       this.#tables.set(key, table);
     }
     if (!isFresh && performance.now() - table.sampledMs < SAMPLE_MS) return table;
-    const all = (await resolveRange(this.#kafka, name, READABLE_ONLY)).filter(({ from, to }) => from < to);
+    const all = (await resolveRange(this.#kafka, name, SAMPLED)).filter(({ from, to }) => from < to);
     const first = all.slice(0, SAMPLED_PARTITIONS_MAX);
     const isNew = table.sampledMs < 0;
     const oldest = first.map((range) => ({ ...range, to: Math.min(range.to, range.from + OLDEST_RECORDS) }));
@@ -146,7 +147,7 @@ export class Catalog {
     { bytesMax = Number.POSITIVE_INFINITY, wanted }: { bytesMax?: number; wanted?: ReadonlySet<string> } = {},
   ): Promise<void> {
     const { topic } = table;
-    const source = await this.#findSource(topic);
+    const source = { ...(await this.#findSource(topic)), held: heldIn(ranges) };
     for (const { partition, from, to } of ranges.filter((range) => range.from < range.to)) {
       let bytes = 0;
       for await (const batches of readBatches(source, { topic, partition }, from, to, signal)) {
@@ -165,16 +166,12 @@ export class Catalog {
 
   /** Searches the newest `count` records for fields that the sample lacks. Returns true if that covered the topic. */
   async search(table: TopicTable, count: number, wanted: ReadonlySet<string>, signal: AbortSignal): Promise<boolean> {
-    const all = await resolveRange(this.#kafka, table.topic, READABLE_ONLY);
+    const all = await resolveRange(this.#kafka, table.topic, SAMPLED);
     const isAll = offsetsIn(all) <= count;
     const share = isAll ? count : Math.ceil(count / all.filter(({ from, to }) => from < to).length);
     const ranges = all.map((range) => ({ ...range, from: Math.max(range.from, range.to - share) }));
     await this.learn(table, ranges, signal, { wanted });
     return isAll;
-  }
-
-  heldWarnings(topic: string): Promise<string[]> {
-    return heldWarnings(this.#kafka, topic);
   }
 
   /** Returns the topic's current offset ranges within the bounds. See resolveRange for `onGap`. */
@@ -184,9 +181,9 @@ export class Catalog {
     onGap?: (gap: Gap) => void,
   ): Promise<ScanRange[]> {
     const from = fromMs > 0 ? { timestampMs: fromMs } : 'earliest';
-    const ranges = await resolveRange(this.#kafka, topic, { from, partitions, onGap });
+    const ranges = await resolveRange(this.#kafka, topic, { from, partitions, onGap, passesOpen: true });
     return ranges
-      .map(({ partition, from, to }) => ({ partition, from: Math.max(from, fromOffset), to: Math.min(to, toOffset) }))
+      .map((range) => ({ ...range, from: Math.max(range.from, fromOffset), to: Math.min(range.to, toOffset) }))
       .filter(({ from, to }) => from < to);
   }
 }

@@ -1,4 +1,7 @@
 // The view TOPIC__current. It follows the rules of Iceberg's view of that name, but keeps the topic's columns.
+
+import { DELETE_MARKS, EVENT_PATHS } from '../../../decoding/index.ts';
+import type { FieldType } from '../types/field-type.ts';
 import type { TopicTable } from './topic-table.ts';
 
 /**
@@ -16,10 +19,20 @@ from (
 ) group by _key having arg_max(code, recency) % 2 = 0`;
 }
 
-/** Conditions for Debezium's deletes, since a tombstone need not follow them. */
+/** `isDelete` as conditions on the columns. */
 function deleteMarks({ fields }: TopicTable): string[] {
-  // ExtractNewRecordState marks deletes with this.
-  if (fields.has('__deleted')) return ["__deleted::varchar = 'true'"];
-  const isChange = fields.get('op')?.kind === 'text' && fields.get('source')?.kind === 'struct' && fields.has('after');
-  return isChange ? ["op = 'd'"] : [];
+  const typeAt = (path: readonly string[]): FieldType | undefined =>
+    path.reduce<FieldType | undefined>((type, name) => (type?.kind === 'struct' ? type.fields.get(name) : undefined), {
+      kind: 'struct',
+      fields,
+    });
+  return EVENT_PATHS.flatMap((path) =>
+    DELETE_MARKS.flatMap(({ field, text, beside }) => {
+      const kind = typeAt([...path, field])?.kind;
+      const hasOther = beside === undefined || typeAt([...path, beside])?.kind === 'struct';
+      return (kind === 'text' || kind === 'boolean') && hasOther
+        ? `${[...path, field].join('.')}::varchar = '${text}'`
+        : [];
+    }),
+  );
 }

@@ -7,6 +7,7 @@ import type { SqlProgress } from '../messages.ts';
 import type { DuckThread } from './duck-thread.ts';
 import { PageBuilder, type PageNeeds } from './page-builder.ts';
 import { readAhead } from './read-ahead.ts';
+import { type Undecoded, undecodedWarning } from './undecoded.ts';
 
 /** Maximum number of pages of one scan that are queued for the engine. */
 const PAGES_MAX = 2;
@@ -32,6 +33,7 @@ export class Feeds {
   #scannedBytes = 0;
   #totalRecords = 0;
   readonly #warnings = new Map<string, string>();
+  readonly undecoded: Undecoded[] = [];
   /** The first failure; kept here because the engine propagates only its text. */
   failure: Error | undefined;
   failedSource: FeedSource | undefined;
@@ -56,8 +58,11 @@ export class Feeds {
   }
 
   noteUndecoded(topic: string, part: 'key' | 'value', place: string, reason: string): void {
-    const subject = `some ${part}s of ${topic} cannot be decoded and count as NULL`;
-    if (!this.#warnings.has(subject)) this.#warnings.set(subject, `${subject}; the first is at ${place}: ${reason}`);
+    const subject = `${part} ${topic}`;
+    if (this.#warnings.has(subject)) return;
+    const first = { topic, side: part, place, reason };
+    this.undecoded.push(first);
+    this.#warnings.set(subject, undecodedWarning(first));
   }
 
   noteUnresolved(topic: string, why: string): void {

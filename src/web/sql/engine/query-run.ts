@@ -13,6 +13,7 @@ import type { RowOutbox } from './row-outbox.ts';
 import { type Lengthened, withFullName } from './short-names.ts';
 import { parseQuery, type Syntax } from './syntax.ts';
 import { RECORD_COLUMNS } from './topic-table.ts';
+import { assertOnlyListed } from './undecoded.ts';
 import { Uses } from './uses.ts';
 import { ColumnChoice, timestampNames } from './view-columns.ts';
 import { findTopics, type NamedTopic, Views } from './views.ts';
@@ -79,25 +80,20 @@ export class QueryRun {
     this.#syntax = await this.#parse();
     await this.#fillMetadataTables();
     this.#topics = await findTopics(this.#syntax, this.#parts, this.#signal);
-    const outdated = await this.#heldWarnings();
     const isExport = format === 'csv' || format === 'ndjson';
     if (isExport && this.#topics.size === 0) return this.#stream();
     const held = await this.#settle(format, { heldBytesMax: isExport ? HELD_BYTES_MAX : bytesMax });
     if (held === 'too large' && !isExport) throw tooLarge(bytesMax);
     const result = held === 'too large' ? ((await this.#settle('none', { heldBytesMax: 0 })) as Result) : held;
-    const warnings = [...this.#missing.warnings, ...outdated, ...result.warnings];
+    for (const each of this.#query.allowsPartial || READS_NO_RECORDS.test(this.#query.sql) ? [] : result.undecoded)
+      for (const { table } of this.#topics.values())
+        if (table.topic === each.topic) assertOnlyListed(each, table, this.#syntax);
+    const warnings = [...this.#missing.warnings, ...result.warnings];
     if (warnings.length > 0) send({ kind: 'warnings', warnings });
     if (held === 'too large') return this.#stream();
     if (format !== 'parquet') send({ kind: 'columns', columns: held.columns });
     await this.#outbox.sendAll(held.pieces);
     return { rowCount: held.rowCount, isTruncated: held.isTruncated };
-  }
-
-  async #heldWarnings(): Promise<string[]> {
-    const current = new Set(
-      [...this.#topics.values()].flatMap(({ table, isCurrent }) => (isCurrent ? table.topic : [])),
-    );
-    return (await Promise.all([...current].map((topic) => this.#parts.catalog.heldWarnings(topic)))).flat();
   }
 
   async #stream(): Promise<SqlEnd> {

@@ -1,4 +1,4 @@
-import type { Gap } from '../../scan/index.ts';
+import { type Gap, heldIn } from '../../scan/index.ts';
 import { queryError } from '../sql-error.ts';
 import { type ReadQuery, TopicRead } from '../stored/topic-read.ts';
 import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
@@ -153,7 +153,7 @@ export class Views {
     this.byId.set(id, {
       topic,
       bounds,
-      source: await findSource(topic),
+      source: { ...(await findSource(topic)), held: heldIn(read.all) },
       ranges,
       keyType,
       valueType,

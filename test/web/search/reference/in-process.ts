@@ -48,7 +48,6 @@ export async function searcherOf(
         advice: { warnings: [] },
         earlier: { warnings: [], hints: [] },
         warnings: () => [],
-        held: [],
         isComplete,
       };
       const merged = { ...search, findings: () => mergeFindings(request, [findings]) };

@@ -172,6 +172,11 @@ export class TestStore implements AsyncDisposable {
     return stored;
   }
 
+  /** The body of any request to the server that has the store. */
+  async ask(path: string, body?: object): Promise<Json> {
+    return JSON.parse(await this.#text(0, path, body));
+  }
+
   async #text(server: number, path: string, body?: object | string): Promise<string> {
     const text = typeof body === 'object' ? JSON.stringify(body) : body;
     const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: text! };

@@ -44,8 +44,8 @@ const ORDERS = [
   ['score', 'Best match first'],
 ] as const;
 const SORTS: Readonly<Record<string, unknown>> = {
-  '': [{ timestamp: 'desc' }],
-  oldest: [{ timestamp: 'asc' }],
+  '': [{ _timestamp: 'desc' }],
+  oldest: [{ _timestamp: 'asc' }],
   score: ['_score'],
 };
 
@@ -55,7 +55,7 @@ function bodyOf(query: URLSearchParams, zone: string): Record<string, unknown> |
   if (text === '' && meaning === '' && from === '' && !query.has('topics')) return undefined;
   const time = { ...(from === '' ? {} : { gte: from }), ...(to === '' ? {} : { lt: to }) };
   const must = text === '' ? { match_all: {} } : { chronik_query: { query: text, time_zone: zone } };
-  const matching = from === '' && to === '' ? must : { bool: { must, filter: { range: { timestamp: time } } } };
+  const matching = from === '' && to === '' ? must : { bool: { must, filter: { range: { _timestamp: time } } } };
   const shared = { current: query.has('current') || undefined, _source: ['timestamp', 'key', 'value', 'headers'] };
   if (meaning !== '') {
     // Even a filter that matches all records costs a search.
@@ -75,7 +75,7 @@ const facetsIn = (zone: string) => ({
   track_total_hits: true,
   timeout: '1h',
   aggs: {
-    times: { auto_date_histogram: { field: 'timestamp', buckets: BARS, time_zone: zone } },
+    times: { auto_date_histogram: { field: '_timestamp', buckets: BARS, time_zone: zone } },
     topics: { terms: { field: '_index', size: 12 } },
   },
 });

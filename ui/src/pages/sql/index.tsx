@@ -138,7 +138,7 @@ function Mistake(props: {
         {error}
         {hint !== undefined && <small>{hint}</small>}
       </span>
-      {props.problem.error_type === 'PartitionUnavailable' && (
+      {['PartitionUnavailable', 'UndecodableRecord'].includes(props.problem.error_type ?? '') && (
         <Button onClick={props.onAllowPartial}>Allow a partial result</Button>
       )}
       {position !== undefined && <Button onClick={() => props.onShow(position)}>Show in line {line}</Button>}
