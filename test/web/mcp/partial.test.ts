@@ -31,8 +31,6 @@ const stubs: MakeWebModule = () => ({
         };
       },
     );
-    app.get('/_cat/indices/:topic', async () => [{ index: 'orders' }]);
-    app.get('/_sql/tables', async () => ({ tables: [{ topic: 'shop.orders' }, { topic: 'other' }] }));
     app.get('/_api/topics/:topic/held', async () => ({ partitions: [{ partition: 2 }] }));
     app.get('/_api/topics/:topic/records/search', async () => {
       const progress = { scannedRecords: 10, totalRecords: 99, unreadable: { count: 1, reason: 'bad checksum' } };
@@ -49,10 +47,7 @@ after(() => web[Symbol.asyncDispose]());
 
 test('a search or scan that did not see all records says why', async () => {
   await using mcp = await connect(web.url);
-  assert.match(
-    (await mcp.call('search', { query: 'a' })).incomplete.join(),
-    /time ran out.*cannot be read.*at least.*open transaction/,
-  );
+  assert.match((await mcp.call('search', { query: 'a' })).incomplete.join(), /time ran out.*cannot be read.*at least/);
   const { incomplete, next } = await mcp.call('find_records', { topic: 'orders', text: 'a' });
   assert.match(incomplete.join(), /after 10 of 99 records.*bad checksum.*open transaction.*partitions 2/);
   assert.equal(next, null, 'a cursor would repeat the same scan');
@@ -60,9 +55,6 @@ test('a search or scan that did not see all records says why', async () => {
     await mcp.text('find_records', { topic: 'orders', text: 'a', partitions: '0-1,3' }),
     /transaction/,
   );
-  assert.deepEqual((await mcp.call('sql', { query: 'select count(*) from shop_orders' })).incomplete, [
-    'An open transaction hides the newest records of shop.orders in the partitions 2.',
-  ]);
 });
 
 test('a search advises only a next page that exists and is accepted', async () => {

@@ -163,7 +163,7 @@ test('search and SQL say when there are more hits, buckets or rows', async () =>
   assert.match(rows.incomplete[0], /first 2 rows/);
 });
 
-test('records behind an open transaction are reported as missing, until it ends', async () => {
+test('records behind an open transaction are found by queries, and otherwise reported as missing', async () => {
   await post('/_api/topics/held/records', { value: { status: 'early' } });
   const producer = await TransactionalClient.start(chronik.port, 'open', 2);
   assert.equal(await producer.produce('held', 0, '{"status":"open"}'), 0);
@@ -179,8 +179,9 @@ test('records behind an open transaction are reported as missing, until it ends'
   };
   assert.deepEqual(
     await notes(),
-    Array(4).fill('An open transaction hides the newest records of held in the partitions 0.'),
+    Array(2).fill('An open transaction hides the newest records of held in the partitions 0.'),
   );
+  assert.equal((await admin.call('search', { topics: 'hel*', query: 'late' })).hits.total.value, 1);
   const open = { topic: 'held', partition: 0, offset: 1 };
   assert.match(await admin.refusal('get_record', open), /isolation=read_uncommitted/);
   assert.equal((await admin.call('get_record', { ...open, isolation: 'read_uncommitted' })).uncommitted, 'held');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createTopics, existingTopics, KafkaClient, sendRecords } from '../../../src/client/index.ts';
+import { Decoder } from '../../../src/decoding/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { resolveRange } from '../../../src/web/scan/index.ts';
 import { CurrentFinder } from '../../../src/web/search/keys/current-offsets.ts';
@@ -24,7 +25,8 @@ test('keys that do not fit into one table are found in several passes, up to a l
       partitions: [],
       stop: new Int32Array(new SharedArrayBuffer(4)),
     };
-    const find = (tableBytes: number) => new CurrentFinder().find({ ...lookUp, tableBytes }, { kafka } as never);
+    const tools = { kafka, decoder: new Decoder({ byId: async () => undefined }) };
+    const find = (tableBytes: number) => new CurrentFinder().find({ ...lookUp, tableBytes }, tools as never);
     const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at);
     for (const tableBytes of [2 ** 20, 2 ** 16])
       assert.deepEqual(

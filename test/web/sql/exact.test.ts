@@ -132,7 +132,7 @@ test('odd names of fields and values that only the engine takes for JSON give va
     ),
     [1, 2, 3, 4, 5, 6, 7, [8]],
   );
-  assert.equal((await sql.rows('select * from odd order by all')).length, 2);
+  assert.equal((await sql.rows('select * from odd order by all', { allow_partial: true })).length, 2);
 });
 
 test('a column of several types is reported when it is compared', async () => {

@@ -69,10 +69,11 @@ test('one Avro record among JSON has its fields, and one that cannot be decoded 
   assert.deepEqual([good.body.rows, good.body.warnings], [[{ n: 3_000 }], undefined]);
   for (const odd of [Buffer.concat([encoded, encoded]), '{"id": broken']) {
     const query = `select count(id) as n from ${await topicWith(odd)}`;
-    const { body } = await sql.ask(query);
+    assert.equal((await sql.ask(query)).status, 422);
+    const { body } = await sql.ask(query, { allow_partial: true });
     assert.deepEqual(body.rows, [{ n: 2_999 }]);
     assert.match(body.warnings.join(), /^some values of t\d+ cannot be decoded .* partition 0, offset 1500: it /);
-    const { headers } = await sql.ask(query, { format: 'csv' });
+    const { headers } = await sql.ask(query, { format: 'csv', allow_partial: true });
     assert.deepEqual(JSON.parse(headers.get('chronik-warnings')!), body.warnings);
   }
 });

@@ -135,10 +135,7 @@ test('a schema that arrives late, and one that renames a field and adds a defaul
     [1, 2].map((number) => ({ value: Buffer.concat([Buffer.of(0, 0, 0, 0, 1), body(number)]) })),
   );
   await store.covers('schemas');
-  assert.match(
-    (await store.sql('select _decoded_value is null from schemas')).warnings.join(),
-    /cannot be decoded.*offset 0/,
-  );
+  assert.match((await store.sql('select _decoded_value from schemas')).warnings.join(), /cannot be decoded.*offset 0/);
   assert.equal((await store.register('schemas-value', { schema: JSON.stringify(first) }))[4], 1);
   await eventually(
     async () => (await store.search('schemas', { query: { term: { number: 2 } } })).answer.hits.total.value === 1,

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { toJson } from '../../../decoding/index.ts';
 import { path } from '../routes.ts';
-import { heldGaps, queriedTopics, searchedTopics } from './held.ts';
 import { name, queryInput, tool } from './tool.ts';
 
 /** The limit of the search API for `from` plus `size`. */
@@ -43,8 +42,6 @@ export const queryTools = [
     async ({ query, meaning, topics, size, from, fields, current, aggregations }, routes) => {
       if ((query ?? meaning) === undefined) throw new Error('give query, meaning or both');
       const words = query === undefined ? undefined : { chronik_query: { query } };
-      // With `current`, the search itself warns of open transactions.
-      const held = current === true ? [] : await heldGaps(routes, await searchedTopics(routes, topics));
       // The comma keeps a topic with the name of another route, such as subjects, from reaching that route.
       const {
         warnings = [],
@@ -72,7 +69,6 @@ export const queryTools = [
             `More hits ${isExact || end < total.value ? '' : 'may '}follow: ${howToContinue(end, size)}.`,
           /"sum_other_doc_count":[1-9]/.test(toJson(answer.aggregations)) &&
             'A terms aggregation has more values than buckets (sum_other_doc_count): raise its size.',
-          ...held,
         ],
       };
     },
@@ -83,13 +79,15 @@ export const queryTools = [
     {
       query: name,
       limit: z.int().min(1).max(100_000).default(100).describe('Rows to return'),
-      allow_partial: z.boolean().optional().describe('Leave out partitions that cannot be read, instead of failing'),
+      allow_partial: z
+        .boolean()
+        .optional()
+        .describe('Leave out partitions and records that cannot be read, instead of failing'),
     },
     async (input, routes) => {
-      const held = await heldGaps(routes, await queriedTopics(routes, input.query));
       const { warnings = [], ...answer } = await routes.post<SqlAnswer>('/_sql', { ...input, format: 'json' });
       const cut = `These are the first ${answer.row_count} rows: raise limit, or aggregate in the query.`;
-      return { answer, gaps: [answer.truncated && cut, ...warnings, ...held] };
+      return { answer, gaps: [answer.truncated && cut, ...warnings] };
     },
   ),
 ];
