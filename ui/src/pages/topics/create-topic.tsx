@@ -40,7 +40,7 @@ export function CreateTopic({ onClose, like }: { onClose: () => void; like?: Top
   };
   const lines = parseLines(more);
   const twice = Object.keys(fields).find((setting) => setting in lines);
-  const settings = { ...lines, ...fields };
+  const settings = { ...fields, ...lines };
   const body = { name, partitions: Number(partitions || -1), replicationFactor: Number(replicas || -1), settings };
   return (
     <ChangeDialog
