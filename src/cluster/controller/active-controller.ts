@@ -108,7 +108,8 @@ export class ActiveController {
     }
   }
 
-  #serveTopics({ channel, metadata, surveyor }: ActiveControllerOptions): void {
+  #serveTopics(services: ActiveControllerOptions): void {
+    const { channel } = services;
     const { topics } = this;
     channel.serve(
       'controller.create-topic',
@@ -129,7 +130,7 @@ export class ActiveController {
     channel.serve('controller.producer-ids', ({ count }: { count: number }) => topics.allocateProducerIds(count));
     channel.serveConfirmed('controller.reassign', async ({ moves, options }: ReassignRequest) => {
       // A plan has considered the condition of the replicas.
-      const refusalOf = await guardOfIntactReplicas(options.isPlanned ? [] : moves, () => metadata.state, surveyor);
+      const refusalOf = await guardOfIntactReplicas(options.isPlanned ? [] : moves, services);
       return topics.reassign(moves, { ...options, refusalOf });
     });
   }
