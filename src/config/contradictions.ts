@@ -1,4 +1,4 @@
-import { parseHost } from './addresses.ts';
+import { firstListenerHost } from './default-hosts.ts';
 import type { Given } from './given.ts';
 import { clientListener } from './listeners.ts';
 
@@ -12,7 +12,7 @@ export function contradictions(given: Given): readonly string[] {
   const folders = given.text('log.dirs') ?? given.text('log.dir');
   const pairs: readonly (readonly [string, string, boolean])[] = [
     ['listeners', 'kafka.port', listener !== undefined && listener.port !== given.number('kafka.port')],
-    ['listeners', 'bind.addr', listener !== undefined && listener.host !== hostOf(given, 'bind.addr')],
+    ['listeners', 'bind.addr', listener !== undefined && ![firstListenerHost(given), '*'].includes(listener.host)],
     ['advertised.listeners', 'advertised.addr', advertised !== undefined && !sameAddress(address, advertised)],
     [given.has('log.dirs') ? 'log.dirs' : 'log.dir', 'data.dir', folders !== given.text('data.dir')],
   ];
@@ -31,11 +31,6 @@ function advertisedFirst(given: Given): string | undefined {
   const [first, ...others] = given.items('listeners').map(nameOf);
   const advertised = given.items('advertised.listeners');
   return advertised.find((each) => nameOf(each) === first) ?? advertised.find((each) => !others.includes(nameOf(each)));
-}
-
-function hostOf(given: Given, name: string): string | undefined {
-  const text = given.text(name);
-  return text === null ? undefined : parseHost(text, given.label(name)).host;
 }
 
 /** Compares the texts without parsing `listener`: an invalid value that is ignored must not prevent the start. */

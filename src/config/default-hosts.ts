@@ -1,9 +1,9 @@
 // Where ports listen if no setting names their host: on the loopback addresses, unless a setting shows that other
 // machines are meant to connect.
 import { isLoopback } from '../base/index.ts';
-import { type Peer, parseHost } from './addresses.ts';
+import { isWildcard, type Peer, parseHost } from './addresses.ts';
 import type { Given } from './given.ts';
-import { listenersOf } from './listeners.ts';
+import { clientListeners, listenersOf } from './listeners.ts';
 import { ConfigError } from './names.ts';
 
 /**
@@ -17,6 +17,16 @@ export function boundHost(given: Given): string | undefined {
   const { host, port } = parseHost(text, label);
   if (port === null) return host;
   throw new ConfigError(`Invalid value "${text}" for ${label}: it must be an address without a port. Set kafka.port.`);
+}
+
+/** The host of the first listener, as `listeners` and bind.addr name it; '*' if neither does. */
+export function firstListenerHost(given: Given): string {
+  const [bound, listeners] = [boundHost(given), clientListeners(given, 'listeners') ?? []];
+  const named = listeners[0]?.host ?? '*';
+  if (bound === undefined || named === '*') return bound ?? named;
+  // One of several listeners may be on a narrow address because it needs no login.
+  const wouldWiden = listeners.length > 1 && isWildcard(bound);
+  return wouldWiden || given.outranks('listeners', 'bind.addr') ? named : bound;
 }
 
 /** The host for Kafka clients, if neither bind.addr nor `listeners` is set. `advertised`: the host that they are told. */

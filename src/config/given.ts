@@ -7,7 +7,7 @@ import { splitList } from './values.ts';
  * the code that reads them decides.
  */
 const REPLACES: Readonly<Record<string, readonly string[]>> = {
-  listeners: ['bind.addr', 'kafka.port'],
+  listeners: ['kafka.port'],
   'advertised.listeners': ['advertised.addr', 'advertised.port'],
   'data.dir': ['log.dirs', 'log.dir'],
   'log.dirs': ['data.dir', 'log.dir'],

@@ -87,7 +87,7 @@ export function allListeners(
   ];
 }
 
-function clientListeners(given: Given, setting: string): readonly Listener[] | undefined {
+export function clientListeners(given: Given, setting: string): readonly Listener[] | undefined {
   if (!given.has(setting)) return undefined;
   const listeners = listenersOf(given, setting).filter((listener) => !isForControllers(given, listener));
   const refuse = (reason: string): ConfigError =>

@@ -2,7 +2,7 @@ import { formatAddress } from '../base/index.ts';
 import { type Address, isWildcard, type Peer, parseHost } from './addresses.ts';
 import { contradictions } from './contradictions.ts';
 import { dataFolder, doubtfulFolder } from './data-folder.ts';
-import { boundHost, defaultClientHost } from './default-hosts.ts';
+import { boundHost, defaultClientHost, firstListenerHost } from './default-hosts.ts';
 import { readEnvironment, variablesOfKafka } from './environment.ts';
 import { type FileSettings, readFileSettings } from './file.ts';
 import { Given } from './given.ts';
@@ -232,7 +232,7 @@ function kafkaAddress(given: Given, members: Members | undefined): Address {
   if (port > 65_535) {
     throw new ConfigError(`Node ${members!.nodeId} shares its host with other members: set kafka.port for it.`);
   }
-  return { host: boundHost(given) ?? listener?.host ?? '*', port };
+  return { host: firstListenerHost(given), port };
 }
 
 function saysAdvertisedPort(given: Given): boolean {

@@ -3,6 +3,15 @@ import { describe, it } from 'node:test';
 import { options } from './support.ts';
 
 describe('settings with the same meaning', () => {
+  it('a listener without a host takes that of bind.addr, from whichever source', () => {
+    const { kafka, warnings } = options(
+      '--config f --listeners PLAINTEXT://:9999',
+      {},
+      { f: 'bind_addr = "127.0.0.1"' },
+    );
+    assert.deepEqual([kafka.host, warnings], ['127.0.0.1', []]);
+  });
+
   it('a setting overrides another name for it from a source of lower precedence', () => {
     const file = 'bind_addr = "127.0.0.1"\nkafka_port = 9092\nadvertised_addr = "old:2"\ndata_dir = "/old"';
     const { kafka, advertised, dataDir, warnings } = options(

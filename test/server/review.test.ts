@@ -209,6 +209,7 @@ describe('a port listens on the loopback address, unless a setting opens it', ()
     [{ 'advertised.listeners': 'PLAINTEXT://kafka.example:9092' }, '* * *'],
     [{ 'bind.addr': '0.0.0.0' }, '0.0.0.0 0.0.0.0 0.0.0.0'],
     [{ listeners: 'PLAINTEXT://:9092' }, '* * *'],
+    [{ ...TWO, listeners: 'A://127.0.0.1:9092,B://:9094', 'bind.addr': '*' }, '127.0.0.1 * 127.0.0.1 127.0.0.1'],
     [{ container: 'true' }, '* * *'],
     [LOCAL, 'localhost localhost localhost localhost'],
     [{ ...LOCAL, 'advertised.addr': 'kafka.example' }, '* localhost * *'],
@@ -240,7 +241,7 @@ describe('no port is a way around the logins and ACLs of the listeners', () => {
         () => portsOf({ ...CLUSTER, ...settings }),
         /Raft port \*:9093 .* CONTROLLER:SSL .* raft.ssl.optional=true/,
       );
-      assert.deepEqual(warningsOf({ ...CLUSTER, ...settings, 'raft.ssl.optional': 'true' }), []);
+      assert.deepEqual(warningsOf({ ...CLUSTER, ...settings, 'raft.ssl.optional': 'true', 'search.port': '-1' }), []);
     }
   });
 
@@ -293,7 +294,7 @@ describe('chronik-server --check', () => {
     assert.match(anonymous(AUTHORIZER), /^may do what ACLs allow/);
     assert.match(anonymous({ ...AUTHORIZER, 'super.users': 'User:ANONYMOUS' }), /^may do everything/);
     assert.equal(anonymous(PASSWORDS), 'are refused');
-    const encrypted = optionsOf({ listeners: 'SSL://:9092', ...KEY_STORE });
+    const encrypted = optionsOf({ listeners: 'SSL://:9092', ...KEY_STORE, 'search.port': '-1' });
     const endMs = Date.parse(reviewSecurity(encrypted).ports[0]!.certificates[0]!.expires);
     assert.match(checkReport(encrypted, 'text', 0), /No warnings$/);
     assert.match(checkReport(encrypted, 'text', endMs - 1), /- The certificate .* expires on/);

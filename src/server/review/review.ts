@@ -40,6 +40,10 @@ export function reviewSecurity(options: ServerOptions): SecurityReview {
   const names = [...options.listeners.map(({ name }) => name), nodeListener(config), METRICS_LISTENER];
   warnOfProtocols(context, names);
   warnOfUnusedSections(config, offeredMechanisms(context), context.warn);
+  if (options.searchPort !== null && context.plan.web === undefined)
+    warnings.add(
+      'There is no console, search, SQL and schema registry: they need a listener where users log in with a password, SASL_SSL or SASL_PLAINTEXT.',
+    );
   if (config.string('secure') !== '') warnOfOpenPorts(context, ports);
   for (const name of config.unread(options.labels?.keys() ?? []))
     warnings.add(`${options.labels!.get(name)} has no effect: ${whyUnread(name, context, names)}.`);

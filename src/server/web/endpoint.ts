@@ -69,12 +69,7 @@ export class WebEndpoint {
     plan: WebPlan | undefined,
     config: ServerConfig,
   ): Promise<number | undefined> {
-    if (searchPort === null) return undefined;
-    if (plan === undefined) {
-      const need = 'they need a listener where users log in with a password: SASL_SSL or SASL_PLAINTEXT';
-      this.#logger.warn({}, `no console, search, SQL and schema registry: ${need}`);
-      return undefined;
-    }
+    if (searchPort === null || plan === undefined) return undefined;
     this.#version = version();
     this.#heapMegabytes = memoryPlan(config).heapMegabytes;
     const port = await this.#listen(plan.host, searchPort, 'search.port', settings.has('search.port'));
