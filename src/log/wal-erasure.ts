@@ -10,6 +10,7 @@ import type { WalSlots } from './wal/wal-slots.ts';
 
 /** Lets the start finish first. */
 const AFTER_START_MS = 500;
+const RETRY_MS = 60_000;
 /** The WAL may have to go on in a stale file, which takes another pass. */
 const PASSES_MAX = 3;
 
@@ -90,7 +91,9 @@ export class WalErasure {
       if (isFatal(error)) onFatal(failure);
       else logger.warn({}, `${failure.message}; this is tried again later`);
     }
-    if (slots.hasStale) this.noteDeletion();
+    if (!slots.hasStale) return;
+    this.#earliestMs = Number.NEGATIVE_INFINITY;
+    this.#runWithin(RETRY_MS);
   }
 
   async #pass(): Promise<void> {
@@ -102,7 +105,8 @@ export class WalErasure {
       !entryLog.removed && (entryLog.oldestGeneration() ?? generation) < generation;
     const old = [...logs.values()].filter(isOld);
     // Carrying would copy deleted records to the new file.
-    const hasDeleted = (log: UnifiedLog): boolean => log.flushedOffset < log.logStartOffset;
+    const hasDeleted = (log: UnifiedLog): boolean =>
+      log.entryLog.unflushedBytes > 0 && log.flushedOffset < log.logStartOffset;
     const carried = new Set(divideAged(old, slotBytes, limits).carried);
     for (const log of old) if (!this.#isStopped && (hasDeleted(log) || !carried.has(log))) await flush(log);
     if (this.#isStopped) return;
@@ -110,5 +114,7 @@ export class WalErasure {
     await wal.leaveStaleFile();
     await flusher.checkpoint();
     await slots.eraseStale(lane, this.#abort.signal);
+    // A flush has failed, or the change of files has carried them first.
+    if ([...logs.values()].some((log) => hasDeleted(log) && log.failure === undefined)) this.noteDeletion();
   }
 }

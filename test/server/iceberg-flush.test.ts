@@ -22,9 +22,7 @@ test('a topic is deleted only once its table is complete', async () => {
   const waiting = (lagRecords: number | null) => ({ isOver: false, lagRecords });
   const over = (lagRecords: number | null) => ({ isOver: true, lagRecords });
   assert.equal(await deleted(15_000, waiting(0), waiting(5), over(0)), '200 ms');
-  assert.equal(await deleted(15_000, waiting(0), over(5)), 'refused after 100 ms, lacks 5 waiting records');
   assert.equal(await deleted(15_000, waiting(5)), 'refused after 10000 ms, lacks 5 waiting records');
   assert.equal(await deleted(500, waiting(0)), 'refused after 500 ms, may lack its last records');
-  assert.equal(await deleted(500, waiting(0), over(null)), 'refused after 100 ms, may lack its last records');
   assert.equal(await deleted(500, undefined), 'refused after 0 ms, may lack its last records');
 });

@@ -97,7 +97,7 @@ test('misfits and missed records are a problem for a day', async () => {
   assert.deepEqual(await troubledAfter(25), []);
 });
 
-test('a flush is over when the writer has looked at the topic since, or has failed', () => {
+test('a flush is over only when the writer has caught up since', () => {
   const tables = tablesOf({ a: {} });
   const flush = (isFirst = false) => tables.flush({ topicId: 'a', isFirst });
   const report = (completeMs: number, lagRecords: number, error: string | null = null) =>
@@ -109,7 +109,7 @@ test('a flush is over when the writer has looked at the topic since, or has fail
   report(NOW_MS + 1, 0);
   assert.deepEqual([flush(), tables.own()[0]!.flushMs], [{ isOver: true, lagRecords: 0 }, undefined]);
   assert.equal(flush(true)!.isOver, false);
-  report(NOW_MS - 1, 3, 'the store is away');
-  assert.deepEqual(flush(), { isOver: true, lagRecords: 3 });
+  report(NOW_MS - 1, 0, 'the store is away');
+  assert.deepEqual(flush(), { isOver: false, lagRecords: 0 });
   assert.equal(tables.flush({ topicId: 'none', isFirst: true }), null);
 });

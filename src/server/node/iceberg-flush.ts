@@ -14,7 +14,7 @@ export interface FlushRequest {
 
 /** What the node that writes a table answers. */
 export interface FlushState {
-  /** The writer has caught up since the request, or has failed. */
+  /** The writer has caught up since the request. */
   readonly isOver: boolean;
   /** Null if it is unknown. */
   readonly lagRecords: number | null;
@@ -39,8 +39,8 @@ export async function flushAndDelete(
     await sleep(clock, POLL_MS);
     state = await ask(false);
   }
+  if (state?.isOver === true) return remove();
   const lag = state?.lagRecords ?? null;
-  if (lag === 0 && state!.isOver) return remove();
   const lacks = lag === null || lag === 0 ? 'may lack its last records' : `lacks ${counted(lag, 'waiting record')}`;
   throw new ApiError(
     ErrorCode.POLICY_VIOLATION,

@@ -138,8 +138,7 @@ export class IcebergTables {
     const before = this.#reports.get(report.id);
     this.#reports.set(report.id, report);
     const flushMs = this.#flushes.get(report.id) ?? null;
-    if (flushMs !== null && report !== before && (report.error !== null || report.completeMs > flushMs))
-      this.#flushes.set(report.id, null);
+    if (flushMs !== null && report.completeMs > flushMs) this.#flushes.set(report.id, null);
     const topic = metadata.topicById(topicIdOf(report.id))?.name;
     if (topic === undefined) return;
     if (report.error !== null && report.error !== before?.error)

@@ -101,7 +101,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       isDeleted: (group) => isDeletedGroup(parts.groups, group),
     });
   const isUnused = listens && !isAsked && dataDir !== null && hasIndexes(dataDir);
-  const deletion = isUnused ? deleteUnusedIndexes(dataDir, metadata, clock, logger) : undefined;
+  const deletion = isUnused ? deleteUnusedIndexes(dataDir, parts.plan === undefined, parts) : undefined;
   const close = async (): Promise<void> => {
     lags?.stop();
     forgetSearchable();
