@@ -30,8 +30,6 @@ export class AdminError extends Error {
   }
 }
 
-class UnknownCommandError extends AdminError {}
-
 function movesRequest(moves: readonly PartitionMove[]) {
   return {
     moves: moves.map(({ topic, partition, replicas }) => ({
@@ -127,14 +125,9 @@ export class AdminClient {
     return outcomes.map((each) => ({ ...each, errorMessage: each.errorMessage || null }));
   }
 
-  /** See ClusterAdmin.checkMoves. Undefined if the node runs release 0.4.0 or older, which cannot tell. */
-  async checkMoves(moves: readonly PartitionMove[]): Promise<readonly PartitionOutcome[] | undefined> {
-    try {
-      return (await this.#call(methods.CheckMoves, movesRequest(moves), CALL_TIMEOUT_MS)).outcomes;
-    } catch (error) {
-      if (error instanceof UnknownCommandError) return undefined;
-      throw error;
-    }
+  /** See ClusterAdmin.checkMoves. */
+  async checkMoves(moves: readonly PartitionMove[]): Promise<readonly PartitionOutcome[]> {
+    return (await this.#call(methods.CheckMoves, movesRequest(moves), CALL_TIMEOUT_MS)).outcomes;
   }
 
   async *restoreCluster(request: ClusterRestoreRequest, signal: AbortSignal): AsyncGenerator<RestoreStep> {
@@ -258,7 +251,7 @@ export class AdminClient {
       case DEADLINE_EXCEEDED:
         return new AdminError(`${this.#address} did not answer in time`);
       case UNIMPLEMENTED:
-        return new UnknownCommandError(`${this.#address} runs a release that does not know this command`);
+        return new AdminError(`${this.#address} runs a release that does not know this command`);
       default:
         return new AdminError(`${this.#address} answered: ${error.details}`);
     }

@@ -19,8 +19,6 @@ export interface Connection {
   /** Writes between `cork` and `uncork` are sent together. */
   cork?(): void;
   uncork?(): void;
-  /** Stops reading, so that the sender has to wait, or continues. Some bytes may still arrive. */
-  setPaused?(isPaused: boolean): void;
   /** Closes the connection at once. Discards what was not sent yet, and does not call `closed`. Idempotent. */
   close(): void;
   /**

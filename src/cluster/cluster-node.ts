@@ -89,7 +89,7 @@ export function createComponents(
           onDamaged: (replica, isOpen) => damageReporter.report(replica, isOpen),
         }),
   });
-  const settings = new CurrentSettings({ node, metadata, partition, config, calls, clock, time: options.time, logger });
+  const settings = new CurrentSettings({ metadata, partition, config, calls, clock, time: options.time, logger });
   logs.setCurrentSettings(
     () => settings.confirm(),
     () => settings.confirmedMs(),

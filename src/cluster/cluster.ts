@@ -3,11 +3,11 @@ import {
   ApiError,
   ClusterError,
   followDynamicConfigs,
+  HELD_LEVEL_MIN,
   METADATA_TOPIC,
   type Metadata,
   metadataTopicSettings,
   NODE_ZERO_LEVEL,
-  OLDEST_PEER_LEVEL,
   SAFETY_LEVEL,
   SCALE_LEVEL,
 } from '../metadata/index.ts';
@@ -24,7 +24,7 @@ import { Acceptance } from './members/acceptance.ts';
 import { Bootstrap } from './members/bootstrap.ts';
 import { isCutOff } from './members/cut-off.ts';
 import type { Registration, RegistrationRequest } from './members/member-requests.ts';
-import { askMembership, isKnownAsOther, KEEP_FOLDER, type Membership } from './members/membership-watch.ts';
+import { askMembership, isKnownAsOther, type Membership } from './members/membership-watch.ts';
 import { NodeCalls } from './node-calls.ts';
 import { serveEmptiness } from './replicas/empty-replicas.ts';
 import { replicationThrottles } from './replicas/replication-throttles.ts';
@@ -32,7 +32,7 @@ import { replicationThrottles } from './replicas/replication-throttles.ts';
 const STARTING = 'the node is starting';
 /** Time limit of a request for the position of the controller, and interval of the log lines about it. */
 const POSITION_TIMEOUT_MS = 5_000;
-const REMOVED = `The other nodes do not know this one as a member. If it was removed, start it with an empty data folder. ${KEEP_FOLDER}`;
+const REMOVED = `The other nodes do not know this one as a member. If it was removed, start it with an empty data folder.`;
 const STOPPING_TIMEOUT_MS = 2_000;
 /** How often a stopping node checks whether its peers are stopping too. */
 const CHECK_PEERS_MS = 50;
@@ -309,7 +309,7 @@ export class Cluster {
     // A new cluster begins at a low level, and has no previous release to return to.
     const isNew = featureLevel <= NODE_ZERO_LEVEL && (state.members.get(nodeId)?.release ?? '') === '';
     if (isNew || featureLevel >= featureLevelsKnown.max || config.boolean('auto.finalize.enable')) return undefined;
-    const held = Math.max(featureLevel, OLDEST_PEER_LEVEL);
+    const held = Math.max(featureLevel, HELD_LEVEL_MIN);
     if (held > featureLevel)
       logger.warn({ featureLevel }, 'auto.finalize.enable=false keeps no way back to releases before 0.3');
     logger.info(

@@ -9,10 +9,9 @@ export const OVERTAKEN_MOVES_LEVEL = 3;
 export const NODE_ZERO_LEVEL = 4;
 
 /**
- * The level of release 0.3. Older releases are refused as peers, so features up to this level need no check. Their data
- * still opens.
+ * No cluster is held below this level, so features up to it need no check.
  */
-export const OLDEST_PEER_LEVEL = 6;
+export const HELD_LEVEL_MIN = 6;
 
 /** Data format 4. From this level on, all members understand the events and calls that release 0.3 lacks. */
 export const OPERATIONS_LEVEL = 7;

@@ -188,7 +188,7 @@ export interface ReassignOptions {
   readonly allowReplicationFactorChange?: boolean;
   /** The cluster has chosen the replicas. Those that a user chooses are left alone by the balancer. */
   readonly isPlanned?: boolean;
-  /** Refuses the move of a partition that a user has placed. Release 0.4 ignores it. */
+  /** Refuses the move of a partition that a user has placed. */
   readonly keepsPlacements?: boolean;
 }
 

@@ -38,7 +38,7 @@ interface Attempts {
   readonly sinceMs: number;
   nextMs: number;
   pauseMs: number;
-  /** Peers that may have the records, but cannot supply the same batches: they are compacted, or of release 0.4. */
+  /** Peers that may have the records, but cannot supply the same batches: they are compacted. */
   others: readonly NodeId[];
   /** This node could not write the last repair, as on a full disk. */
   hasFailed?: boolean;
@@ -134,7 +134,7 @@ export class DamagedReplicas {
     attempts.nextMs = clock.monotonicMs() + attempts.pauseMs;
   }
 
-  /** Keeps the peer from returning the leadership to this replica. Release 0.4 refuses the method. */
+  /** Keeps the peer from returning the leadership to this replica. */
   #notify(peer: NodeId, id: GroupId): void {
     const payload = Buffer.from(JSON.stringify(id));
     this.#options.transport?.call(peer, STAYS_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS }).catch(() => {});

@@ -43,11 +43,10 @@ export class LeavingReplicas {
   /** Asks the leader. */
   async mayLeave(replica: RaftPartition): Promise<boolean> {
     if (replica.isLeader) return await this.#allows(replica, this.#options.nodeId);
-    return replica.leaderId !== NO_NODE && (await this.#ask(replica.leaderId, METHOD, replica, TIMEOUT_MS)) === true;
+    return replica.leaderId !== NO_NODE && (await this.#ask(replica.leaderId, METHOD, replica, TIMEOUT_MS));
   }
 
-  /** Undefined if the call was refused, as releases that lack the method do. */
-  async #ask(peer: NodeId, method: string, { group }: RaftPartition, timeoutMs: number): Promise<boolean | undefined> {
+  async #ask(peer: NodeId, method: string, { group }: RaftPartition, timeoutMs: number): Promise<boolean> {
     try {
       const answer = await this.#options.transport.call(peer, method, Buffer.from(JSON.stringify(group.id)), {
         timeoutMs,
@@ -55,7 +54,7 @@ export class LeavingReplicas {
       return answer.toString() === 'true';
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
-      return error.code === 'refused' ? undefined : false;
+      return false;
     }
   }
 
@@ -65,7 +64,7 @@ export class LeavingReplicas {
     const peers = partition.isr.filter((id) => id !== asking && id !== this.#options.nodeId);
     const denying = async (method: string): Promise<NodeId[]> => {
       const answers = await Promise.all(peers.map((id) => this.#ask(id, method, partition, TIMEOUT_MS / 2)));
-      return peers.filter((_, at) => answers[at] === false);
+      return peers.filter((_, at) => !answers[at]);
     };
     const [offline, damaged] = await Promise.all([denying(TAKES_PART_METHOD), denying(IS_WHOLE_METHOD)]);
     if (!isWhole(partition)) damaged.push(this.#options.nodeId);

@@ -3,19 +3,17 @@ import type { Outbox } from './outbox.ts';
 
 /** The rest of the send queue is for the message that exceeds the budget, and for those without entries. */
 const QUEUE_SHARE = 3 / 4;
-const UNLIMITED = Number.POSITIVE_INFINITY;
 
 /** The budget of one outgoing data connection: what the peer has granted, as far as the send queue has room for it. */
 export class GrantedBudget implements SendBudget {
-  grant: Grant;
+  grant: Grant = { totalBytesMax: 0, sizeBytes: Number.POSITIVE_INFINITY };
   sentBytes = 0;
   readonly #outbox: Outbox;
   readonly #queueBytesMax: number;
 
-  constructor(outbox: Outbox, queueBytesMax: number, expectsGrants: boolean) {
+  constructor(outbox: Outbox, queueBytesMax: number) {
     this.#outbox = outbox;
     this.#queueBytesMax = queueBytesMax * QUEUE_SHARE;
-    this.grant = { totalBytesMax: expectsGrants ? 0 : UNLIMITED, sizeBytes: UNLIMITED };
   }
 
   get sizeBytes(): number {

@@ -10,8 +10,6 @@ const DEFAULT_MEMORY: ReceiveMemory = { budgetBytes: 32 << 20, waitForRoom: () =
 /** The data connection from a peer. */
 export interface Grantee {
   grant(grant: Grant): void;
-  /** Called after each change of the budget. */
-  setOverdrawn(isOverdrawn: boolean): void;
 }
 
 /** Outlasts connections, or each new one would bring a further budget to a disk that hangs. */
@@ -67,7 +65,6 @@ export class Grants {
     account.receivedBytes += bytes;
     account.usedBytes += bytes;
     this.#renew(account);
-    if (account.usedBytes >= account.sizeBytes) account.connection?.setOverdrawn(true);
   }
 
   tick(): void {
@@ -124,5 +121,4 @@ export class Grants {
 
 function announce({ connection, receivedBytes, sizeBytes, usedBytes }: Account): void {
   connection?.grant({ totalBytesMax: receivedBytes + sizeBytes - usedBytes, sizeBytes });
-  connection?.setOverdrawn(usedBytes >= sizeBytes);
 }

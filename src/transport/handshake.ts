@@ -24,8 +24,8 @@ export interface Hello {
   readonly identity: NodeIdentity;
   /** Address on which the sender listens for its peers; undefined: unknown. */
   readonly address?: NetworkAddress | undefined;
-  /** Whether the sender grants budgets, and keeps to those that it gets. Releases up to 0.5 do not. */
-  readonly usesGrants?: boolean;
+  /** Only sent, for release 0.7, which would not grant budgets otherwise. */
+  readonly usesGrants?: true;
 }
 
 /** Encodes preamble and Hello, which each side sends first. */
@@ -47,7 +47,7 @@ export function decodeHello(frame: Buffer, headEnd: number): Hello {
   } catch {
     throw new WireError('protocol', 'a Hello is not JSON');
   }
-  const { to, class: ofClass, life, sequence, identity, address, usesGrants } = asObject(hello);
+  const { to, class: ofClass, life, sequence, identity, address } = asObject(hello);
   const { clusterId, nodeId, directoryId, founders, release, featureLevel } = asObject(identity);
   const { min, max } = asObject(featureLevel);
   const isValid =
@@ -73,7 +73,6 @@ export function decodeHello(frame: Buffer, headEnd: number): Hello {
     sequence,
     identity: { clusterId, nodeId, directoryId, founders, release, featureLevel: { min, max } },
     address: asAddress(address),
-    usesGrants: usesGrants === true,
   };
 }
 

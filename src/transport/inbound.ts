@@ -51,7 +51,6 @@ export class Inbound implements ConnectionEvents, Grantee {
   #messages: MessageReader | undefined;
   #calls: CallServer | undefined;
   #pongedMs: number;
-  #isPaused = false;
   #isEnded = false;
 
   constructor(context: TransportContext, owner: InboundOwner, connection: Connection) {
@@ -98,24 +97,15 @@ export class Inbound implements ConnectionEvents, Grantee {
   }
 
   grant(grant: Grant): void {
-    if (this.hello?.usesGrants === true) this.#outbox.frame(FrameType.Grant, encodeGrant(grant));
-  }
-
-  /** A peer that knows no grants is held back by TCP. */
-  setOverdrawn(isOverdrawn: boolean): void {
-    if (this.hello?.usesGrants === true || isOverdrawn === this.#isPaused) return;
-    this.#isPaused = isOverdrawn;
-    this.#connection.setPaused?.(isOverdrawn);
+    this.#outbox.frame(FrameType.Grant, encodeGrant(grant));
   }
 
   /**
    * Sends a pong without a ping, so that the sender does not give up a connection that works. On a slow network, pings
-   * wait behind megabytes of entries, and those of a paused connection are not read.
+   * wait behind megabytes of entries.
    */
   tick(): void {
-    if (this.#isPaused) this.heardMs = this.#context.nowMs();
-    const isDue = this.heardMs - this.#pongedMs >= PONG_SHARE * this.#context.limits.abandonAfterMs;
-    if (this.#isPaused || isDue) this.#pong(NO_PING);
+    if (this.heardMs - this.#pongedMs >= PONG_SHARE * this.#context.limits.abandonAfterMs) this.#pong(NO_PING);
   }
 
   #pong(head: Buffer): void {

@@ -188,10 +188,9 @@ export class Peer implements LinkOwner {
     return this.#state === 'up';
   }
 
-  opened(link: Link, { identity, usesGrants = false }: Hello): void {
+  opened(link: Link, { identity }: Hello): void {
     this.#identity = identity;
-    if (link === this.#data)
-      this.#budget = new GrantedBudget(link.outbox, this.#context.limits.dataQueueBytesMax, usesGrants);
+    if (link === this.#data) this.#budget = new GrantedBudget(link.outbox, this.#context.limits.dataQueueBytesMax);
     if (link === this.#control) {
       this.#addresses.found();
       this.#data.dial();

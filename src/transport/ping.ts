@@ -1,6 +1,5 @@
 // Head of a Ping: 0 the sender's clock f64 | 8 heartbeatMs u32 | 12 flags u8
-// Only control connections carry the condition, since the others may be far behind. Release 0.5 sends the clock alone,
-// and reads nothing of the head.
+// Only control connections carry the condition, since the others may be far behind.
 
 const CLOCK_BYTES = 8;
 const CONDITION_END = 13;
@@ -20,7 +19,7 @@ export const Health = {
 } as const;
 export type Health = (typeof Health)[keyof typeof Health];
 
-/** By health. Release 0.6 knows only the two lowest bits: well, and failing. */
+/** By health. */
 const FLAGS: readonly number[] = [0b0001, 0b0000, 0b0010, 0b0110, 0b1110];
 
 /** What a node tells its peers about itself in every ping. */

@@ -33,11 +33,6 @@ export class SocketConnection implements Connection {
     return this.#socket.write(bytes, done);
   }
 
-  setPaused(isPaused: boolean): void {
-    if (isPaused) this.#socket.pause();
-    else this.#socket.resume();
-  }
-
   cork(): void {
     this.#socket.cork();
   }

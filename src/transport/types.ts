@@ -49,7 +49,7 @@ export interface PeerStatus {
   readonly identity: NodeIdentity | undefined;
   /** Why the peer is refused, or why the latest connection failed. */
   readonly reason: string | undefined;
-  /** The peer's condition in its latest ping. Undefined for release 0.5. */
+  /** The peer's condition in its latest ping. Undefined before the first. */
   readonly condition?: NodeCondition | undefined;
   /**
    * Two data connections in a row have lately broken or timed out. The peer can be `up` all the same: with a wrong MTU,

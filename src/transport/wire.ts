@@ -37,7 +37,7 @@ export const FrameType = {
   Payload: 6,
   Call: 7,
   Answer: 8,
-  /** Head: the fields of a `Grant` as f64. Returns on a data connection whose Hellos both have `usesGrants`. */
+  /** Head: the fields of a `Grant` as f64. Returns on a data connection. */
   Grant: 9,
 } as const;
 export type FrameType = (typeof FrameType)[keyof typeof FrameType];

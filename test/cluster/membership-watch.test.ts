@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import {
-  askMembership,
-  MembershipWatch,
-  type MembershipWatchOptions,
-} from '../../src/cluster/members/membership-watch.ts';
+import { MembershipWatch, type MembershipWatchOptions } from '../../src/cluster/members/membership-watch.ts';
 import { TestNodes } from './nodes.ts';
 
 it('a node takes itself for removed only if a peer with newer metadata says so', async () => {
@@ -23,20 +19,6 @@ it('a node takes itself for removed only if a peer with newer metadata says so',
   assert.equal(await watch.isRemoved(), false, 'the metadata of node 2 may be older than this member');
   end = 160;
   assert.equal(await watch.isRemoved(), true);
-});
-
-it('of two equally new answers, that of release 0.4 does not count, since it does not mention folders', async () => {
-  const answers = [
-    { isMember: false, end: 12 },
-    { isMember: false, hasOtherFolder: true, end: 12 },
-  ];
-  const options = {
-    nodeId: 5,
-    calls: { call: (peer: number) => Promise.resolve(answers[peer]) },
-    transport: { peer: () => ({ state: 'up' }) },
-  } as unknown as MembershipWatchOptions;
-  assert.equal(await askMembership(options, [0, 1]), answers[1]);
-  assert.equal(await askMembership(options, [1, 0]), answers[1]);
 });
 
 describe('a node that only learns the metadata', () => {

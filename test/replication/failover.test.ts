@@ -171,13 +171,6 @@ test('hundreds of active groups send fewer heartbeats, without elections, and fa
   assert.ok(MANY_PARTITIONS.every((id) => !cluster.partition(1, id)!.status.isLeader));
 });
 
-test('a group with a member of release 0.5 sends a heartbeat in every tick', async () => {
-  const cluster = await ledByNode1();
-  cluster.nodes.get(3)!.transport.announce(() => undefined as never);
-  await cluster.runFor(500);
-  assert.ok((await heartbeats(cluster, 1)) >= 10);
-});
-
 const NODES = [1, 2, 3];
 const PARTITIONS: readonly LogId[] = Array.from({ length: 20 }, (_, partition) => ({ ...ORDERS, partition }));
 

@@ -274,10 +274,3 @@ test('a node that stops passes over a failing peer, but not over a busy one', as
   await cluster.runFor(500);
   assert.equal(cluster.nodes.get(1)!.replicas.get('orders', 1)!.successor(), 2, 'unless there is no other');
 });
-
-test('a leader does not blame itself for slow followers of release 0.5', async () => {
-  const cluster = await ledByNode1(8);
-  for (const node of [2, 3]) cluster.nodes.get(node)!.transport.announce(() => undefined as never);
-  await slowWrites(cluster, [2, 3], 6_000);
-  assert.equal(cluster.nodes.get(1)!.replicas.metrics.leadershipTransfers, 0);
-});

@@ -10,13 +10,13 @@ import { Health, type PeerStatus } from '../../src/transport/index.ts';
 const UP: PeerStatus = { state: 'up', lastHeardMs: 60_000, identity: undefined, reason: undefined };
 
 test('a clock is wrong if it differs from those of most peers that tell their time', () => {
-  const compared = (...times: (number | undefined)[]) => {
+  const compared = (...times: number[]) => {
     const time = new MajorityClock(9, { wallMs: () => 0, monotonicMs: () => 7, setTimer: assert.fail as never });
     for (const [peer, ms] of times.entries()) time.note(peer, ms);
     return clockSymptom(time.leadsMs([...times.keys(), 8]));
   };
   assert.equal(compared(60_000, 61_000), '1 min behind nodes 0 and 1');
-  assert.equal(compared(-60_000, undefined), '1 min ahead of node 0');
+  assert.equal(compared(-60_000), '1 min ahead of node 0');
   assert.equal(compared(60_000, 500), undefined);
   assert.equal(compared(), undefined);
 });

@@ -7,7 +7,7 @@ import { runProgram } from '../../../test/support/system/tools.ts';
 import { restart } from './failover.ts';
 import type { Scenario } from './scenario.ts';
 
-const RELEASE = '0.6.0';
+const RELEASE = '0.7.0';
 const TOPIC = 'tickets';
 const WEB_PORT_DISTANCE = 2000;
 
@@ -19,7 +19,6 @@ interface Answer {
   readonly aggregations: { readonly ids: { readonly value: number } };
 }
 
-/** Rare, because 0.6.0 scans instead of reading more than 500 hits. */
 const isRefund = (id: number): boolean => id % 101 === 0;
 
 async function chronik(cluster: Cluster, line: string, input = ''): Promise<void> {

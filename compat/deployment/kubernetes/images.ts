@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { repositoryRoot } from '../../../test/support/system/paths.ts';
 import { unpackRelease } from '../../../test/support/system/releases.ts';
 
-export const PREVIOUS_RELEASE = '0.6.0';
+export const PREVIOUS_RELEASE = '0.7.0';
 /** Holds the namespaces of each pod. */
 export const SANDBOX_IMAGE = 'docker.io/library/sandbox:1';
 export const IMAGE_ARCHIVES = ['current.tar', 'previous.tar', 'sandbox.tar'];

@@ -24,14 +24,14 @@ interface Usage {
   /** Bytes on its disk, by topic and partition; 0 where it has no replica. */
   readonly sizes: readonly (readonly [topicId: Uuid, bytes: readonly number[]])[];
   readonly disk?: PlanDisk | undefined;
-  /** The replicas whose snapshots do not fit, as `topicId:partition`. Release 0.4 does not say. */
-  readonly withoutRoom?: readonly string[];
-  /** The replicas with damage that is not repaired, as `topic/partition`. Release 0.4 does not say. */
-  readonly damaged?: readonly string[];
-  /** The partitions of each topic whose replicas have been checked for damage. Release 0.4 does not say. */
-  readonly checked?: Readonly<Record<Uuid, readonly number[]>>;
+  /** The replicas whose snapshots do not fit, as `topicId:partition`. */
+  readonly withoutRoom: readonly string[];
+  /** The replicas with damage that is not repaired, as `topic/partition`. */
+  readonly damaged: readonly string[];
+  /** The partitions of each topic whose replicas have been checked for damage. */
+  readonly checked: Readonly<Record<Uuid, readonly number[]>>;
   /** By topic and partition that the member leads: the replicas seen to be in sync. The ISR of a new leader has all. */
-  readonly inSync?: Readonly<Record<Uuid, Readonly<Record<number, readonly NodeId[]>>>>;
+  readonly inSync: Readonly<Record<Uuid, Readonly<Record<number, readonly NodeId[]>>>>;
 }
 
 export interface SurveyedPartition extends PlanPartition, TopicPartition {
@@ -112,7 +112,7 @@ export class Surveyor {
         }
         const replicas = assignment.target ?? assignment.replicas;
         const lacksRoom = (member: NodeId): boolean =>
-          usages.get(member)?.withoutRoom?.includes(`${topic.id}:${partition}`) === true;
+          usages.get(member)?.withoutRoom.includes(`${topic.id}:${partition}`) === true;
         const serving = assignment.holders.filter((member) => usages.has(member));
         const limits = restrict(topic, partition, assignment, lacksRoom);
         const replicasMin = factorToRegain(state, topic.id, partition);
@@ -151,14 +151,13 @@ export class Surveyor {
     const { state } = this.#options.metadata;
     const usage = usages.get(member);
     if (usage === undefined) return 'unknown';
-    if (usage.damaged?.includes(`${topic}/${partition}`)) return 'damaged';
+    if (usage.damaged.includes(`${topic}/${partition}`)) return 'damaged';
     const id = state.topic(topic)?.id ?? '';
     const replicas = state.assignment(id, partition)?.replicas ?? [];
-    const confirms = (each: Usage | undefined): boolean =>
-      each !== undefined && (each.inSync === undefined || each.inSync[id]?.[partition]?.includes(member) === true);
+    const confirms = (each: Usage | undefined): boolean => each?.inSync[id]?.[partition]?.includes(member) === true;
     // A new replica has to catch up anyway before another one leaves.
     if (replicas.includes(member) && ![...usages.values()].some(confirms)) return 'unknown';
-    return usage.checked === undefined || usage.checked[id]?.includes(partition) ? 'intact' : 'unchecked';
+    return usage.checked[id]?.includes(partition) ? 'intact' : 'unchecked';
   }
 
   async #usageOf(member: NodeId): Promise<Usage | undefined> {
@@ -170,7 +169,7 @@ export class Surveyor {
     }
   }
 
-  *#ownReplicas(): Work<Omit<Usage, 'disk'>> {
+  *#ownReplicas(): Work<Omit<Usage, 'disk' | 'damaged'>> {
     const { metadata, replicaOf } = this.#options;
     const sizes: (readonly [Uuid, readonly number[]])[] = [];
     const withoutRoom: string[] = [];
@@ -198,7 +197,7 @@ export class Surveyor {
 }
 
 function mayLead(usage: Usage | undefined, topicId: Uuid, partition: number): boolean {
-  return usage !== undefined && (usage.inSync === undefined || usage.inSync[topicId]?.[partition] !== undefined);
+  return usage?.inSync[topicId]?.[partition] !== undefined;
 }
 
 function seenInSync(leader: Partition): readonly NodeId[] {

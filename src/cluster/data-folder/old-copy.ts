@@ -137,8 +137,8 @@ export async function rejoinIfAwaited(options: ClusterOptions, metadata: Metadat
 export function replacedMetadata({ node, logs }: ClusterOptions, known: Membership | undefined): string | undefined {
   const { nodeId } = node.record;
   const own = logs.logs.get(logKey(METADATA_ID));
-  if (known === undefined || own === undefined || (known.replicaId ?? 0) <= own.replicaId) return undefined;
-  if (known.hasOtherFolder === true) return ranWithOtherFolder(nodeId);
+  if (known === undefined || own === undefined || known.replicaId <= own.replicaId) return undefined;
+  if (known.hasOtherFolder) return ranWithOtherFolder(nodeId);
   return known.isMember ? `The cluster has replaced the metadata log of node ${nodeId}` : undefined;
 }
 

@@ -13,8 +13,6 @@ import type { NodeCalls } from '../node-calls.ts';
 export const WAS_REMOVED = 'it was removed. Start it with an empty data folder to let it join again.';
 
 const ASK_TIMEOUT_MS = 2_000;
-/** Nodes of release 0.4 answer for a former folder as they do for a removed node. */
-export const KEEP_FOLDER = 'If nobody removed it, keep this folder: it may have the only replica of a partition.';
 
 export interface MembershipWatchOptions {
   readonly nodeId: NodeId;
@@ -42,12 +40,12 @@ export interface MembershipWatchOptions {
 /** What another node knows of this one and its data folder. */
 export interface Membership {
   readonly isMember: boolean;
-  /** The id that its log of `__meta` should have. This field and the next two are missing before release 0.5. */
-  readonly replicaId?: ReplicaId;
+  /** The id that its log of `__meta` should have. */
+  readonly replicaId: ReplicaId;
   /** The node is a member, but with another data folder. */
-  readonly hasOtherFolder?: boolean;
+  readonly hasOtherFolder: boolean;
   /** Partitions wait for the folder of the node that asks. */
-  readonly isAwaited?: boolean;
+  readonly isAwaited: boolean;
   /** End offset of the metadata that the responding node has applied. */
   readonly end: number;
 }
@@ -91,7 +89,7 @@ export class MembershipWatch {
   /** Asks the other nodes whether this one was removed, since its own metadata may never contain that. Rejects as `checkReplica`. */
   async isRemoved(): Promise<boolean> {
     const exclusion = await this.#askExclusion();
-    return exclusion !== undefined && exclusion.hasOtherFolder !== true;
+    return exclusion !== undefined && !exclusion.hasOtherFolder;
   }
 
   /** Returns the answer of the other nodes if it proves that this node, with this data folder, is no member. */
@@ -108,8 +106,8 @@ export class MembershipWatch {
     if (this.#closed) return;
     if (exclusion !== undefined && this.#isCutOff()) {
       // If the other folder has not finished joining, this node is not in the group, and gets no metadata that says so.
-      if (exclusion.hasOtherFolder === true) return refuseFolder(exclusion.isAwaited === true);
-      onFatal(new ClusterError(`Node ${nodeId} is no longer a member of its cluster: ${WAS_REMOVED} ${KEEP_FOLDER}`));
+      if (exclusion.hasOtherFolder) return refuseFolder(exclusion.isAwaited);
+      onFatal(new ClusterError(`Node ${nodeId} is no longer a member of its cluster: ${WAS_REMOVED}`));
       return;
     }
     this.start();
@@ -146,8 +144,6 @@ export async function askMembership(
   };
   const up = [...new Set(nodes)].filter((id) => id !== nodeId && transport?.peer(id).state === 'up');
   const answers = await Promise.all(up.map(ask));
-  // At equal metadata offsets, prefer peers that send `hasOtherFolder`: release 0.4 reports a former folder as a removal.
-  answers.sort((a, b) => Number(a?.hasOtherFolder === undefined) - Number(b?.hasOtherFolder === undefined));
   return answers.reduce((best, answer) => ((answer?.end ?? 0) > (best?.end ?? 0) ? answer : best), undefined);
 }
 

@@ -4,8 +4,6 @@ import type { LogId, Offset, SettingsOf, TimestampMs } from '../../log/index.ts'
 import { ApiError, type Metadata, tableNextOffset } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
-import { RpcError } from '../../transport/index.ts';
-import type { NodeState } from '../data-folder/node-state.ts';
 import type { NodeCalls } from '../node-calls.ts';
 import type { MajorityClock } from './majority-clock.ts';
 
@@ -26,11 +24,10 @@ interface Ends {
   readonly applied: Offset;
   /** The same, or after the events that it has not applied, which may be changes too. */
   readonly possible: Offset;
-  readonly wallMs?: TimestampMs;
+  readonly wallMs: TimestampMs;
 }
 
 export interface CurrentSettingsOptions {
-  readonly node: NodeState;
   readonly metadata: Metadata;
   /** `__meta`-0. */
   readonly partition: Partition;
@@ -113,7 +110,7 @@ export class CurrentSettings {
     this.#askedMs = this.#options.clock.monotonicMs();
     const ends = new Map<NodeId, Ends>();
     const ask = async (id: NodeId): Promise<void> => {
-      const answer = await this.#ask(id);
+      const answer = await this.#options.calls.call<null, Ends>(id, METHOD, null, TIMEOUT_MS);
       ends.set(id, answer);
       this.#time.note(id, answer.wallMs);
     };
@@ -148,20 +145,6 @@ export class CurrentSettings {
     const { logEndOffset } = this.#options.partition.status;
     const possible = appliedEnd < logEndOffset ? logEndOffset : settingsEnd;
     return { applied: settingsEnd, possible, wallMs: this.#options.clock.wallMs() };
-  }
-
-  async #ask(voter: NodeId): Promise<Ends> {
-    const { calls, node } = this.#options;
-    try {
-      return await calls.call<null, Ends>(voter, METHOD, null, TIMEOUT_MS);
-    } catch (error) {
-      if (!(error instanceof RpcError) || error.code !== 'refused') throw error;
-      // Release 0.4 and earlier tell only how much they have applied.
-      const { nodeId, directoryId } = node.record;
-      const request = { nodeId, directoryId };
-      const { end } = await calls.call<unknown, { end: Offset }>(voter, 'cluster.membership', request, TIMEOUT_MS);
-      return { applied: end, possible: end };
-    }
   }
 
   #settingsOf({ topicId, partition }: LogId): ReturnType<SettingsOf> {

@@ -27,8 +27,8 @@ export class MajorityClock {
     this.forStamps = { ...withTurnBudget(clock), wallMs };
   }
 
-  /** Takes an answer that has just arrived. Release 0.5 and earlier do not tell their time, and count as agreeing. */
-  note(node: NodeId, wallMs = Number.POSITIVE_INFINITY): void {
+  /** Takes an answer that has just arrived. */
+  note(node: NodeId, wallMs: TimestampMs): void {
     this.#offsetsMs.set(node, wallMs - this.#clock.monotonicMs());
   }
 

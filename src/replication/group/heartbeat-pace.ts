@@ -39,17 +39,14 @@ export class HeartbeatPace {
   }
 
   /**
-   * The time between the ticks of a group that this node leads. It is 0, for every tick, if a member runs release 0.5,
-   * which would campaign between slow heartbeats, or if no majority is up, which the leader must notice soon.
+   * The time between the ticks of a group that this node leads. It is 0, for every tick, if no majority is up,
+   * which the leader must notice soon.
    */
   ofLeader(members: readonly { readonly id: NodeId; readonly isLearner: boolean }[]): number {
     if (this.#transport === undefined) return 0;
     let margin = 0;
-    for (const { id, isLearner } of members) {
-      const { state, condition } = this.#transport.peer(id);
-      if (state === 'up' && condition === undefined) return 0;
-      if (!isLearner) margin += state === 'up' || id === this.#nodeId ? 1 : -1;
-    }
+    for (const { id, isLearner } of members)
+      if (!isLearner) margin += id === this.#nodeId || this.#transport.peer(id).state === 'up' ? 1 : -1;
     return margin > 0 ? this.intervalMs : 0;
   }
 

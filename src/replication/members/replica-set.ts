@@ -232,15 +232,10 @@ export class ReplicaSet implements StateListener {
     return electors.length < this.quorum ? undefined : this.successor(isAble);
   }
 
-  /**
-   * Whether unacknowledged entries can only be this leader's fault. False if an in-sync follower runs release 0.5,
-   * which does not report its condition.
-   */
+  /** Whether unacknowledged entries can only be this leader's fault. */
   get areFollowersWell(): boolean {
-    const { nodeId, transport } = this.#context;
     if (this.#group.membership.votersOutgoing.length > 0) return false;
-    if (this.#isr.filter((id) => this.#isAble(id, Health.Well)).length < this.quorum) return false;
-    return this.#isr.every((id) => id === nodeId || transport?.peer(id).condition !== undefined);
+    return this.#isr.filter((id) => this.#isAble(id, Health.Well)).length >= this.quorum;
   }
 
   /** Whether so many data connections are blocked that this leader's entries cannot reach a majority. */
@@ -358,7 +353,6 @@ export class ReplicaSet implements StateListener {
     return id === nodeId || transport?.peer(id).state === 'up';
   }
 
-  /** Release 0.5 does not report its health. */
   #healthOf(id: NodeId): Health {
     return this.#context.transport?.peer(id).condition?.health ?? Health.Well;
   }

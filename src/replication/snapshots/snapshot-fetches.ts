@@ -307,7 +307,6 @@ export class SnapshotFetches {
     const { transport, clock } = this.#options;
     growth.askedMs = clock.monotonicMs();
     const payload = Buffer.from(JSON.stringify({ id }));
-    // Release 0.4 and earlier do not answer.
     const answer = await transport.call(leader, GROWTH_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS }).catch(() => 0);
     growth.bytes = Math.max(growth.bytes, Number(answer.toString()) || 0);
   }

@@ -40,7 +40,7 @@ export interface ReadRequest {
   readonly segment: number;
   readonly position: number;
   readonly length: number;
-  /** Of the bytes that the follower has. If the piece has the same, the response is empty. Release 0.4 ignores it. */
+  /** Of the bytes that the follower has. If the piece has the same, the response is empty. */
   readonly digest?: string;
 }
 

@@ -40,11 +40,9 @@ export class NodeSymptoms {
   #timer: Timer | undefined;
 
   constructor(sources: Sources) {
-    const { calls, clock } = sources;
+    const { calls } = sources;
     this.#sources = sources;
     this.#countRefusals();
-    // Release 0.6 compares its clock with this.
-    calls.serve('cluster.wall-clock', () => clock.wallMs());
     calls.serve('cluster.symptoms', async (): Promise<Symptom[]> => {
       await this.refresh();
       const own = this.#own().flatMap(([kind, detail]) => (detail === undefined ? [] : [{ kind, detail, peerId: -1 }]));

@@ -12,7 +12,7 @@ import {
 import { diskNodeStateStore, NodeState } from '../../cluster/index.ts';
 import type { ServerConfig, ServerOptions } from '../../config/index.ts';
 import type { Disk } from '../../log/index.ts';
-import { OLDEST_PEER_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
+import { SCALE_LEVEL } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from '../../replication/index.ts';
 import { loopEncryption, nodeEncryption } from '../../security/index.ts';
@@ -83,10 +83,7 @@ export class NodeLink {
       listen: { host, port },
       address: this.peers.get(options.nodeId),
       identity: () => node.identity,
-      admit: (peer) =>
-        peer.featureLevel.max < OLDEST_PEER_LEVEL
-          ? `release ${peer.release} cannot run beside release ${version()}: upgrade one release at a time, or all nodes at once`
-          : node.admit(peer, transport.peer(peer.nodeId)),
+      admit: (peer) => refusalOfRelease(peer.release) ?? node.admit(peer, transport.peer(peer.nodeId)),
       onHttp2: (socket) => this.#accept(socket),
     });
     this.transport = transport;
@@ -145,6 +142,15 @@ export class NodeLink {
     if (this.#adminServer !== undefined) this.#adminServer.accept(socket);
     else (socket as { destroy?(): void }).destroy?.();
   }
+}
+
+/** A node runs beside the previous release only. */
+function refusalOfRelease(release: string): string | undefined {
+  if (!/^0\.[0-6]\./.test(release)) return undefined;
+  return (
+    `release ${release} cannot run beside release ${version()}. Either upgrade node by node to 0.7.0 first, ` +
+    'and finalize that, or stop all nodes and upgrade them together'
+  );
 }
 
 /** Creates the network between nodes, with TLS if configured. Throws ConfigError. */

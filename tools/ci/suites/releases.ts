@@ -37,7 +37,7 @@ export const releases = suite('releases', 'compatibility with earlier releases',
   },
   {
     name: 'way-back',
-    shows: 'held upgrades, mixed releases, search indexes and the way back',
+    shows: 'mixed releases, logins, search indexes, and a release that is too old',
     when: [
       ...STORAGE,
       ...CLUSTER,

@@ -21,5 +21,4 @@ export const tests = (files: string): string => `npm run --silent test:unit -- $
 export const scenarios = (names: string): string => `node compat/run.ts cluster/scenarios --seed $SEED --only ${names}`;
 // Scenarios that have a check of their own.
 export const LOSSES = 'all-addresses-changed,only-replica-lost,majority-lost';
-export const WAY_BACK =
-  'held-upgrade,held-upgrade-standalone,mixed-releases,mixed-releases-with-0.5,rolling-upgrade-with-logins,rolling-upgrade-from-0.5,search-upgrade,upgrade-during-move';
+export const WAY_BACK = 'mixed-releases,rolling-upgrade-with-logins,search-upgrade,upgrade-from-0.6';

@@ -153,10 +153,7 @@ async function waitForMoves(
       await sleep(POLL_MS);
     }
   });
-  const missed = await client.checkMoves(moves);
-  if (missed === undefined)
-    note(`${client.address} runs an older release, and cannot tell whether a move was cancelled`);
-  return missed ?? [];
+  return client.checkMoves(moves);
 }
 
 /** Shows the progress of an operation until it ends, then reports `result` and `text`. */
