@@ -8,7 +8,8 @@ import type { Field } from './document/field.ts';
 import { needsOf } from './document/needs.ts';
 import { RequestFields } from './document/request-fields.ts';
 import { type Clause, NO_MATCH } from './query/clause.ts';
-import { compileWithHints } from './query/compile.ts';
+import { translate } from './query/comparisons.ts';
+import { assertReadable, compileWithHints } from './query/compile.ts';
 import { RawCheck } from './query/raw-check.ts';
 import { Analyzer } from './text/analyzer.ts';
 import { dateStyle } from './time/date-style.ts';
@@ -46,6 +47,8 @@ export function queryClause(filter: QueryFilter): { readonly clause: Clause; rea
     typed: [],
   };
   const clause = compileWithHints({ chronik_query: { query, time_zone: filter.timeZone } }, context);
+  // Matches are sent as they are found, so a mistake cannot wait until none was. Without conditions, it is a text.
+  if (translate(query).hasCondition || /\b(?:AND|OR|NOT)\b/.test(query)) assertReadable(context.typed);
   return { clause, needed: context.fields.needed };
 }
 

@@ -41,7 +41,7 @@ test('scan and index answer as OpenSearch has', async (context) => {
     }
   }
   for (const [verdict, count] of counts) context.diagnostic(`${count} ${verdict}`);
-  assert.ok(counts.get('equal')! >= 5_950);
+  assert.ok(counts.get('equal')! >= 7_350);
 });
 
 test('so does a server', async () => {

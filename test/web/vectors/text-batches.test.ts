@@ -38,6 +38,19 @@ test('only the text that fails is left out, whatever the status, and no other is
     assert.deepEqual(await send((texts) => (texts.includes('7') ? status : 200)), WITHOUT_7, `${status}`);
 });
 
+test('a text with too many tokens is shortened until the service takes it', async () => {
+  const batches = new TextBatches({
+    async embed(texts) {
+      if (texts.some(({ length }) => length > 3_000)) throw new ServiceError('too many tokens', 400);
+      return texts.map(({ length }) => Float32Array.of(length));
+    },
+  });
+  const texts = [5, 8_000, 3_000].map((length) => '款'.repeat(length));
+  const lengths: unknown[] = [];
+  for await (const vector of batches.embed(texts, 1)) lengths.push((vector as Float32Array)[0]);
+  assert.deepEqual(lengths, [5, 2_744, 3_000]);
+});
+
 test('also if that text takes the service down for a while', async () => {
   let down = 0;
   const statusOf = (texts: readonly string[]) => {

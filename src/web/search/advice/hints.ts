@@ -44,6 +44,10 @@ export function hintFor(text: string, kind: FindKind, isFruitless = false): Quer
     };
   const operators = smallOperatorHint(text);
   if (operators !== undefined) return operators;
+  if (/(?:^|\s)(?:[=!]==?|[<>]=?)(?:\s|$)/.test(withoutStrings(query).replace(/\([^()]*\)/g, '()')))
+    return {
+      text: 'A comparison needs the name of a field on its left, and one value on its right. This one is searched as text.',
+    };
   const lists = alternativesOf(query);
   if (lists.some((parts) => parts.some((part) => /\s(?![-!])/.test(part))))
     return { text: 'Beside other conditions, OR needs brackets, or its conditions are optional: a AND (b OR c).' };

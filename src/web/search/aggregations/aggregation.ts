@@ -2,6 +2,8 @@ import type { Document } from '../document/document.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Entries } from './entries.ts';
+import type { Pipeline } from './pipelines.ts';
+import type { AllValues } from './terms.ts';
 
 /** Fewer rows are added as documents, because work on a column has a fixed cost. */
 const BULK_ROWS = 32;
@@ -31,15 +33,31 @@ export function aggregation<State>(parts: {
   return parts as unknown as Aggregation;
 }
 
-export type NamedAggregations = readonly (readonly [name: string, aggregation: Aggregation, type: string])[];
+export type NamedAggregations = readonly (readonly [
+  name: string,
+  aggregation: Aggregation,
+  type: string,
+  within: Aggregations,
+])[];
 
 /** Several aggregations as one. */
 export class Aggregations {
+  /** A histogram around these aggregations runs them. */
+  readonly pipelines: readonly Pipeline[];
+  /** What the `terms` at any depth need besides the matches; only in top-level aggregations. */
+  readonly allValues: readonly AllValues[];
   readonly #all: NamedAggregations;
   readonly #entries: Entries | undefined;
 
   /** `entries` is the memory budget of the whole search; only top-level aggregations get it. */
-  constructor(all: NamedAggregations, entries?: Entries) {
+  constructor(
+    all: NamedAggregations,
+    pipelines: readonly Pipeline[],
+    entries?: Entries,
+    allValues: readonly AllValues[] = [],
+  ) {
+    this.pipelines = pipelines;
+    this.allValues = allValues;
     this.#all = all;
     this.#entries = entries;
   }
@@ -53,8 +71,9 @@ export class Aggregations {
     return this.#entries?.bytes ?? 0;
   }
 
-  typeOf(name: string): string | undefined {
-    return this.#all.find(([own]) => own === name)?.[2];
+  typeOf([name, ...rest]: readonly string[]): string | undefined {
+    const [, , type, within] = this.#all.find(([own]) => own === name) ?? [];
+    return rest.length === 0 ? type : within?.typeOf(rest);
   }
 
   start(): unknown[] {
@@ -97,9 +116,13 @@ export class Buckets {
     this.#entries = entries;
   }
 
-  /** The type of the sub-aggregation with this name. */
-  typeOf(name: string): string | undefined {
-    return this.#within.typeOf(name);
+  get pipelines(): readonly Pipeline[] {
+    return this.#within.pipelines;
+  }
+
+  /** The type of the sub-aggregation with this path of names. */
+  typeOf(names: readonly string[]): string | undefined {
+    return this.#within.typeOf(names);
   }
 
   create(key?: unknown): Bucket {

@@ -2,6 +2,7 @@ import type { Options } from '../request/json-object.ts';
 import { calendarGrid, type Unit } from '../time/calendar.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
 import { filled, keysOf, rowsByKey } from './histogram.ts';
+import { pipelineRunner } from './pipelines.ts';
 import type { ValueSource } from './source.ts';
 
 /** Units with their usual length, and how many of them may make up one bucket. */
@@ -28,6 +29,7 @@ interface State {
 /** Chooses the interval so that the number of buckets stays within the limit. */
 export function autoDateHistogram(options: Options, source: ValueSource, buckets: Buckets): Aggregation {
   const countMax = options.integer('buckets', 1, 1_000) ?? 10;
+  const withPipelines = pipelineRunner(buckets.pipelines, buckets);
   const names = LEVELS.map(([name]) => name);
   const firstLevel = names.indexOf(options.choice('minimum_interval', names) ?? 'second');
   const grids = LEVELS.map(([, unit]) => calendarGrid(unit, source.dates.zone));
@@ -95,7 +97,7 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
         key,
         ...buckets.finish(joined.get(key)),
       }));
-      return { buckets: found, interval: `${multiple}${unit}` };
+      return { buckets: withPipelines(found), interval: `${multiple}${unit}` };
     },
   });
 }

@@ -9,21 +9,23 @@ import { Entries } from './entries.ts';
 import { dateHistogram, histogram } from './histogram.ts';
 import { METRICS } from './metrics.ts';
 import { percentiles } from './percentiles.ts';
+import { PIPELINES, type Pipeline, pipelineOf } from './pipelines.ts';
 import { filter, filters, missing, ranges } from './ranges.ts';
 import { type ValueSource, valueSource } from './source.ts';
-import { terms } from './terms.ts';
+import { type AllValues, terms } from './terms.ts';
 
 const DEPTH_MAX = 5;
 const COUNT_MAX = 100;
 
 interface Context extends QueryContext {
   readonly entries: Entries;
+  readonly allValues: AllValues[];
 }
 
-type Compile = (options: Options, source: ValueSource, buckets: Buckets, entries: Entries) => Aggregation;
+type Compile = (options: Options, source: ValueSource, buckets: Buckets, context: Context) => Aggregation;
 
 const BUCKETS: Readonly<Record<string, Compile>> = {
-  terms,
+  terms: (options, source, buckets, { allValues }) => terms(options, source, buckets, allValues),
   histogram,
   date_histogram: dateHistogram,
   auto_date_histogram: autoDateHistogram,
@@ -36,8 +38,8 @@ const BUCKETS: Readonly<Record<string, Compile>> = {
 const OF_FIELD: Readonly<Record<string, Compile>> = {
   ...BUCKETS,
   ...METRICS,
-  percentiles: (options, source, _, entries) => percentiles(options, source, entries),
-  cardinality: (options, source, _, entries) => {
+  percentiles: (options, source, _, { entries }) => percentiles(options, source, entries),
+  cardinality: (options, source, _, { entries }) => {
     options.accept('precision_threshold', 'execution_hint');
     return cardinality(source, entries);
   },
@@ -46,17 +48,19 @@ const OF_FIELD: Readonly<Record<string, Compile>> = {
 /** Compiles `aggs`. Throws SearchError for what is wrong or not supported. */
 export function compileAggregations(given: unknown, context: QueryContext, bytesMax: number): Aggregations {
   const entries = new Entries(bytesMax);
-  const own = { ...context, scoring: undefined, named: new Map(), entries };
-  return new Aggregations(compileAll(given, own, 1), entries);
+  const own = { ...context, scoring: undefined, named: new Map(), entries, allValues: [] };
+  return new Aggregations(...compileAll(given, own, 1, ''), entries, own.allValues);
 }
 
-function compileAll(given: unknown, context: Context, depth: number): NamedAggregations {
-  if (given === undefined || given === null) return [];
+/** `parent`: the type of the aggregation around these. */
+function compileAll(given: unknown, context: Context, depth: number, parent: string): [NamedAggregations, Pipeline[]] {
+  if (given === undefined || given === null) return [[], []];
   if (!isObject(given)) throw new SearchError('[aggs] must be an object');
   if (depth > DEPTH_MAX) throw new SearchError(`aggregations may be nested ${DEPTH_MAX} deep`);
   const entries = Object.entries(given);
   if (entries.length > COUNT_MAX) throw new SearchError(`[aggs] may have ${COUNT_MAX} aggregations`);
-  return entries.map(([name, each]) => {
+  const pipelines: Pipeline[] = [];
+  const all = entries.flatMap(([name, each]): NamedAggregations => {
     if (!isObject(each)) throw new SearchError(`the aggregation [${name}] must be an object`);
     const { aggs, aggregations, meta, ...types } = each;
     const [[type, settings] = ['', undefined], ...more] = Object.entries(types);
@@ -64,18 +68,27 @@ function compileAll(given: unknown, context: Context, depth: number): NamedAggre
       throw new SearchError(`the aggregation [${name}] must have one type, and not also [${more[0]![0]}]`);
     if (aggs !== undefined && aggregations !== undefined)
       throw new SearchError(`the aggregation [${name}] cannot have both [aggs] and [aggregations]`);
-    const within = new Aggregations(compileAll(aggs ?? aggregations, context, depth + 1));
+    if (Object.hasOwn(PIPELINES, type)) {
+      if (!parent.endsWith('histogram') || (aggs ?? aggregations) !== undefined)
+        throw new SearchError(
+          `[${type}] in [${name}] must be directly within a histogram, and have no aggregations itself`,
+        );
+      pipelines.push({ ...pipelineOf(name, type, new Options(settings, type)), meta });
+      return [];
+    }
+    const within = new Aggregations(...compileAll(aggs ?? aggregations, context, depth + 1, type));
     const plain = compileOne(name, type, settings, within, context);
     const finish: Aggregation['finish'] = (state) => ({ meta, ...plain.finish(state) });
-    return [name, meta === undefined ? plain : { ...plain, finish }, type];
+    return [[name, meta === undefined ? plain : { ...plain, finish }, type, within]];
   });
+  return [all, pipelines];
 }
 
 function compileOne(name: string, type: string, given: unknown, within: Aggregations, context: Context): Aggregation {
   const buckets = new Buckets(within, context.entries);
   if (type === 'filter') return filter(compileQuery(given, context), buckets);
   if (type !== 'filters' && !Object.hasOwn(OF_FIELD, type)) {
-    const known = ['filter', 'filters', ...Object.keys(OF_FIELD)].join(', ');
+    const known = ['filter', 'filters', ...Object.keys(OF_FIELD), ...Object.keys(PIPELINES)].join(', ');
     throw new SearchError(`unknown aggregation type [${type}] in [${name}]; there are ${known}`);
   }
   if (type !== 'filters' && !Object.hasOwn(BUCKETS, type) && !within.isEmpty)
@@ -88,7 +101,7 @@ function compileOne(name: string, type: string, given: unknown, within: Aggregat
   const compiled =
     type === 'filters'
       ? filters(options, buckets, (query) => compileQuery(query, context))
-      : OF_FIELD[type]!(options, valueSource(options, context), buckets, context.entries);
+      : OF_FIELD[type]!(options, valueSource(options, context), buckets, context);
   options.end();
   return compiled;
 }

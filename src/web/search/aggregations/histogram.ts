@@ -9,6 +9,7 @@ import { calendarGrid, durationMs, fixedGrid, type Grid, type Unit } from '../ti
 import { noDate } from '../time/date-style.ts';
 import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
 import { entryOf, orderOf } from './order.ts';
+import { pipelineRunner } from './pipelines.ts';
 import { doubleText, timeIn, type ValueSource } from './source.ts';
 
 /** Maximum buckets in a response, including empty ones (Elasticsearch's search.max_buckets). */
@@ -74,6 +75,9 @@ function signedDuration(text: string): number {
 
 function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis: Axis): Aggregation {
   const minCount = options.integer('min_doc_count', 0, Number.MAX_SAFE_INTEGER) ?? 0;
+  if (minCount > 0 && buckets.pipelines.length > 0)
+    throw new SearchError(`the histogram around [${buckets.pipelines[0]!.name}] needs [min_doc_count] 0`);
+  const withPipelines = pipelineRunner(buckets.pipelines, buckets);
   const isKeyed = options.boolean('keyed') === true;
   const compare = orderOf(options.any('order'), buckets, { _key: 'asc' });
   const bounds = new Options(options.any('extended_bounds') ?? {}, 'extended_bounds');
@@ -101,7 +105,7 @@ function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis
           `the histogram has more than ${BUCKETS_MAX} buckets: choose a larger interval, or min_doc_count 1`,
           'too_many_buckets_exception',
         );
-      const found = keys
+      const plain = keys
         .map((key) => entryOf(key, state.get(key), buckets))
         .sort(compare)
         .map(({ key, finished }): JsonObject & { key: number } => ({
@@ -109,7 +113,10 @@ function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis
           key,
           ...finished(),
         }));
-      return { buckets: isKeyed ? Object.fromEntries(found.map((each) => [nameOf(each.key), each])) : found };
+      const found = withPipelines(plain);
+      return {
+        buckets: isKeyed ? Object.fromEntries(found.map((each) => [nameOf(each['key'] as number), each])) : found,
+      };
     },
   });
 }

@@ -46,25 +46,42 @@ export function orderOf(order: unknown, buckets: Buckets, usual: JsonObject): Co
   };
 }
 
-/** Orders by a sub-aggregation: `average_price`, `price_stats.max`, `price_stats[max]` or `price_percentiles[99.9]`. */
-function byMetric(path: string, sign: number, buckets: Buckets): Compare {
-  const [, name = path, written] = /^(.*)\[([\w.]+)\]$/s.exec(path) ?? /^(.*)\.(\w+)$/s.exec(path) ?? [];
-  const type = buckets.typeOf(name);
-  const part = written ?? (type === 'filter' || type === 'missing' ? 'doc_count' : 'value');
-  const numberIn = (bucket: JsonObject): unknown => {
-    const result = bucket[name];
+/**
+ * Reads a number of a sub-aggregation from finished buckets: `average_price`, `price_stats.max`, `price_stats[max]`,
+ * `price_percentiles[99.9]` or `paid>average_price`. `kind` is its statistic. Throws SearchError, which names `option`.
+ */
+export function metricReader(
+  path: string,
+  buckets: Buckets,
+  option: string,
+): { readonly read: (bucket: JsonObject) => unknown; readonly kind: string | undefined } {
+  const outer = path.replace(/>_count$/, '').split('>');
+  const own = outer.pop()!;
+  const [, name = own, written] = /^(.*)\[([\w.]+)\]$/s.exec(own) ?? /^(.*?)\.(\w+|\d+\.\d+)$/s.exec(own) ?? [];
+  const type = buckets.typeOf([...outer, name]);
+  const part =
+    written?.replace(/^_count$/, 'doc_count') ?? (type === 'filter' || type === 'missing' ? 'doc_count' : 'value');
+  const read = (bucket: JsonObject): unknown => {
+    const result = [...outer, name].reduce<unknown>(
+      (within, each) => (isObject(within) ? within[each] : undefined),
+      bucket,
+    );
     if (!isObject(result)) return undefined;
     return type === 'percentiles' ? percentileIn(result, Number(part)) : result[part];
   };
-  const empty = numberIn(buckets.finish(undefined));
+  const empty = read(buckets.finish(undefined));
   if (empty !== null && typeof empty !== 'number')
     throw new SearchError(
-      `[order] names [${path}], which is no number among the aggregations directly within this one`,
+      `[${option}] names [${path}], which is no number among the aggregations directly within this one`,
     );
+  return { read, kind: part === 'value' ? type : part };
+}
+
+function byMetric(path: string, sign: number, buckets: Buckets): Compare {
+  const { read, kind } = metricReader(path, buckets, 'order');
   // In a bucket without values, min is +Infinity and max is -Infinity; other metrics sort last.
-  const kind = part === 'value' ? type : part;
   const withoutValues = (kind === 'min' ? 1 : kind === 'max' ? -1 : sign) * Number.POSITIVE_INFINITY;
-  const metricOf = (entry: Entry): number => Number(numberIn(entry.finished()) ?? withoutValues);
+  const metricOf = (entry: Entry): number => Number(read(entry.finished()) ?? withoutValues);
   return (a, b) => sign * compareScalars(metricOf(a), metricOf(b));
 }
 

@@ -12,10 +12,20 @@ interface State {
   hasDates: boolean;
 }
 
+/** With `min_doc_count` 0, the values of records that do not match have buckets too. Another search finds them. */
+export interface AllValues {
+  /** The options of `terms` for that search. */
+  readonly terms: JsonObject;
+  /** Set to the state of that aggregation. */
+  found?: unknown;
+}
+
 /** The most frequent values of a field. It counts all values exactly, and fails if they exceed the limits of `Entries`. */
-export function terms(options: Options, source: ValueSource, buckets: Buckets): Aggregation {
+export function terms(options: Options, source: ValueSource, buckets: Buckets, allValues: AllValues[]): Aggregation {
   const size = options.integer('size', 1, SIZE_MAX) ?? 10;
-  const minCount = options.integer('min_doc_count', 1, Number.MAX_SAFE_INTEGER) ?? 1;
+  const minCount = options.integer('min_doc_count', 0, Number.MAX_SAFE_INTEGER) ?? 1;
+  const others: AllValues = { terms: { field: source.field.asked, missing: options.any('missing') ?? null } };
+  if (minCount === 0) allValues.push(others);
   const compare = orderOf(options.any('order'), buckets, { _count: 'desc' });
   const showsError = options.boolean('show_term_doc_count_error') === true;
   options.accept('shard_size', 'collect_mode', 'execution_hint');
@@ -49,14 +59,16 @@ export function terms(options: Options, source: ValueSource, buckets: Buckets): 
       buckets.mergeMaps(into.buckets, from.buckets);
     },
     finish(state) {
-      const all = Array.from(state.buckets, ([key, bucket]) => entryOf(key, bucket, buckets)).sort(compare);
+      const whole = (others.found as State | undefined) ?? state;
+      const keys = whole === state ? state.buckets.keys() : new Set([...state.buckets.keys(), ...whole.buckets.keys()]);
+      const all = Array.from(keys, (key) => entryOf(key, state.buckets.get(key), buckets)).sort(compare);
       const shown = all.filter(({ count }) => count >= minCount).slice(0, size);
       const countOf = (entries: typeof all): number => entries.reduce((sum, { count }) => sum + count, 0);
       const error = showsError ? { doc_count_error_upper_bound: 0 } : {};
       return {
         doc_count_error_upper_bound: 0,
         sum_other_doc_count: countOf(all.filter(({ count }) => count >= minCount)) - countOf(shown),
-        buckets: shown.map(({ key, finished }) => ({ ...headOf(key, state), ...error, ...finished() })),
+        buckets: shown.map(({ key, finished }) => ({ ...headOf(key, whole), ...error, ...finished() })),
       };
     },
   });

@@ -6,12 +6,15 @@ import { isObject, type JsonObject } from '../request/json-object.ts';
  */
 export function withTypes(finished: JsonObject, given: unknown): JsonObject {
   if (!isObject(given)) return finished;
-  const typed = Object.entries(given).map(([name, definition]) => {
-    const { aggs, aggregations, meta: _, ...types } = definition as JsonObject;
-    const [type = ''] = Object.keys(types);
-    const result = finished[name] as JsonObject;
-    return [`${typeName(type, result)}#${name}`, bucketsWithTypes(result, aggs ?? aggregations)] as const;
-  });
+  // The first bucket has no derivative.
+  const typed = Object.entries(given)
+    .filter(([name]) => name in finished)
+    .map(([name, definition]) => {
+      const { aggs, aggregations, meta: _, ...types } = definition as JsonObject;
+      const [type = ''] = Object.keys(types);
+      const result = finished[name] as JsonObject;
+      return [`${typeName(type, result)}#${name}`, bucketsWithTypes(result, aggs ?? aggregations)] as const;
+    });
   const names = new Set(Object.keys(given));
   const others = Object.entries(finished).filter(([name]) => !names.has(name));
   return Object.fromEntries([...others, ...typed]);
@@ -28,6 +31,7 @@ function bucketsWithTypes(result: JsonObject, within: unknown): JsonObject {
 
 /** Elasticsearch distinguishes terms by their values. */
 function typeName(type: string, { buckets }: JsonObject): string {
+  if (type === 'cumulative_sum') return 'simple_value';
   if (type === 'percentiles') return 'tdigest_percentiles';
   if (type !== 'terms' || !Array.isArray(buckets)) return type;
   const keys = buckets.map(({ key }) => key as unknown);

@@ -27,6 +27,8 @@ export interface Document extends Place {
   readonly undecoded?: string | undefined;
   /** Set if the document has only the needed fields. Decodes all of them, as long as the record is the current one. */
   readonly whole?: (() => Document) | undefined;
+  /** Set with `whole`, and valid as long. */
+  readonly record?: KafkaRecord | undefined;
   /** Set if the fields are a row of columns, in place of `key`, `value` and `headers`. */
   readonly stored?: StoredLeaves;
   readonly row?: number;
@@ -108,6 +110,7 @@ function document(
     unresolved: value.unresolved ?? key.unresolved,
     undecoded: whyUndecoded(value),
     whole,
+    record: whole && record,
   };
 }
 

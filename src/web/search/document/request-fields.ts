@@ -5,6 +5,8 @@ import { type Field, findField } from './field.ts';
 export class RequestFields {
   /** The needed fields as the request writes them. */
   readonly asked = new Set<string>();
+  /** Some records need all their fields, which are then read on demand. */
+  mayReadAll = false;
   readonly #formerNames: FormerNames;
   readonly #needed = new Map<string, Field>();
 

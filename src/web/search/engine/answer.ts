@@ -1,3 +1,4 @@
+import { partitionKey } from '../../../client/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import { withTypes } from '../aggregations/typed-names.ts';
 import type { Findings, FoundHit } from '../collect/collector.ts';
@@ -15,7 +16,9 @@ export function answerOf(
   more: Readonly<Record<string, unknown>> = {},
   hasTexts = false,
 ): string {
-  const { request, failures, partitions, isTimedOut } = search;
+  const { request, partitions, isTimedOut } = search;
+  const all = [...(search.earlier.failures ?? []), ...search.failures];
+  const failures = [...new Map(all.map((each) => [partitionKey(each), each])).values()].slice(0, partitions);
   const findings = search.findings();
   const { from, size, hasScores, aggregations } = request;
   const hits = findings.hits.slice(from, from + size).map((hit) => hitText(hit, request, hasTexts));

@@ -3,10 +3,12 @@ import { toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { scanHints } from '../../scan/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
+import { assertReadable } from '../query/compile.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest } from '../request/search-request.ts';
 import { type NearestScope, NearestSearch, tooSlow } from '../vectors/nearest-search.ts';
 import { needsRanking, RankedRequest } from '../vectors/ranked-request.ts';
+import { addAllValues } from './all-values.ts';
 import { answerOf } from './answer.ts';
 import { OwnNames } from './own-names.ts';
 import { splitPointInTime } from './point-in-time.ts';
@@ -21,7 +23,7 @@ const SEARCHES_MAX = 32;
 export interface Search {
   readonly running: RunningSearch;
   readonly startMs: number;
-  /** Completes the advice of a search that has run. */
+  /** Completes the advice and the aggregations of a search that has run. Throws SearchError. */
   readonly advise?: (signal: AbortSignal) => Promise<void>;
 }
 
@@ -68,6 +70,13 @@ export class SearchEngine {
     });
     running.advice = warningsOf(visibleHints(request.typed));
     const advise = async (signal: AbortSignal): Promise<void> => {
+      if (request.typed.some(({ problem }) => problem) && !request.after && running.findings().total === 0)
+        assertReadable(request.typed);
+      await addAllValues(running, async (own) => {
+        const search = await this.prepare(services, expression, own, choice);
+        await this.run(search, signal);
+        return search.running;
+      });
       const hints = await scanHints(services, running.scanned(), performance.now() - startMs);
       const text = request.typed.find(({ syntax }) => syntax === 'chronik')?.text;
       const isFruitless = text !== undefined && running.isComplete && !request.after && running.findings().total === 0;

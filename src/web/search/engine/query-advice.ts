@@ -9,11 +9,11 @@ const TOPICS_MAX = 5;
 
 /** Hints for mistakes that are visible in the texts of a search. */
 export function visibleHints(typed: readonly TypedQuery[]): (QueryHint | undefined)[] {
-  const own = typed.filter(({ syntax }) => syntax === 'chronik');
-  // A chronik_query is also compiled as a query_string, whose other rules are those of Elasticsearch.
-  return own.length === 0
-    ? typed.map(({ text }) => smallOperatorHint(text))
-    : own.map(({ text }) => hintFor(text, 'q'));
+  return typed.map(({ text, syntax, problem }) => {
+    if (problem !== undefined)
+      return { text: `This is searched as text, exactly as typed, since it is no query: ${problem.message}` };
+    return syntax === 'chronik' ? hintFor(text, 'q') : smallOperatorHint(text);
+  });
 }
 
 /** For a query that has found nothing: a field that the newest records lack, or else a visible mistake. */

@@ -78,7 +78,10 @@ export class RunningSearch {
   /** Set by the engine: what the query probably does not mean, and how to make it faster. */
   advice: QueryWarnings & { readonly hints?: readonly string[] } = { warnings: [] };
   /** Set by the engine: what the searches for vectors say whose results the query has. */
-  earlier: Readonly<Record<'warnings' | 'hints', Iterable<string>>> = { warnings: [], hints: [] };
+  earlier: Readonly<Record<'warnings' | 'hints', Iterable<string>>> & { readonly failures?: readonly Failure[] } = {
+    warnings: [],
+    hints: [],
+  };
   readonly #services: WebServices;
   readonly #scanner: Scanner;
   readonly #index: SearchIndex | undefined;

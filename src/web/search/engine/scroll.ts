@@ -4,6 +4,7 @@ import type { WebServices } from '../../api/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
 import { type FoundHit, textLength } from '../collect/collector.ts';
 import { idOf } from '../document/document.ts';
+import { assertReadable } from '../query/compile.ts';
 import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest, compileTask, type SearchRequest } from '../request/search-request.ts';
@@ -56,6 +57,7 @@ export class Scroll {
     // With the default sort, counting ends as soon as track_total_hits allows.
     const counting = { track_total_hits: true, ...body, sort: [], size: 0 };
     const count = await this.#search(compileRequest(counting, nowMs), toJson(counting), nowMs, ranges, true);
+    if (count.findings().total === 0) assertReadable(request.typed);
     const total: unknown = JSON.parse(answerOf(count, 0)).hits.total;
     const { warnings } = warningsOf(visibleHints(request.typed));
     return this.#page(request, { body: toJson(body), nowMs, partitions, total, ranges }, warnings);

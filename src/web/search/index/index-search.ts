@@ -2,6 +2,7 @@ import type { UsablePart } from '../../columns/index.ts';
 import { shapeAt } from '../../columns/index.ts';
 import { Collector, needsOnlyBest } from '../collect/collector.ts';
 import { type Document, idOf, type Place } from '../document/document.ts';
+import { findField } from '../document/field.ts';
 import { selectRows } from '../query/clause.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
@@ -70,8 +71,9 @@ class IndexSearch {
   }
 
   #searchColumns({ from, to, isExact }: UsablePart, table: Table): boolean {
-    const { clause, needed, hasScores } = this.#request;
-    if (!isExact || (this.#gaps.areAvoided && needed.some((field) => table.lacks(field)))) return false;
+    const { clause, needed, mayReadAll, hasScores } = this.#request;
+    const read = mayReadAll ? [findField('*')] : needed;
+    if (!isExact || (this.#gaps.areAvoided && read.some((field) => table.lacks(field)))) return false;
     if (hasScores && needed.some((field) => table.isSparse(field))) return false;
     let rows: Rows | undefined;
     try {

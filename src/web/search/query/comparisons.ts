@@ -20,19 +20,24 @@ export interface Translation {
 
 export const DOUBLE = String.raw`"(?:[^"\\]|\\.)*"`;
 const SINGLE = String.raw`'(?:[^'\\]|\\.)*'`;
-const START = String.raw`(?<=(?:^|[\s(&|])[+!-]?)(?!(?:AND|OR|NOT)\b)`;
-const IN_NAME = String.raw`(?:[\p{L}\p{N}_@$*-]|\\.)`;
-export const NAME = String.raw`[\p{L}_@$]${IN_NAME}*(?:\??\.${IN_NAME}+)*(?<![^\\]-)`;
+const START = String.raw`(?<=(?:^|[\s(]|&&|\|\|)[+!-]?)(?!(?:AND|OR|NOT)\b)`;
+const IN_NAME = String.raw`(?:[\p{L}\p{N}_@$*/-]|\\.)`;
+export const NAME = String.raw`(?:[\p{L}_@$]|\d+\p{L})${IN_NAME}*(?:\??\.${IN_NAME}+)*(?<![^\\]-)`;
 const END = String.raw`(?=[\s)]|&&|\|\||$)`;
 export const RANGE = String.raw`[[{]\s*\S+\s+TO\s[^\]}]+[\]}]`;
 export const STRING = `${DOUBLE}|${SINGLE}`;
 export const VARIABLE = '(?:value|key|headers|offset|partition|timestamp|topic)';
 
+/** A time with a space in it, as the operand of a condition. */
+const SPACED_TIME = new RegExp(
+  String.raw`${STRING}|(?<=(?:[:<>=]|:[[{]|\sTO\s)\s{0,9})(\d{4}-\d\d-\d\d \d\d?:\d[\d:.,]*(?:[+-]\d\d| ?(?:Z|UTC|[+-]\d\d:?\d\d))?)(?=[\s)\]}]|$)`,
+  'gu',
+);
 const TOKEN = new RegExp(
   [
     String.raw`(?<member>${DOUBLE})\s*:\s*(?<json>${DOUBLE}|-?\d[\d.eE+-]*|true|false|null)(?:\s*,|${END})`,
     String.raw`${START}(?<name>${NAME})\s*(?<operator>[=!]==?|=|[<>]=?)\s*(?<operand>${STRING}|[^\s()"'=<>&|]+)${END}`,
-    String.raw`${START}(?<field>${NAME}):(?!//)(?:(?<quoted>${SINGLE})${END}|(?=(?<space>\s*)\S))`,
+    String.raw`${START}(?<field>${NAME}):(?!//|:|(?<=(?<![\w.])\w:)\\)(?:(?<quoted>${SINGLE})${END}|(?=(?<space>\s*)\S))`,
     String.raw`\s*(?<junction>&&|\|\|)\s*`,
     DOUBLE,
     RANGE,
@@ -54,15 +59,15 @@ export function translate(text: string): Translation {
     if (member !== undefined) {
       [isOnlyQuery, hasCondition] = [true, true];
       // A line copied from a record does not show how deeply the field is nested.
-      const own = escapeName(unquote(member));
-      const [top, below] = [equality(`value.${own}`, json), equality(`value.*.${own}`, json)];
+      const [own, value] = [escapeName(unquote(member)), isQuoted(json) ? quote(unquote(json)) : json];
+      const [top, below] = [equality(`value.${own}`, value), equality(`value.*.${own}`, value)];
       return `(${top} ${json === 'null' ? 'AND' : 'OR'} ${below})${token.endsWith(',') ? ' ' : ''}`;
     }
     if (field !== undefined) {
       isOnlyQuery = true;
       hasCondition ||= !space;
       fields.push(field);
-      return quoted === undefined ? token : `${field}:${quote(unquote(quoted))}`;
+      return quoted === undefined ? token : `${field}:${requote(quoted)}`;
     }
     if (name === undefined) return token;
     const path = name.replace(/(?<!\\)\?\./g, '.');
@@ -74,10 +79,12 @@ export function translate(text: string): Translation {
     fields.push(path);
     hasCondition = true;
     hasSingleEquals ||= operator === '=';
-    if (/^[<>]/.test(operator)) return `${path}:${operator}${isQuoted(operand) ? quote(unquote(operand)) : operand}`;
+    if (/^[<>]/.test(operator)) return `${path}:${operator}${isQuoted(operand) ? requote(operand) : operand}`;
     return equality(path, operand, operator.startsWith('!'));
   };
-  const query = text.replace(TOKEN, (token, ...rest) => translated(token, rest.at(-1))).trim();
+  const withTimes = text.replace(SPACED_TIME, (token, time?: string) => (time === undefined ? token : quote(time)));
+  isOnlyQuery = withTimes !== text;
+  const query = withTimes.replace(TOKEN, (token, ...rest) => translated(token, rest.at(-1))).trim();
   return { query, fields, hasSingleEquals, isOnlyQuery, hasCondition };
 }
 
@@ -90,16 +97,21 @@ export function escapeName(name: string): string {
 function equality(field: string, operand: string, isNegated = false): string {
   if (operand === 'null' || operand === 'undefined') return isNegated ? `_exists_:${field}` : `(NOT _exists_:${field})`;
   const whole = LOCATION.test(field) || field.endsWith('.keyword') ? field : `${field}.keyword`;
-  const clause = `${whole}:${quote(isQuoted(operand) ? unquote(operand) : operand)}`;
+  const clause = `${whole}:${isQuoted(operand) ? requote(operand) : quote(operand)}`;
   return isNegated ? `(NOT ${clause})` : clause;
 }
 
 const isQuoted = (text: string): boolean => /^["']/.test(text);
 const quote = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
-/** Unescapes a string literal of JSON or JavaScript. */
-function unquote(literal: string): string {
-  return literal.slice(1, -1).replace(/\\(?:u[\da-fA-F]{4}|.)/g, (sequence) => {
+/** In double quotes, with the backslashes as they are: they may be escapes, or belong to a path. */
+const requote = (literal: string): string =>
+  `"${literal.slice(1, -1).replace(/\\.|"/gs, (part) => (part === '"' ? '\\"' : part))}"`;
+const unquote = (literal: string): string => unescapeJson(literal.slice(1, -1));
+
+/** Reads the escapes of JSON or JavaScript. */
+export function unescapeJson(text: string): string {
+  return text.replace(/\\(?:u[\da-fA-F]{4}|.)/g, (sequence) => {
     return /^\\(?:u....|[bfnrt])$/.test(sequence) ? (JSON.parse(`"${sequence}"`) as string) : sequence.slice(1);
   });
 }

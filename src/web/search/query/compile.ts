@@ -5,8 +5,8 @@ import { SearchError } from '../request/search-error.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { boosted, type Clause, everything, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf, boolClause } from './combine.ts';
-import { translate } from './comparisons.ts';
-import type { QueryContext } from './context.ts';
+import { consoleQuery } from './console-query.ts';
+import type { QueryContext, TypedQuery } from './context.ts';
 import { givenScores } from './given-scores.ts';
 import { type Compile, type Compiler, tooLarge } from './query-options.ts';
 import { TEXT_QUERIES } from './text-queries.ts';
@@ -36,10 +36,20 @@ export function compileWithHints(
     return compileQuery(query, context);
   } catch (error) {
     const last = context.typed.findLast(({ syntax }) => syntax === 'chronik');
-    const hint = last && hintFor(last.text, 'q');
-    if (hint === undefined || !(error instanceof SearchError)) throw error;
-    throw new SearchError(`${error.message}. ${sentenceOf(hint)}`, error.type, error.statusCode);
+    throw last !== undefined && error instanceof SearchError ? withHint(error, last.text) : error;
   }
+}
+
+function withHint(error: SearchError, text: string): SearchError {
+  const hint = hintFor(text, 'q');
+  return hint === undefined
+    ? error
+    : new SearchError(`${error.message}. ${sentenceOf(hint)}`, error.type, error.statusCode);
+}
+
+/** For a search without matches: throws SearchError if one of its texts is no query. */
+export function assertReadable(typed: readonly TypedQuery[]): void {
+  for (const { text, problem } of typed) if (problem !== undefined) throw withHint(problem, text);
 }
 
 class QueryCompiler implements Compiler {
@@ -81,12 +91,8 @@ class QueryCompiler implements Compiler {
   }
 
   filters(queries: unknown): readonly Clause[] {
-    return this.within({ scoring: undefined }, queries);
-  }
-
-  within(changes: Partial<QueryContext>, queries: unknown): readonly Clause[] {
     const { context } = this;
-    this.context = { ...context, ...changes };
+    this.context = { ...context, scoring: undefined };
     const clauses = this.list(queries);
     this.context = context;
     return clauses;
@@ -125,21 +131,10 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     if (text === undefined) throw options.wrong('query', 'a text');
     if (text.length > TRANSLATED_MAX) throw tooLarge(`a query may have ${TRANSLATED_MAX} characters`);
     const { context } = compiler;
-    context.typed?.push({ text, syntax: 'chronik' });
+    const typed: TypedQuery = { text: compiler.counted(text), syntax: 'chronik' };
+    context.typed?.push(typed);
     const recordDates = dateStyle(context.nowMs, undefined, options.string('time_zone'));
-    const { query } = translate(text);
-    // Words may match in different fields, and a word with punctuation, such as order-42, is a phrase.
-    const clause = { query_string: { query, default_operator: 'and', auto_generate_phrase_queries: true } };
-    // With scores, `.keyword` of a pattern for fields leaves out numbers and long texts. A filter has no scores.
-    const needsFilter = compiler.context.scoring !== undefined && query !== text.trim();
-    return compiler.finish(
-      options,
-      () =>
-        compiler.within(
-          { recordDates, isConsole: true },
-          needsFilter ? { bool: { filter: clause, should: clause } } : clause,
-        )[0]!,
-    );
+    return compiler.finish(options, () => consoleQuery(typed, { ...context, recordDates, isConsole: true }));
   },
   bool: (value, compiler) => {
     const options = new Options(value, 'bool');

@@ -1,5 +1,6 @@
 import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
+import type { SearchError } from '../request/search-error.ts';
 import type { Scoring } from '../score/bm25.ts';
 import type { Analyzer } from '../text/analyzer.ts';
 import type { DateStyle } from '../time/date-style.ts';
@@ -9,6 +10,8 @@ import type { Clause } from './clause.ts';
 export interface TypedQuery {
   readonly text: string;
   readonly syntax: 'chronik' | 'lucene';
+  /** Why the text is no query. It is then searched as it is, and this is the answer if no record has it. */
+  problem?: SearchError;
 }
 
 export interface QueryContext {

@@ -5,6 +5,7 @@ import { isStopWord, otherStems, stemOf } from '../text/english.ts';
 import { type Clause, leafClause } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { and, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+import { regexpTest } from './regexp.ts';
 
 /** Case handling of a pattern: exact, ignored, or lower-cased for words but exact for whole values. */
 export type Casing = 'exact' | 'any' | 'words';
@@ -52,7 +53,7 @@ export function prefixClause(
   const [whole, start] = [fold(prefix), casing === 'exact' ? prefix : analyzer.normalized(prefix)];
   const words = analyzer.tokens(prefix);
   const withValues = isNamed(field) && /^-?\d|^-?$/.test(prefix);
-  const inText = analyzer.hasStems ? stemsPrefilter(field, words) : wordsPrefilter(field.name, words, true);
+  const inText = startPrefilter(field, prefix, analyzer);
   const inValues = [VALUE_MARK, DATE_MARK].map((mark) => wordsPrefilter(field.name, [mark], true));
   const isExact = !field.isKeyword && words[0] === start && words.length === 1 && /^[a-z0-9]+$/.test(start);
   const prefilter = withValues ? maybe(or([inText, ...inValues])) : isExact ? inText : maybe(inText);
@@ -62,6 +63,12 @@ export function prefixClause(
     analyzer,
     field.isContent ? prefilter : UNKNOWN,
   );
+}
+
+/** The words of texts that have this one, whose last word may go on. */
+export function startPrefilter(field: Field, text: string, analyzer: Analyzer): Prefilter {
+  const words = analyzer.tokens(text);
+  return analyzer.hasStems ? stemsPrefilter(field, words) : wordsPrefilter(field.name, words, true);
 }
 
 /** A value that begins with `runn` can have the stem `run`. */
@@ -85,6 +92,20 @@ export function wildcardClause(
     : pattern.toLowerCase();
   const isWord = wildcardTest(casing === 'exact' ? pattern : lower, false);
   const isWhole = wildcardTest(pattern, casing === 'any');
+  return patternClause(field, { isWhole, isWord, withValues: isNamed(field) }, analyzer, UNKNOWN);
+}
+
+/** Matches whole values, and words. `operators`: see `operatorsOf`. Throws SearchError. */
+export function regexpClause(
+  field: Field,
+  pattern: string,
+  { analyzer }: QueryContext,
+  casing: Casing,
+  operators?: string,
+): Clause {
+  const lower = pattern.replace(/\\.|[^\\]+/gsu, (part) => (part.startsWith('\\') ? part : part.toLowerCase()));
+  const isWhole = regexpTest(pattern, casing === 'any', operators);
+  const isWord = casing === 'words' ? regexpTest(lower, false, operators) : isWhole;
   return patternClause(field, { isWhole, isWord, withValues: isNamed(field) }, analyzer, UNKNOWN);
 }
 

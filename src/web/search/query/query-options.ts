@@ -12,8 +12,6 @@ export interface Compiler {
   list(queries: unknown): readonly Clause[];
   /** Like `list`, without scoring. */
   filters(queries: unknown): readonly Clause[];
-  /** Like `list`, in a changed context. */
-  within(changes: Partial<QueryContext>, queries: unknown): readonly Clause[];
   /** Reads the options that every query has, and refuses those that are left. */
   finish(options: Options, make: () => Clause): Clause;
 }
@@ -28,6 +26,11 @@ export function tooLarge(message: string): SearchError {
 export function fieldOptions(value: unknown, query: string, main: string): readonly [field: string, options: Options] {
   const [field, given] = onlyEntry(value, query);
   return [field, new Options(isObject(given) ? given : { [main]: given }, query)];
+}
+
+/** The number of positions by which the words of a phrase may be moved. */
+export function slopIn(options: Options, name = 'slop'): number {
+  return options.integer(name, 0, 2 ** 31 - 1) ?? 0;
 }
 
 export function textIn(options: Options, name: string): string {

@@ -1,12 +1,15 @@
+import { parseNetwork } from '../document/addresses.ts';
 import { SearchError } from '../request/search-error.ts';
 import { boosted, type Clause, everything, NOTHING } from './clause.ts';
-import { boolClause } from './combine.ts';
+import { bestOf, boolClause } from './combine.ts';
+import { NAME } from './comparisons.ts';
 import { datesFor } from './context.ts';
 import { type MatchType, multiMatch } from './multi-match.ts';
-import { wildcardClause } from './patterns.ts';
+import { regexpClause } from './patterns.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
 import { inFields } from './several-fields.ts';
-import { DEPTH_MAX, type TypedOptions, typedPrefix, typedSimilar, unescaped } from './typed-text.ts';
+import { DEPTH_MAX, readingsOf, type TypedOptions, typedPattern, typedSimilar, unescaped } from './typed-text.ts';
+import { orElse } from './verbatim.ts';
 import { existsClause } from './whole-values.ts';
 
 export interface QueryStringOptions extends TypedOptions {
@@ -14,6 +17,12 @@ export interface QueryStringOptions extends TypedOptions {
   readonly allowsLeadingWildcard: boolean;
   /** Splits the query at whitespace. A term with several words, such as `order-42`, is searched as a phrase. */
   readonly makesPhrases: boolean;
+  /** That of phrases without `~`. */
+  readonly slop?: number;
+  /** The query has named the field. */
+  readonly isNamed?: boolean;
+  /** For the console's syntax: matches records that have a term such as `Main.java:12` as text. */
+  readonly asText?: (term: string) => Clause;
 }
 
 const CLAUSES_MAX = 1_024;
@@ -23,13 +32,25 @@ const OPERATOR = /(?:AND|OR|&&|\|\|)(?=[\s()"]|$)/suy;
 const SIGN = /NOT(?=[\s("]|$)|[!+-](?=\S)/suy;
 /** A word that is not an operator, and is not followed by an operator or modifier that applies to it. */
 const PLAIN_WORD =
-  /(?![+<>/-]|(?:AND|OR|NOT|&&|\|\|)(?:[\s()"]|$))(?:\\.|[^\s()[\]{}":^~!*?\\])+(?=[\s()"!]|$)(?!\s*(?:[:^~]|(?:AND|OR|&&|\|\||\*)(?:[\s()"]|$)))/suy;
+  /(?![+/-]|(?:AND|OR|NOT|&&|\|\|)(?:[\s()"]|$))(?:\\.|[^\s()[\]{}":^~!*?\\])+(?=[\s()"!]|$)(?!\s*(?:[:^~]|(?:AND|OR|&&|\|\||\*)(?:[\s()"]|$)))/suy;
 const QUOTED = /"((?:\\.|[^"\\])*)"/suy;
 const RANGE = /([[{])\s*("[^"]*"|\S+)\s+TO\s+("[^"]*"|[^\s\]}]+)\s*([\]}])/suy;
 const COMPARISON = /(>=|<=|>|<)\s*("[^"]*"|[^\s()^]+)/suy;
 /** The fuzzy suffix of a word: `~`, optionally with a number of edits. */
 const SIMILAR = /~([012](?![\w.]))?(?![\w.])/suy;
 const BOOST = /\^(\d+(?:\.\d+)?)/suy;
+
+const SLOP = /~(\d*)(?:\.\d+)?/suy;
+const REGEXP = /\/((?:\\.|[^/\\])*)\/(?=[\s)^]|$)/suy;
+
+// In the console's syntax, signs within a term are a part of it, as they are of a URL, a path or an address.
+const CONSOLE = {
+  word: /(?:\\.|[^\s()"])+?(?=(?:~\d*)?(?:\^\d+(?:\.\d+)?)?(?:[\s()"]|$))/suy,
+  field: new RegExp(String.raw`((?:\*\.?|\\.|\d+\.)?(?:${NAME})?)(?<!\d\.|^|\s):(?!//|:|(?<=(?<![\w.])\w:)\\)`, 'suy'),
+  sign: /NOT(?=[\s("]|$)|[!+-](?![\s=>)+!-]|$)/suy,
+  /** A path such as `/health/` has none of these signs. */
+  regexp: /\/(?=[^/\s]*[.*+?|[{\\])((?:\\.|[^/\s\\])+)\/(?=[\s)^]|$)/suy,
+};
 
 type Role = 'must' | 'should' | 'mustNot';
 
@@ -72,7 +93,7 @@ class Parser {
       if (isFirst && operator !== undefined) throw this.#wrong(`nothing before ${operator}`);
       const isAnd = operator === 'AND' || operator === '&&';
       const isOr = operator === 'OR' || operator === '||';
-      const sign = this.#take(SIGN)?.[0];
+      const sign = this.#take(options.context.isConsole ? CONSOLE.sign : SIGN)?.[0];
       const several = operator === undefined && sign === undefined ? this.#plainWords(options) : undefined;
       const clauses = (several ?? [this.#clause(options)]).filter((clause) => clause !== undefined);
       const before = found.at(-1);
@@ -95,10 +116,14 @@ class Parser {
 
   /** Words without operators between them are one text, as in `match`. Undefined if there are not at least two. */
   #plainWords(options: QueryStringOptions): readonly (Clause | undefined)[] | undefined {
-    if (options.makesPhrases) return undefined;
+    if (options.makesPhrases || this.#isComparison(options)) return undefined;
     const from = this.#at;
     const pieces: string[] = [];
-    for (let word = this.#take(PLAIN_WORD); word !== undefined; word = this.#take(PLAIN_WORD))
+    for (
+      let word = this.#take(PLAIN_WORD);
+      word !== undefined;
+      word = this.#isComparison(options) ? undefined : this.#take(PLAIN_WORD)
+    )
       pieces.push(unescaped(word[0]));
     if (pieces.length < 2) {
       this.#at = from;
@@ -123,19 +148,28 @@ class Parser {
     return boost === undefined || clause === undefined ? clause : boosted(clause, Number(boost[1]));
   }
 
-  #unboosted(options: QueryStringOptions): Clause | undefined {
+  /** `isValue`: it directly follows the name of a field. */
+  #unboosted(options: QueryStringOptions, isValue = false): Clause | undefined {
+    const { context } = options;
     if (this.#take(/\(/suy) !== undefined) {
       const clause = this.#list(options);
       if (this.#take(/\)/suy, false) === undefined) throw this.#wrong('a bracket that is not closed');
       return clause;
     }
     const quoted = this.#take(QUOTED, false);
-    if (quoted !== undefined) return multiMatch(options, 'phrase', unescaped(quoted[1]!), {});
-    const limits = this.#limits();
+    if (quoted !== undefined) return this.#phrase(quoted[1]!, options);
+    const limits = this.#limits(options);
     if (limits !== undefined)
-      return inFields(options, (field) => rangeClause(field, { ...limits, dates: datesFor(field, options.context) }));
+      return inFields(options, (field) =>
+        rangeClause(field, { ...limits, dates: datesFor(field, context), hasExactTimes: context.isConsole }),
+      );
+    const regexp = this.#take(context.isConsole ? CONSOLE.regexp : REGEXP, false)?.[1];
+    if (regexp !== undefined) return inFields(options, (field) => regexpClause(field, regexp, context, 'words'));
     if (this.#take(/!(?=\s)/suy, false) !== undefined) return undefined;
-    const word = this.#take(WORD, false)?.[0];
+    const from = this.#at;
+    const name = context.isConsole && !isValue ? this.#consoleField() : undefined;
+    if (name !== undefined) return this.#orAsText(this.#value(name, options), from, name, options);
+    const word = this.#take(context.isConsole ? CONSOLE.word : WORD, false)?.[0];
     if (word === undefined || (/^(?:AND|OR|NOT)$/.test(word) && !/[:~]/.test(this.#text[this.#at] ?? '')))
       throw this.#wrong(
         `${word ?? this.#text[this.#at] ?? 'nothing'} where a word should be; put it in quotes to look for it`,
@@ -143,47 +177,102 @@ class Parser {
     const similar = this.#take(SIMILAR, false);
     if (similar !== undefined)
       return typedSimilar(options, unescaped(word), similar[1] === undefined ? undefined : Number(similar[1]));
+    if (context.isConsole) return this.#consoleWord(word, options);
     // The colon belongs to a URL or a time, not to a field name.
     const more =
       /^\d/.test(word) || this.#text.startsWith('://', this.#at) ? this.#take(/:[^\s)]*/suy, false) : undefined;
     if (more !== undefined) return this.#word(word + more[0], { ...options, makesPhrases: true });
-    if (this.#take(/:/suy) === undefined) return this.#word(word, options);
+    return this.#take(/:/suy) === undefined ? this.#word(word, options) : this.#value(word, options);
+  }
+
+  #value(word: string, options: QueryStringOptions): Clause | undefined {
     this.#space();
     if (this.#at >= this.#text.length) throw this.#wrong(`nothing after ${word}:`);
     if (++this.#depth > DEPTH_MAX) throw this.#wrong(`more than ${DEPTH_MAX} fields within each other`);
-    const clause = this.#unboosted({
-      ...options,
-      fields: [{ field: options.context.fields.find(unescaped(word)), boost: 1 }],
-    });
+    const fields = [{ field: options.context.fields.find(unescaped(word)), boost: 1 }];
+    const clause = this.#unboosted({ ...options, fields, isNamed: true }, true);
     this.#depth--;
     return clause;
   }
 
-  #limits(): { readonly min?: RangeLimit | undefined; readonly max?: RangeLimit | undefined } | undefined {
+  /** Takes a name with its colon, unless they begin an address. */
+  #consoleField(): string | undefined {
+    const from = this.#at;
+    const word = this.#take(CONSOLE.word, false)?.[0] ?? '';
+    this.#at = from;
+    return parseNetwork(word) === undefined ? this.#take(CONSOLE.field, false)?.[1] : undefined;
+  }
+
+  #orAsText(
+    clause: Clause | undefined,
+    from: number,
+    name: string,
+    { asText, context }: QueryStringOptions,
+  ): Clause | undefined {
+    const term = this.#text.slice(from, this.#at);
+    const isOwn = !context.fields.find(name).isContent || /^_exists_$|^_?(?:key|value|headers)\./.test(name);
+    if (asText === undefined || isOwn || !/^[^\s"()*]+:[^\s"()*<>[{\\]+$/.test(term)) return clause;
+    return clause === undefined ? asText(term) : orElse(clause, asText(term));
+  }
+
+  #consoleWord(word: string, options: QueryStringOptions): Clause | undefined {
+    // Punctuation between words, such as an arrow, is nothing that a record must have.
+    const isSigns = !/[*]/.test(word) && options.context.analyzer.tokens(word).length === 0;
+    if (isSigns && options.isNamed !== true) return undefined;
+    const readings = readingsOf(word);
+    if (readings.length === 1) return this.#word(word, options);
+    // Each is escaped again, except for its wildcards.
+    return anyOf(readings.map((text) => this.#word(text.replaceAll('\\', '\\\\'), options)));
+  }
+
+  #phrase(written: string, options: QueryStringOptions): Clause | undefined {
+    const { isConsole = false } = options.context;
+    const isPrefix = isConsole && this.#take(/\*(?=[\s)]|$)/suy, false) !== undefined;
+    const moves = this.#take(SLOP, false)?.[1];
+    const slop = moves ? Number(moves) : options.slop;
+    const texts = isConsole ? readingsOf(written) : [unescaped(written)];
+    const phrases = texts.map((text) => multiMatch(options, isPrefix ? 'phrase_prefix' : 'phrase', text, { slop }));
+    // The star may also be within the quotes, except for a value that is compared as a whole.
+    const isOpen = isConsole && /[^\\\s]\*$/.test(written) && !options.fields[0]!.field.isKeyword;
+    return anyOf([
+      ...phrases,
+      ...(isOpen ? texts : []).map((text) => multiMatch(options, 'phrase_prefix', text.slice(0, -1), { slop })),
+    ]);
+  }
+
+  /** As in Elasticsearch, `>5` needs one field, so `total > 5` is words. */
+  #isComparison({ isNamed, fields, context }: QueryStringOptions): boolean {
+    this.#space();
+    const hasOneField = fields.length === 1 && !fields[0]!.field.name.includes('*') && context.isConsole !== true;
+    return (
+      (isNamed ? /^[<>]/ : /^[<>]=?[^\s=]/).test(this.#text.slice(this.#at, this.#at + 3)) && (isNamed || hasOneField)
+    );
+  }
+
+  #limits(
+    options: QueryStringOptions,
+  ): { readonly min?: RangeLimit | undefined; readonly max?: RangeLimit | undefined } | undefined {
     const range = this.#take(RANGE, false);
     if (range !== undefined) {
       const [, open, low = '*', high = '*', close] = range;
       return { min: limitOf(low, open === '['), max: limitOf(high, close === ']') };
     }
-    if (/[[{]/.test(this.#text[this.#at] ?? '')) throw this.#wrong('a range that is not of the form [10 TO 20]');
+    if (/[[{]/.test(this.#text[this.#at] ?? '') && (options.isNamed || !options.context.isConsole))
+      throw this.#wrong('a range that is not of the form [10 TO 20]');
+    if (!this.#isComparison(options)) return undefined;
     const [, operator, value = ''] = this.#take(COMPARISON, false) ?? [];
     if (operator === undefined) return undefined;
     return { [operator.startsWith('>') ? 'min' : 'max']: limitOf(value, operator.endsWith('=')) };
   }
 
   #word(word: string, options: QueryStringOptions): Clause | undefined {
-    if (/^\/.+\/$/.test(word))
-      throw new SearchError(
-        `[${word}] is a regular expression, which is not supported: use * and ?, or put it in quotes`,
-      );
     const signs = word.replace(/\\./gsu, '_');
     if (word === '*')
       return options.fields.some(({ field }) => field.name === '*') ? everything() : inFields(options, existsClause);
     if (!/[*?]/.test(signs) || namesFields(options)) return this.#match(unescaped(word), options);
-    if (/^[^*?]+\*$/.test(signs)) return typedPrefix(options, unescaped(word.slice(0, -1)), true);
     if (/^[*?]/.test(signs) && !options.allowsLeadingWildcard)
       throw this.#wrong('a word that begins with * or ?, although [allow_leading_wildcard] is false');
-    return inFields(options, (field) => wildcardClause(field, word, options.context, 'words'));
+    return typedPattern(options, word);
   }
 
   #match(text: string, options: QueryStringOptions): Clause | undefined {
@@ -210,6 +299,11 @@ class Parser {
       'query_shard_exception',
     );
   }
+}
+
+function anyOf(all: readonly (Clause | undefined)[]): Clause | undefined {
+  const clauses = all.filter((clause) => clause !== undefined);
+  return clauses.length === 0 ? undefined : bestOf(clauses);
 }
 
 /** After `_exists_:`, words are names of fields. */

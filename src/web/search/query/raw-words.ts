@@ -19,6 +19,10 @@ const ESCAPE = Buffer.from('\\u');
 const HIDDEN_ESCAPE = /\\u(?:00[3-7]|212a|0130)/i;
 /** Matches those letters and escapes in text with one character for each byte. */
 const HIDDEN = /\xe2\x84\xaa|\xc4\xb0|\\u(?:00[3-7]|212a|0130)/i;
+/** Matches a colour after a letter. The word can go on after it. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: it begins a colour
+const COLOURED = /[\w.](?:\x1b[[(]|\\u001b)/i;
+export const COLOUR_STARTS = ['\x1b[', '\\u001'].map((start) => Buffer.from(start));
 /** Matches any character beyond ASCII, and its escape: without its accent, it can be part of any word. */
 const ACCENTED = /[\xc2-\xef][\x80-\xbf]|\\u/;
 /** JSON numbers whose notation differs from their canonical form: 1e3, 0.0000001. */
@@ -82,12 +86,13 @@ function wordFilter(
   const canContain = (bytes: Buffer): boolean => {
     if (bytes.length <= SMALL_BYTES) {
       const text = bytes.toString('latin1');
-      return pattern.test(text) || HIDDEN.test(text) || (isNumber && HIDDEN_NUMBER.test(text));
+      return pattern.test(text) || HIDDEN.test(text) || COLOURED.test(text) || (isNumber && HIDDEN_NUMBER.test(text));
     }
     return (
       finds(pattern, bytes, longest.length) ||
       HIDDEN_LETTERS.some((letter) => bytes.includes(letter)) ||
       (bytes.includes(ESCAPE) && finds(HIDDEN_ESCAPE, bytes, 6)) ||
+      (COLOUR_STARTS.some((start) => bytes.includes(start)) && finds(COLOURED, bytes, 7)) ||
       (isNumber && finds(HIDDEN_NUMBER, bytes, 32))
     );
   };

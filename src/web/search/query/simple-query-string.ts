@@ -71,9 +71,9 @@ function closingBrackets(text: string): ReadonlyMap<number, number> {
 }
 
 function phrase([, text = '', slop]: RegExpExecArray, options: TypedOptions): Clause | undefined {
-  if (slop !== undefined && slop !== '0')
-    throw new SearchError('[simple_query_string] does not support ~ after a phrase');
-  return multiMatch({ ...options, tieBreaker: 0 }, 'phrase', unescaped(text), {});
+  return multiMatch({ ...options, tieBreaker: 0 }, 'phrase', unescaped(text), {
+    slop: Number(/^\d+$/.exec(slop ?? '') ?? 0),
+  });
 }
 
 function word([, written = '', edits]: RegExpExecArray, options: TypedOptions): Clause | undefined {

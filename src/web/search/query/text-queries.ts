@@ -2,7 +2,7 @@ import { isObject, listOf, Options } from '../request/json-object.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { type Clause, everything, NOTHING, withMinimum } from './clause.ts';
 import { matchTypeIn, multiMatch } from './multi-match.ts';
-import { type Compile, type Compiler, fieldOptions, textIn } from './query-options.ts';
+import { type Compile, type Compiler, fieldOptions, slopIn, textIn } from './query-options.ts';
 import { queryString } from './query-string.ts';
 import { parseFields } from './several-fields.ts';
 import { fuzzinessIn } from './similar.ts';
@@ -21,9 +21,9 @@ export const TEXT_QUERIES: Readonly<Record<string, Compile>> = {
     const fields = parseFields(options.any('fields'), compiler.context);
     const text = compiler.counted(textIn(options, 'query'), fields.length);
     const { type, tieBreaker } = matchTypeIn(options);
-    const own = wordOptions(options);
+    const own = { ...wordOptions(options), slop: slopIn(options) };
     const withoutWords = sharedOptions(options, compiler);
-    options.only('slop', 0);
+    if (type === 'bool_prefix') options.only('slop', 0);
     const choice = { fields, tieBreaker, context: compiler.context };
     return compiler.finish(options, () => multiMatch(choice, type, text, own) ?? withoutWords);
   },
@@ -38,11 +38,11 @@ export const TEXT_QUERIES: Readonly<Record<string, Compile>> = {
       context: { ...context, dates: dateStyle(context.nowMs, undefined, options.string('time_zone')) },
       allowsLeadingWildcard: options.boolean('allow_leading_wildcard') !== false,
       makesPhrases: options.boolean('auto_generate_phrase_queries') === true,
+      slop: slopIn(options, 'phrase_slop'),
     };
     const written = options.boolean('escape') === true ? text.replace(/[\\+!():^[\]"{}~*?|&/-]/g, '\\$&') : text;
-    options.only('phrase_slop', 0);
     if (context.analyzer.hasStems) options.only('enable_position_increments', true);
-    // These options concern regular expressions, which do not exist here, and stop words.
+    // These options concern automata that are not built here, and stop words.
     options.accept('max_determinized_states', 'enable_position_increments');
     return compiler.finish(options, () => withMinimum(queryString(written, own), minimum));
   },
@@ -77,9 +77,8 @@ function wordOptions(options: Options): TextOptions {
 }
 
 function phraseOptions(options: Options, isPrefix: boolean): TextOptions {
-  options.only('slop', 0);
   if (isPrefix) options.accept('max_expansions');
-  return { isPhrase: true, isPrefix };
+  return { isPhrase: true, isPrefix, slop: slopIn(options) };
 }
 
 /** Reads the common options, and returns the clause for a text without words. */

@@ -9,19 +9,33 @@ import type { QueryContext } from './context.ts';
 import { prefixClause } from './patterns.ts';
 import { and, maybe, type Prefilter, wordsPrefilter } from './prefilter.ts';
 import { type Fuzziness, similarClause } from './similar.ts';
+import { sloppyCount } from './sloppy-phrase.ts';
 import { typedClause, wholeClause } from './whole-values.ts';
 
-/** Matches consecutive words in one value of the field. With `isPrefix`, the last word is a prefix. */
+/**
+ * Matches consecutive words in one value of the field. With `isPrefix`, the last word is a prefix. With `slop`, words
+ * may be moved by that many positions.
+ */
 export function phraseClause(
   field: Field,
   words: readonly string[],
   { scoring, analyzer, isConsole = false }: QueryContext,
   isPrefix = false,
+  slop = 0,
 ): Clause {
   const last = words.length - 1;
   const isLast = (word: string): boolean => (isPrefix ? word.startsWith(words[last]!) : word === words[last]);
   const isGap = words.map((word) => !isConsole && isStopWord(word));
+  const isSloppy = slop > 0 && last > 0;
+  const fits = (word: string, at: number): boolean => (at === last ? isLast(word) : word === words[at] || isGap[at]!);
   const countIn = (found: readonly string[]): number => {
+    if (isSloppy) {
+      const positionsOf = (at: number): number[] => found.flatMap((word, position) => (fits(word, at) ? position : []));
+      return sloppyCount(
+        words.flatMap((_, at) => (isGap[at] && at < last ? [] : { at, positions: positionsOf(at) })),
+        slop,
+      );
+    }
     let count = 0;
     for (let at = 0; at + last < found.length; at++) {
       let index = 0;
@@ -30,12 +44,15 @@ export function phraseClause(
     }
     return count;
   };
-  const prefilter = isGap.includes(true)
-    ? gapsPrefilter(field, words, isPrefix)
-    : wordsPrefilter(field.name, words, isPrefix);
-  const fits = (word: string, at: number): boolean => (at === last ? isLast(word) : word === words[at] || isGap[at]!);
+  const prefilter =
+    isSloppy || isGap.includes(true)
+      ? gapsPrefilter(field, words, isPrefix)
+      : wordsPrefilter(field.name, words, isPrefix);
+  const isMarked = (word: string): boolean => isLast(word) || (words.includes(word) && !isStopWord(word));
   const marks = [
-    last === 0 ? { field, isMarked: isLast } : { field, isMarked: () => false, phrase: { length: words.length, fits } },
+    last === 0 || isSloppy
+      ? { field, isMarked }
+      : { field, isMarked: () => false, phrase: { length: words.length, fits } },
   ];
   const plain = leafClause(field, { matches: (leaf) => countIn(wordsOfLeaf(leaf, analyzer)) > 0 }, prefilter, marks);
   if (scoring === undefined) return plain;
@@ -91,6 +108,7 @@ export interface TextOptions {
   readonly fuzziness?: Fuzziness | undefined;
   /** The words must follow each other. */
   readonly isPhrase?: boolean;
+  readonly slop?: number | undefined;
   /** The last word is a prefix. */
   readonly isPrefix?: boolean;
   /** The text is a piece of a longer one, and no number, date or boolean. */
@@ -124,7 +142,9 @@ export function textClause(
       : similarClause(field, word, fuzziness, context);
   };
   const inText =
-    isPhrase || isNetwork ? phraseClause(field, words, context, isPrefix) : listClause(words.map(wordClause), isAnd);
+    isPhrase || isNetwork
+      ? phraseClause(field, words, context, isPrefix, options.slop)
+      : listClause(words.map(wordClause), isAnd);
   const typed = isPrefix || options.hasOnlyWords === true ? NOTHING : typedClause(field, [text], context);
   if (typed === NOTHING) return withMinimum(inText, minimum);
   const either = (each: string | undefined): Clause => bestOf([withMinimum(inText, each), typed]);

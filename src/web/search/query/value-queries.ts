@@ -1,9 +1,10 @@
 import { isObject, listOf, Options, onlyEntry } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { dateStyleIn } from '../time/date-style.ts';
-import { type Casing, prefixClause, wildcardClause } from './patterns.ts';
+import { type Casing, prefixClause, regexpClause, wildcardClause } from './patterns.ts';
 import { type Compile, fieldOptions, textIn, tooLarge } from './query-options.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
+import { operatorsOf } from './regexp.ts';
 import { fuzzinessIn, similarClause } from './similar.ts';
 import { termClause, termsClause } from './terms.ts';
 import { existsClause, idsClause } from './whole-values.ts';
@@ -64,6 +65,17 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     const casing = casingIn(options);
     return compiler.finish(options, () =>
       wildcardClause(compiler.context.fields.need(name), pattern, compiler.context, casing),
+    );
+  },
+  regexp: (value, compiler) => {
+    const [name, options] = fieldOptions(value, 'regexp', 'value');
+    const pattern = compiler.counted(textIn(options, 'value'));
+    const casing = casingIn(options);
+    const operators = operatorsOf(options.string('flags'), options.number('flags_value'));
+    // No automaton is built in advance, so none can be too large.
+    options.accept('max_determinized_states');
+    return compiler.finish(options, () =>
+      regexpClause(compiler.context.fields.need(name), pattern, compiler.context, casing, operators),
     );
   },
   range: (value, compiler) => {

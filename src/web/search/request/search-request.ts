@@ -38,6 +38,8 @@ export interface SearchRequest {
   readonly needed: readonly Field[];
   /** Their names as the request writes them. */
   readonly asked: ReadonlySet<string>;
+  /** See RequestFields. */
+  readonly mayReadAll: boolean;
   /** The statistics that `clause` needs for scoring. */
   readonly wanted: Wanted;
   /** The queries that have a `_name`. */
@@ -138,6 +140,7 @@ export function compileRequest(
     analyzer,
     needed: names.needed,
     asked: names.asked,
+    mayReadAll: names.mayReadAll,
     wanted,
     named,
     typed,

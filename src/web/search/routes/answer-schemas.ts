@@ -125,6 +125,14 @@ export const ANSWERS = {
       ),
     }),
   ),
+  resolved: answers(
+    'The topics. There are no aliases or data streams.',
+    object({
+      indices: listOf(object({ name: text, attributes: listOf(text) })),
+      aliases: listOf(text),
+      data_streams: listOf(text),
+    }),
+  ),
   indices: answers('With format=json, a row for each topic; otherwise a table as text.', listOf(byName(text))),
   health: answers(
     'The state of the partitions.',

@@ -12,6 +12,7 @@ import { arranged, CAT_PARAMETERS, tableText } from './cat-table.ts';
 import { sendJson } from './elastic.ts';
 import { healthOf } from './health-routes.ts';
 import { invalidIndexName } from './refused-routes.ts';
+import { choiceIn } from './search-parameters.ts';
 
 const TAGS = ['Search'];
 const CREATE_TIMEOUT_MS = 30_000;
@@ -54,6 +55,8 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
     ({ params, query }, reply) => list(params.topic, query, reply),
   );
 
+  resolveRoute(app);
+
   app.head<{ Params: { topic: string } }>(
     '/:topic',
     {
@@ -95,6 +98,21 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
         'topics are not deleted here: use the console or `chronik topic delete`',
         'illegal_argument_exception',
       );
+    },
+  );
+}
+
+function resolveRoute(app: FastifyInstance): void {
+  app.get<{ Params: { topic: string }; Querystring: Record<string, string> }>(
+    '/_resolve/index/:topic',
+    {
+      schema: { tags: TAGS, summary: 'The topics that names and patterns stand for', response: ANSWERS.resolved },
+      config: { parameters: ['expand_wildcards', 'ignore_unavailable', 'allow_no_indices'] },
+    },
+    async ({ params, query, services: { kafka } }) => {
+      const topics = await chosenTopics(kafka, params.topic, { ...choiceIn(query), ignoresUnavailable: true });
+      const names = topics.map(({ name }) => name!).sort();
+      return { indices: names.map((name) => ({ name, attributes: ['open'] })), aliases: [], data_streams: [] };
     },
   );
 }

@@ -43,7 +43,8 @@ export function fieldRoutes(app: FastifyInstance, engine: SearchEngine): void {
       summary: `Fields of ${prefix === '' ? 'all ' : ''}topics, from their newest records`,
     };
     const config = { parameters: ['master_timeout', 'local'] };
-    app.get(`${prefix}/_mapping`, { schema: { ...about, response: ANSWERS.mapping }, config }, mapping);
+    for (const name of ['_mapping', '_mappings'])
+      app.get(`${prefix}/${name}`, { schema: { ...about, response: ANSWERS.mapping }, config }, mapping);
     app.route({
       method: ['GET', 'POST'],
       url: `${prefix}/_field_caps`,

@@ -1,5 +1,6 @@
 import folder from 'fold-to-ascii';
 import type { AnalyzerName } from '../../../config/index.ts';
+import { colouredPositions, withoutColours } from './colours.ts';
 import { stemOf } from './english.ts';
 import { folded, type WordSpan, wordSpans, wordsOf } from './words.ts';
 
@@ -35,9 +36,10 @@ export class Analyzer {
   }
 
   spans(text: string): readonly WordSpan[] {
-    return wordSpans(this.#split(text)).map((span) => {
-      const token = this.foldsAccents ? withoutAccents(span.word) : span.word;
-      return { ...span, word: this.hasStems ? stemOf(token) : token };
+    const positionOf = colouredPositions(text);
+    return wordSpans(this.#split(text)).map(({ word, from, to }) => {
+      const token = this.foldsAccents ? withoutAccents(word) : word;
+      return { word: this.hasStems ? stemOf(token) : token, from: positionOf(from), to: positionOf(to - 1) + 1 };
     });
   }
 
@@ -46,14 +48,15 @@ export class Analyzer {
     return this.foldsAccents ? withoutAccents(folded(text)) : folded(text);
   }
 
-  /** Whether the text has signs at which only this analyzer splits. */
+  /** Whether the text has colours, or signs at which only this analyzer splits. */
   splits(text: string): boolean {
     return this.#split(text) !== text;
   }
 
-  /** Keeps the positions of the words. */
+  /** Keeps the positions that the words have without colours. */
   #split(text: string): string {
-    return this.#splitsNames ? text.replace(JOINTS, ' ') : text;
+    const shown = withoutColours(text);
+    return this.#splitsNames ? shown.replace(JOINTS, ' ') : shown;
   }
 }
 

@@ -4,6 +4,7 @@ import { vectorOf } from './record-content.ts';
 
 const TIMEOUT_MS = 120_000;
 const REASON_LENGTH_MAX = 300;
+const RETRY_AFTER_MS_MAX = 3_600_000;
 
 export interface ServiceAddress {
   /** Null until an operator sets it. */
@@ -14,6 +15,8 @@ export interface ServiceAddress {
 /** The service cannot make vectors now. `status` is that of its answer, if it has given one. */
 export class ServiceError extends Error {
   readonly status: number;
+  /** How long the service has asked to be left alone. */
+  retryAfterMs = 0;
 
   constructor(message: string, status = 0) {
     super(message);
@@ -93,8 +96,10 @@ export class EmbeddingService {
     if (response.ok) return text;
     const reason = reasonOf(messageIn(text));
     const error = new ServiceError(`the embedding service answers ${response.status}: ${reason}`, response.status);
-    if (error.blamesInput && /\btokens\b/.test(reason))
-      error.message += '; a lower vector.text.max.chars shortens texts';
+    // Seconds, or a date.
+    const after = response.headers.get('retry-after') ?? '0';
+    const waitMs = /^[\d.]+$/.test(after) ? 1_000 * Number(after) : Date.parse(after) - Date.now();
+    error.retryAfterMs = Math.min(waitMs || 0, RETRY_AFTER_MS_MAX);
     throw error;
   }
 }

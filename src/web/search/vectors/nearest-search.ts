@@ -4,10 +4,10 @@ import { counted } from '../../../base/index.ts';
 import { memoryPlan, type VectorMetric } from '../../../config/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { VectorTopic, WebServices } from '../../api/index.ts';
-import { type Gap, gapWarnings, resolveRange, topicSource } from '../../scan/index.ts';
+import { type Gap, gapError, gapWarnings, resolveRange, topicSource } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import { findField } from '../document/field.ts';
-import type { RunningSearch } from '../engine/running-search.ts';
+import type { Failure, RunningSearch } from '../engine/running-search.ts';
 import { chosenTopics, type TopicChoice } from '../engine/topics.ts';
 import { sharedIndexes } from '../index/search-indexes.ts';
 import { SearchError } from '../request/search-error.ts';
@@ -52,6 +52,8 @@ export interface NearestScope {
 export class NearestSearch {
   /** What the results lack. */
   readonly warnings = new Set<string>();
+  /** Each also has a warning. The partition is -1 if it is unknown. */
+  readonly failures: Failure[] = [];
   readonly hints = new Set<string>();
   /** Of all topics that were searched. */
   vectorCount = 0;
@@ -87,6 +89,7 @@ export class NearestSearch {
     this.#scope.signal.throwIfAborted();
     if (running.isTimedOut) throw tooSlow();
     for (const warning of [...running.warnings(), ...running.advice.warnings]) this.warnings.add(warning);
+    this.failures.push(...running.failures);
     for (const hint of running.advice.hints ?? []) this.hints.add(hint);
     return running.findings();
   }
@@ -132,8 +135,12 @@ export class NearestSearch {
         `[knn] finds no vector in ${topic} to compare: ${found.failure}`,
         'illegal_argument_exception',
       );
-    for (const warning of [...gapWarnings(topic, gaps), ...warningsOf(found, task, store.errorOf(own))])
-      this.warnings.add(warning);
+    const lacks = warningsOf(found, task, store.errorOf(own));
+    for (const warning of [...gapWarnings(topic, gaps), ...lacks]) this.warnings.add(warning);
+    for (const gap of gaps) this.failures.push({ topic, partition: gap.partition, error: gapError(topic, [gap]) });
+    // Vectors always follow their records a little later, which is no failure while they advance.
+    if (found.failedRecords > 0 || (found.lagRecords > 0 && store.errorOf(own) !== null))
+      this.failures.push({ topic, partition: -1, error: new Error(lacks.join('; ')) });
     if (!isStored && found.scannedRecords >= MANY_RECORDS)
       this.hints.add(
         `${topic} had to be scanned. Its vectors are indexed with vector.enabled, vector.provider=field, vector.field and vector.dimensions`,

@@ -2,6 +2,7 @@ import { backoffMs } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import { epochAt, restOf } from '../../columns/index.ts';
 import { type LogSource, logRecords } from '../index/log-records.ts';
+import { ServiceError } from './embedding-service.ts';
 import { covering, type NamedFile } from './file-names.ts';
 import { newVectors, type Recipe } from './new-vectors.ts';
 import type { TextBatches } from './text-batches.ts';
@@ -52,7 +53,8 @@ export class PartitionMaker {
       return hasAdvanced;
     } catch (error) {
       this.error = error as Error;
-      this.readyMs = performance.now() + backoffMs(++this.#failures, PAUSE_MS, PAUSE_MS_MAX);
+      const askedMs = error instanceof ServiceError ? error.retryAfterMs : 0;
+      this.readyMs = performance.now() + Math.max(askedMs, backoffMs(++this.#failures, PAUSE_MS, PAUSE_MS_MAX));
       return false;
     }
   }

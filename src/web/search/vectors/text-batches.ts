@@ -10,6 +10,8 @@ const PROBE = 'test';
 /** A text is refused when it has failed this often right after a probe has passed; once, if the status blames it. */
 const STRIKES_MAX = 3;
 const TOO_MANY_REQUESTS = 429;
+/** Services count tokens, whose number only they know. So a refused text is shortened, down to this length. */
+const SHORTENED_LENGTH_MIN = 200;
 
 /** Sends the texts of one partition. It keeps its state through an outage, after which the same texts come again. */
 export class TextBatches {
@@ -17,6 +19,8 @@ export class TextBatches {
   #size = BATCH_TEXTS;
   #needsProbe = false;
   #strikes = 0;
+  /** That of the next text, after it was refused. */
+  #lengthMax: number | undefined;
 
   constructor(service: Pick<EmbeddingService, 'embed'>) {
     this.#service = service;
@@ -28,7 +32,10 @@ export class TextBatches {
     for (let at = 0; at < texts.length; ) {
       const isProbed = this.#needsProbe;
       if (isProbed) await this.#service.embed([PROBE], length);
-      const batch = texts.slice(at, at + this.#size);
+      const batch =
+        this.#lengthMax === undefined
+          ? texts.slice(at, at + this.#size)
+          : [texts[at]!.slice(0, this.#lengthMax).toWellFormed()];
       let results: readonly (Float32Array | Failure)[];
       try {
         const vectors = await this.#service.embed(batch, length);
@@ -37,11 +44,15 @@ export class TextBatches {
       } catch (error) {
         if (!(error instanceof ServiceError)) throw error;
         [this.#size, this.#needsProbe] = [Math.ceil(batch.length / 2), true];
-        if (error.status === TOO_MANY_REQUESTS) throw error;
+        if (error.status === TOO_MANY_REQUESTS || error.retryAfterMs > 0) throw error;
         if (batch.length > 1 || !isProbed || (++this.#strikes < STRIKES_MAX && !error.blamesInput)) continue;
+        if (error.blamesInput && batch[0]!.length > SHORTENED_LENGTH_MIN) {
+          this.#lengthMax = Math.floor(0.7 * batch[0]!.length);
+          continue;
+        }
         results = [{ failure: error.message }];
       }
-      this.#strikes = 0;
+      [this.#strikes, this.#lengthMax] = [0, undefined];
       at += batch.length;
       yield* results;
     }

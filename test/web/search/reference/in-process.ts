@@ -1,6 +1,6 @@
 import { parseJson, toJson } from '../../../../src/decoding/index.ts';
 import { buildBatch, readRecords } from '../../../../src/protocol/index.ts';
-import { type Findings, mergeFindings } from '../../../../src/web/search/collect/collector.ts';
+import { Collector, type Findings, mergeFindings } from '../../../../src/web/search/collect/collector.ts';
 import { answerOf } from '../../../../src/web/search/engine/answer.ts';
 import type { RunningSearch } from '../../../../src/web/search/engine/running-search.ts';
 import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
@@ -38,6 +38,11 @@ export async function searcherOf(
     const request = compileRequest(body, 0, { analyzer });
     const statistics: Statistics = new Map();
     if (!request.wanted.isEmpty) for (const document of documents) request.wanted.count(statistics, document);
+    for (const each of request.aggregations.allValues) {
+      const all = new Collector(compileRequest({ size: 0, aggs: { all: { terms: each.terms } } }, 0));
+      for (const document of documents) all.add(document);
+      [each.found] = all.findings().aggregations;
+    }
     const task = { topic: TOPIC, body: toJson(body), nowMs: 0, analyzer, statistics };
     const answer = (findings: Findings, isComplete: boolean): Json => {
       const search = {

@@ -1,10 +1,12 @@
 // Asks OpenSearch the generated searches and stores its answers. compat/web/record-opensearch.sh starts it and runs this.
+
 import { writeFileSync } from 'node:fs';
 import { brotliCompressSync } from 'node:zlib';
 import type { AnalyzerName } from '../../../../src/config/index.ts';
 import { parseJson, toJson } from '../../../../src/decoding/index.ts';
 import { Dice } from '../support/random-documents.ts';
 import { randomValue } from './documents.ts';
+import { extraSearch } from './extras.ts';
 import { prose } from './prose.ts';
 import { randomQuery } from './queries.ts';
 import {
@@ -13,6 +15,7 @@ import {
   type Json,
   RECORDED,
   RECORDED_ANALYZERS,
+  RECORDED_EXTRAS,
   type RecordedSearch,
   TOPIC,
   timestampAt,
@@ -38,8 +41,8 @@ const ANALYZERS: readonly (readonly [AnalyzerName, object])[] = [
   ['standard_folded', custom(['lowercase', 'asciifolding'])],
 ];
 
-const [address, firstSeed = '1'] = process.argv.slice(2);
-if (address === undefined) throw new Error('usage: record.ts ADDRESS [SEED]');
+const [address, firstSeed = '1', only] = process.argv.slice(2);
+if (address === undefined) throw new Error('usage: record.ts ADDRESS [SEED [extras]]');
 
 async function ask(method: string, path: string, body?: string): Promise<Json> {
   const headers = { 'content-type': 'application/json' };
@@ -114,6 +117,11 @@ async function recordAnalyzer(dice: Dice, analyzer: AnalyzerName, definition: ob
 
 // This shortcut of OpenSearch counts wrongly for ranges that overlap or have fractions.
 await ask('PUT', '/_cluster/settings', toJson({ transient: { 'search.max_aggregation_rewrite_filters': 0 } }));
+const extras = await record(new Dice(Number(firstSeed)), 1_200, extraSearch);
+// OpenSearch refuses complex regular expressions, and computing with the keys of dates. Chronik answers both.
+const answered = extras.searches.filter(({ answer }) => answer.error === undefined);
+writeFileSync(RECORDED_EXTRAS, brotliCompressSync(toJson([{ ...extras, searches: answered }])));
+if (only === 'extras') process.exit();
 const collections: Collection[] = [];
 for (let at = 0; at < COLLECTIONS; at++)
   collections.push(await record(new Dice(Number(firstSeed) + at), SEARCHES, randomSearch));

@@ -7,6 +7,7 @@ import { FIRST_MS } from './documents.ts';
 export const TOPIC = 'reference';
 export const RECORDED = new URL('../../../data/opensearch-answers.json.br', import.meta.url);
 export const RECORDED_ANALYZERS = new URL('../../../data/opensearch-analyzers.json.br', import.meta.url);
+export const RECORDED_EXTRAS = new URL('../../../data/opensearch-extras.json.br', import.meta.url);
 export const RECORDED_KNN = new URL('../../../data/opensearch-knn.json.br', import.meta.url);
 
 // biome-ignore lint/suspicious/noExplicitAny: requests and answers of any form
@@ -26,7 +27,9 @@ export interface Collection {
 }
 
 export function recordedCollections(): readonly Collection[] {
-  return parseJson(brotliDecompressSync(readFileSync(RECORDED)).toString()) as Collection[];
+  return [RECORDED, RECORDED_EXTRAS].flatMap(
+    (file) => parseJson(brotliDecompressSync(readFileSync(file)).toString()) as Collection[],
+  );
 }
 
 export interface AnalyzedCollection extends Collection {

@@ -1,0 +1,122 @@
+// Finds a piece of a text with its punctuation, as someone has copied it from a log.
+
+import type { Document } from '../document/document.ts';
+import { type Field, findField } from '../document/field.ts';
+import { isText, type Leaf } from '../document/values.ts';
+import type { Analyzer } from '../text/analyzer.ts';
+import { withoutColours } from '../text/colours.ts';
+import { type Clause, leafClause, NO_MATCH } from './clause.ts';
+import { bestOf } from './combine.ts';
+import type { QueryContext } from './context.ts';
+import { startPrefilter } from './patterns.ts';
+import { maybe, wordsPrefilter } from './prefilter.ts';
+import { COLOUR_STARTS } from './raw-words.ts';
+
+const ALL_FIELDS = findField('*');
+/** What no writer of JSON escapes. */
+const AS_BYTES = /[\w.,:;!?*#%@()[\]{}|^~ -]+/g;
+
+const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
+
+/** Matches records that have the text anywhere, with the same case. `isPrefix`: its last word may go on. */
+export function verbatimClause(text: string, isPrefix: boolean, { analyzer, fields }: QueryContext): Clause {
+  fields.mayReadAll = true;
+  const shown = withoutColours(text);
+  const clause = piecesClause(ALL_FIELDS, shown, [new RegExp(escaped(shown), 'gu')], isPrefix, analyzer);
+  const [longest = ''] = (shown.match(AS_BYTES) ?? []).sort((a, b) => b.length - a.length);
+  const piece = Buffer.from(longest);
+  const mayHave = (bytes: Buffer | null): boolean =>
+    bytes !== null && (bytes.includes(piece) || COLOUR_STARTS.some((each) => bytes.includes(each)));
+  // A scan decodes only the fields that a query names, and the others only if the bytes may have the text.
+  const score = (document: Document): number => {
+    const { whole, record } = document;
+    if (whole === undefined || record === undefined) return clause.score(document);
+    const isPossible =
+      mayHave(record.value) || mayHave(record.key) || record.headers.some(({ value }) => mayHave(value));
+    return isPossible ? clause.score(whole()) : NO_MATCH;
+  };
+  return { ...clause, score };
+}
+
+/** The matches of a clause with their scores, and those of another reading of the same text. */
+export function orElse(clause: Clause, other: Clause): Clause {
+  const score = (document: Document): number => {
+    const own = clause.score(document);
+    return own === NO_MATCH ? other.score(document) : own;
+  };
+  return { ...bestOf([clause, other]), score };
+}
+
+/**
+ * Matches a pattern that may span several words, in any case: `*` stands for anything but spaces, and `?` for one
+ * character. A backslash escapes the next one.
+ */
+export function spanningClause(field: Field, pattern: string, { analyzer }: QueryContext): Clause {
+  const sources = [''];
+  let start: string | undefined;
+  let literal = '';
+  for (const [part] of pattern.matchAll(/\\?./gsu)) {
+    if (part === '*' || part === '?') start ??= literal;
+    literal += part.replace(/^\\(?=.)/su, '');
+    if (part === '*') sources.push('');
+    else sources[sources.length - 1] += part === '?' ? '\\S' : escaped(part.replace(/^\\(?=.)/su, ''));
+  }
+  const isOpen = sources.at(-1) === '';
+  const pieces = (isOpen ? sources.slice(0, -1) : sources).map((source) => new RegExp(source, 'giu'));
+  return piecesClause(field, start ?? literal, pieces, isOpen, analyzer, true);
+}
+
+/** `start`: the text with which each match begins. `isOpen`: a match may end within a word. */
+function piecesClause(
+  field: Field,
+  start: string,
+  pieces: readonly RegExp[],
+  isOpen: boolean,
+  analyzer: Analyzer,
+  isStartOpen = isOpen,
+): Clause {
+  const matches = (leaf: Leaf): boolean => isText(leaf) && hasPieces(withoutColours(leaf), pieces, isOpen, analyzer);
+  const words = isStartOpen
+    ? startPrefilter(field, start, analyzer)
+    : wordsPrefilter(field.name, analyzer.words(start));
+  const marked = new Set(analyzer.words(start));
+  const length = analyzer.words(start).length;
+  const fits = (word: string, at: number): boolean => marked.has(word) || (isStartOpen && at === length - 1);
+  const marks = length > 1 ? [{ field, isMarked: () => false, phrase: { length, fits } }] : [];
+  return leafClause(field, { matches }, maybe(words), marks);
+}
+
+/** Each piece is taken where it first fits, so the time is linear in the text for a given pattern. */
+function hasPieces(text: string, pieces: readonly RegExp[], isOpen: boolean, analyzer: Analyzer): boolean {
+  let inWords: Uint8Array | undefined;
+  const isEdge = (at: number): boolean => {
+    if (inWords === undefined) {
+      inWords = new Uint8Array(text.length + 1);
+      for (const { from, to } of analyzer.spans(text)) inWords.fill(1, from + 1, to);
+    }
+    return inWords[at] === 0;
+  };
+  /** The end of the first fitting occurrence of a piece. */
+  const endOf = (index: number, within: string, base: number, from: number): number | undefined => {
+    const piece = pieces[index]!;
+    for (piece.lastIndex = from - base; ; ) {
+      const found = piece.exec(within);
+      if (found === null) return undefined;
+      const [first, end] = [base + found.index, base + found.index + found[0].length];
+      if ((index > 0 || isEdge(first)) && (isOpen || index < pieces.length - 1 || isEdge(end))) return end;
+      piece.lastIndex = found.index + (within.codePointAt(found.index)! > 0xffff ? 2 : 1);
+    }
+  };
+  const space = /\s|$/g;
+  for (let from = 0; from <= text.length; from = space.lastIndex + 1) {
+    const base = endOf(0, text, 0, from);
+    if (base === undefined) return false;
+    space.lastIndex = base;
+    space.lastIndex = space.exec(text)!.index;
+    const rest = text.slice(base, space.lastIndex);
+    let at: number | undefined = base;
+    for (let index = 1; index < pieces.length && at !== undefined; index++) at = endOf(index, rest, base, at);
+    if (at !== undefined) return true;
+  }
+  return false;
+}
