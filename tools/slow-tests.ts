@@ -170,6 +170,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/search/highlight.test.ts',
   'test/web/search/histories.test.ts',
   'test/web/search/partition-index.test.ts',
+  'test/web/search/pasted.test.ts',
   'test/web/search/sample.test.ts',
   'test/web/search/scroll.test.ts',
   'test/web/search/search-api.test.ts',

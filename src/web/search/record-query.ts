@@ -48,7 +48,7 @@ export function queryClause(filter: QueryFilter): { readonly clause: Clause; rea
   };
   const clause = compileWithHints({ chronik_query: { query, time_zone: filter.timeZone } }, context);
   // Matches are sent as they are found, so a mistake cannot wait until none was. Without conditions, it is a text.
-  if (translate(query).hasCondition || /\b(?:AND|OR|NOT)\b/.test(query)) assertReadable(context.typed);
+  if (translate(query).hasCondition || /\b(?:AND|OR|NOT)\b|\s[=!]==?\s/.test(query)) assertReadable(context.typed);
   return { clause, needed: context.fields.needed };
 }
 

@@ -37,6 +37,7 @@ it('lists, finds and exports uncommitted records only on request', async () => {
   for (const filter of ['', 'search=word', 'query=word']) {
     assert.deepEqual(offsets((await ask(`records?${filter}`)).body.records), [2]);
     assert.deepEqual(offsets((await ask(`records?${ALL}&${filter}`)).body.records), [4, 3, 2, 0]);
+    assert.deepEqual(offsets((await ask(`records/export?format=json&${filter}`)).body), [2, 4]);
     assert.deepEqual(
       offsets((await ask(`records/export?format=json&from=earliest&${ALL}&${filter}`)).body),
       [0, 2, 3, 4],

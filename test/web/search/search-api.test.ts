@@ -255,17 +255,33 @@ test('what is wrong or not supported is refused with a reason', async () => {
     assert.match(answer.body.error.reason, reason);
     assert.equal(answer.body.status, status);
   };
-  await refused('/_search', { query: { regexp: { a: 'b' } } }, 400, /unknown query \[regexp\]; there are match_all/);
+  await refused(
+    '/_search',
+    { query: { span_term: { a: 'b' } } },
+    400,
+    /unknown query \[span_term\]; there are match_all/,
+  );
   const match = (options: object) => ({ query: { match: { a: { query: 'b', ...options } } } });
   await refused('/_search', match({ slop: 1 }), 400, /\[match\] does not support \[slop\]/);
   await refused('/_search', match({ fuzziness: 3 }), 400, /AUTO, 0, 1 or 2/);
-  await refused('/_search?q="a b"~2', {}, 400, /~ after something else than a word/);
+  await refused('/_search?q=(a b)~2', {}, 400, /~ after something else than a word/);
+  await refused('/_search', { query: { regexp: { a: '(a{100}){100}' } } }, 400, /repetitions of more than 2000/);
+  await refused('/_search', { aggs: { a: { derivative: { buckets_path: '_count' } } } }, 400, /within a histogram/);
+  await refused('/_search', { query: { chronik_query: { query: '(a OR b' } } }, 400, /bracket that is not closed/);
   await refused('/_search', { script_fields: { a: {} } }, 400, /script_fields/);
   await refused('/_search', { size: 10_001 }, 400, /size/);
   await refused('/_search', { aggs: { a: { top_hits: { field: 'b' } } } }, 400, /top_hits/);
   await refused('/_search?q=(a', {}, 400, /bracket/);
   await refused('/_count?scroll=1m', {}, 400, /scroll/);
   await refused('/nothing/_search', {}, 404, /no such index \[nothing\]/);
+});
+
+test('resolves names and patterns to the topics that exist', async () => {
+  assert.deepEqual((await web.request('/_resolve/index/ord*,nothing')).body, {
+    indices: [{ name: 'orders', attributes: ['open'] }],
+    aliases: [],
+    data_streams: [],
+  });
 });
 
 test('counts, and answers several searches at once', async () => {

@@ -139,6 +139,40 @@ test('addresses are compared as addresses, unless they are asked for as keywords
   assert.deepEqual(await found('flows', 'ip:[9.0.0.0 TO 10.0.0.255]', { sort: ['ip'] }), [4, 0, 1, 2]);
 });
 
+test('SQL has functions for addresses, and says when it compares them as text', async () => {
+  const ips = [
+    '10.0.0.20',
+    '10.0.0.3',
+    '::ffff:10.0.1.1',
+    '2001:DB8::10',
+    '2001:db8:0:0:0:0:0:a',
+    '::1',
+    '10.0.0.256',
+    'none',
+  ];
+  await topicOf(
+    'hosts',
+    ips.map((ip) => ({ ip })),
+  );
+  for (const [condition, expected] of [
+    ['ip_number(ip) is not null', '5,1,0,2,4,3'],
+    ["ip_in(ip, '10.0.0.0/24')", '1,0'],
+    ["ip_in(ip, '0.0.0.0/0')", '1,0,2'],
+    ["ip_in(ip, '2001:db8::/32')", '4,3'],
+    ["ip_in(ip, '2001:db8::a')", '4'],
+    ["ip_number(ip) between ip_number('10.0.0.4') and ip_number('10.0.1.1')", '0,2'],
+  ])
+    assert.equal(
+      String(await column(`select _offset from hosts where ${condition} order by ip_number(ip)`)),
+      expected,
+      condition,
+    );
+  assert.match(
+    String((await store.sql("from hosts where ip between '10.0.0.1' and '10.0.0.9'")).warnings),
+    /ip_number/,
+  );
+});
+
 test('numbers in quotes are numbers beside numbers, and text by themselves', async () => {
   await topicOf('quoted', [
     { a: '25', b: 9, c: 9.5, d: '{"x":1}', zip: '10', code: '007', list: [9, '25'] },

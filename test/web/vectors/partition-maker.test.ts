@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { createTopics, existingTopics, Fetcher, KafkaClient, sendRecords } from '../../../src/client/index.ts';
 import { Decoder } from '../../../src/decoding/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { ServiceError } from '../../../src/web/search/vectors/embedding-service.ts';
+import { EmbeddingService, ServiceError } from '../../../src/web/search/vectors/embedding-service.ts';
 import { covering } from '../../../src/web/search/vectors/file-names.ts';
 import { PartitionMaker } from '../../../src/web/search/vectors/partition-maker.ts';
 import { RecordContent } from '../../../src/web/search/vectors/record-content.ts';
@@ -25,8 +25,12 @@ test('vectors that cannot be written are not made again, and a refused text is t
     const led = { topic: 't', topicId, partition: 0, from: 0, to: 3, epochs: [], dataDir: null, flushedOffset: -1 };
     const paid: string[] = [];
     let refused = 'b';
-    const batches = new TextBatches({
+    let isLimited = true;
+    t.mock.method(globalThis, 'fetch', async () => new Response('', { status: 429, headers: { 'retry-after': '50' } }));
+    const batches: TextBatches = new TextBatches({
       async embed(texts) {
+        if (isLimited)
+          return new EmbeddingService({ endpoint: 'http://127.0.0.1:1', apiKey: null }, recipe.source).embed(texts);
         if (texts.includes(refused)) throw new ServiceError('no', 400);
         paid.push(...texts.filter((text) => text !== 'test'));
         return texts.map(() => Float32Array.of(1));
@@ -43,6 +47,9 @@ test('vectors that cannot be written are not made again, and a refused text is t
     const files = () => covering(folder.list().get(0) ?? [], led);
     const step = (own = files()) => maker.nextStep(led as never, own)?.(recipe);
 
+    assert.equal(await step([]), false);
+    assert.ok(maker.readyMs > performance.now() + 40_000, 'the pause is as long as the service asks');
+    isLimited = false;
     writeFileSync(folder.path, '');
     assert.deepEqual([await step([]), await step([]), maker.error !== undefined], [false, false, true]);
     rmSync(folder.path);

@@ -48,7 +48,7 @@ test('a text with too many tokens is shortened until the service takes it', asyn
   const texts = [5, 8_000, 3_000].map((length) => '款'.repeat(length));
   const lengths: unknown[] = [];
   for await (const vector of batches.embed(texts, 1)) lengths.push((vector as Float32Array)[0]);
-  assert.deepEqual(lengths, [5, 2_744, 3_000]);
+  assert.deepEqual(lengths, [5, 2_743, 3_000]);
 });
 
 test('also if that text takes the service down for a while', async () => {

@@ -48,9 +48,10 @@ export function parseCursor(text: string, topicId: string): Cursor {
 
 /** The part of each partition that lies in the direction of the cursor. */
 export function beyond({ order, offsets }: Cursor, bounds: readonly ScanRange[]): ScanRange[] {
-  return bounds.map(({ partition, from, to }) => {
+  return bounds.map((range) => {
+    const { partition, from, to } = range;
     // A partition that was added since then has only newer records.
     const offset = Math.min(Math.max(offsets.get(partition) ?? from, from), to);
-    return order === 'newest' ? { partition, from, to: offset } : { partition, from: offset, to };
+    return order === 'newest' ? { ...range, to: offset } : { ...range, from: offset };
   });
 }

@@ -1,7 +1,7 @@
 import { counted, HttpError, workerFile } from '../../../base/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
-import { type ScanEvent, type ScanHit, Scanner, type ScanProgress } from '../../scan/index.ts';
+import { heldIn, type ScanEvent, type ScanHit, Scanner, type ScanProgress } from '../../scan/index.ts';
 import { findSkips, type QueryFilter, queryMatcher, queryProgram } from '../../search/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { type Filter, type FilterMatcher, makeFilter } from '../filter/make-filter.ts';
@@ -82,7 +82,7 @@ export async function* scanMatches(
     const skips = 'query' in filter ? await findSkips(services, { ...task, filter }, ranges, signal) : [];
     if (!signal.aborted)
       yield* new Scanner(services).scan(
-        { topic: filter.topic, ranges, skips, order, matcher, hitsMax, readUncommitted },
+        { topic: filter.topic, ranges, skips, order, matcher, hitsMax, readUncommitted, held: heldIn(ranges) },
         signal,
       );
   } finally {

@@ -1,4 +1,4 @@
-import { HttpError } from '../../../base/index.ts';
+import { HttpError, parseIsoMs } from '../../../base/index.ts';
 import { existingTopics, type KafkaClient } from '../../../client/index.ts';
 import { type Gap, gapError, type RangePoint, resolveRange, type ScanRange } from '../../scan/index.ts';
 import { beyond, type Order, parseCursor } from './cursor.ts';
@@ -62,7 +62,12 @@ export interface Place {
 const PARTITIONS_MAX = 100_000;
 
 /** Finds the offsets in each partition. Throws HttpError, and KafkaError, also if no partition can be read. */
-export async function resolvePlace(kafka: KafkaClient, topic: string, query: PlaceQuery): Promise<Place> {
+export async function resolvePlace(
+  kafka: KafkaClient,
+  topic: string,
+  query: PlaceQuery,
+  passesOpen = false,
+): Promise<Place> {
   const partitions = query.partitions === undefined ? undefined : parsePartitions(query.partitions);
   const { topicId, partitions: all } = (await existingTopics(kafka, [topic]))[0]!;
   if (partitions?.some((partition) => partition < all.length) === false)
@@ -80,6 +85,7 @@ export async function resolvePlace(kafka: KafkaClient, topic: string, query: Pla
   const bounds = await resolveRange(kafka, topic, {
     partitions,
     readUncommitted,
+    passesOpen,
     onGap: (gap) => gaps.push(gap),
     ...(isEnd ? { to: start } : { from: start }),
   });
@@ -98,8 +104,8 @@ function startOf({ from, offset, timestamp }: PlaceQuery): RangePoint | undefine
 }
 
 export function parseTime(text: string): number {
-  const ms = /^\d+$/.test(text) ? Number(text) : Date.parse(text);
-  if (Number.isSafeInteger(ms)) return ms;
+  const ms = /^\d+$/.test(text) ? Number(text) : parseIsoMs(text);
+  if (Number.isSafeInteger(ms)) return ms!;
   throw new HttpError(400, `"${text}" is no time: use a date such as 2026-01-31T12:00:00Z, or milliseconds since 1970`);
 }
 

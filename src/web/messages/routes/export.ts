@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import type { RecordSides } from '../../../decoding/index.ts';
 import { disconnectSignal, onClose } from '../../api/index.ts';
-import { gapError, type ScanRange, scanSource } from '../../scan/index.ts';
+import { gapError, heldIn, type ScanRange, scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { CSV_HEADING, recordCsv } from '../reading/csv.ts';
 import { DeletionWatch } from '../reading/deletion-watch.ts';
@@ -71,10 +71,10 @@ export function exportRoutes(app: FastifyInstance, context: MessagesContext): vo
       const signal = disconnectSignal(reply);
       const { limit = Number.POSITIVE_INFINITY } = query;
       const filter = await readFilter(topic, query, context);
-      const asked = await resolvePlace(services.kafka, topic, query);
+      const asked = await resolvePlace(services.kafka, topic, query, true);
       // A file could not say what it lacks.
       if (asked.gaps.length > 0) throw gapError(topic, asked.gaps, 'To export the others, name them with partitions=');
-      const source = await scanSource(services, topic);
+      const source = { ...(await scanSource(services, topic)), held: heldIn(asked.ranges) };
       const found = async function* (place: Place): AsyncGenerator<FoundRecord, void> {
         if (filter === undefined) {
           const [isNewestFirst, expected] = [place.order === 'newest', Math.min(limit, EXPECTED_MAX)];

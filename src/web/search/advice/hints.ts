@@ -44,7 +44,7 @@ export function hintFor(text: string, kind: FindKind, isFruitless = false): Quer
     };
   const operators = smallOperatorHint(text);
   if (operators !== undefined) return operators;
-  if (/(?:^|\s)(?:[=!]==?|[<>]=?)(?:\s|$)/.test(withoutStrings(query).replace(/\([^()]*\)/g, '()')))
+  if (/(?:^|\s)[<>]=?(?:\s|$)/.test(withoutStrings(query).replace(/\([^()]*\)/g, '()')))
     return {
       text: 'A comparison needs the name of a field on its left, and one value on its right. This one is searched as text.',
     };

@@ -10,8 +10,8 @@ export async function addAllValues(
   const { allValues } = aggregations;
   if (allValues.length === 0 || running.isTimedOut) return;
   const aggs = Object.fromEntries(allValues.map(({ terms }, at) => [at, { terms }]));
-  const pit = running.pit && { id: running.pit.id };
-  const all = await search({ size: 0, aggs, pit, current: isCurrent, timeout: `${timeoutMs}ms` });
+  const pit = running.pit && { pit: { id: running.pit.id } };
+  const all = await search({ size: 0, aggs, ...pit, current: isCurrent, timeout: `${timeoutMs}ms` });
   if (all.isTimedOut)
     throw new SearchError(
       '[min_doc_count] 0 reads all records, which took too long: set it to 1, or raise [timeout]',

@@ -216,6 +216,8 @@ class Parser {
   }
 
   #consoleWord(word: string, options: QueryStringOptions): Clause | undefined {
+    if (/^[=!]==?$/.test(word) && options.isNamed !== true)
+      throw this.#wrong(`${word} without the name of a field before it, or without one value after it`);
     // Punctuation between words, such as an arrow, is nothing that a record must have.
     const isSigns = !/[*]/.test(word) && options.context.analyzer.tokens(word).length === 0;
     if (isSigns && options.isNamed !== true) return undefined;

@@ -4,6 +4,7 @@ import type { Field } from '../document/field.ts';
 import type { Clause } from './clause.ts';
 import { bestOf, listClause } from './combine.ts';
 import { unescapeJson } from './comparisons.ts';
+import type { QueryContext } from './context.ts';
 import { prefixClause, wildcardClause } from './patterns.ts';
 import { type FieldChoice, inFields } from './several-fields.ts';
 import { type Fuzziness, similarClause } from './similar.ts';

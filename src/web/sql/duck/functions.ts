@@ -55,6 +55,21 @@ ${macro(
 )}`;
 }
 
+/** IP addresses get the numbers that they have in searches: version 4 is within ::ffff:0:0/96. Other text gives NULL. */
+const ADDRESSES = String.raw`
+create macro chronik_join_digits(digits, base) as list_reduce(digits::uhugeint[], lambda a, b: a * base::uhugeint + b);
+create macro chronik_groups(t) as list_transform(regexp_extract_all(t, '[^:]+'), lambda g: try_cast('0x' || g as usmallint));
+create macro chronik_fill(head, tail) as list_concat(list_resize(head, greatest(8 - len(tail), 0), 0), tail);
+create macro ip_number(t) as case
+  when regexp_full_match(t, '(?i:::ffff:)?(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.|$)){4}') and not ends_with(t, '.')
+    then chronik_join_digits(list_concat([255, 255], try_cast(regexp_extract_all(replace(lower(t), 'ffff', ''), '\d+') as int[])), 256)
+  when regexp_full_match(t, '(?i)(?:[\da-f]{1,4}:){7}[\da-f]{1,4}|(?:[\da-f]{1,4}(?::[\da-f]{1,4})*)?::(?:[\da-f]{1,4}(?::[\da-f]{1,4})*)?') and len(chronik_groups(t)) <= 8
+    then chronik_join_digits(chronik_fill(chronik_groups(split_part(t, '::', 1)), chronik_groups(split_part(t, '::', 2))), 65536) end;
+create macro chronik_host_bits(network) as
+  (case when contains(network, ':') then 128 else 32 end - nullif(split_part(network, '/', 2), '')::utinyint)::uhugeint;
+create macro ip_in(t, network) as case when ip_number(split_part(network, '/', 1)) is null then error(network || ' is no network, such as 10.0.0.0/8')
+  else xor(ip_number(t), ip_number(split_part(network, '/', 1))) >> coalesce(chronik_host_bits(network), 0::uhugeint) = 0::uhugeint end;`;
+
 export const functionsSql = `
 create schema chronik;
 ${UTC_SQL}
@@ -76,6 +91,7 @@ ${macro('string', `when starts_with(t, '"') then t ->> '$'`)}
 ${times('timestamp', String.raw`\d{1,6}0{0,3}`, 'timestamp')}
 ${times('cut_timestamp', String.raw`\d{1,9}`, 'timestamp')}
 ${times('timestamp_ns', String.raw`\d{1,9}`, 'timestamp_ns')}
+${ADDRESSES}
 create macro decode_utf8(x) as case when typeof(x) = 'BLOB' then try(decode(x::blob)) else x::varchar end;
 create macro decode_base64(x) as try(from_base64(x));
 create macro json_extract_int(x, path) as try_cast(json_extract_string(x, path) as bigint);

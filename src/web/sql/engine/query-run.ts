@@ -5,6 +5,7 @@ import { bareStatement } from '../statement-text.ts';
 import type { TopicRead } from '../stored/topic-read.ts';
 import { Adaptation } from './adaptation.ts';
 import { attempt, type Result, type RowTarget, tooLarge } from './attempt.ts';
+import { addressWarnings } from './compared-addresses.ts';
 import { type EngineFailure, explainFailure, readMismatch } from './failures.ts';
 import { fillTable } from './metadata-tables.ts';
 import { MissingPartitions } from './missing-partitions.ts';
@@ -88,7 +89,7 @@ export class QueryRun {
     for (const each of this.#query.allowsPartial || READS_NO_RECORDS.test(this.#query.sql) ? [] : result.undecoded)
       for (const { table } of this.#topics.values())
         if (table.topic === each.topic) assertOnlyListed(each, table, this.#syntax);
-    const warnings = [...this.#missing.warnings, ...result.warnings];
+    const warnings = [...this.#missing.warnings, ...result.warnings, ...addressWarnings(this.#syntax.statement)];
     if (warnings.length > 0) send({ kind: 'warnings', warnings });
     if (held === 'too large') return this.#stream();
     if (format !== 'parquet') send({ kind: 'columns', columns: held.columns });
