@@ -61,7 +61,8 @@ test('an import with too many records is refused before any is sent', async () =
 test('while requests hold all memory, large ones are refused and schemas can still be registered', async () => {
   const client = new AbortController();
   await fetch(`${web.url}/_api/greedy`, { signal: client.signal });
-  const large = () => post('/_api/topics/t/records?check=true', JSON.stringify({ value: 'x'.repeat(5_000_000) }));
+  const large = () =>
+    post('/_api/topics/t/records?check=true', JSON.stringify(Array(5).fill({ value: 'x'.repeat(1_000_000) })));
   assert.match(await large(), /^429 .*256 MB/);
   const schema = JSON.stringify({ type: 'string', doc: 'x'.repeat(200_000) });
   assert.match(await post('/subjects/s/versions', JSON.stringify({ schema })), /^200/);
