@@ -36,7 +36,7 @@ function Overview() {
             <MemberTable members={data.members} />
           </Section>
           {hasCluster && <Balancer cluster={data} />}
-          {hasCluster && <Operations round={round} />}
+          {hasCluster && <Operations key={round} />}
           <Problems cluster={data} onChange={changed} />
           {hasCluster && <Metadata cluster={data} />}
         </>

@@ -14,8 +14,8 @@ interface Operation {
 const TONES = { running: 'plain', done: 'good', failed: 'bad', stopped: 'warn' } as const;
 
 /** Changes that take long, with their progress. */
-export function Operations({ round }: { round: number }) {
-  const { data, reload } = useLoad<{ operations: readonly Operation[] }>(`_api/operations?round=${round}`, {
+export function Operations() {
+  const { data, reload } = useLoad<{ operations: readonly Operation[] }>('_api/operations', {
     everyMs: 1_500,
   });
   if (data === undefined || data.operations.length === 0) return null;
