@@ -410,12 +410,13 @@ async function findSources(
     });
     return { ...note, ranges };
   });
-  const sources = notes.flatMap(({ topic, topicId, configs, ranges }) =>
+  const sources = notes.flatMap(({ topic, topicId, configs, retentionDefaults, ranges }) =>
     ranges.map(({ startOffset, endOffset }, partition) => ({
       topic,
       topicId,
       partition,
       configs,
+      tombstoneMs: Number({ ...retentionDefaults, ...configs }['delete.retention.ms'] ?? Number.POSITIVE_INFINITY),
       startOffset,
       endOffset,
     })),

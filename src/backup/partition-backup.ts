@@ -35,30 +35,48 @@ export interface BackupContext {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly transfer: Transfer;
-  /** Receives damage in what earlier runs have saved, which has not stopped this one. */
+  /** Receives damage in the backup that has not stopped this run. */
   readonly onDamage?: (text: string) => void;
   /** Receives the key of the manifest with which the partition is complete. */
   readonly onManifest?: (key: string) => void;
 }
 
-/**
- * Continues the backup of a partition where the last one, `found`, ended. An abort keeps the progress made.
- *
- * If compaction has removed saved records, they must leave the backup too. If it has removed newer ones, one of them may
- * have been the tombstone for a saved value. In both cases the partition is saved again from its start, and replaces
- * that part of the old backup once it is complete.
- */
+/** Continues the backup of a partition where the last one, `found`, ended. An abort keeps the progress made. */
 export async function backUpPartition(
   source: PartitionSource,
   found: StoredManifest | undefined,
   log: RawPartition,
   context: BackupContext,
 ): Promise<BackedUpPartition> {
+  const { store, clock, signal } = context;
+  const { topic, partition, startOffset, tombstoneMs = Number.POSITIVE_INFINITY } = source;
+  const reader = new SourceReader(log, source, context);
+  const startMs = clock.monotonicMs();
+  const result = await addOrReplace(source, found, reader, context);
+  if (!isCompacted(source.configs) || clock.monotonicMs() - startMs < tombstoneMs) return result;
+  // A value may have been read before its compaction, and the place of its tombstone after that had expired.
+  if (await hasCompactedAway((await newestManifest(store, source, signal))!.manifest, startOffset, reader, context))
+    context.onDamage?.(
+      `${topic}-${partition} was compacted while it was saved, which took longer than its delete.retention.ms, so a restore can show deleted keys. Raise that setting, and repeat the backup`,
+    );
+  return result;
+}
+
+/**
+ * If compaction has removed saved records, they must leave the backup too. If it has removed newer ones, one of them may
+ * have been the tombstone for a saved value. In both cases the partition is saved again from its start, and replaces
+ * that part of the old backup once it is complete.
+ */
+async function addOrReplace(
+  source: PartitionSource,
+  found: StoredManifest | undefined,
+  reader: SourceReader,
+  context: BackupContext,
+): Promise<BackedUpPartition> {
   const saved = found?.manifest;
   // The run that meets the first gap may no longer know that the topic was not always compacted.
   if (saved !== undefined && saved.segments.length > 0 && !isCompacted(saved.configs) && isCompacted(source.configs))
     await keepUncompacted(context.store, saved);
-  const reader = new SourceReader(log, source, context);
   const isOutdated =
     saved !== undefined &&
     [saved, source].some(({ configs }) => isCompacted(configs)) &&

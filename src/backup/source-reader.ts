@@ -11,6 +11,8 @@ const RETRY_MS = 100;
 
 export interface PartitionSource extends PartitionId {
   readonly configs: Readonly<Record<string, string>>;
+  /** How long compaction keeps tombstones, if that is known. */
+  readonly tombstoneMs?: number;
   readonly startOffset: number;
   /** Where the backup is to end: the last stable offset. */
   readonly endOffset: number;

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { planPrune, prune, Transfer, verifyBackup } from '../../src/backup/index.ts';
+import { backUpPartition } from '../../src/backup/partition-backup.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, keysUnder } from '../disaster-recovery/disasters.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
+import { batchesOf } from '../recovery-points/batches.ts';
 import { eventually } from '../support/patience.ts';
 import { withFolder } from '../support/process.ts';
+import { scriptedBackup } from './scripted-backup.ts';
 import { backupsOf } from './support.ts';
 
 /** The topic has the value `secret` for the key a, and then `kept` for b. Both are in one segment of the backup. */
@@ -134,3 +137,25 @@ test('a run that has missed deleted records fails, and so does a check until the
     await done(cluster, `backup prune --from ${folder} --keep 1 --yes`);
     await done(cluster, verify);
   }));
+
+test('a run that outlasts the tombstones of a partition reports it if a saved value was compacted meanwhile', async (t) => {
+  for (const [tombstoneMs, isCompacted, reports] of [
+    [0, true, 1],
+    [0, false, 0],
+    [60_000, true, 0],
+  ] as const) {
+    const { context, logOf } = scriptedBackup(t.signal);
+    const { log, source } = logOf([batchesOf('0:-'), batchesOf('1:-')]);
+    const upload = context.store.upload.bind(context.store);
+    context.store.upload = (...given) => {
+      if (isCompacted) log.fetch = logOf([batchesOf('1:-')]).log.fetch;
+      return upload(...given);
+    };
+    const damage: string[] = [];
+    await backUpPartition({ ...source, tombstoneMs }, undefined, log, {
+      ...context,
+      onDamage: (text) => damage.push(text),
+    });
+    assert.equal(damage.filter((text) => text.includes('can show deleted keys')).length, reports);
+  }
+});
