@@ -1,5 +1,6 @@
 import {
   allGroups,
+  BrokerUnavailableError,
   type CommittedOffset,
   committedOffsets,
   type KafkaClient,
@@ -39,7 +40,7 @@ export async function readGroups(
   await inParallel(GROUPS_AT_ONCE, groups.entries(), async ([at, { group, type }]) => {
     const isShare = type === 'share';
     const all = await (isShare ? startOffsets : committedOffsets)(client, group).catch((error: unknown) => {
-      if (!(error instanceof KafkaError)) throw error;
+      if (!(error instanceof KafkaError || error instanceof BrokerUnavailableError)) throw error;
       leaveOut(`group ${group} cannot be read: ${error.message}`);
     });
     if (all === undefined) return;
