@@ -9,6 +9,7 @@ import {
   NODE_ZERO_LEVEL,
   SAFETY_LEVEL,
   storeTokenOf,
+  tableNextOffset,
 } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
@@ -108,6 +109,8 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         }),
         confirmSettings,
         confirmedMs,
+        neededFrom: ({ topicId, partition, settings }) =>
+          settings.iceberg === undefined ? Number.POSITIVE_INFINITY : tableNextOffset(metadata, topicId, partition),
         detectsCopies: () => metadata.featureLevel >= SAFETY_LEVEL,
         hasTakenOver: () =>
           metadata.featureLevel >= SAFETY_LEVEL &&

@@ -1,5 +1,5 @@
 import type { Offset, SegmentsToUpload, SegmentToUpload, TimestampMs } from '../../log/index.ts';
-import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
+import { type ExpiryLimits, expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { mayCopy, type RemoteContents, type UploadedPartition } from './types.ts';
 import { dueSegments, endOfInterval, mergeStart, objectLength } from './upload-plan.ts';
 import type { Uploads } from './uploads.ts';
@@ -24,7 +24,7 @@ export async function copyAppended(
   contents: RemoteContents,
   uploads: Uploads,
   nowMs: TimestampMs,
-  confirmedMs: TimestampMs | undefined,
+  expiryLimits: ExpiryLimits | undefined,
   neededTo: Offset,
 ): Promise<Round> {
   const { log, settings } = partition;
@@ -37,7 +37,7 @@ export async function copyAppended(
       const { segments } = copies;
       const retained = [...current.segments.map(ofRemote), ...segments.map(ofLocal)];
       const behind = log.extentFrom(segments.at(-1)?.nextOffset ?? current.endOffset);
-      const expiry = expiryOf(retained, behind.sizeBytesMin, settings, confirmedMs);
+      const expiry = expiryOf(retained, behind.sizeBytesMin, settings, expiryLimits);
       current = from(current, Math.max(log.logStartOffset, expiry.startOffset));
       const wanted = segments.filter(({ nextOffset }) => nextOffset > current.endOffset);
       const due = isOverdue

@@ -1,7 +1,7 @@
 import type { Offset, SegmentToUpload, TimestampMs } from '../../log/index.ts';
 import { indexBytesFor, type RemoteSegment } from '../format/index.ts';
 import { from, nextCopyMs, type Round } from './appended-segments.ts';
-import { expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
+import { type ExpiryLimits, expiryOf, ofLocal, ofRemote } from './retention-plan.ts';
 import { awaitsFirstUpload, mayCopy, type RemoteContents, type UploadedPartition } from './types.ts';
 import { mergeStart } from './upload-plan.ts';
 import type { Uploads } from './uploads.ts';
@@ -41,7 +41,7 @@ export class CompactedSegments {
     contents: RemoteContents,
     uploads: Uploads,
     nowMs: TimestampMs,
-    confirmedMs: TimestampMs | undefined,
+    expiryLimits: ExpiryLimits | undefined,
     hiddenFrom: Offset,
   ): Promise<Round> {
     const { log, settings } = this.#partition;
@@ -68,7 +68,7 @@ export class CompactedSegments {
         const endOffset = Math.max(present.at(-1)?.nextOffset ?? copiedTo, contents.endOffset);
         const retained = [...older.map(ofRemote), ...segments.map(ofLocal)];
         const behind = log.extentFrom(retained.at(-1)?.nextOffset ?? endOffset);
-        const expiry = expiryOf(retained, behind.sizeBytesMin, settings, confirmedMs);
+        const expiry = expiryOf(retained, behind.sizeBytesMin, settings, expiryLimits);
         const expiryMs = expiry.nextMs;
         const startOffset = Math.max(log.logStartOffset, expiry.startOffset);
         if (missing === undefined) {

@@ -25,6 +25,7 @@ export interface NodeUploaderOptions
     | 'logger'
     | 'settings'
     | 'configsOf'
+    | 'neededFrom'
     | 'confirmSettings'
     | 'confirmedMs'
     | 'detectsCopies'

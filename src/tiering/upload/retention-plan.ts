@@ -18,18 +18,26 @@ export interface Expiry {
   readonly nextMs: TimestampMs;
 }
 
+/** What limits the expiry of an upload round. */
+export interface ExpiryLimits {
+  readonly nowMs: TimestampMs;
+  /** The records from here on stay, because an Iceberg table lacks them. */
+  readonly neededFrom: Offset;
+}
+
 /**
  * Applies `retention.ms` and `retention.bytes` to a whole partition: its closed segments, oldest first, and
  * `bytesBehind` after them. As on a node, the size may exceed its limit by less than a segment.
- * Nothing expires without `nowMs`.
+ * Nothing expires without `limits`.
  */
 export function expiryOf(
   segments: readonly RetainedSegment[],
   bytesBehind: number,
   { cleanupDelete, retentionMs, retentionBytes }: TopicSettings,
-  nowMs: TimestampMs | undefined,
+  limits: ExpiryLimits | undefined,
 ): Expiry {
-  if (nowMs === undefined) return { startOffset: 0, nextMs: 0 };
+  if (limits === undefined) return { startOffset: 0, nextMs: 0 };
+  const { nowMs, neededFrom } = limits;
   if (!cleanupDelete) return { startOffset: 0, nextMs: Number.POSITIVE_INFINITY };
   const totalBytes = segments.reduce((sum, { sizeBytes }) => sum + sizeBytes, bytesBehind);
   let excessBytes = retentionBytes < 0 ? -1 : totalBytes - retentionBytes;
@@ -39,6 +47,7 @@ export function expiryOf(
     if (!isOld && excessBytes < sizeBytes) {
       return { startOffset, nextMs: retentionMs < 0 ? Number.POSITIVE_INFINITY : timestamp + retentionMs + 1 };
     }
+    if (nextOffset > neededFrom) return { startOffset, nextMs: nowMs };
     excessBytes -= sizeBytes;
     startOffset = nextOffset;
   }

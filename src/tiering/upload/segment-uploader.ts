@@ -151,7 +151,8 @@ export class SegmentUploader {
     const uploads = this.#heads.beginUploads(signal);
     const { settings } = partition;
     const mayExpire = this.#wasConfirmed || (await this.#confirm(settings));
-    const confirmedMs = mayExpire ? this.#services.confirmedMs() : undefined;
+    const { confirmedMs, neededFrom } = this.#services;
+    const expiryLimits = mayExpire ? { nowMs: confirmedMs(), neededFrom: neededFrom(partition) } : undefined;
     uploads.areSkipped = this.#hasUploadFailed;
     this.#hasUploadFailed = false;
     let round: Round;
@@ -162,7 +163,7 @@ export class SegmentUploader {
           previous,
           uploads,
           nowMs,
-          confirmedMs,
+          expiryLimits,
           firstHiddenOffset(ledgerOf(previous)),
         );
         // Any manifest hides the objects from which the log was restored.
@@ -174,7 +175,7 @@ export class SegmentUploader {
         if (this.#uncommitted?.basis.some((fact, at) => fact !== basis[at])) this.#uncommitted = undefined;
         const neededTo = this.#uncommitted?.neededTo ?? refilledTo;
         const begun = this.#uncommitted?.contents ?? previous;
-        round = await copyAppended(partition, begun, uploads, nowMs, confirmedMs, neededTo);
+        round = await copyAppended(partition, begun, uploads, nowMs, expiryLimits, neededTo);
         const isPartial = round.hasMore && round.contents.endOffset < neededTo;
         if (isPartial || uploads.objects.length > 0) this.#uncommitted = { basis, contents: round.contents, neededTo };
         if (isPartial) return true;

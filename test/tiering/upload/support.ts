@@ -217,6 +217,7 @@ export function newCopier(
     random: { next: () => 0.5, bytes: (length) => Buffer.alloc(length) },
     logger: { debug() {}, info: note, warn: note, error: note, fatal: note },
     settings: () => ({ intervalMs: 30_000, partitionsMax: 10, bytesPerSecondMax: 2 ** 63, orphanSearchMs: DAY_MS }),
+    neededFrom: () => Number.POSITIVE_INFINITY,
     configsOf: () => ({ 'remote.storage.enable': 'true' }),
     confirmSettings: async () => true,
     confirmedMs: () => clock.wallMs(),

@@ -191,12 +191,16 @@ describe('the tables of a server', () => {
   });
 });
 
-for (const isTiered of [false]) {
+for (const isTiered of [false, true]) {
   test(`retention and the deletion of a ${isTiered ? 'tiered ' : ''}topic wait for its table`, async () => {
     const configs = { ...ENABLED, 'retention.ms': 1, 'segment.ms': 1, 'remote.storage.enable': isTiered };
     const options = {
       storage: { folder: join(folder, `waiting-data-${isTiered}`) },
-      settings: { ...storeIn(`waiting-${isTiered}`), 'log.retention.check.interval.ms': 50 },
+      settings: {
+        ...storeIn(`waiting-${isTiered}`),
+        'log.retention.check.interval.ms': 50,
+        'remote.log.manager.task.interval.ms': 50,
+      },
       topics: [
         { name: 'orders', configs },
         { name: 'plain', configs: { ...configs, 'iceberg.enable': false } },
