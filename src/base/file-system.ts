@@ -36,3 +36,6 @@ export function volumeSize({ blocks, bavail, bsize, frsize }: Blocks): { totalBy
   const blockBytes = frsize || bsize;
   return { totalBytes: blocks * blockBytes, freeBytes: bavail * blockBytes };
 }
+
+/** Options of `mkdir` for a folder with users' data, which other accounts must not read. */
+export const PRIVATE_FOLDER = { recursive: true, mode: 0o700 } as const;

@@ -22,7 +22,14 @@ export {
 } from './disk-status.ts';
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
-export { isMissingPath, isSystemError, syncHandle, systemErrorCode, volumeSize } from './file-system.ts';
+export {
+  isMissingPath,
+  isSystemError,
+  PRIVATE_FOLDER,
+  syncHandle,
+  systemErrorCode,
+  volumeSize,
+} from './file-system.ts';
 export { cannotSyncFolders } from './folder-sync.ts';
 export { forwardedFor } from './forwarded-for.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';

@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { cannotSyncFolders, syncHandle, volumeSize } from '../../base/index.ts';
+import { cannotSyncFolders, PRIVATE_FOLDER, syncHandle, volumeSize } from '../../base/index.ts';
 import { AlignedMemory, addressSpaceWarning } from './aligned-memory.ts';
 import {
   type Disk,
@@ -19,7 +19,6 @@ import { FolderInUse, LockedFolder } from './node-lock.ts';
 import { WindowsRenames } from './windows-renames.ts';
 
 /** Records, password hashes and secret settings are for the server's account only. */
-const FOLDER_MODE = 0o700;
 const FILE_MODE = 0o600;
 
 const NO_FOLDER_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR']);
@@ -223,18 +222,18 @@ class NodeDisk implements Disk {
 
 async function makeFolders(path: string): Promise<void> {
   try {
-    await fs.promises.mkdir(path, { recursive: true, mode: FOLDER_MODE });
+    await fs.promises.mkdir(path, PRIVATE_FOLDER);
   } catch (error) {
     // With `recursive`, Node also reports ENOENT for a file system that cannot be written, instead of
     // the actual reason.
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    await fs.promises.mkdir(path, FOLDER_MODE);
+    await fs.promises.mkdir(path, PRIVATE_FOLDER.mode);
   }
 }
 
 async function makeOneFolder(path: string): Promise<void> {
   try {
-    await fs.promises.mkdir(path, FOLDER_MODE);
+    await fs.promises.mkdir(path, PRIVATE_FOLDER.mode);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || !(await fs.promises.stat(path)).isDirectory())
       throw error;

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Channel, type ChannelMessage, onChildEnd, sendToChild, workerFile } from '../../base/index.ts';
+import { Channel, type ChannelMessage, onChildEnd, PRIVATE_FOLDER, sendToChild, workerFile } from '../../base/index.ts';
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebServices } from '../api/index.ts';
@@ -186,7 +186,7 @@ async function ownFolder(dataDir: string | null): Promise<string> {
     return await mkdtemp(join(tmpdir(), 'chronik-sql-'));
   } catch (error) {
     if (dataDir === null) throw error;
-    await mkdir(join(dataDir, 'tmp'), { recursive: true });
+    await mkdir(join(dataDir, 'tmp'), PRIVATE_FOLDER);
     return mkdtemp(join(dataDir, 'tmp', 'sql.'));
   }
 }

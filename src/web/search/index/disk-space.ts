@@ -1,5 +1,5 @@
 import { mkdirSync, statfsSync } from 'node:fs';
-import { volumeSize } from '../../../base/index.ts';
+import { PRIVATE_FOLDER, volumeSize } from '../../../base/index.ts';
 
 /** Disk space left free for the log: a share of the disk, up to a maximum in bytes. */
 const FREE_SHARE = 0.05;
@@ -12,7 +12,7 @@ export type Room = 'enough' | 'none' | 'short';
 
 export function roomFor(folder: string, storeBytes: number): Room {
   // The folder may have been deleted.
-  mkdirSync(folder, { recursive: true });
+  mkdirSync(folder, PRIVATE_FOLDER);
   return roomOn(volumeSize(statfsSync(folder)), storeBytes);
 }
 

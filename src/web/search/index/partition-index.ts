@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { PRIVATE_FOLDER } from '../../../base/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import { createdMs, epochAt, hasDiverged, indexFiles, namesIn, noteSchema, RecordRows } from '../../columns/index.ts';
@@ -46,7 +47,7 @@ export class PartitionIndex {
     this.#folder = folder;
     this.#partition = partition;
     this.#tools = tools;
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(folder, PRIVATE_FOLDER);
     for (const listed of indexFiles(folder)) {
       try {
         const file = IndexFile.open(listed);
@@ -259,7 +260,7 @@ export class PartitionIndex {
 
   #start(first: number): IndexFile {
     this.release();
-    mkdirSync(this.#folder, { recursive: true });
+    mkdirSync(this.#folder, PRIVATE_FOLDER);
     this.#open = IndexFile.create(this.#folder, first, this.#partition.analyzer);
     this.#files = [...this.#files, this.#open].sort((a, b) => a.first - b.first);
     return this.#open;

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { mkdir, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { PRIVATE_FOLDER } from '../../../base/index.ts';
 import { namesIn } from '../../columns/index.ts';
 import { type NamedFile, named, parseNames } from './file-names.ts';
 import { type Head, VectorFile, type VectorRows, vectorFileBytes } from './vector-file.ts';
@@ -43,7 +44,7 @@ export class VectorFolder {
   /** Syncs, unlike the other indexes, because the file may replace others whose vectors were paid for. */
   async add({ name }: NamedFile, pieces: Iterable<Buffer> | AsyncIterable<Buffer>): Promise<void> {
     const temporary = join(this.path, `${name}.new`);
-    await mkdir(this.path, { recursive: true });
+    await mkdir(this.path, PRIVATE_FOLDER);
     try {
       {
         await using file = await open(temporary, 'w');
