@@ -1,9 +1,8 @@
 import type { Document } from '../document/document.ts';
+import type { JsonObject } from '../request/json-object.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Entries } from './entries.ts';
-import type { Pipeline } from './pipelines.ts';
-import type { AllValues } from './terms.ts';
 
 /** Fewer rows are added as documents, because work on a column has a fixed cost. */
 const BULK_ROWS = 32;
@@ -31,6 +30,28 @@ export function aggregation<State>(parts: {
   readonly finish: (state: State) => Readonly<Record<string, unknown>>;
 }): Aggregation {
   return parts as unknown as Aggregation;
+}
+
+/** Computes with the finished buckets of the histogram around it. */
+export interface Pipeline {
+  readonly name: string;
+  readonly meta?: unknown;
+  /** What it reads of each bucket, such as `_count` or `price.max`. */
+  readonly path: string;
+  readonly gapPolicy: 'skip' | 'insert_zeros' | 'keep_values';
+  /** The result for each bucket, if it has one. A value is NaN in a gap, and undefined if the bucket lacks it. */
+  readonly run: (
+    values: readonly (number | undefined)[],
+    keys: readonly number[],
+  ) => readonly (JsonObject | undefined)[];
+}
+
+/** With `min_doc_count` 0, the values of records that do not match have buckets too. Another search finds them. */
+export interface AllValues {
+  /** The options of `terms` for that search. */
+  readonly terms: JsonObject;
+  /** Set to the state of that aggregation. */
+  found?: unknown;
 }
 
 export type NamedAggregations = readonly (readonly [

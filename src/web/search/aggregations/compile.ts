@@ -2,17 +2,24 @@ import { compileQuery } from '../query/compile.ts';
 import type { QueryContext } from '../query/context.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
-import { type Aggregation, Aggregations, Buckets, type NamedAggregations } from './aggregation.ts';
+import {
+  type Aggregation,
+  Aggregations,
+  type AllValues,
+  Buckets,
+  type NamedAggregations,
+  type Pipeline,
+} from './aggregation.ts';
 import { autoDateHistogram } from './auto-histogram.ts';
 import { cardinality } from './cardinality.ts';
 import { Entries } from './entries.ts';
 import { dateHistogram, histogram } from './histogram.ts';
 import { METRICS } from './metrics.ts';
 import { percentiles } from './percentiles.ts';
-import { PIPELINES, type Pipeline, pipelineOf } from './pipelines.ts';
+import { PIPELINES, pipelineOf } from './pipelines.ts';
 import { filter, filters, missing, ranges } from './ranges.ts';
 import { type ValueSource, valueSource } from './source.ts';
-import { type AllValues, terms } from './terms.ts';
+import { terms } from './terms.ts';
 
 const DEPTH_MAX = 5;
 const COUNT_MAX = 100;

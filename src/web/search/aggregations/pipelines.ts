@@ -2,21 +2,8 @@
 import { isObject, type JsonObject, listOf, type Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { durationMs } from '../time/calendar.ts';
-import type { Buckets } from './aggregation.ts';
+import type { Buckets, Pipeline } from './aggregation.ts';
 import { metricReader } from './order.ts';
-
-export interface Pipeline {
-  readonly name: string;
-  readonly meta?: unknown;
-  /** What it reads of each bucket, such as `_count` or `price.max`. */
-  readonly path: string;
-  readonly gapPolicy: (typeof GAP_POLICIES)[number];
-  /** The result for each bucket, if it has one. A value is NaN in a gap, and undefined if the bucket lacks it. */
-  readonly run: (
-    values: readonly (number | undefined)[],
-    keys: readonly number[],
-  ) => readonly (JsonObject | undefined)[];
-}
 
 const GAP_POLICIES = ['skip', 'insert_zeros', 'keep_values'] as const;
 const UNITS: Readonly<Record<string, string>> = {

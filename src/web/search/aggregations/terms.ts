@@ -1,7 +1,7 @@
 import { type Leaf, type Scalar, scalarOf } from '../document/values.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { groupRows } from '../table/groups.ts';
-import { type Aggregation, aggregation, type Bucket, type Buckets } from './aggregation.ts';
+import { type Aggregation, type AllValues, aggregation, type Bucket, type Buckets } from './aggregation.ts';
 import { entryOf, orderOf } from './order.ts';
 import type { ValueSource } from './source.ts';
 
@@ -10,14 +10,6 @@ const SIZE_MAX = 2 ** 31 - 1;
 interface State {
   readonly buckets: Map<Scalar, Bucket>;
   hasDates: boolean;
-}
-
-/** With `min_doc_count` 0, the values of records that do not match have buckets too. Another search finds them. */
-export interface AllValues {
-  /** The options of `terms` for that search. */
-  readonly terms: JsonObject;
-  /** Set to the state of that aggregation. */
-  found?: unknown;
 }
 
 /** The most frequent values of a field. It counts all values exactly, and fails if they exceed the limits of `Entries`. */
