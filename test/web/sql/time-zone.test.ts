@@ -41,6 +41,14 @@ test('days begin at midnight in the zone, and a time without a zone is not marke
   assert.deepEqual(await sql.rows(query), [{ cut: utc, bucket: utc, day: '2026-01-03', clock: TIME, difference: 0 }]);
 });
 
+test('buckets also take aggregates, and keep the type of a date', async () => {
+  const query = `select date_trunc('day', max(paid)) as cut, time_bucket(interval '6 hours', min(paid)) as bucket,
+    time_bucket(interval '1 month', max(paid::date)) as month from orders`;
+  assert.deepEqual(await sql.rows(query, NEW_YORK), [
+    { cut: '2026-01-02T05:00:00Z', bucket: '2026-01-02T23:00:00Z', month: '2026-01-01' },
+  ]);
+});
+
 test('a query with a zone says that it cuts nanoseconds', async () => {
   const { body } = await sql.ask('select exact from orders', TOKYO);
   assert.deepEqual(body.rows, [{ exact: TIME }]);

@@ -30,27 +30,38 @@ create or replace temp macro chronik_start_near(near, start, is_long) as case
   else system.main.date_trunc('hour', start)::timestamptz end;`;
 
 /**
+ * Moves the engine's own result to that start, if `t` has a zone. Overloads by type cannot do this, since the type of
+ * an aggregate is unknown when one is chosen.
+ */
+function corrected(call: (time: string) => string, isLong: string): string {
+  const zoned = 'try_cast(t as timestamptz)';
+  const start = `chronik_start(${zoned}, ${call(`${zoned}::timestamp`)}::timestamp, ${isLong})`;
+  const shift = `epoch_us(${start}) - epoch_us(${call(zoned)})`;
+  const micros = `case when typeof(t) = 'TIMESTAMP WITH TIME ZONE' and isfinite(${zoned}) then ${shift} else 0 end`;
+  return `cast_to_type(${call('t')} + to_microseconds(${micros}), ${call('t')})`;
+}
+
+const TRUNCATED = corrected(
+  (time) => `system.main.date_trunc(part, ${time})`,
+  "system.main.date_trunc(part, timestamp '2000-01-01 12:00') <= timestamp '2000-01-01'",
+);
+const bucket = (more: string): string =>
+  corrected((time) => `system.main.time_bucket(width, ${time}${more})`, 'width::interval >= interval 1 day');
+
+/**
  * The statements that switch to a zone. Some functions are replaced: `epoch_ms(number)` would return a plain timestamp
  * in UTC, which comparisons take for local time, and buckets must begin at the same local times all year.
  */
 export function zoneSql(zone: string): string {
   const name = `'${zone.replaceAll("'", "''")}'`;
-  const plain = ['timestamp', 'date'];
-  const bucket = (more: string): string =>
-    `chronik_start(t, system.main.time_bucket(width, t::timestamp${more}), width::interval >= interval 1 day)`;
-  const truncation = (own: string): string => `create or replace temp macro ${own}(part, t timestamptz) as
-  chronik_start(t, system.main.date_trunc(part, t::timestamp)::timestamp, system.main.date_trunc(part, timestamp '2000-01-01 12:00') <= timestamp '2000-01-01'),
-  ${overloads([...plain, 'interval'], (type) => `(part, t ${type}) as system.main.date_trunc(part, t)`)};`;
   return `set TimeZone=${name};
 ${START_HELPERS}
 ${START_MACRO}
-${truncation('date_trunc')}
-${truncation('datetrunc')}
+${['date_trunc', 'datetrunc'].map((own) => `create or replace temp macro ${own}(part, t) as ${TRUNCATED};`).join('\n')}
+create or replace temp macro time_bucket(width, t) as ${bucket('')},
+  (width, t, shift interval) as ${bucket(', shift')},
+  (width, t, origin) as system.main.time_bucket(width, t, origin);
 create or replace macro ${INSTANT_MACRO}(t) as make_timestamptz(epoch_us(t));
 create or replace temp macro epoch_ms(t bigint) as make_timestamptz(t * 1000),
-  ${overloads([...plain, 'timestamptz', 'interval', 'time'], (type) => `(t ${type}) as system.main.epoch_ms(t)`)};
-create or replace temp macro time_bucket(width, t timestamptz) as ${bucket('')},
-  (width, t timestamptz, shift interval) as ${bucket(', shift')},
-  ${overloads(plain, (type) => `(width, t ${type}) as system.main.time_bucket(width, t)`)},
-  (width, t, origin) as system.main.time_bucket(width, t, origin);`;
+  ${overloads(['timestamp', 'date', 'timestamptz', 'interval', 'time'], (type) => `(t ${type}) as system.main.epoch_ms(t)`)};`;
 }
