@@ -80,14 +80,29 @@ export function chooseAcls(
  * Finds the ACLs that the link has `added`, and would not add now. Applications that have moved lose their rights at the
  * source and need them here, so `remainders` replace the revoked ones for promoted topics.
  */
-export function revokedAcls(theirs: readonly AclRule[], added: readonly AclRule[], scope: Scope, topics: TopicsHere) {
+export function revokedAcls(
+  theirs: readonly AclRule[],
+  ours: readonly AclRule[],
+  added: readonly AclRule[],
+  scope: Scope,
+  topics: TopicsHere,
+) {
   const { promoted = [] } = topics;
-  const mirrored = chooseAcls(theirs, [], scope, { ...topics, promoted: [] }).copied;
-  const wanted = new Set([...mirrored, ...chooseAcls(theirs, [], scope, topics).copied].map(aclKey));
+  // A topic that was promoted or created here since does not take back what the source still grants.
+  const views = [topics, { ...topics, promoted: [] }, { copies: topics.copies, others: [] }];
+  const wanted = new Set(views.flatMap((view) => chooseAcls(theirs, [], scope, view).copied).map(aclKey));
+  const known = new Set([...wanted, ...added.map(aclKey)]);
+  const ownPermissions = ours.filter((acl) => !isDenial(acl) && !known.has(aclKey(acl)));
   const [revoked, remainders, findings] = [[] as AclRule[], [] as AclRule[], [] as Finding[]];
   for (const acl of added.filter((each) => !wanted.has(aclKey(each)))) {
     if (acl.resourceType !== AclResource.Topic && promoted.length > 0) {
       findings.push({ kind: 'acl', subject: aclText(acl), message: MAY_BE_NEEDED });
+      continue;
+    }
+    const limited = isDenial(acl) ? ownPermissions.find((each) => mayMeet(each, acl)) : undefined;
+    if (limited !== undefined) {
+      const message = `the source no longer has it, but it limits ${aclText(limited)}, which only this cluster has: "chronik acl remove" removes either`;
+      findings.push({ kind: 'acl', subject: aclText(acl), message });
       continue;
     }
     const spared = promoted.filter((name) => covers(acl, name));
@@ -111,6 +126,13 @@ function prefixOf({ patternType, resourceName }: AclRule): string | undefined {
 function covers(acl: AclRule, name: string): boolean {
   const prefix = prefixOf(acl);
   return prefix === undefined ? name === acl.resourceName : name.startsWith(prefix);
+}
+
+/** Whether two ACLs can apply to the same user and resource. */
+function mayMeet(one: AclRule, other: AclRule): boolean {
+  const sharesUser = one.principal === other.principal || [one.principal, other.principal].includes('User:*');
+  const sharesName = covers(one, other.resourceName) || covers(other, one.resourceName);
+  return one.resourceType === other.resourceType && sharesUser && sharesName;
 }
 
 function literal(acl: AclRule, resourceName: string): AclRule {

@@ -42,7 +42,7 @@ export async function syncAcls(sides: Sides): Promise<Finding[]> {
   const added = records.all().filter((acl) => present.has(aclKey(acl)));
   // Somebody has removed these here, and may add them again as their own.
   await records.forget(records.all().filter((acl) => !present.has(aclKey(acl))));
-  const { revoked, remainders, findings: kept } = revokedAcls(theirs, added, scope, topics);
+  const { revoked, remainders, findings: kept } = revokedAcls(theirs, ours, added, scope, topics);
   const findings: Finding[] = [];
   const add = async (acls: readonly AclRule[]): Promise<void> => {
     try {
