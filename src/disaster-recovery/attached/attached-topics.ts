@@ -36,7 +36,7 @@ export class AttachedTopics {
   readonly #task: IntervalTask;
   readonly #stopListening: () => void;
   /** Key of the last source manifest processed for each partition, with the leader's term at that time. */
-  readonly #seen = new WeakMap<HeadedPartition, { readonly term: number; readonly key: string }>();
+  readonly #seen = new WeakMap<HeadedPartition, { readonly term: number; readonly version: string }>();
   readonly #failing = new Set<string>();
   #counter = 0;
 
@@ -77,7 +77,7 @@ export class AttachedTopics {
     if (source === undefined) return;
     const { leaderEpoch } = partition.status;
     const seen = this.#seen.get(partition);
-    const known = seen?.term === leaderEpoch ? seen.key : undefined;
+    const known = seen?.term === leaderEpoch ? seen.version : undefined;
     const id = { topic: source.topic, topicId: source.topicId, partition: partition.partition };
     const sourceStore = await sources.open(source.url);
     const found = await newestManifest(sourceStore, id, known);
@@ -94,7 +94,7 @@ export class AttachedTopics {
     const head = keepingEnd(headOf(manifest, key, partition.status.logEndOffset), partition);
     await store.put(key, found.bytes);
     if (!(await proposeInTerm(partition, leaderEpoch, head))) return;
-    this.#seen.set(partition, { term: leaderEpoch, key: found.key });
+    this.#seen.set(partition, { term: leaderEpoch, version: found.version });
     await this.#removeOlder(manifestsPrefix(own), key);
   }
 

@@ -1,6 +1,6 @@
 import type { Uuid } from '../../base/index.ts';
 import type { LogId } from '../../log/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError, type StoredObject } from '../../object-store/index.ts';
 import { manifestsByAge, manifestsPrefix, partitionPrefix, TOPICS_PREFIX, topicPrefix } from '../../tiering/index.ts';
 
 /** Maximum attempts to read the newest manifest, which may be replaced between listing and reading. */
@@ -50,21 +50,25 @@ async function firstKey(store: ObjectStore, prefix: string, after: string): Prom
 }
 
 /**
- * The newest manifest of a partition; undefined if there is none, or it has the key `known`. The other cluster deletes
- * them as it writes newer ones, which sort before `known` if it has given that history up. Rejects with ObjectStoreError.
+ * The newest manifest of a partition; undefined if there is none, or it has the version `known`. The other cluster deletes
+ * them as it writes newer ones, which sort before `known` if it has given that history up. The prune of a backup
+ * rewrites one under its key. Rejects with ObjectStoreError.
  */
 export async function newestManifest(
   store: ObjectStore,
   id: LogId,
   known?: string,
-): Promise<{ readonly key: string; readonly bytes: Buffer } | undefined> {
+): Promise<{ readonly key: string; readonly version: string; readonly bytes: Buffer } | undefined> {
   for (let attempt = 1; ; attempt++) {
-    let newest: string | undefined;
-    for await (const { key } of store.list(manifestsPrefix(id)))
-      if (newest === undefined || manifestsByAge(key, newest) > 0) newest = key;
-    if (newest === undefined || newest === known) return undefined;
+    let newest: StoredObject | undefined;
+    for await (const each of store.list(manifestsPrefix(id)))
+      if (newest === undefined || manifestsByAge(each.key, newest.key) > 0) newest = each;
+    if (newest === undefined) return undefined;
+    const { key, sizeBytes, modifiedMs } = newest;
+    const version = `${key} ${sizeBytes} ${modifiedMs}`;
+    if (version === known) return undefined;
     try {
-      return { key: newest, bytes: await store.get(newest) };
+      return { key, version, bytes: await store.get(key) };
     } catch (error) {
       const isReplaced = error instanceof ObjectStoreError && error.reason === 'missing';
       if (!isReplaced || attempt === ATTEMPTS_MAX) throw error;

@@ -200,14 +200,17 @@ async function write(cluster: LostCluster, topic: string, texts: readonly string
   await eventually(() => partition.status.remoteHead?.endOffset === texts.length, `${topic} is copied`);
 }
 
-test('an attached topic follows a source that has deleted the manifests of a later term', async () => {
+test('an attached topic follows a source that has rewritten its manifest, or deleted those of a later term', async () => {
   const store = memoryStore();
   const id = { topic: 'orders', topicId: 'A'.repeat(22), partition: 0 };
   const [current, givenUp] = [3, 9].map((term) => manifestKey(id, { term, counter: 0 })) as [string, string];
   for (const key of [current, givenUp]) await store.put(key, Buffer.from('x'));
-  assert.equal(await newestManifest(store, id, givenUp), undefined);
+  const { version } = (await newestManifest(store, id))!;
+  assert.equal(await newestManifest(store, id, version), undefined);
+  await store.put(givenUp, Buffer.from('pruned'));
+  assert.equal((await newestManifest(store, id, version))?.bytes.toString(), 'pruned');
   await store.remove([givenUp]);
-  assert.equal((await newestManifest(store, id, givenUp))?.key, current);
+  assert.equal((await newestManifest(store, id, version))?.key, current);
 });
 
 test('a topic is restored to an offset or a time under another name, and attached in another cluster', (t) =>
