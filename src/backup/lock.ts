@@ -81,9 +81,11 @@ async function acquire(store: ObjectStore, options: LockOptions): Promise<string
       else await store.remove(objects.map((each) => each.key)).catch(ignoreDenied);
     }
     if (rival === undefined) return key;
-    await store.remove([key]);
+    // A lock that stays would make the next attempt wait for this one.
+    const mayWait = await store.remove([key]).then(() => true, ignoreDenied);
     const text = `another backup or prune is writing to ${store.description} (${rival})`;
-    if (clock.monotonicMs() > deadlineMs) throw new StoreInUseError(`${text}: repeat the command when it has ended`);
+    if (mayWait !== true || clock.monotonicMs() > deadlineMs)
+      throw new StoreInUseError(`${text}: repeat the command when it has ended`);
     if (!isAnnounced) onNote(`${text}: waiting up to ${WAIT_MS_MAX / 60_000} minutes`);
     isAnnounced = true;
     await sleep(clock, POLL_MS * (0.5 + random.next()));

@@ -80,9 +80,13 @@ export async function planPrune(store: ObjectStore, options: PruneOptions): Prom
   };
 }
 
-/** `former`: the keys of the topics that all these points have as deleted or replaced, if at all. */
+/**
+ * `former`: the keys of the topics that all these points have as deleted or replaced. A point that lacks a topic or a
+ * partition proves nothing: the cluster may have had it while its first run was unfinished.
+ */
 async function readKept(points: BackupPoints, ids: readonly string[], { keepDeleted }: PruneOptions) {
-  const [pointKeys, present] = [new Set<string>(), new Set<string>()];
+  const pointKeys = new Set<string>();
+  let former: ReadonlySet<string> | undefined;
   const partitions = new Map<string, KeptPartition & { readonly manifests: Set<string> }>();
   let newest: BackupPoint | undefined;
   for (const id of ids) {
@@ -91,13 +95,13 @@ async function readKept(points: BackupPoints, ids: readonly string[], { keepDele
       throw new BackupError(`${point.message} Nothing is deleted: put back a good copy, or delete that object`);
     newest = point;
     for (const key of points.folder.keysOf(point)) pointKeys.add(key);
-    const former = formerTopics(point);
-    for (const [key, { note, manifestKeys }] of point.topics) {
-      if (!former.has(key)) present.add(key);
+    const gone = new Set([...formerTopics(point)].filter((key) => isGone(point, key)));
+    former = new Set([...(former ?? gone)].filter((key) => gone.has(key)));
+    for (const { note, manifestKeys } of point.topics.values()) {
       for (const [partition, manifest] of manifestKeys.entries()) {
         const place = { topic: note.topic, topicId: note.topicId, partition };
         const known = partitions.get(partitionPrefix(place));
-        const startOffset = note.ranges?.[partition]?.startOffset ?? 0;
+        const startOffset = known === undefined && id !== ids[0] ? 0 : (note.ranges?.[partition]?.startOffset ?? 0);
         partitions.set(partitionPrefix(place), {
           ...place,
           manifests: (known?.manifests ?? new Set<string>()).add(manifest),
@@ -106,8 +110,12 @@ async function readKept(points: BackupPoints, ids: readonly string[], { keepDele
       }
     }
   }
-  const former = new Set([...formerTopics(newest!)].filter((key) => !present.has(key)));
-  return { newest: newest!, pointKeys, partitions: partitions.values(), former };
+  return { newest: newest!, pointKeys, partitions: partitions.values(), former: former! };
+}
+
+/** A restore can bring back an earlier topic of a name, so the order of saving counts only for those of other clusters. */
+function isGone({ deleted = {}, topics, clusterId }: BackupPoint, key: string): boolean {
+  return key in deleted || topics.get(key)?.note.clusterId !== clusterId;
 }
 
 /** The objects to delete, by the key of their topic. A topic that an earlier prune has erased has none. */

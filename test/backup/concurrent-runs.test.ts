@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { stat } from 'node:fs/promises';
-import { hostname } from 'node:os';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { LEASE_MS, type LockOptions, withLock } from '../../src/backup/lock.ts';
 import { manifestKeys, newestManifest } from '../../src/backup/manifests.ts';
 import { PartitionWriter } from '../../src/backup/partition-writer.ts';
 import { sleep, systemRandom } from '../../src/base/index.ts';
+import { processHost } from '../../src/cli/commands/backup/backup-session.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../src/object-store/index.ts';
 import { batchHeader, buildBatch } from '../../src/protocol/index.ts';
 import { manifestKey, partitionPrefix, segmentKey } from '../../src/tiering/index.ts';
@@ -114,7 +114,7 @@ test('the commands wait for a living process, and not for one that has ended', (
     const cluster = await startCluster(t, memoryStore());
     await done(cluster, 'topic create orders --partitions 1');
     const store = await openObjectStore(`${folder}/backup`);
-    const lockOf = (pid: number) => store.put('locks/other', Buffer.from(`process ${pid} on ${hostname()}`));
+    const lockOf = (pid: number) => store.put('locks/other', Buffer.from(`process ${pid} on ${processHost()}`));
     await lockOf(spawnSync(process.execPath, ['--version']).pid);
     assert.doesNotMatch((await run(cluster, `backup orders --to ${folder}`)).stderr, /waiting/);
     await lockOf(process.pid);

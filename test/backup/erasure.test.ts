@@ -159,3 +159,15 @@ test('a run that outlasts the tombstones of a partition reports it if a saved va
     assert.equal(damage.filter((text) => text.includes('can show deleted keys')).length, reports);
   }
 });
+
+test('a topic stays while a point that lacks it does, since its first run may have been unfinished', async (t) => {
+  const backup = await saved(t, 'delete');
+  await done(backup.cluster, 'topic create late --partitions 1');
+  await done(backup.cluster, 'produce late', 'x\n');
+  const before = await keysOf(backup.store, /^points/);
+  await backup.save();
+  await backup.store.remove((await keysOf(backup.store, /^points/)).filter((key) => !before.includes(key)));
+  await done(backup.cluster, 'topic delete late');
+  await backup.save();
+  assert.deepEqual([(await backup.plan(2)).topics, (await backup.plan(1)).topics], [[], ['late']]);
+});

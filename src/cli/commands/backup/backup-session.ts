@@ -1,3 +1,4 @@
+import { readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import {
   BackupError,
@@ -94,15 +95,20 @@ export function alone<Result>(
   signal: AbortSignal,
   work: (locked: ObjectStore) => Promise<Result>,
 ): Promise<Result> {
-  const holder = `process ${process.pid} on ${hostname()}`;
+  const holder = `process ${process.pid} on ${processHost()}`;
   return withLock(store, { holder, hasEnded, clock: systemClock, random: systemRandom, signal, onNote: note }, work);
+}
+
+/** Containers can share a host name, but not see each other's processes. */
+export function processHost(): string {
+  return process.platform === 'linux' ? `${hostname()}, ${readlinkSync('/proc/self/ns/pid')}` : hostname();
 }
 
 function hasEnded(holder: string): boolean {
   const [, pid, host] = /^process ([1-9]\d*) on (.*)$/.exec(holder) ?? [];
   try {
     // The signal 0 only asks whether the process exists.
-    if (host === hostname()) process.kill(Number(pid), 0);
+    if (host === processHost()) process.kill(Number(pid), 0);
     return false;
   } catch (error) {
     return systemErrorCode(error) === 'ESRCH';
