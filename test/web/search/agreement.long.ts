@@ -114,7 +114,8 @@ async function answered(engine: SearchEngine, body: unknown) {
   const search = await engine.prepare(web.services, TOPIC, body);
   await engine.run(search, new AbortController().signal);
   const answer = JSON.parse(answerOf(search.running, 0));
-  assert.equal(answer.hits.total.relation, 'eq');
+  for (const { error } of search.running.failures) assert.match(error.message, /cannot be decoded/);
+  assert.equal(answer.hits.total.relation, answer._shards.failed === 0 ? 'eq' : 'gte');
   const short = {
     total: answer.hits.total.value,
     ids: answer.hits.hits.map(({ _id }: Hit) => _id),

@@ -131,6 +131,9 @@ const LOG_REQUESTS: readonly object[] = [
   { sort: ['_score'] },
 ];
 
+/** Some of the values cannot be decoded. */
+const PARTIAL = ',"allow_partial":true';
+
 for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++) {
   test(`SQL over schemas and JSON (seed ${seed})`, async () => {
     const random = new SeededRandom(seed);
@@ -177,6 +180,7 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++) {
         (
           await store.sql(
             `select typeof(any_value(v)), count(v), min(v), max(v), bit_xor(hash(v, _offset)) from (select ${column} v, _offset from ${topic} where v is distinct from null)`,
+            PARTIAL,
           )
         ).source,
       );
@@ -186,10 +190,12 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++) {
       const condition = `md5(concat(${one}, _offset, _partition)) < '008'`;
       const { rows } = await store.sql(
         `select *, ${other} from ${topic} where ${condition} order by _partition, _offset`,
+        PARTIAL,
       );
       assert.notEqual(rows.length, 0, condition);
       await store.sql(
         `select customer, items from ${topic} order by ${one} desc, _offset, _partition limit 3 offset ${count}`,
+        PARTIAL,
       );
     }
     const timesMs = [FIRST_MS, FIRST_MS + 2_000_000, FIRST_MS + 5_000_000];

@@ -54,6 +54,8 @@ export interface Failure {
   readonly error: Error;
   /** Present if the partition was unavailable from the start. */
   readonly gap?: Gap;
+  /** That of a record that cannot be decoded. */
+  readonly offset?: number;
 }
 
 interface TopicState {
@@ -130,12 +132,12 @@ export class RunningSearch {
   }
 
   get failures(): readonly Failure[] {
-    return [...this.#failures.values()];
+    return [...this.#failures.values()].sort((a, b) => a.partition - b.partition);
   }
 
   /** What the answer lacks, as sentences for people. */
   warnings(): string[] {
-    const byTopic = Map.groupBy(this.#failures.values(), ({ topic }) => topic);
+    const byTopic = Map.groupBy(this.failures, ({ topic }) => topic);
     const missing = [...byTopic].flatMap(([topic, failures]) => {
       const gaps = failures.flatMap(({ gap }) => gap ?? []);
       const others = new Set(failures.flatMap(({ gap, error }) => (gap === undefined ? error.message : [])));
@@ -319,10 +321,11 @@ export class RunningSearch {
     };
   }
 
-  /** Keeps the first failure of each partition. */
+  /** Keeps the first failure of each partition; of records that cannot be decoded, the oldest. */
   #fail(failure: Failure): void {
     const key = partitionKey(failure);
-    if (!this.#failures.has(key)) this.#failures.set(key, failure);
+    const known = this.#failures.get(key);
+    if (known === undefined || (failure.offset ?? -1) < (known.offset ?? -1)) this.#failures.set(key, failure);
   }
 
   /** The aggregations of all threads and topics stay in this thread's heap until the end, so they share one limit. */
@@ -333,7 +336,7 @@ export class RunningSearch {
       ({ undecoded = [] }) => undecoded,
     )) {
       const message = `the value at offset ${offset} of partition ${partition} cannot be decoded: ${reason}`;
-      this.#fail({ topic, partition, error: new Error(message) });
+      this.#fail({ topic, partition, offset, error: new Error(message) });
     }
     const { aggregationBytesMax: bytesMax = Number.POSITIVE_INFINITY } = this.#task;
     if (this.#aggregationBytes > bytesMax) throw aggregationsTooLarge(bytesMax);
