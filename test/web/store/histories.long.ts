@@ -254,7 +254,7 @@ test('types widen alike when a filter excludes the only odd record, which the sa
   }
   for (const [name, [, query]] of Object.entries(odd)) {
     await store.covers(`odd_${name}`);
-    const { source, error } = await store.sql(query.replace(' T', ` odd_${name}`));
+    const { source, error } = await store.sql(query.replace(' T', ` odd_${name}`), ',"allow_partial":true');
     if (name !== 'item' && name !== 'order') assert.deepEqual([source === 'scan', error], [false, undefined], name);
   }
 });

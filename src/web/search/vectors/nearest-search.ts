@@ -159,8 +159,10 @@ export class NearestSearch {
       return this.#embedded.get(key)!;
     } catch (error) {
       if (!(error instanceof ServiceError) || signal.aborted) throw error;
+      const isTooLong = error.blamesInput && /\btokens\b/.test(error.message);
+      const advice = isTooLong ? '; a lower vector.text.max.chars shortens texts' : '';
       throw new SearchError(
-        `the query gets no vector: ${error.message}`,
+        `the query gets no vector: ${error.message}${advice}`,
         'status_exception',
         error.blamesInput ? 400 : 503,
       );
