@@ -9,7 +9,9 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   process.exit(0);
 });
 
-const exitCode = await runCommand(process.argv.slice(2));
+// The timers of a Clock keep no process alive, so a command that only waits would end in the middle, with status 0.
+const running = setInterval(() => {}, 3_600_000);
+const exitCode = await runCommand(process.argv.slice(2)).finally(() => clearInterval(running));
 if (exitCode !== 0) {
   process.exitCode = exitCode;
   // Force the exit: a client whose broker is gone may fail to close, and keep the process alive.

@@ -15,7 +15,7 @@ import { keysOf, keysUnder } from '../disaster-recovery/disasters.ts';
 import { done, run, startCluster } from '../disaster-recovery/lab.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 import { eventually } from '../support/patience.ts';
-import { withFolder } from '../support/process.ts';
+import { run as runProgram, withFolder } from '../support/process.ts';
 import { backupsOf } from './support.ts';
 
 const SOURCE = {
@@ -118,7 +118,8 @@ test('the commands wait for a living process, and not for one that has ended', (
     await lockOf(spawnSync(process.execPath, ['--version']).pid);
     assert.doesNotMatch((await run(cluster, `backup orders --to ${folder}`)).stderr, /waiting/);
     await lockOf(process.pid);
-    const pruning = run(cluster, `backup prune --from ${folder} --keep 1 --yes`);
+    // In a process of its own, which nothing else keeps alive.
+    const pruning = runProgram('chronik', ['backup', 'prune', '--from', folder, '--keep', '1', '--yes']);
     const lastChange = async () => (await stat(`${folder}/backup/locks`)).mtimeMs;
     const before = await lastChange();
     await eventually(
@@ -126,8 +127,9 @@ test('the commands wait for a living process, and not for one that has ended', (
       'an attempt',
     );
     await store.remove(['locks/other']);
-    const { code, stderr } = await pruning;
+    const { code, stdout, stderr } = await pruning;
     assert.deepEqual([code, /is writing to .*: waiting/.test(stderr)], [0, true]);
+    assert.match(stdout + stderr, /deleted 0 recovery points/);
   }));
 
 test('a run that has no lock fails if another one writes the manifest of its partition at the same moment', async (t) => {
