@@ -169,6 +169,7 @@ test('a preview shows the records at the new offsets and changes nothing', async
   const [first] = body.changes;
   assert.deepEqual([first.partition, first.before, first.after], [1, 1, 0]);
   assert.deepEqual(first.record, { offset: 0, timestampMs: 1_000, key: null, value: 'value' });
+  assert.equal((await post(path, { topic: 'orders', to: 'earliest', offset: 1 })).status, 400);
   const skip = await post(path, { topic: 'orders', partitions: [1], to: 'shift', by: 1 });
   const [{ firstSkipped, record }] = skip.body.changes;
   assert.deepEqual([first.firstSkipped, firstSkipped.offset, record.offset], [null, 1, 2]);

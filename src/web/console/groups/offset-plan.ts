@@ -50,12 +50,22 @@ export const offsetChangeSchema = {
   },
 } as const;
 
+const TARGET_OF_FIELD = [
+  ['offset', 'offset'],
+  ['timestampMs', 'time'],
+  ['by', 'shift'],
+  ['group', 'group'],
+] as const;
+
 /** The new offsets of all partitions of a change, also of those that stay where they are. */
 export async function planChange(
   client: KafkaClient,
   { partitions: known, description }: GroupReading,
   change: OffsetChange,
 ): Promise<readonly PlannedOffset[]> {
+  for (const [field, to] of TARGET_OF_FIELD)
+    if (change[field] !== undefined && change.to !== to)
+      throw new HttpError(400, `"${field}" has no effect with to=${change.to}: remove it, or use to=${to}`);
   const committed = new Map(
     known.flatMap((each) => (each.committed === null ? [] : [[partitionKey(each), each.committed] as const])),
   );

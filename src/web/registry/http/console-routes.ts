@@ -60,7 +60,13 @@ export function consoleRoutes(app: FastifyInstance): void {
   );
   app.delete(
     `${base}/subjects/:subject/versions/:version`,
-    { ...change, schema: schema('Delete a version', deletionQuery) },
+    {
+      ...change,
+      schema: {
+        ...schema('Delete a version', deletionQuery),
+        params: { type: 'object', properties: { subject: { type: 'string' }, version: { type: 'integer' } } },
+      },
+    },
     (request) => {
       const version = Number(parameter(request, 'version'));
       return deleteVersionInConsole(
