@@ -52,9 +52,9 @@ function linesOf(declarations: readonly string[]): string[] {
     for (const module of ['server', 'protocol']) mkdirSync(join(checkout, 'src', module), { recursive: true });
     const files = {
       'tsconfig.json': JSON.stringify({ compilerOptions: { strict: true, lib: ['es5'], types: [] } }),
-      'src/server/index.ts': declarations.map((each, at) => each.replaceAll('X', `X${at}_`)).join('\n'),
+      'src/server/package.ts': declarations.map((each, at) => each.replaceAll('X', `X${at}_`)).join('\n'),
       'src/server/testing.ts': 'export {};',
-      'src/protocol/index.ts': 'export {};',
+      'src/protocol/package.ts': 'export {};',
     };
     for (const [file, text] of Object.entries(files)) writeFileSync(join(checkout, file), text);
     return exportedTypes(checkout);
