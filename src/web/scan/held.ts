@@ -1,4 +1,5 @@
 // A consumer with read_committed stops at the first open transaction. Queries go on, and leave out what is not committed.
+import { counted } from '../../base/index.ts';
 import { KafkaError, type ReadNetwork } from '../../client/index.ts';
 import { batchHeader, ErrorCode, isAbortMarker, iterateBatches } from '../../protocol/index.ts';
 import { LeaderReader, type ReadPartition } from './reading/leader-reader.ts';
@@ -63,4 +64,25 @@ export function committedRuns(batches: Buffer, { open, aborted }: Held): Buffer[
 /** By partition; what readers need for these ranges, or for parts of them. */
 export function heldIn(ranges: readonly ScanRange[]): NonNullable<ScanSource['held']> {
   return new Map(ranges.flatMap(({ partition, held }) => (held === undefined ? [] : [[partition, held]])));
+}
+
+/** The parts of these ranges that a consumer with read_committed gets. */
+export function beforeOpen(ranges: readonly ScanRange[]): ScanRange[] {
+  return ranges.map(({ partition, from, to, held }) => {
+    const stable = held?.from ?? to;
+    return { partition, from: Math.min(from, stable), to: Math.min(to, stable) };
+  });
+}
+
+/** Says what a result lacks if it has only `beforeOpen` of these ranges. */
+export function heldWarnings(topic: string, ranges: readonly ScanRange[]): string[] {
+  let count = 0;
+  for (const { from, to, held } of ranges) {
+    if (held === undefined) continue;
+    const within = ([first, end]: OffsetSpan): number => Math.max(0, Math.min(end, to) - Math.max(first, from));
+    count += [...held.open, ...held.aborted].reduce((left, span) => left - within(span), within([held.from, held.to]));
+  }
+  return count === 0
+    ? []
+    : [`the result lacks up to ${counted(count, 'record')} of ${topic} behind an open transaction`];
 }

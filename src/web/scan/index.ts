@@ -1,5 +1,5 @@
 export { describeGaps, type Gap, gapError, gapOf, gapWarnings } from './gaps.ts';
-export { heldIn, isInSpans } from './held.ts';
+export { beforeOpen, heldIn, heldWarnings, isInSpans } from './held.ts';
 export type { MakeMatcher, Match, Matcher } from './matcher.ts';
 export { type KnownPartition, readBatches, readCommittedRange } from './read-batches.ts';
 export { type RangeOptions, type RangePoint, READABLE_ONLY, resolveRange } from './resolve-range.ts';

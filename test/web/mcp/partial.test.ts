@@ -32,6 +32,7 @@ const stubs: MakeWebModule = () => ({
       },
     );
     app.get('/_api/topics/:topic/held', async () => ({ partitions: [{ partition: 2 }] }));
+    app.get('/_api/topics/:topic/records', async () => ({ records: [], older: null }));
     app.get('/_api/topics/:topic/records/search', async () => {
       const progress = { scannedRecords: 10, totalRecords: 99, unreadable: { count: 1, reason: 'bad checksum' } };
       return `${JSON.stringify({ records: [], progress, older: 'o.1' })}\n{"records":[{"offs`;
@@ -49,12 +50,10 @@ test('a search or scan that did not see all records says why', async () => {
   await using mcp = await connect(web.url);
   assert.match((await mcp.call('search', { query: 'a' })).incomplete.join(), /time ran out.*cannot be read.*at least/);
   const { incomplete, next } = await mcp.call('find_records', { topic: 'orders', text: 'a' });
-  assert.match(incomplete.join(), /after 10 of 99 records.*bad checksum.*open transaction.*partitions 2/);
+  assert.match(incomplete.join(), /after 10 of 99 records.*bad checksum/);
   assert.equal(next, null, 'a cursor would repeat the same scan');
-  assert.doesNotMatch(
-    await mcp.text('find_records', { topic: 'orders', text: 'a', partitions: '0-1,3' }),
-    /transaction/,
-  );
+  assert.match(await mcp.text('read_records', { topic: 'orders' }), /open transaction.*partitions 2/);
+  assert.doesNotMatch(await mcp.text('read_records', { topic: 'orders', partitions: '0-1,3' }), /transaction/);
 });
 
 test('a search advises only a next page that exists and is accepted', async () => {

@@ -177,10 +177,8 @@ test('records behind an open transaction are found by queries, and otherwise rep
     ]);
     return results.flatMap(({ incomplete = [] }) => incomplete);
   };
-  assert.deepEqual(
-    await notes(),
-    Array(2).fill('An open transaction hides the newest records of held in the partitions 0.'),
-  );
+  assert.deepEqual(await notes(), ['An open transaction hides the newest records of held in the partitions 0.']);
+  assert.equal((await admin.call('find_records', { topic: 'held', text: 'late' })).records.length, 1);
   assert.equal((await admin.call('search', { topics: 'hel*', query: 'late' })).hits.total.value, 1);
   const open = { topic: 'held', partition: 0, offset: 1 };
   assert.match(await admin.refusal('get_record', open), /isolation=read_uncommitted/);

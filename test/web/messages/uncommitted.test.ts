@@ -35,7 +35,7 @@ after(async () => {
 
 it('lists, finds and exports uncommitted records only on request', async () => {
   for (const filter of ['', 'search=word', 'query=word']) {
-    assert.deepEqual(offsets((await ask(`records?${filter}`)).body.records), [2]);
+    assert.deepEqual(offsets((await ask(`records?${filter}`)).body.records), filter === '' ? [2] : [4, 2]);
     assert.deepEqual(offsets((await ask(`records?${ALL}&${filter}`)).body.records), [4, 3, 2, 0]);
     assert.deepEqual(offsets((await ask(`records/export?format=json&${filter}`)).body), [2, 4]);
     assert.deepEqual(
@@ -45,6 +45,35 @@ it('lists, finds and exports uncommitted records only on request', async () => {
   }
   const { older } = (await ask(`records?limit=1&${ALL}`)).body;
   assert.deepEqual(offsets((await ask(`records?cursor=${older}&${ALL}`)).body.records), [3, 2, 0]);
+});
+
+it('finds the committed records behind an open transaction', async () => {
+  const find = async (query: string) => {
+    const text = await (await fetch(`${web.url}/_api/topics/orders/records/search?${query}`)).text();
+    const lines = text
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    return { ...lines.at(-1), found: offsets(lines.flatMap(({ records }) => records)) };
+  };
+  for (const filter of ['search=word', 'query=word', 'query=word timestamp > now-1h', 'filter=offset >= 0']) {
+    const newest = await find(filter);
+    assert.deepEqual([newest.found, newest.isComplete, newest.warnings], [[4, 2], true, undefined], filter);
+    assert.match(newest.newer, /\.3$/);
+    const oldest = await find(`${filter}&from=earliest`);
+    assert.deepEqual(oldest.found, [2, 4], filter);
+    assert.match(oldest.warnings.join(), /open transaction.* offset 3 of partition 0/);
+    const { older } = await find(`${filter}&limit=1`);
+    assert.deepEqual((await find(`${filter}&cursor=${older}`)).found, [2], filter);
+  }
+});
+
+it('keeps the cursor for newer pages before an open transaction, whose records may still come', async () => {
+  assert.match((await ask('records?query=word')).body.newer, /\.3$/);
+  const { records, newer, warnings } = (await ask('records?query=word&from=earliest')).body;
+  assert.deepEqual(offsets(records), [2]);
+  assert.match(newer, /\.3$/);
+  assert.match(warnings.join(), /lacks up to 1 record of orders behind an open transaction/);
 });
 
 it('says why a single record is not committed', async () => {

@@ -58,6 +58,25 @@ const filesOf = async (topic: string) => {
   return globSync(join(dataDir, 'vectors', `${topicId}-*`, '*.vectors'));
 };
 
+test('a search says that it lacks the records behind an open transaction', async () => {
+  await create('waiting');
+  await send('waiting', ['a truck']);
+  await hasVectors(url, 'waiting');
+  const client = await TransactionalClient.start(chronik.port, 'undecided', 2);
+  try {
+    assert.equal(await client.produce('waiting', 0, '{"text":"open cat"}'), 0);
+    assert.equal((await near('waiting', 'cat')).warnings, undefined);
+    await send('waiting', ['a cat']);
+    const answer = await near('waiting', 'cat');
+    assert.deepEqual(textsOf(answer), ['a truck']);
+    assert.match(String(answer.warnings), /lacks up to 1 record of waiting behind an open transaction/);
+    await client.end(false);
+  } finally {
+    client.close();
+  }
+  await succeed('topic delete waiting');
+});
+
 test('each form of request finds a text by its meaning', async () => {
   await create('pets');
   await send('pets', ['a kitten', 'a puppy', 'the truck and its cat', 'food for a dog', 'other food']);

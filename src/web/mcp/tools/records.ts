@@ -93,7 +93,6 @@ export const recordTools = [
       if ([text, asked, condition].filter((each) => each !== undefined).length !== 1)
         throw new Error('give either text or condition or query');
       const query = { ...pageQuery(input), search: text, query: asked, filter: condition };
-      const held = await heldGap(routes, input.topic, isIn(query.partitions));
       const lines = await routes.lines<FindLine>(path`/_api/topics/${input.topic}/records/search`, query, FIND_MS_MAX);
       const last = lines.at(-1);
       if (last === undefined) throw new Error('other searches are running, and this one could not start: try again');
@@ -120,7 +119,6 @@ export const recordTools = [
             `The condition fails for ${faults.count} records, which count as no match. The first: ${JSON.stringify(faults.first)}`,
           unreadable !== undefined && `${unreadable.count} batches cannot be read: ${unreadable.reason}`,
           cutGap(records),
-          held,
         ],
       };
     },

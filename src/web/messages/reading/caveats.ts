@@ -18,6 +18,7 @@ export class RequestCaveats {
   readonly #input: FindInput | undefined;
   readonly #isContinued: boolean;
   readonly #startMs = performance.now();
+  readonly #lacks: string[] = [];
   #advice: QueryWarnings;
   #hints: readonly string[] = [];
 
@@ -26,6 +27,10 @@ export class RequestCaveats {
     this.#input = inputOf(asked);
     this.#isContinued = asked.cursor !== undefined;
     this.#advice = this.#input === undefined ? { warnings: [] } : findWarnings(this.#input);
+  }
+
+  note(warnings: readonly string[]): void {
+    this.#lacks.push(...warnings);
   }
 
   /** Adds what is known only after the scan. */
@@ -38,7 +43,12 @@ export class RequestCaveats {
 
   with(gaps: readonly Gap[], faults?: FilterFaults, unreadable?: ScanProgress['unreadable']): Caveats {
     const { correction } = this.#advice;
-    const warnings = [...gapWarnings(this.#topic, gaps), ...unjudged(faults, unreadable), ...this.#advice.warnings];
+    const warnings = [
+      ...gapWarnings(this.#topic, gaps),
+      ...this.#lacks,
+      ...unjudged(faults, unreadable),
+      ...this.#advice.warnings,
+    ];
     return {
       ...(gaps.length > 0 && { gaps }),
       ...(faults !== undefined && { faults }),

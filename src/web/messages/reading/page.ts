@@ -1,4 +1,4 @@
-import type { ScanRange, ScanSource } from '../../scan/index.ts';
+import { beforeOpen, type ScanRange, type ScanSource } from '../../scan/index.ts';
 import { formatCursor } from './cursor.ts';
 import { type FoundRecord, memoryBytes } from './found-record.ts';
 import { mergeByTime } from './merge.ts';
@@ -57,7 +57,8 @@ export function cursorsAround(
   if (order === 'newest') {
     return {
       older: isEnd ? null : formatCursor('newest', topicId, reached),
-      newer: formatCursor('oldest', topicId, start),
+      // Not behind an open transaction, whose records may still come.
+      newer: formatCursor('oldest', topicId, new Map([...resumes, ...edges(beforeOpen(ranges), 'to')])),
     };
   }
   return { older: formatCursor('newest', topicId, start), newer: formatCursor('oldest', topicId, reached) };

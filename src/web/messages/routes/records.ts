@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import type { Format } from '../../../decoding/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
-import { type ScanEvent, scanSource } from '../../scan/index.ts';
+import { beforeOpen, heldWarnings, type ScanEvent, scanSource } from '../../scan/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { RequestCaveats } from '../reading/caveats.ts';
 import { type FoundRecord, memoryBytes } from '../reading/found-record.ts';
@@ -40,7 +40,10 @@ export function recordRoutes(app: FastifyInstance, context: MessagesContext): vo
       const signal = disconnectSignal(reply);
       const filter = await readFilter(topic, query, context);
       const caveats = new RequestCaveats(topic, query);
-      const place = await resolvePlace(services.kafka, topic, query);
+      const asked = await resolvePlace(services.kafka, topic, query, filter !== undefined);
+      // Programs follow a topic with `newer`, so it must not pass records that may still be committed.
+      const place = asked.order === 'oldest' ? { ...asked, ranges: beforeOpen(asked.ranges) } : asked;
+      if (asked.order === 'oldest') caveats.note(heldWarnings(topic, asked.ranges));
       const page: Page & { readonly last?: ScanEvent | undefined } =
         filter === undefined
           ? await readPage(await scanSource(services, topic), topic, place, query.limit, signal)

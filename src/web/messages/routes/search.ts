@@ -7,7 +7,7 @@ import type { MessagesContext } from '../context.ts';
 import { RequestCaveats } from '../reading/caveats.ts';
 import { faultsOf, foundHit, readFilter, scanMatches } from '../reading/matches.ts';
 import { cursorsAround } from '../reading/page.ts';
-import { resolvePlace } from '../reading/place.ts';
+import { type Place, resolvePlace } from '../reading/place.ts';
 import { decodeRecord } from '../reading/preview.ts';
 import { recordJson } from '../reading/record-json.ts';
 import { type RecordQuery, recordQuery, topicParams } from './record-query.ts';
@@ -37,7 +37,8 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
       const filter = await readFilter(topic, query, context);
       if (filter === undefined) throw new HttpError(400, 'say what to look for, with query=…, filter=… or search=…');
       const caveats = new RequestCaveats(topic, query);
-      const place = await resolvePlace(services.kafka, topic, query);
+      const place = await resolvePlace(services.kafka, topic, query, true);
+      if (place.order === 'oldest') caveats.note(passedOpen(place));
       const form = query.values === 'text' ? 'text' : 'details';
       const options = { topic, form, lengthMax: query.maxLength } as const;
       const lines = async function* (): AsyncGenerator<string, void> {
@@ -74,4 +75,17 @@ export function searchRoutes(app: FastifyInstance, context: MessagesContext): vo
       return reply.type('application/x-ndjson; charset=utf-8').send(Readable.from(lines(), { highWaterMark: 1 }));
     },
   );
+}
+
+/** Whoever goes on with `newer` does not get these records when they are committed. */
+function passedOpen({ ranges }: Place): string[] {
+  const places = ranges.flatMap(({ partition, from, held }) => {
+    const span = held?.open.find(([, end]) => end > from);
+    return span === undefined ? [] : [`offset ${span[0]} of partition ${partition}`];
+  });
+  if (places.length === 0) return [];
+  const others = places.length > 1 ? ' and in other partitions' : '';
+  return [
+    `The search passes over an open transaction at ${places[0]}${others}. Repeat it after the commit to find its records.`,
+  ];
 }

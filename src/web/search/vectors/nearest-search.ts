@@ -4,7 +4,15 @@ import { counted } from '../../../base/index.ts';
 import { memoryPlan, type VectorMetric } from '../../../config/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { VectorTopic, WebServices } from '../../api/index.ts';
-import { type Gap, gapError, gapWarnings, resolveRange, topicSource } from '../../scan/index.ts';
+import {
+  beforeOpen,
+  type Gap,
+  gapError,
+  gapWarnings,
+  heldWarnings,
+  resolveRange,
+  topicSource,
+} from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import { findField } from '../document/field.ts';
 import type { Failure, RunningSearch } from '../engine/running-search.ts';
@@ -106,7 +114,8 @@ export class NearestSearch {
     const vector = typeof knn.target === 'string' ? await this.#embed(knn.target, own) : knn.target;
     checkVector(vector, metric, isStored ? source!.dimensions : null);
     const gaps: Gap[] = [];
-    const ranges = await resolveRange(kafka, topic, { onGap: (gap) => void gaps.push(gap) });
+    const committed = await resolveRange(kafka, topic, { onGap: (gap) => void gaps.push(gap), passesOpen: true });
+    const ranges = beforeOpen(committed);
     if (this.#scope.choice?.needsAll === true && !isInField) {
       const endMs = performance.now() + CATCH_UP_MS;
       while (!isCovered(folder!, ranges) && store.errorOf(own) === null && performance.now() < endMs)
@@ -136,7 +145,8 @@ export class NearestSearch {
         'illegal_argument_exception',
       );
     const lacks = warningsOf(found, task, store.errorOf(own));
-    for (const warning of [...gapWarnings(topic, gaps), ...lacks]) this.warnings.add(warning);
+    for (const warning of [...gapWarnings(topic, gaps), ...heldWarnings(topic, committed), ...lacks])
+      this.warnings.add(warning);
     for (const gap of gaps) this.failures.push({ topic, partition: gap.partition, error: gapError(topic, [gap]) });
     // Vectors always follow their records a little later, which is no failure while they advance.
     if (found.failedRecords > 0 || (found.lagRecords > 0 && store.errorOf(own) !== null))
