@@ -1,6 +1,8 @@
 // What is copied from a log line finds that line in the console's syntax, in a scan and in an index.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { boundsOf } from '../../../src/web/search/query/prefilter.ts';
+import { queryClause } from '../../../src/web/search/record-query.ts';
 import { withFolder } from '../../support/process.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { searcherOf } from './reference/in-process.ts';
@@ -18,8 +20,16 @@ const PIECES =
 
 function logLine(dice: Dice): { readonly shown: string[]; readonly written: string } {
   const shown = Array.from({ length: 4 + dice.below(8) }, () => dice.pick(PIECES));
-  return { shown, written: shown.map((piece) => (dice.chance(10) ? `\x1b[1;31m${piece}\x1b[0m` : piece)).join(' ') };
+  const coloured = shown.map((piece) => (dice.chance(10) ? `\x1b[1;31m${piece}\x1b[0m` : piece));
+  return { shown, written: spaced(dice, coloured) };
 }
+
+function spaced(dice: Dice, pieces: readonly string[]): string {
+  return pieces.reduce((text, piece) => text + dice.pick([' ', ' ', ' ', '  ', '\t', '\n\t', '\r\n']) + piece);
+}
+
+/** Each is true for the records whose `n` is 1, and false for the others. */
+const CONDITIONS = ['n:1', 'n == 1', 'n > 0', 'n:[1 TO 2]', '-n:0', 'n:(1 OR 2)', '(n:1 OR n:2)', 'offset < 30'];
 
 async function finder(collection: Pick<Collection, 'values' | 'analyzer'>, folder: string) {
   const searcher = await searcherOf(collection, folder);
@@ -62,6 +72,36 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
         }
       }));
 
+for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
+  for (const analyzer of ['standard', 'logs', 'english_folded'] as const)
+    test(`a run of words finds its line with ${analyzer} beside conditions, with any whitespace (seed ${seed})`, () =>
+      withFolder(async (folder) => {
+        const dice = new Dice(seed);
+        const lines = Array.from({ length: 30 }, () => logLine(dice));
+        const values = [1, 0].flatMap((n) => lines.map(({ written }) => ({ n, message: written })));
+        using own = await finder({ values, analyzer }, folder);
+        for (let round = 0; round < 120; round++) {
+          const offset = dice.below(lines.length);
+          const { shown } = lines[offset]!;
+          const from = dice.below(shown.length);
+          const pieces = shown.slice(from, from + 1 + dice.below(dice.pick([1, 3, 9])));
+          const run = dice.pick([spaced(dice, pieces), spaced(dice, pieces), `"${pieces.join(' ')}"`]);
+          const [first, second] = [dice.pick(CONDITIONS), dice.pick(CONDITIONS)];
+          const queries = [`${first} ${run}`, `${first} AND ${run}`];
+          // A NOT before a condition belongs to it.
+          if (!run.endsWith('NOT')) queries.push(`${run} ${second}`, `${first} ${run} ${second}`);
+          const more = dice.chance(20) ? { sort: ['_score'] } : {};
+          assert.ok((await own.find(run, more)).includes(offset), `${run} in ${shown.join(' ')}`);
+          for (const query of queries) {
+            const found = await own.find(query, more);
+            assert.ok(found.includes(offset), `${query} in ${shown.join(' ')}`);
+            // These signs can make the condition optional, or a part of a value.
+            if (!/OR\b|\|\||[:<>=!"-]$/.test(run.replaceAll('ERROR', '')))
+              assert.ok(!found.includes(lines.length + offset), `${query} ignores its condition`);
+          }
+        }
+      }));
+
 const VALUES = [
   {
     message: 'refund of ORD-2026-0001 by GET /api/v1/orders/7?page=2 from 10.0.1.5',
@@ -80,6 +120,27 @@ const VALUES = [
   },
   { message: '订单12345支付失败 404 NOT FOUND', level: 'error', '5xx': 1, ip: 'fe80::1' },
 ];
+
+test('a condition on the time limits what is read, also beside pasted text', () => {
+  const filter = { topic: 'logs', nowMs: 5_000_000, formerNames: new Map(), analyzer: 'standard' } as const;
+  for (const text of [
+    'IOException: Broken pipe',
+    '(paid OR sent) total > 5',
+    'a:1 OR b > 2',
+    'a OR b',
+    'url: host:80',
+  ]) {
+    const { prefilter } = queryClause({ ...filter, query: `timestamp >= now-1h ${text}` }).clause;
+    assert.equal(boundsOf(prefilter, 'timestamp').min, 1_400_000, text);
+  }
+});
+
+test('an exclusion is not found as the end of a word with a hyphen', () =>
+  withFolder(async (folder) => {
+    const values = ['unit-test', 'run -test', 'run'].map((message) => ({ n: 1, message }));
+    using own = await finder({ values, analyzer: 'standard' }, folder);
+    for (const query of ['-test', 'n:1 -test']) assert.deepEqual(await own.find(query), [1, 2], query);
+  }));
 
 for (const analyzer of ['standard', 'logs'] as const)
   test(`pasted terms find only their records with ${analyzer}, also beside conditions`, () =>
@@ -105,6 +166,19 @@ for (const analyzer of ['standard', 'logs'] as const)
         ['5xx:1', [4]],
         ['ip:fe80:0::1 level:error', [4]],
         ['404 NOT FOUND', [4]],
+        ['level:error 404 NOT FOUND', [4]],
+        ['level:info 404 NOT FOUND', []],
+        ['null. Parameter name: text', [3]],
+        ['_exists_:path Parameter name: text', [3]],
+        ['Parameter name: text timestamp > 2000-01-01', [3]],
+        ['Parameter name: text timestamp < 2000-01-01', []],
+        ['NOT level:info Parameter name: text -refund', [3]],
+        ['(name: text) OR refund', [0, 3]],
+        ['level: info offset > 0', [1]],
+        ['NOT (NOT (a (b c)) offset > 1 NOT d)', [0, 1]],
+        ['ip: fe80:0::1 offset > 0', [4]],
+        ['level:info -refund', [1]],
+        ['level:error -Main.java', [4]],
         ['seen > 2026-03-10 10:00', [0]],
         ['seen:[2026-03-10 10:30 +01:00 TO 2026-03-10 10:00]', [1]],
         ['seen:2026-03-10 10:00', [0]],

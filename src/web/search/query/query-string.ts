@@ -211,7 +211,7 @@ class Parser {
   ): Clause | undefined {
     const term = this.#text.slice(from, this.#at);
     const isOwn = !context.fields.find(name).isContent || /^_exists_$|^_?(?:key|value|headers)\./.test(name);
-    if (asText === undefined || isOwn || !/^[^\s"()*]+:[^\s"()*<>[{\\]+$/.test(term)) return clause;
+    if (asText === undefined || isOwn || !/^[^\s"()*]+:\s*[^\s"()*<>[{\\]+$/.test(term)) return clause;
     return clause === undefined ? asText(term) : orElse(clause, asText(term));
   }
 

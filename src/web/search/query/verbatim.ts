@@ -14,19 +14,29 @@ import { COLOUR_STARTS } from './raw-words.ts';
 
 const ALL_FIELDS = findField('*');
 /** What no writer of JSON escapes. */
-const AS_BYTES = /[\w.,:;!?*#%@()[\]{}|^~ -]+/g;
+const AS_BYTES = /([\w.,:;!?*#%@()[\]{}|^~-]+)(\s?)/g;
+/** Only the longest pieces of a text are looked for in bytes. */
+const PIECES_MAX = 3;
+const BACKSLASH = 0x5c;
 
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 
-/** Matches records that have the text anywhere, with the same case. `isPrefix`: its last word may go on. */
+/** Matches records that have the text anywhere, with the same case and any whitespace. `isPrefix`: its last word may go on. */
 export function verbatimClause(text: string, isPrefix: boolean, { analyzer, fields }: QueryContext): Clause {
   fields.mayReadAll = true;
   const shown = withoutColours(text);
-  const clause = piecesClause(ALL_FIELDS, shown, [new RegExp(escaped(shown), 'gu')], isPrefix, analyzer);
-  const [longest = ''] = (shown.match(AS_BYTES) ?? []).sort((a, b) => b.length - a.length);
-  const piece = Buffer.from(longest);
+  // `-test` is no part of `unit-test`.
+  const start = /^[-+!]/.test(shown) ? String.raw`(?<![\p{L}\p{N}])` : '';
+  const source = escaped(shown).replace(/\s+/g, (_, at) => (at === 0 ? '\\s' : '\\s+'));
+  const clause = piecesClause(ALL_FIELDS, shown, [new RegExp(start + source, 'gu')], isPrefix, analyzer);
+  const pieces = [...shown.matchAll(AS_BYTES)]
+    .sort(([a], [b]) => b.length - a.length)
+    .slice(0, PIECES_MAX)
+    .map(([, piece, space]) => ({ piece: Buffer.from(piece!), isBeforeSpace: space !== '' }));
   const mayHave = (bytes: Buffer | null): boolean =>
-    bytes !== null && (bytes.includes(piece) || COLOUR_STARTS.some((each) => bytes.includes(each)));
+    bytes !== null &&
+    (pieces.every(({ piece, isBeforeSpace }) => hasBytes(bytes, piece, isBeforeSpace)) ||
+      COLOUR_STARTS.some((each) => bytes.includes(each)));
   // A scan decodes only the fields that a query names, and the others only if the bytes may have the text.
   const score = (document: Document): number => {
     const { whole, record } = document;
@@ -36,6 +46,15 @@ export function verbatimClause(text: string, isPrefix: boolean, { analyzer, fiel
     return isPossible ? clause.score(whole()) : NO_MATCH;
   };
   return { ...clause, score };
+}
+
+/** Whitespace may be escaped, or lie beyond ASCII. */
+function hasBytes(bytes: Buffer, piece: Buffer, isBeforeSpace: boolean): boolean {
+  for (let at = bytes.indexOf(piece); at >= 0; at = bytes.indexOf(piece, at + 1)) {
+    const next = bytes[at + piece.length] ?? 0;
+    if (!isBeforeSpace || next <= 0x20 || next === BACKSLASH || next >= 0x80) return true;
+  }
+  return false;
 }
 
 /** The matches of a clause with their scores, and those of another reading of the same text. */
