@@ -4,8 +4,8 @@ import { translate } from '../query/comparisons.ts';
 import type { TypedQuery } from '../query/context.ts';
 import { mappingOf, type Searcher, typesIn } from '../routes/mapping.ts';
 
-/** The fields of each topic cost a search, so they are not looked up for more. */
-const TOPICS_MAX = 5;
+/** The fields of each topic cost a search, so they are looked up only until all of the query's are known. */
+const TOPICS_AT_ONCE = 5;
 
 /** Hints for mistakes that are visible in the texts of a search. */
 export function visibleHints(typed: readonly TypedQuery[]): (QueryHint | undefined)[] {
@@ -25,9 +25,18 @@ export async function fruitlessHint(
   signal: AbortSignal,
 ): Promise<QueryHint | undefined> {
   const visible = hintFor(text, 'q', true);
-  if (topics.length > TOPICS_MAX || translate(text).fields.length === 0) return visible;
-  // Advice must not fail a search that has its result.
-  const mappings = await Promise.all(topics.map((topic) => mappingOf(engine, services, topic, signal))).catch(() => []);
-  const known = mappings.flatMap((mapping) => typesIn(mapping, '').map(([name]) => name));
-  return (known.includes('value') ? unknownFieldHint(text, known) : undefined) ?? visible;
+  if (translate(text).fields.length === 0) return visible;
+  const known = new Set<string>();
+  let hint: QueryHint | undefined;
+  for (let at = 0; at < topics.length; at += TOPICS_AT_ONCE) {
+    const asking = topics.slice(at, at + TOPICS_AT_ONCE).map((topic) => mappingOf(engine, services, topic, signal));
+    // Advice must not fail a search that has its result.
+    const mappings = await Promise.all(asking).catch(() => undefined);
+    if (mappings === undefined) return visible;
+    for (const mapping of mappings) for (const [name] of typesIn(mapping, '')) known.add(name);
+    if (!known.has('value')) continue;
+    hint = unknownFieldHint(text, [...known]);
+    if (hint === undefined) break;
+  }
+  return hint ?? visible;
 }
