@@ -14,6 +14,7 @@ import { fileURLToPath } from 'node:url';
 const JOINED_LIBRARIES = [
   'pino',
   'smol-toml',
+  '@exodus/bytes',
   'fastify',
   'ajv',
   '@peculiar/x509',
@@ -56,7 +57,8 @@ const libraries = {
   setup(build) {
     build.onResolve({ filter: /^[^./]/ }, ({ path, importer, kind }) => {
       const isOurs = kind !== 'entry-point' && !importer.slice(root.length).includes('node_modules/');
-      return isOurs && !JOINED_LIBRARIES.includes(path) ? { path, external: true } : undefined;
+      const isJoined = JOINED_LIBRARIES.includes(path.replace(/\/[\w-]+\.js$/, ''));
+      return isOurs && !isJoined ? { path, external: true } : undefined;
     });
   },
 };

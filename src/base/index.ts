@@ -74,6 +74,7 @@ export { type Random, randomBelow, systemRandom } from './random.ts';
 export { Rates } from './rates.ts';
 export { SmallCopies } from './small-copies.ts';
 export { FairSteps, runInSteps, Steps } from './steps.ts';
+export { strictText } from './strict-text.ts';
 export type { Symptom, SymptomKind } from './symptom.ts';
 export { lowerThreadPriority, makeThreadIdle } from './thread-priority.ts';
 export { TokenBucket } from './token-bucket.ts';

@@ -24,11 +24,11 @@ export interface FileSettings {
  */
 export function readFileSettings(bytes: Uint8Array, file: string): FileSettings {
   const extension = extname(file).toLowerCase();
-  const text = decodeText(bytes, file, 'latin1');
+  const text = decodeText(bytes, file);
   if (extension === '.properties' || (extension !== '.toml' && looksLikeProperties(text))) {
     return { ...readKafkaProperties(text, file), isKafka: true };
   }
-  const entries = readToml(decodeText(bytes, file, 'none'), file);
+  const entries = readToml(text, file);
   const warnings = entries.flatMap((entry) => unknownPeerFields(entry, file));
   return { assignments: entries.map((entry) => assignEntry(entry, file)), warnings, isKafka: false };
 }

@@ -28,7 +28,7 @@ export function mountedFile(path: string, readFile: ReadFile): Uint8Array | unde
 export function mountedProperties(path: string, readFile: ReadFile): KafkaProperty[] {
   const content = mountedFile(path, readFile);
   if (content === undefined) return [];
-  return readProperties(decodeText(content, path, 'latin1')).map(({ name, value, line }) => {
+  return readProperties(decodeText(content, path)).map(({ name, value, line }) => {
     const label = `${name} in ${path}, line ${line}`;
     return { name, value: plainValue(value, label), label };
   });

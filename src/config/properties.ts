@@ -6,10 +6,11 @@ export interface Property {
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
-const BLANK = '[ \\t\\f]';
+/** Text from a web page may have no-break spaces, which must not become part of a name. */
+const BLANK = '[ \\t\\f\\xa0]';
 const LEADING_BLANKS = new RegExp(`^${BLANK}+`);
 /** A name ends at the first `=`, `:` or blank that is not escaped by a backslash. */
-const PAIR = new RegExp(`^((?:\\\\.|[^\\\\=: \\t\\f])*)${BLANK}*(?:[=:]${BLANK}*)?(.*)$`, 's');
+const PAIR = new RegExp(`^((?:\\\\.|[^\\\\=: \\t\\f\\xa0])*)${BLANK}*(?:[=:]${BLANK}*)?(.*)$`, 's');
 
 /**
  * Reads the format of Java's `Properties.load`: comments with # and !, continued lines, escapes, and `=`, `:` or a

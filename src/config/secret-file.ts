@@ -14,7 +14,7 @@ export function fileKey(name: string): string {
 export function readSecret(path: string, label: string, readFile: (path: string) => Uint8Array | string): string {
   try {
     const content = readFile(path);
-    return unquoted(typeof content === 'string' ? content : decodeText(content, path, 'none'));
+    return unquoted(typeof content === 'string' ? content : decodeText(content, path));
   } catch (error) {
     throw new ConfigError(`Cannot read the file that ${label} names: ${(error as Error).message}.`, { cause: error });
   }

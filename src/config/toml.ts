@@ -1,5 +1,4 @@
 import { parse, TomlError } from 'smol-toml';
-import { UNREADABLE } from './file-text.ts';
 import { ConfigError, findSetting } from './names.ts';
 
 /** One value of a file with its full name. Only the peers are tables. */
@@ -47,11 +46,6 @@ export function isTable(value: unknown): value is Table {
 }
 
 function parseStatement(source: string, file: string, line: number): Table {
-  if (source.includes(UNREADABLE)) {
-    throw new ConfigError(
-      `Cannot read ${file}, line ${line}: it has bytes that are not UTF-8. Save the file as UTF-8.`,
-    );
-  }
   try {
     return parse(source, { integersAsBigInt: 'asNeeded' });
   } catch (error) {
@@ -63,6 +57,7 @@ function parseStatement(source: string, file: string, line: number): Table {
 
 /** Explains a mistake that comes from the syntax of another format; undefined for any other error. */
 function hintFor(source: string): string | undefined {
+  if (source.includes('\u00a0')) return 'it has a no-break space, as text from a web page may: type a space instead.';
   if (/^(;|\/\/|--|REM\b)/i.test(source)) return 'a comment begins with #.';
   const [, name = '', sign, value = ''] = /^([\w."'-]+)\s*([=:])\s*(.*?)\s*$/s.exec(source) ?? [];
   if (sign === ':') return `a value is given as ${name} = …, not with a colon.`;

@@ -1,7 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ErrorCode } from 'yaml';
+import { strictText } from '../base/index.ts';
 import { InputError, type Path } from './fields.ts';
-import { readText } from './file-text.ts';
 import { type Environment, type Seed, seedOf } from './seed.ts';
 
 const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
@@ -26,11 +27,15 @@ const OWN_MESSAGES: Partial<Record<ErrorCode, string>> = {
 export async function readSeedFile(path: string, environment: Environment): Promise<Seed> {
   let text: string;
   try {
-    text = readText(path);
+    // YAML counts a carriage return alone as a line break, but its parser does not.
+    text = strictText(readFileSync(path)).replaceAll(/\r(?!\n)/g, '\n');
   } catch (error) {
     throw new InputError(`${path}: cannot read the seed file: ${(error as Error).message}`);
   }
-  return parseSeed(text, path, environment, dirname(path));
+  const seed = await parseSeed(text, path, environment, dirname(path));
+  if (Object.values(seed).every(({ length }) => length === 0))
+    throw new InputError(`${path}: the seed declares nothing; it may have ${Object.keys(seed).join(', ')}`);
+  return seed;
 }
 
 /** `name` begins the messages. Files of schemas are relative to `folder`. Throws InputError. */

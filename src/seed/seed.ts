@@ -1,8 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { AclOperation, AclResource, CLUSTER_RESOURCE } from '../api/index.ts';
+import { strictText } from '../base/index.ts';
 import { ACL_PRESETS, AclPermission, type AclRule, PatternType, presetAcls, problemOf } from '../security/index.ts';
 import { Fields, InputError, type Locate } from './fields.ts';
-import { readText } from './file-text.ts';
 import { recordJson } from './record-json.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -157,7 +158,7 @@ function schemaOf(fields: Fields, folder: string): SeedSchema {
   if ((given === undefined) === (file === undefined)) throw fields.mistake('a schema needs either schema or file');
   let schema = typeof given === 'string' ? given : JSON.stringify(given);
   try {
-    if (file !== undefined) schema = readText(resolve(folder, file));
+    if (file !== undefined) schema = strictText(readFileSync(resolve(folder, file)));
   } catch (error) {
     throw fields.mistake(`cannot read the schema: ${(error as Error).message}`, 'file');
   }

@@ -65,15 +65,9 @@ max.connections=2`.replaceAll('\n', '\r\n'),
     );
   });
 
-  it('properties files can be UTF-8 or Latin-1', () => {
-    for (const encoding of ['utf8', 'latin1'] as const) {
-      assert.equal(read(Buffer.from('broker.rack=Köln', encoding)).settings.get('broker.rack'), 'Köln');
-    }
-  });
-
-  it('a properties file can mix UTF-8 and Latin-1 lines', () => {
-    const mixed = Buffer.concat([Buffer.from('# Größe\n', 'latin1'), Buffer.from('broker.rack=Köln\n')]);
-    assert.equal(read(mixed).settings.get('broker.rack'), 'Köln');
+  it('a properties file is UTF-8, and a no-break space counts as a blank only around the name', () => {
+    assert.equal(read('\u00a0broker.rack\u00a0=\u00a0Köln\u00a01').settings.get('broker.rack'), 'Köln\u00a01');
+    assert.throws(() => read(Buffer.from('broker.rack=Köln', 'latin1')), /line 1 is not UTF-8/);
   });
 
   it('unknown names in a properties file are ignored with a warning', () => {

@@ -72,11 +72,9 @@ num.partitions = 3`);
     const text = 'num.partitions = 3\r\nbroker.rack = "Köln"  \r\n';
     const files = [
       text.replaceAll('\n', ''),
-      text.replaceAll(' = ', '\u00a0=\u00a0'),
       `\ufeff${text}`,
       utf16(`\ufeff${text}`, 'le'),
       utf16(`\ufeff${text}`, 'be'),
-      utf16(text, 'le'),
     ];
     for (const file of files) {
       const read = settings(file);
@@ -84,11 +82,13 @@ num.partitions = 3`);
     }
   });
 
-  it('text that is not UTF-8 is accepted in comments only', () => {
-    assert.equal(settings(Buffer.from('# Größe\nnum.partitions = 3', 'latin1')).get('num.partitions'), '3');
+  it('no character of a file is replaced or guessed', () => {
+    assert.equal(settings('broker.rack = "a\u00a0b"').get('broker.rack'), 'a\u00a0b');
+    assert.match(refused('num.partitions\u00a0=\u00a03'), /line 1: it has a no-break space/);
+    assert.match(refused(utf16('num.partitions = 3', 'le')), /UTF-16 without a byte-order mark/);
     assert.match(
-      refused(Buffer.from('# Größe\nbroker.rack = "Köln"', 'latin1')),
-      /^Cannot read chronik\.toml, line 2: .* not UTF-8\. Save the file as UTF-8\.$/,
+      refused(Buffer.from('# Size\nbroker.rack = "Köln"', 'latin1')),
+      /^Cannot read chronik\.toml: line 2 is not UTF-8; save the file as UTF-8\.$/,
     );
   });
 

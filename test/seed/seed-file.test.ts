@@ -98,12 +98,18 @@ test('seeds and their schemas are read as UTF-8 or UTF-16, and other bytes are r
   await withFolder(async (folder) => {
     const file = join(folder, 'seed.yaml');
     for (const encode of [(each: string) => each, littleEndian, (each: string) => littleEndian(each).swap16()])
-      for (const mark of ['', '\ufeff']) {
+      for (const mark of encode('') === '' ? ['', '\ufeff'] : ['\ufeff']) {
         await writeFile(file, encode(mark + text));
         await writeFile(join(folder, 'a.avsc'), encode(`${mark}"long"`));
         const { topics, schemas } = await readSeedFile(file, {});
         assert.deepEqual([topics[0]!.records[0]!.json, schemas[0]!.schema], ['{"value":"ü\u00a0ü"}', '"long"']);
       }
+    await writeFile(file, littleEndian('topics: [{name: a}]'));
+    await assert.rejects(readSeedFile(file, {}), /UTF-16 without a byte-order mark/);
+    await writeFile(file, '# The shop\rtopics: [{name: a}]');
+    assert.equal((await readSeedFile(file, {})).topics.length, 1);
+    await writeFile(file, '# topics: [{name: a}]');
+    await assert.rejects(readSeedFile(file, {}), /declares nothing/);
     await writeFile(file, text, 'latin1');
     await assert.rejects(readSeedFile(file, {}), /seed.yaml: .*line 2 is not UTF-8; save the file as UTF-8/);
   });

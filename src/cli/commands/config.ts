@@ -124,7 +124,7 @@ async function readChanges(path: string): Promise<(readonly [string, string])[]>
   const bytes = await readFile(path).catch((error: Error) => {
     throw new CommandError(`cannot read ${path}: ${error.message}`);
   });
-  const content = decodeText(bytes, path, 'latin1');
+  const content = decodeText(bytes, path);
   const lines = content.split('\n');
   return readProperties(content).map(({ name, value, line }) => {
     // Java takes a name alone as an empty value, which here would reset the setting.

@@ -46,7 +46,7 @@ function providedValue(option: (name: string) => string | undefined, path: strin
       return value;
     }
     case `${PACKAGE}.FileConfigProvider`: {
-      const text = decodeText(readAllowed(path, option('param.allowed.paths')), path, 'latin1');
+      const text = decodeText(readAllowed(path, option('param.allowed.paths')), path);
       const property = readProperties(text).find(({ name }) => name === key);
       if (property === undefined) throw new Error(`${path} does not have ${key}`);
       return property.value;

@@ -17,7 +17,7 @@ const ONLY_JAVA = /^\s*(sasl\.jaas\.config|ssl\.truststore\.|config\.providers)/
  * in backslashes, which kcat keeps except before `:` and `=`. Throws ConfigError.
  */
 export function readClientSettings(bytes: Uint8Array, path: string): Map<string, string> {
-  const text = decodeText(bytes, path, 'latin1');
+  const text = decodeText(bytes, path);
   const lines = text.split('\n').filter((line) => !/^\s*(#|$)/.test(line));
   const isForKcat = ONLY_LIBRDKAFKA.test(text) && !ONLY_JAVA.test(text) && lines.every((line) => line.includes('='));
   return new Map((isForKcat ? lines.map(kcatSetting) : readProperties(text)).map(({ name, value }) => [name, value]));

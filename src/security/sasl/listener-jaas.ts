@@ -107,7 +107,7 @@ function optionsInFile(path: string, listener: string, mechanism: string, warn: 
 /** Returns the sections, or an error message. */
 export function readJaasFile(path: string): ReadonlyMap<string, readonly LoginModule[]> | string {
   try {
-    return parseJaasFile(decodeText(readFileSync(path), path, 'latin1'));
+    return parseJaasFile(decodeText(readFileSync(path), path));
   } catch (error) {
     return (error as Error).message;
   }

@@ -59,7 +59,7 @@ export async function secureNode(folder: string, cluster: string, hosts: readonl
 export async function secureSettings(folder: string, hosts: readonly string[]): Promise<ReadonlyMap<string, string>> {
   try {
     if (!isSecureFolder(folder)) await secureNode(folder, folder, hosts);
-    const admin = readProperties(decodeText(await readFile(join(folder, CLIENT)), CLIENT, 'latin1'));
+    const admin = readProperties(decodeText(await readFile(join(folder, CLIENT)), CLIENT));
     const module = parseJaas(admin.find(({ name }) => name === 'sasl.jaas.config')?.value ?? '');
     const password = typeof module === 'string' ? undefined : module.options.get('password');
     if (password === undefined) throw new Error(`${CLIENT} has no password`);

@@ -135,7 +135,7 @@ it('refuses fields that contradict each other or would be ignored', async () => 
 it('takes text in the encoding that is declared, and refuses one that is not, on all routes', async () => {
   const body = Buffer.from('{"value":"M\xfcller \x80"}', 'latin1');
   for (const type of ['application/json', 'application/x-ndjson', 'application/x-www-form-urlencoded']) {
-    assert.match((await send('texts', body, type)).text, /line 1 is no UTF-8/);
+    assert.match((await send('texts', body, type)).text, /line 1 is not UTF-8/);
     assert.equal((await send('texts', body, `${type}; charset="Windows-1252"`)).status, 200);
     assert.equal((await send('texts', Buffer.from('\ufeff{"value":"Müller €"}', 'utf16le'), type)).status, 200);
     assert.equal((await send('texts', '\ufeff{"value":"Müller €"}', type)).status, 200);
@@ -152,7 +152,7 @@ it('takes text in the encoding that is declared, and refuses one that is not, on
         headers: { 'content-type': type },
       })
     ).text();
-  assert.match(await register('application/json'), /no UTF-8/);
+  assert.match(await register('application/json'), /not UTF-8/);
   await register('application/json; charset=iso-8859-1');
   assert.match((await web.request('/subjects/size/versions/1')).body.schema, /Größe/);
 });

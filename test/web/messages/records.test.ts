@@ -149,7 +149,7 @@ describe('sending records', () => {
 
   it('imports a file as people save it', async () => {
     const text = '\ufeff{"value":"ü1"}\r\n\r\n{"value":"ü2"}\r\n';
-    for (const bytes of [Buffer.from(text), Buffer.from(text, 'utf16le'), Buffer.from(text.slice(1), 'utf16le')]) {
+    for (const bytes of [Buffer.from(text), Buffer.from(text, 'utf16le')]) {
       const sent = await send('written', bytes);
       assert.equal(sent.body.offsets?.length, 2, JSON.stringify(sent.body));
       const { partition, offset } = sent.body.offsets[1];
@@ -171,7 +171,7 @@ describe('sending records', () => {
     }
     assert.match(
       (await send('written', Buffer.from('{"value":1}\n\xff\n', 'latin1'))).body.error,
-      /^line 2 is no UTF-8/,
+      /^line 2 is not UTF-8/,
     );
     assert.equal((await web.request('/_api/topics/written/records?limit=1')).body.records[0].offset, before);
   });

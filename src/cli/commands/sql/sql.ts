@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type Command, Option } from 'commander';
+import { strictText } from '../../../base/index.ts';
 import { wholeNumber } from '../../arguments.ts';
 import { consoleAddress } from '../../connection/node-http.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
@@ -83,17 +84,10 @@ async function readQuery(
   return text;
 }
 
-/**
- * Decodes a query file. Editors on Windows save UTF-16, which is detected by a byte-order mark, or by a zero in the
- * first two bytes.
- */
 function queryText(bytes: Buffer, source: string): string {
-  const [first, second] = bytes;
-  const isLittle = (first === 0xff && second === 0xfe) || second === 0;
-  const isBig = (first === 0xfe && second === 0xff) || first === 0;
   try {
-    return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    throw new CommandError(`the query in ${source} is neither in UTF-8 nor in UTF-16: save it with the encoding UTF-8`);
+    return strictText(bytes);
+  } catch (error) {
+    throw new CommandError(`cannot read the query in ${source}: ${(error as Error).message}`);
   }
 }
