@@ -62,8 +62,9 @@ export class RecordRows extends RowBuilder implements Rows {
     const reason = whyUndecoded(decoded);
     if (reason !== undefined) this.undecoded[side] ??= { offset, reason };
     if (format === 'binary' || (format === 'empty' && side === 'value')) this.set(`_lacks_${side}`, true);
-    // Searches only ask whether there are bytes.
-    if (format === 'binary') this.set(side, NO_BYTES);
+    // Searches only ask whether there are bytes, unless a key can be a long number.
+    const mayBeLong = format === 'binary' && side === 'key' && (decoded.value as Uint8Array).length === 8;
+    if (format === 'binary' && !mayBeLong) this.set(side, NO_BYTES);
     else if (source === undefined) this.set(side, decoded.value);
     else {
       const { value, isIrregular } = inspectJson(source, decoded.value);

@@ -207,3 +207,113 @@ test('a large whole double stays a number', async () => {
   await store.covers('large');
   assert.deepEqual(await column('select count(*) from large where amount > 10'), ['2']);
 });
+
+async function warningsOf(topic: string, body: object): Promise<string> {
+  return String((await store.search(topic, body)).answer.warnings ?? '');
+}
+
+const asking = (query: string) => ({ query: { chronik_query: { query } } });
+
+test('one address does not find others that have its words', async () => {
+  const ips = ['::1', '10.1.2.3', '2001:db8::1', '2001:db8:1::', '2001:db8::1:5', '[fe80::1]:443', '::ffff:10.0.0.5'];
+  await topicOf('six', [...ips.map((ip) => ({ ip })), { note: 'try 1 of ns::Face::add to 10.0.0.9/443' }]);
+  for (const [query, expected] of [
+    ['ip:"::1"', [0]],
+    [{ match: { ip: '::1' } }, [0]],
+    [{ match_phrase: { ip: '0::1' } }, [0]],
+    ['::1', [0]],
+    ['ip:::1', [0]],
+    ['ip:::1/128', [0]],
+    ['ip:2001:db8::1', [2]],
+    ['2001:db8::1', [2]],
+    ['fe80::1', [5]],
+    ['ip:::ffff:10.0.0.5', [6]],
+    ['note:"face::add"', [7]],
+    ['note:10.0.0.9/443', [7]],
+  ] as const)
+    assert.deepEqual(await found('six', query), expected, JSON.stringify(query));
+  for (const body of [asking('ip:10.0.0.0/33'), { query: { term: { ip: '10.0.0.0/33' } } }])
+    assert.match(JSON.stringify((await store.search('six', body)).answer.error), /is no network.*32/);
+  assert.match(await warningsOf('six', asking('ip:10.1.2.3/33')), /is no network.*32/);
+  for (const network of ['10.0.0.0/33', '::/129', '10.0.0.0/x', '10.0.0.0/'])
+    assert.match(JSON.stringify((await store.sql(`from six where ip_in(ip, '${network}')`)).error), /is no network/);
+});
+
+test('a number finds its long key, whatever the bytes look like', async () => {
+  const keys = [42n, 3875526762655712587n, 2n ** 63n - 1n, 0x6162636465666768n, -(2n ** 62n) - 5n];
+  await store.create('longs');
+  await store.send(
+    'longs',
+    keys.map((key) => json({ n: 1 }, { key: Buffer.from(BigInt64Array.of(key).buffer).reverse() })),
+  );
+  await store.covers('longs');
+  for (const [at, key] of keys.entries())
+    for (const query of [`key:"${key}"`, `key == ${key}`, { term: { key: String(key) } }])
+      assert.deepEqual(await found('longs', query), [at], JSON.stringify(query));
+  assert.deepEqual(await found('longs', 'key > 42'), [1, 2]);
+  assert.deepEqual(await found('longs', 'key < 0'), [4]);
+  assert.match(await warningsOf('longs', asking('key > 42')), /keys of 8 bytes/);
+  assert.equal(await warningsOf('longs', asking('key:42')), '');
+});
+
+test('the times of access logs are times in searches, and other text beside a date gets a warning', async () => {
+  const seen = ['10/Mar/2026:11:00:00 +0100', '28/Feb/2026:23:30:00 -0100', '20/Feb/2026:11:00:00 +0000'];
+  await topicOf(
+    'access',
+    seen.map((each, at) => ({ seen: each, mixed: at === 0 ? 'never' : '2026-03-10T10:00:00Z' })),
+  );
+  assert.deepEqual(await found('access', 'seen > 2026-02-28'), [0, 1]);
+  assert.deepEqual(await found('access', 'seen:2026-03-01'), [1]);
+  assert.deepEqual(await found('access', `seen < "${seen[0]}"`), [1, 2]);
+  assert.deepEqual(await found('access', `seen == "${seen[0]}"`), [0]);
+  assert.deepEqual(await found('access', 'seen:feb', { sort: ['seen'] }), [2, 1]);
+  const aggs = {
+    by: { date_histogram: { field: 'seen', calendar_interval: 'month' } },
+    last: { max: { field: 'seen' } },
+  };
+  const { by, last } = (await store.search('access', { aggs })).answer.aggregations;
+  assert.deepEqual([by.buckets[0].doc_count, by.buckets[1].doc_count, last.value], [1, 2, Date.UTC(2026, 2, 10, 10)]);
+  assert.equal(await warningsOf('access', asking('seen > 2026-02-28')), '');
+  assert.match(await warningsOf('access', asking('mixed > 2026-02-28')), /mixed .* "never"/);
+  for (const condition of ["seen > '2026-03-10T10:15:00Z'", "mixed between '2026-03-01' and '2026-04-01'"])
+    assert.match(String((await store.sql(`from access where ${condition}`)).warnings), /compared with a time as text/);
+  assert.deepEqual(
+    await column("select _offset from access where strptime(seen, '%d/%b/%Y:%H:%M:%S %z') < '2026-03-01'"),
+    ['2'],
+  );
+});
+
+test('numbers that are no milliseconds get a warning beside a date', async () => {
+  await topicOf('epochs', [{ s: 1773136800, f: 1773136800.25, ms: 1773136800000, us: 1773136800000000 }]);
+  for (const [field, expected] of Object.entries({ s: /like seconds/, f: /like seconds/, us: /like micro/, ms: /^$/ }))
+    for (const body of [
+      asking(`${field} > 2026-03-01`),
+      { query: { range: { [field]: { gte: 'now-1d' } } } },
+      { aggs: { by: { date_histogram: { field, calendar_interval: 'day' } } } },
+      { aggs: { by: { auto_date_histogram: { field } } } },
+      { aggs: { by: { date_range: { field, ranges: [{ from: '2026-03-01' }] } } } },
+    ])
+      assert.match(await warningsOf('epochs', body), expected, JSON.stringify(body));
+  assert.equal(await warningsOf('epochs', asking('s > 2026')), '');
+});
+
+test('a time is either before, equal to or after another', async () => {
+  const times = ['2026-03-10T10:00:00Z', '2026-03-10T10:00:00.123Z', '2026-03-10T10:00:00.000001Z'];
+  await topicOf(
+    'equal',
+    times.map((seen) => ({ seen, '@timestamp': seen })),
+  );
+  for (const field of ['seen', '@timestamp'])
+    for (const time of [times[0], '2026-03-10T11:00+01:00']) {
+      assert.deepEqual(await found('equal', `${field} == "${time}"`), [0]);
+      assert.deepEqual(await found('equal', `${field} != ${time}`), [1, 2]);
+      assert.deepEqual(await found('equal', `${field} > ${time}`), [1, 2]);
+    }
+});
+
+test('a flag within a regular expression is plain characters, as in Lucene, with a warning', async () => {
+  await topicOf('flags', [{ text: 'Error' }, { text: '?ierror' }]);
+  const query = { regexp: { 'text.keyword': '(?i)error' } };
+  assert.deepEqual(await found('flags', query), [1]);
+  assert.match(await warningsOf('flags', { query }), /case_insensitive/);
+});

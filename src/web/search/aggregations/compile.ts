@@ -108,7 +108,7 @@ function compileOne(name: string, type: string, given: unknown, within: Aggregat
   const compiled =
     type === 'filters'
       ? filters(options, buckets, (query) => compileQuery(query, context))
-      : OF_FIELD[type]!(options, valueSource(options, context), buckets, context);
+      : OF_FIELD[type]!(options, valueSource(options, context, type.includes('date_')), buckets, context);
   options.end();
   return compiled;
 }

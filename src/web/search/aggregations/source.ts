@@ -20,10 +20,11 @@ export interface ValueSource {
   readonly isTime: boolean;
 }
 
-export function valueSource(options: Options, { nowMs, fields }: QueryContext): ValueSource {
+export function valueSource(options: Options, { nowMs, fields }: QueryContext, needsTimes: boolean): ValueSource {
   const asked = options.string('field');
   if (asked === undefined) throw options.wrong('field', 'a name');
   const field = fields.need(asked);
+  if (needsTimes) fields.compared.asTimes.add(asked);
   const missing = (options.any('missing') ?? undefined) as Leaf | undefined;
   if (isObject(missing) || Array.isArray(missing)) throw options.wrong('missing', 'a single value');
   const dates = dateStyleIn(options, nowMs);

@@ -35,6 +35,20 @@ export function parseNetwork(text: string): AddressRange | undefined {
   return [address & ~mask, address | mask];
 }
 
+/**
+ * Why a text in CIDR notation is no network. `mayHavePort`: it can be a host and its port, as some firewalls write them.
+ */
+export function wrongNetwork(text: string): { readonly reason: string; readonly mayHavePort: boolean } | undefined {
+  const [, written = '', bits] = /^([^/]+)\/(\d+)$/.exec(text) ?? [];
+  const address = parseAddress(written);
+  const size = written.includes(':') ? 128 : 32;
+  if (address === undefined || Number(bits) <= size) return undefined;
+  return {
+    reason: `[${text}] is no network: the number after the slash can be at most ${size}`,
+    mayHavePort: !/(?:\.0|::)$/.test(written),
+  };
+}
+
 export function versionRange(address: bigint): AddressRange {
   return address >= VERSION_4[0] && address <= VERSION_4[1] ? VERSION_4 : ALL;
 }
@@ -42,6 +56,10 @@ export function versionRange(address: bigint): AddressRange {
 /** The addresses that a text is or mentions. */
 export function addressesIn(text: string): bigint[] {
   return (text.match(CANDIDATE) ?? []).flatMap((each) => parseAddress(each) ?? []);
+}
+
+export function withoutAddresses(text: string): string {
+  return text.replace(CANDIDATE, (each) => (parseAddress(each) === undefined ? each : ' '));
 }
 
 /** Orders addresses before other texts; 0 if neither is one. */

@@ -1,12 +1,23 @@
 import type { FormerNames } from '../../../decoding/index.ts';
 import { type Field, findField } from './field.ts';
 
+/** How a request compares values, for its warnings. */
+export interface Compared {
+  /** The fields that it uses as times, as it writes them. */
+  readonly asTimes: Set<string>;
+  /** It compares the key with a range of numbers. */
+  hasKeyRange: boolean;
+  /** Sentences about operands that probably mean something else. */
+  readonly doubts: Set<string>;
+}
+
 /** Finds the fields that one request names in one topic, and notes those that decide its result. */
 export class RequestFields {
   /** The needed fields as the request writes them. */
   readonly asked = new Set<string>();
   /** Some records need all their fields, which are then read on demand. */
   mayReadAll = false;
+  readonly compared: Compared = { asTimes: new Set(), hasKeyRange: false, doubts: new Set() };
   readonly #formerNames: FormerNames;
   readonly #needed = new Map<string, Field>();
 

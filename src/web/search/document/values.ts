@@ -31,13 +31,21 @@ export function isLeaf(value: NonNullable<unknown>): value is Leaf {
 /** The timestamp of a string that is a date with at least a day. */
 export function dateOf(leaf: Leaf): number | undefined {
   if (typeof leaf !== 'string' || leaf.length < 10) return undefined;
+  if (isLogTime(leaf)) return parseDate(leaf);
   const sign = leaf.charCodeAt(4);
   return (sign === 0x2d || sign === 0x2f) && leaf.charCodeAt(7) === sign ? parseDate(leaf) : undefined;
 }
 
-/** Text has words; dates have none. `2026-01-31 12:00:00` is both, since Elasticsearch takes it for text. */
+/** Whether a text may be the time of an access log, such as `31/Jan/2026:12:00:00 +0100`. */
+function isLogTime(text: string): boolean {
+  return text.charCodeAt(2) === 0x2f && text.charCodeAt(6) === 0x2f;
+}
+
+/** Text has words; dates have none. `2026-01-31 12:00:00` and times of access logs are both: Elasticsearch takes them for text. */
 export function isText(leaf: Leaf): leaf is string {
-  return typeof leaf === 'string' && (dateOf(leaf) === undefined || (leaf[4] === '-' && leaf[10] === ' '));
+  return (
+    typeof leaf === 'string' && (isLogTime(leaf) || dateOf(leaf) === undefined || (leaf[4] === '-' && leaf[10] === ' '))
+  );
 }
 
 export function wordsOfLeaf(leaf: Leaf, analyzer: Analyzer): readonly string[] {

@@ -10,10 +10,10 @@ import { type NearestScope, NearestSearch, tooSlow } from '../vectors/nearest-se
 import { needsRanking, RankedRequest } from '../vectors/ranked-request.ts';
 import { addAllValues } from './all-values.ts';
 import { answerOf } from './answer.ts';
-import { OwnNames } from './own-names.ts';
 import { splitPointInTime } from './point-in-time.ts';
 import { fruitlessHint, visibleHints } from './query-advice.ts';
 import { RunningSearch } from './running-search.ts';
+import { SampledHints } from './sampled-hints.ts';
 import type { SearchIndex } from './search-index.ts';
 import { chosenTopics, sameTopics, type TopicChoice, withRecords } from './topics.ts';
 
@@ -31,7 +31,7 @@ export interface Search {
 export class SearchEngine {
   readonly index: SearchIndex | undefined;
   startedCount = 0;
-  readonly #ownNames = new OwnNames(this);
+  readonly #sampled = new SampledHints(this);
   #count = 0;
 
   constructor(index: SearchIndex | undefined) {
@@ -82,11 +82,12 @@ export class SearchEngine {
       const isFruitless = text !== undefined && running.isComplete && !request.after && running.findings().total === 0;
       const names = topics.map(({ name }) => name!);
       const found = isFruitless ? await fruitlessHint(this, services, names, text, signal) : undefined;
-      const others = async () => [
-        ...visibleHints(request.typed),
-        ...(await this.#ownNames.hints(services, topics, request.asked, signal)),
+      const advice = [
+        ...(found === undefined ? visibleHints(request.typed) : [found]),
+        ...[...request.compared.doubts].map((text) => ({ text })),
+        ...(await this.#sampled.hints(services, topics, request, signal)),
       ];
-      running.advice = { ...warningsOf(found === undefined ? await others() : [found]), hints };
+      running.advice = { ...warningsOf(advice), hints };
     };
     return { running, startMs, advise };
   }

@@ -37,7 +37,7 @@ const TOKEN = new RegExp(
   [
     String.raw`(?<member>${DOUBLE})\s*:\s*(?<json>${DOUBLE}|-?\d[\d.eE+-]*|true|false|null)(?:\s*,|${END})`,
     String.raw`${START}(?<name>${NAME})\s*(?<operator>[=!]==?|=|[<>]=?)\s*(?<operand>${STRING}|[^\s()"'=<>&|]+)${END}`,
-    String.raw`${START}(?<field>${NAME}):(?!//|:|(?<=(?<![\w.])\w:)\\)(?:(?<quoted>${SINGLE})${END}|(?=(?<space>\s*)\S))`,
+    String.raw`${START}(?<field>${NAME}):(?!//|:(?!:)|(?<=(?<![\w.])\w:)\\)(?:(?<quoted>${SINGLE})${END}|(?=(?<space>\s*)\S))`,
     String.raw`\s*(?<junction>&&|\|\|)\s*`,
     DOUBLE,
     RANGE,
@@ -97,7 +97,10 @@ export function escapeName(name: string): string {
 function equality(field: string, operand: string, isNegated = false): string {
   if (operand === 'null' || operand === 'undefined') return isNegated ? `_exists_:${field}` : `(NOT _exists_:${field})`;
   const whole = LOCATION.test(field) || field.endsWith('.keyword') ? field : `${field}.keyword`;
-  const clause = `${whole}:${isQuoted(operand) ? requote(operand) : quote(operand)}`;
+  const value = isQuoted(operand) ? requote(operand) : quote(operand);
+  // After a colon, a time stands for its whole second or minute.
+  const isInstant = /^[_@]?timestamp$/.test(field) && /^"\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(value);
+  const clause = `${whole}:${isInstant ? `[${value} TO ${value}]` : value}`;
   return isNegated ? `(NOT ${clause})` : clause;
 }
 

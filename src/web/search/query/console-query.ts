@@ -1,6 +1,7 @@
 // The console's syntax. People paste pieces of logs into it, whose signs are not meant as operators. So a record matches
 // if it meets the query, or if it has the query's text. That holds for each part between conditions as well.
 
+import { parseNetwork } from '../document/addresses.ts';
 import { Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { type Clause, NOTHING } from './clause.ts';
@@ -113,6 +114,8 @@ function pastedTexts(text: string, isUnreadable: boolean, { analyzer }: QueryCon
   );
   const isPlain = !(quoted === undefined ? SYNTAX : /["\\*]/).test(inner + star) && analyzer.words(inner).length > 0;
   if (text === '' || text === '*' || (isPlain && !isUnreadable) || isAboutPlaces(text)) return [];
+  // The query finds an address as such. Its text can be a piece of another one.
+  if (!isUnreadable && /^[\da-f:./]+$/i.test(text) && parseNetwork(text) !== undefined) return [];
   const written = quoted === undefined ? [text] : [text, quoted + star];
   return [...new Set(written.flatMap((each) => [each, ...readingsOf(each)]))];
 }

@@ -99,10 +99,14 @@ export function wildcardClause(
 export function regexpClause(
   field: Field,
   pattern: string,
-  { analyzer }: QueryContext,
+  { analyzer, fields }: QueryContext,
   casing: Casing,
   operators?: string,
 ): Clause {
+  if (/(?:^|[^\\])\(\?[a-z:=!<]/.test(pattern))
+    fields.compared.doubts.add(
+      'In a regular expression, (? begins a group with a question mark, as in Lucene: there are no flags or special groups. For (?i), set case_insensitive.',
+    );
   const lower = pattern.replace(/\\.|[^\\]+/gsu, (part) => (part.startsWith('\\') ? part : part.toLowerCase()));
   const isWhole = regexpTest(pattern, casing === 'any', operators);
   const isWord = casing === 'words' ? regexpTest(lower, false, operators) : isWhole;

@@ -46,7 +46,10 @@ const REGEXP = /\/((?:\\.|[^/\\])*)\/(?=[\s)^]|$)/suy;
 // In the console's syntax, signs within a term are a part of it, as they are of a URL, a path or an address.
 const CONSOLE = {
   word: /(?:\\.|[^\s()"])+?(?=(?:~\d*)?(?:\^\d+(?:\.\d+)?)?(?:[\s()"]|$))/suy,
-  field: new RegExp(String.raw`((?:\*\.?|\\.|\d+\.)?(?:${NAME})?)(?<!\d\.|^|\s):(?!//|:|(?<=(?<![\w.])\w:)\\)`, 'suy'),
+  field: new RegExp(
+    String.raw`((?:\*\.?|\\.|\d+\.)?(?:${NAME})?)(?<!\d\.|^|\s):(?!//|:(?!:)|(?<=(?<![\w.])\w:)\\)`,
+    'suy',
+  ),
   sign: /NOT(?=[\s("]|$)|[!+-](?![\s=>)+!-]|$)/suy,
   /** A path such as `/health/` has none of these signs. */
   regexp: /\/(?=[^/\s]*[.*+?|[{\\])((?:\\.|[^/\s\\])+)\/(?=[\s)^]|$)/suy,
@@ -161,7 +164,7 @@ class Parser {
     const limits = this.#limits(options);
     if (limits !== undefined)
       return inFields(options, (field) =>
-        rangeClause(field, { ...limits, dates: datesFor(field, context), hasExactTimes: context.isConsole }),
+        rangeClause(field, { ...limits, dates: datesFor(field, context), hasExactTimes: context.isConsole }, context),
       );
     const regexp = this.#take(context.isConsole ? CONSOLE.regexp : REGEXP, false)?.[1];
     if (regexp !== undefined) return inFields(options, (field) => regexpClause(field, regexp, context, 'words'));

@@ -2,12 +2,14 @@ import { parseIsoTime } from '../../../base/index.ts';
 import { type AddressRange, parseAddress, versionRange } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
+import { isWholeKey, longIn } from '../document/long-keys.ts';
 import { compareTexts, dateOf, type Leaf, numberOf } from '../document/values.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Interval, LeafTest } from '../table/vector.ts';
 import { type DateStyle, noDate } from '../time/date-style.ts';
 import { nanosOf } from '../time/dates.ts';
 import { type Clause, leafClause } from './clause.ts';
+import type { QueryContext } from './context.ts';
 import { type Bounds, UNKNOWN } from './prefilter.ts';
 import { addressClause } from './whole-values.ts';
 
@@ -38,13 +40,19 @@ interface Limit {
  * Compares numbers, dates, IP addresses, and other text by its characters. With `.keyword`, all text is compared by its
  * characters.
  */
-export function rangeClause(field: Field, options: RangeOptions): Clause {
+export function rangeClause(field: Field, options: RangeOptions, { fields }: QueryContext): Clause {
   const min = options.min && limitOf(field, options.min, options, !options.min.isIncluded);
   const max = options.max && limitOf(field, options.max, options, options.max.isIncluded);
   const addresses = field.isContent && !field.isKeyword ? addressRange(min, max) : undefined;
   if (addresses !== undefined) return addressClause(field, [addresses]);
   if (field.place !== undefined && field.place !== 'topic') return placeRange(field, field.place, min, max);
-  const isMatch = (leaf: Leaf): boolean => {
+  const limits = [min, max].filter((limit) => limit !== undefined);
+  if (limits.some(({ number, timeMs }) => number === undefined && timeMs !== undefined))
+    fields.compared.asTimes.add(field.asked);
+  const isKeyRange = isWholeKey(field) && limits.some(({ number }) => number !== undefined);
+  fields.compared.hasKeyRange ||= isKeyRange;
+  const isMatch = (given: Leaf): boolean => {
+    const leaf = isKeyRange ? (longIn(given) ?? given) : given;
     const low = min === undefined ? 1 : compare(leaf, min, field.isKeyword);
     if (low === undefined || low < 0 || (low === 0 && !min!.isIncluded)) return false;
     const high = max === undefined ? -1 : compare(leaf, max, field.isKeyword);

@@ -28,7 +28,7 @@ const ACCENTED = /[\xc2-\xef][\x80-\xbf]|\\u/;
 /** JSON numbers whose notation differs from their canonical form: 1e3, 0.0000001. */
 const HIDDEN_NUMBER = /\de[+-]?\d+(?:[\s,\]}]|$)|\.0{6}|0{15}\./i;
 /** Matches possible dates, whose indexed form differs from their text. */
-const DATE = /\d[-/]\d\d[-/]\d|\\[u/]/;
+const DATE = /\d[-/](?:\d\d|[A-Z][a-z]{2})[-/]\d|\\[u/]/;
 /** Matches the possible words of times, durations and UUIDs, which Avro and Protobuf write in binary. */
 const COMPUTED = /^[a-f]+$|^(?=.*\d)[\da-f.stz]+$/;
 

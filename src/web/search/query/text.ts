@@ -1,13 +1,13 @@
-import { parseNetwork } from '../document/addresses.ts';
+import { parseNetwork, withoutAddresses } from '../document/addresses.ts';
 import type { Field } from '../document/field.ts';
-import { wordsOfLeaf } from '../document/values.ts';
+import { type Leaf, wordsOfLeaf } from '../document/values.ts';
 import { bestField, rarity, type ScoredText, weightOf } from '../score/bm25.ts';
 import { isStopWord } from '../text/english.ts';
 import { type Clause, leafClause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
 import { bestOf, listClause } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { prefixClause } from './patterns.ts';
-import { and, maybe, type Prefilter, wordsPrefilter } from './prefilter.ts';
+import { and, maybe, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
 import { type Fuzziness, similarClause } from './similar.ts';
 import { sloppyCount } from './sloppy-phrase.ts';
 import { typedClause, wholeClause } from './whole-values.ts';
@@ -101,6 +101,20 @@ export function startClause(field: Field, word: string, context: QueryContext): 
   return phraseClause(field, [word], { ...context, scoring: undefined }, true);
 }
 
+/** Addresses decide, since different ones have the same words. But `Face::add` can also be a piece of a longer name. */
+function networkClause(field: Field, text: string, words: readonly string[], context: QueryContext): Clause {
+  const typed = typedClause(field, [text], context);
+  if (words.length === 0) return typed;
+  const written = text.toLowerCase();
+  const matches = (leaf: Leaf): boolean =>
+    typeof leaf === 'string' &&
+    leaf.toLowerCase().includes(written) &&
+    withoutAddresses(leaf).toLowerCase().includes(written) &&
+    wordsOfLeaf(leaf, context.analyzer).includes(words.at(-1)!);
+  const { marks } = phraseClause(field, words, { ...context, scoring: undefined });
+  return bestOf([typed, leafClause(field, { matches }, UNKNOWN, marks)]);
+}
+
 export interface TextOptions {
   /** All words must match, and not only one. */
   readonly isAnd?: boolean;
@@ -132,8 +146,8 @@ export function textClause(
     return isSimilar ? similarClause(field, text, fuzziness, context) : wholeClause(field, [text], context);
   }
   const words = askedWords(text, context, isPhrase);
-  const isNetwork = !isPrefix && parseNetwork(text) !== undefined;
-  if (words.length === 0) return isNetwork ? typedClause(field, [text], context) : undefined;
+  if (!isPrefix && parseNetwork(text) !== undefined) return networkClause(field, text, words, context);
+  if (words.length === 0) return undefined;
   const endsWithPrefix = isPrefix && !isStopWord(context.analyzer.words(text).at(-1)!);
   const wordClause = (word: string, at: number): Clause => {
     if (endsWithPrefix && at === words.length - 1) return startClause(field, word, context);
@@ -141,10 +155,9 @@ export function textClause(
       ? phraseClause(field, [word], context)
       : similarClause(field, word, fuzziness, context);
   };
-  const inText =
-    isPhrase || isNetwork
-      ? phraseClause(field, words, context, isPrefix, options.slop)
-      : listClause(words.map(wordClause), isAnd);
+  const inText = isPhrase
+    ? phraseClause(field, words, context, isPrefix, options.slop)
+    : listClause(words.map(wordClause), isAnd);
   const typed = isPrefix || options.hasOnlyWords === true ? NOTHING : typedClause(field, [text], context);
   if (typed === NOTHING) return withMinimum(inText, minimum);
   const either = (each: string | undefined): Clause => bestOf([withMinimum(inText, each), typed]);

@@ -86,7 +86,9 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     const dates = dateStyleIn(options, compiler.context.nowMs);
     // This option applies only to fields whose values are ranges.
     options.choice('relation', ['intersects', 'contains', 'within']);
-    return compiler.finish(options, () => rangeClause(compiler.context.fields.need(name), { min, max, dates }));
+    return compiler.finish(options, () =>
+      rangeClause(compiler.context.fields.need(name), { min, max, dates }, compiler.context),
+    );
   },
 };
 

@@ -1,9 +1,11 @@
 import { namePattern, parseIsoTime } from '../../../base/index.ts';
-import { type AddressRange, addressesIn, parseAddress, parseNetwork } from '../document/addresses.ts';
+import { type AddressRange, addressesIn, parseAddress, parseNetwork, wrongNetwork } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
+import { isWholeKey, longKeyTest } from '../document/long-keys.ts';
 import { askedValueWord, DATE_MARK, dateOf, type Leaf, VALUE_MARK, valueWord } from '../document/values.ts';
+import { SearchError } from '../request/search-error.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
 import { NO_ROWS } from '../table/rows.ts';
 import { noDate } from '../time/date-style.ts';
@@ -22,11 +24,12 @@ const MAY_BE_DATE = /^(?:\d{4}[-/]\d\d|\d{12,13}$|now[+-]\d+[yMwdhHms](?:\/[yMwd
 /** The first and the last millisecond of a date, which without a time is a whole day, and any finer digits. */
 type Span = readonly [fromMs: number, toMs: number, nanos?: number];
 
-function spanOf(text: string, { dates }: QueryContext): Span | undefined {
+/** `isInstant`: a time of day does not stand for its whole second or minute. */
+function spanOf(text: string, { dates }: QueryContext, isInstant = false): Span | undefined {
   const fromMs = dates.read(text);
   if (fromMs === undefined) return undefined;
   const time = parseIsoTime(text);
-  return time !== undefined && time.fractionDigits > 3
+  return time !== undefined && (isInstant || time.fractionDigits > 3)
     ? [fromMs, fromMs, time.nanos]
     : [fromMs, dates.read(text, true)!];
 }
@@ -49,10 +52,23 @@ function spanTest(spans: readonly Span[]): (ms: number | undefined, leaf?: Leaf)
  * text is such a value.
  */
 export function typedClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
-  const networks = comparesMeaning(field, context) ? texts.map(parseNetwork).filter((each) => each !== undefined) : [];
-  const equal = equalClause(field, texts, context);
-  if (networks.length === 0) return equal;
-  return equal === NOTHING ? addressClause(field, networks) : bestOf([equal, addressClause(field, networks)]);
+  const networks = comparesMeaning(field, context) ? texts.flatMap((text) => networksOf(text, context)) : [];
+  const isLongKey = isWholeKey(field) ? longKeyTest(texts) : undefined;
+  const clauses = [
+    equalClause(field, texts, context),
+    networks.length === 0 ? NOTHING : addressClause(field, networks),
+    isLongKey === undefined ? NOTHING : leafClause(field, { matches: isLongKey }, UNKNOWN),
+  ];
+  return bestOf(clauses.filter((clause) => clause !== NOTHING));
+}
+
+function networksOf(text: string, { fields }: QueryContext): AddressRange[] {
+  const network = parseNetwork(text);
+  if (network !== undefined) return [network];
+  const wrong = wrongNetwork(text);
+  if (wrong?.mayHavePort === false) throw new SearchError(wrong.reason, 'query_shard_exception');
+  if (wrong !== undefined) fields.compared.doubts.add(`${wrong.reason}. It is searched as text.`);
+  return [];
 }
 
 /** `.keyword` compares text as it is written. But `==` in the console's syntax, which becomes one, compares values. */
@@ -76,7 +92,7 @@ function equalClause(field: Field, texts: readonly string[], context: QueryConte
   const dates = texts.filter((text) =>
     field.isKeyword ? comparesMeaning(field, context) && parseIsoTime(text) !== undefined : MAY_BE_DATE.test(text),
   );
-  const spans = dates.map((text) => spanOf(text, context)).filter((span) => span !== undefined);
+  const spans = dates.map((text) => spanOf(text, context, field.isKeyword)).filter((span) => span !== undefined);
   if (words.size + spans.length === 0) return NOTHING;
   const isInSpan = spanTest(spans);
   const isMatch = (leaf: Leaf): boolean => {

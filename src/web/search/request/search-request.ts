@@ -2,7 +2,7 @@ import type { Aggregations } from '../aggregations/aggregation.ts';
 import { compileAggregations } from '../aggregations/compile.ts';
 import { placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { RequestFields } from '../document/request-fields.ts';
+import { type Compared, RequestFields } from '../document/request-fields.ts';
 import type { Clause } from '../query/clause.ts';
 import { compileWithHints } from '../query/compile.ts';
 import type { TypedQuery } from '../query/context.ts';
@@ -38,6 +38,7 @@ export interface SearchRequest {
   readonly needed: readonly Field[];
   /** Their names as the request writes them. */
   readonly asked: ReadonlySet<string>;
+  readonly compared: Compared;
   /** See RequestFields. */
   readonly mayReadAll: boolean;
   /** The statistics that `clause` needs for scoring. */
@@ -92,9 +93,8 @@ export function compileRequest(
   const names = new RequestFields(formerNames);
   const options = new Options(body ?? {}, 'search');
   const sort = parseSort(options.any('sort'), nowMs, names);
-  const trackScores = options.boolean('track_scores') === true;
   const minScore = options.number('min_score') ?? 0;
-  const hasScores = sort.usesScore || trackScores || minScore > 0;
+  const hasScores = options.boolean('track_scores') === true || sort.usesScore || minScore > 0;
   const analyzer = new Analyzer(task.analyzer);
   const askedAnalyzers = new Set<string>();
   const wanted = new Wanted(analyzer);
@@ -140,6 +140,7 @@ export function compileRequest(
     analyzer,
     needed: names.needed,
     asked: names.asked,
+    compared: names.compared,
     mayReadAll: names.mayReadAll,
     wanted,
     named,

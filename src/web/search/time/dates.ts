@@ -7,6 +7,9 @@ import { fromLocal, parseOffset, UTC, type Zone } from './zone.ts';
 const SHORTENED =
   /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::?(\d\d)(?::?(\d\d)(?:[.,](\d{1,9}))?)?)?\s?(Z|[+-]\d\d(?::?\d\d)?)?)?)?)?$/;
 const WITH_SLASHES = /^(\d{4})\/(\d\d)\/(\d\d)(?: (\d\d):(\d\d):(\d\d))?$/;
+/** The Common Log Format of nginx and Apache. */
+const IN_ACCESS_LOG = /^(\d\d)\/([A-Z][a-z]{2})\/(\d{4}):(\d\d):(\d\d):(\d\d)(?:\.(\d{1,3}))?(?: ([+-]\d{4}))?$/;
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const MATH = /([+-]\d*|\/)([yMwdhHms])/y;
 
 /** The parts of a date as they are written. */
@@ -36,7 +39,7 @@ export function timeOf(parts: DateParts, zone: Zone, roundsUp: boolean): number 
   return offsetMs === undefined ? undefined : localMs - offsetMs;
 }
 
-/** ISO 8601, and `2026/01/31 12:00:00`: the forms in which Elasticsearch recognizes dates by itself. */
+/** ISO 8601 and `2026/01/31 12:00:00`, which Elasticsearch recognizes by itself, and the times of access logs. */
 export function parseDate(text: string, zone: Zone = UTC, roundsUp = false): number | undefined {
   const time = parseIsoTime(text);
   if (time !== undefined) {
@@ -44,9 +47,16 @@ export function parseDate(text: string, zone: Zone = UTC, roundsUp = false): num
     return time.hasZone ? ms : fromLocal(ms, zone);
   }
   const found = SHORTENED.exec(text) ?? WITH_SLASHES.exec(text);
-  if (found === null) return undefined;
+  if (found === null) return parseLogTime(text, zone);
   const [, year, month, day, hour, minute, second, fraction, offset] = found;
   return timeOf({ year, month, day, hour, minute, second, fraction, offset }, zone, roundsUp);
+}
+
+function parseLogTime(text: string, zone: Zone): number | undefined {
+  const [, day, name = '', year, hour, minute, second, fraction, offset] = IN_ACCESS_LOG.exec(text) ?? [];
+  const month = MONTHS.indexOf(name) + 1;
+  if (month === 0) return undefined;
+  return timeOf({ year, month: String(month), day, hour, minute, second, fraction, offset }, zone, false);
 }
 
 /** The digits of a time that `parseDate` leaves out, in nanoseconds. */

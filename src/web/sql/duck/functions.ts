@@ -66,8 +66,10 @@ create macro ip_number(t) as case
   when regexp_full_match(t, '(?i)(?:[\da-f]{1,4}:){7}[\da-f]{1,4}|(?:[\da-f]{1,4}(?::[\da-f]{1,4})*)?::(?:[\da-f]{1,4}(?::[\da-f]{1,4})*)?') and len(chronik_groups(t)) <= 8
     then chronik_join_digits(chronik_fill(chronik_groups(split_part(t, '::', 1)), chronik_groups(split_part(t, '::', 2))), 65536) end;
 create macro chronik_host_bits(network) as
-  (case when contains(network, ':') then 128 else 32 end - nullif(split_part(network, '/', 2), '')::utinyint)::uhugeint;
+  try_cast(case when contains(network, ':') then 128 else 32 end - try_cast(split_part(network, '/', 2) as utinyint) as uhugeint);
 create macro ip_in(t, network) as case when ip_number(split_part(network, '/', 1)) is null then error(network || ' is no network, such as 10.0.0.0/8')
+  when not regexp_full_match(network, '[^/]+(?:/(?:[0-2]?\d|3[0-2]))?|[^/]*:[^/]*/(?:\d\d|1[01]\d|12[0-8])')
+    then error(network || ' is no network: the number after the slash can be at most 32, or 128 for IPv6')
   else xor(ip_number(t), ip_number(split_part(network, '/', 1))) >> coalesce(chronik_host_bits(network), 0::uhugeint) = 0::uhugeint end;`;
 
 export const functionsSql = `

@@ -1,3 +1,4 @@
+import { parseIsoMs } from '../../../base/index.ts';
 import { castTarget, childrenOf, constantText, type SyntaxNode, statementInWith } from './nodes.ts';
 import { functionName, isSubscript, originOf, originsIn, sidesOf } from './origins.ts';
 import { isFilled, visit } from './syntax.ts';
@@ -13,6 +14,7 @@ const SHAPE_FUNCTION = /^json_(keys|exists|each|tree|type|contains|structure|pre
 /** Strings that the engine can parse as a time. */
 const TIME_TEXT = /^\s*(-?\d+[-/ ]\d+[-/ ]\d|-?infinity|epoch)/i;
 const EQUALITY = /^(COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)|OPERATOR_COALESCE)$/;
+const ORDERING = /^COMPARE_(LESS|GREATER|(NOT_)?BETWEEN)/;
 
 type Use =
   /** The value is used as a whole, not only through its fields. */
@@ -26,6 +28,8 @@ type Use =
   | 'shape'
   /** The value is compared with, or replaced by, a string that is not a time. */
   | 'beside text'
+  /** The value must be before or after a string that is a time. */
+  | 'beside time'
   /** The value has a subscript that is not a constant. */
   | 'looked up';
 
@@ -57,6 +61,9 @@ export class Uses {
       const sides = EQUALITY.test(String(node.type)) ? sidesOf(node) : [];
       if (sides.some((each) => !TIME_TEXT.test(constantText(each) ?? 'epoch')))
         for (const each of sides) this.#use(originOf(each), 'beside text');
+      const ordered = ORDERING.test(String(node.type)) ? sidesOf(node) : [];
+      if (ordered.some((each) => parseIsoMs(constantText(each) ?? '') !== undefined))
+        for (const each of ordered) this.#use(originOf(each), 'beside time');
       // `name.upper()` and `using (name)`.
       const others = [node['schema'], node['catalog'], ...((node['using_columns'] ?? []) as readonly string[])];
       for (const each of others) if (typeof each === 'string') this.#use(each, 'whole', 'computed');

@@ -215,6 +215,10 @@ export class ColumnChoice implements ViewColumns {
       warn('has numbers of more than 38 digits, which are rounded');
     if (this.#uses.has(name, 'computed') && type.kind === 'text' && type.isMixed === true)
       warn('has values of several types, so they are compared as text; try_cast gives those of one type');
+    else if (this.#uses.has(name, 'beside time') && type.kind === 'text')
+      warn(
+        "is compared with a time as text, since not all of its values are times in ISO 8601; convert it with try_cast, or as in try_strptime(…, '%d/%b/%Y:%H:%M:%S %z')",
+      );
     if (this.#uses.has(name, 'computed') && type.kind === 'json')
       warn('is JSON, whose values are compared as text; a cast gives them a type');
     if (type.kind !== 'timestamp' || !type.hasNanos || !(type.isFar || this.#concessions.hasNoNanos)) return type;

@@ -1,0 +1,39 @@
+// Fields have no mapping, so only their values show that a comparison does not mean what it seems to.
+import type { Field } from '../document/field.ts';
+import { dateOf, type Leaf, numberOf } from '../document/values.ts';
+import type { QueryHint } from './hints.ts';
+
+/** Milliseconds of 1973 and 5138. A time of today in another unit is outside. */
+const [MS_MIN, MS_MAX] = [1e11, 1e14];
+const MICROS_MAX = 1e17;
+const SHOWN_MAX = 40;
+const EIGHT_BYTES_IN_BASE64 = /^[\w+/]{10}[AEIMQUYcgkosw048]=$/;
+
+/** For a field that a request uses as a time. */
+export function timeHint({ asked }: Field, leaves: readonly Leaf[]): QueryHint | undefined {
+  // Zero usually stands for no time.
+  const odd = leaves
+    .map((leaf) => Number(numberOf(leaf)))
+    .find((each) => each > 0 && (each < MS_MIN || each >= MS_MAX));
+  if (odd !== undefined) {
+    const unit = odd < MS_MIN ? 'seconds' : odd < MICROS_MAX ? 'microseconds' : 'nanoseconds';
+    return {
+      text: `${asked} is used as a time, so its numbers count as milliseconds since 1970, but ${odd} looks like ${unit}. Compare it with a number of ${unit}, and group it with histogram.`,
+    };
+  }
+  const other = leaves.find(
+    (leaf) => typeof leaf === 'string' && leaf !== '' && (dateOf(leaf) ?? numberOf(leaf)) === undefined,
+  );
+  if (other === undefined) return undefined;
+  return {
+    text: `${asked} is used as a time, but has text that is not read as one, such as ${JSON.stringify(String(other).slice(0, SHOWN_MAX))}. Such values are left out; SQL's strptime reads other notations.`,
+  };
+}
+
+/** For a request that compares keys with a range of numbers. `keys`: as a response shows them. */
+export function longKeysHint(keys: readonly Leaf[]): QueryHint | undefined {
+  if (!keys.some((key) => typeof key === 'string' && EIGHT_BYTES_IN_BASE64.test(key))) return undefined;
+  return {
+    text: 'Binary keys of 8 bytes are compared as long numbers. A range misses the few large ones whose bytes are also text: compare a field of the value instead, or the key with one number.',
+  };
+}
