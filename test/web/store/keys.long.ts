@@ -143,7 +143,7 @@ test('a commit is seen by the next look-up; aborted and open transactions do not
   assert.equal(record.value.n, 19);
   assert.match(String(warnings), /newer record at offset 40 of partition 0.*open transaction/);
   assert.deepEqual(await store.key('paid', { key: 'b' }), { record: null });
-  assert.match((await store.key('paid', { key: 'a', encoding: 'hex' })).error, /additional properties: encoding/);
+  assert.match((await store.key('paid', { key: 'a', encoding: 'hex' })).error, /\[encoding\] is not supported/);
   assert.deepEqual(await allCurrent('paid'), [19]);
   await store.send('paid', [put('a', 22), put('b', 23)]);
   assert.deepEqual((await store.key('paid', { key: 'a' })).warnings, undefined);
