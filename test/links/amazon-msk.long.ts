@@ -115,7 +115,8 @@ test('a client connects again if its session cannot be renewed with the next key
   withMsk(async ({ listener, keys, from, file, configure }) => {
     keys.use(ANN);
     keys.validMs = 0;
-    listener.sessionMs = 1_000;
+    // Longer than a login on a busy machine, or each new connection would be due for renewal at once.
+    listener.sessionMs = 4_000;
     await configure(ownMechanism(`awsRoleArn="${ROLE}"`));
     const address = { host: '127.0.0.1', port: Number(from.split(':')[1]) };
     const client = new KafkaClient([address], undefined, clientSecurityOfFile(file, [from]));

@@ -11,6 +11,8 @@ const OPEN = [
   /^GET \/(schemas\/types|v1\/metadata\/(id|version|deployment))$/,
   /^GET \/_api\/(groups|groups\/:group\/lag|transactions|transactions\/hanging|topics|partitions|operations|settings\/resources)$/,
   /^(GET|POST) \/_(search|count|msearch|field_caps|refresh)$/,
+  // They list the topics that the user may read.
+  /^GET \/(_mappings|_resolve\/index\/:topic)$/,
   // Without a body it has no searches; with one it is the route of POST.
   /^GET \/:topic\/_msearch$/,
   // Without an id they have no topics; a test below has one.

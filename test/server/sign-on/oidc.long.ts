@@ -6,6 +6,8 @@ import { CLIENT_SECRET } from '../../support/sign-on/provider.ts';
 import { Site } from '../../support/sign-on/site.ts';
 import { Visitor } from '../../support/sign-on/visitor.ts';
 
+const UNVERIFIED = 'sasl.oauthbearer.allow.unverified.audience';
+
 describe('single sign-on', () => {
   let site: Site;
   before(async () => {
@@ -154,9 +156,9 @@ describe('single sign-on', () => {
       return (await new Visitor(site.url).ask('mcp', { method: 'POST', headers, body })).status;
     };
     assert.deepEqual([await statusFor('kafka'), await statusFor('payroll')], [200, 401]);
-    await restartWith({ 'sasl.oauthbearer.expected.audience': '' });
+    await restartWith({ 'sasl.oauthbearer.expected.audience': '', [UNVERIFIED]: 'true' });
     assert.equal(await statusFor('payroll'), 401);
-    await restartWith({ 'sasl.oauthbearer.expected.audience': 'kafka' });
+    await restartWith({ 'sasl.oauthbearer.expected.audience': 'kafka', [UNVERIFIED]: 'false' });
   });
 
   test('required claims keep other accounts out, and end sessions for good, also unused ones', async () => {

@@ -80,7 +80,7 @@ export class Site {
     const mode =
       this.#ports.length === 1 ? ['standalone'] : ['--node-id', `${nodeId}`, '--cluster-peers', peers, 'raft-cluster'];
     const storage = { folder: join(this.#folder, `${nodeId}`) };
-    const settings = { 'wal.sync.enable': false, ...this.settings };
+    const settings = { 'wal.sync.enable': false, 'raft.ssl.optional': this.#ports.length > 1, ...this.settings };
     const note: Logger['info'] = (fields, message) => void this.log.push({ ...fields, message });
     const options = serverOptions({ host: '127.0.0.1', port: kafka, consolePort: web, storage, settings }, mode);
     const server = await startServer(options, {
