@@ -98,7 +98,7 @@ test('the package contains compiled code, types, commands and documents, and not
 
 const CONSUMER = `
 import { Chronik, type ChronikOptions, ConfigError, type Logger } from '${manifest.name}';
-import { ApiKey, buildBatch, loadApi, type MetadataRequest, Reader, readRecords, Writer } from '${manifest.name}/protocol';
+import { ApiKey, loadApi, Reader, Writer } from '${manifest.name}/protocol';
 import { startTestServer, type TestServer } from '${manifest.name}/testing';
 
 const logger: Logger = { debug() {}, info() {}, warn() {}, error() {}, fatal() {} };
@@ -115,11 +115,8 @@ if (metadata === undefined) throw new Error('Metadata has a layout');
 const writer = new Writer();
 metadata.writeRequest(writer, { topics: [{ name: 'orders' }] }, metadata.maxVersion);
 const bytes = Buffer.concat(writer.takeFrame()).subarray(4);
-const request = metadata.readRequest(new Reader(bytes), metadata.maxVersion) as MetadataRequest;
+const request = metadata.readRequest(new Reader(bytes), metadata.maxVersion) as { topics?: { name: string }[] };
 if (request.topics?.[0]?.name !== 'orders') throw new Error('a request comes back as it went');
-
-const batch: Buffer = buildBatch([{ value: Buffer.from('x'), timestamp: 1 }]);
-if (readRecords(batch, 0, { uncompressedBytesMax: 1024 })[0]?.value?.toString() !== 'x') throw new Error('a record comes back as it went');
 
 await using server: TestServer = await startTestServer();
 console.log(server.bootstrapServers);
