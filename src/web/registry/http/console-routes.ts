@@ -64,7 +64,10 @@ export function consoleRoutes(app: FastifyInstance): void {
       ...change,
       schema: {
         ...schema('Delete a version', deletionQuery),
-        params: { type: 'object', properties: { subject: { type: 'string' }, version: { type: 'integer' } } },
+        params: {
+          type: 'object',
+          properties: { subject: { type: 'string' }, version: { type: 'string', pattern: '^[0-9]+$' } },
+        },
       },
     },
     (request) => {
