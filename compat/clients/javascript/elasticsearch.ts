@@ -89,8 +89,11 @@ runCheck({
     const mistyped = await client.search({ index, query: { fuzzy: { status: 'faild' } } });
     equal(mistyped.hits.total, { value: 20, relation: 'eq' }, 'matches of a mistyped word');
 
+    const matching = await client.search({ index, query: { regexp: { status: 'fail.*' } } });
+    equal(matching.hits.total, { value: 20, relation: 'eq' }, 'matches of a regular expression');
+
     const refused = await failure(
-      () => client.search({ index, query: { regexp: { status: 'fail.*' } } }),
+      () => client.search({ index, query: { more_like_this: { like: 'failed' } } }),
       'a query that is not supported',
     );
     expect(refused instanceof errors.ResponseError && refused.statusCode === 400, `refusal: ${refused.message}`);
