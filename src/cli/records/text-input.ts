@@ -1,11 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { CommandError, UsageError } from '../failure.ts';
 
 /** Maximum line length; brokers accept no larger record. */
 const LINE_BYTES_MAX = 100 * 1024 * 1024;
-/** Bytes sampled to detect UTF-16 without a byte-order mark. */
-const SAMPLE_BYTES = 64;
+const UTF8_MARK_BYTES = 3;
+const ADVICE =
+  '--encoding names another one, such as windows-1252 or utf-16le, and --encoding binary takes the bytes as they are';
 
 /** A line without its end; `number` counts from 1. */
 export interface Line {
@@ -35,7 +37,7 @@ export async function* readLines(
   delimiter: string,
 ): AsyncGenerator<readonly Line[]> {
   const isBinary = encoding === 'binary';
-  const text = isBinary ? input : decoded(input, encoding);
+  const text = isBinary ? input : asUtf8(input, encoding);
   const end = delimiter.charCodeAt(0);
   let number = 0;
   let rest: Buffer[] = [];
@@ -44,7 +46,9 @@ export async function* readLines(
     number++;
     const isWindows = !isBinary && delimiter === '\n' && bytes.at(-1) === 0x0d;
     const content = isWindows ? bytes.subarray(0, -1) : bytes;
-    if (!isBinary && !isUtf8(content)) throw notUtf8(content, number);
+    // Latin text in UTF-16 without a mark, or in UTF-32, would be valid, with a zero byte beside each letter.
+    if (!isBinary && (!isUtf8(content) || (number === 1 && /^.?\0.\0/s.test(content.toString('latin1', 0, 4)))))
+      throw new CommandError(`line ${number} is not in the encoding ${encoding.toUpperCase()}: ${ADVICE}`);
     return { number, bytes: content };
   };
   for await (const chunk of text) {
@@ -82,98 +86,26 @@ export async function readText(input: AsyncIterable<Buffer>, encoding: string): 
   return texts.join('');
 }
 
-/** The text in UTF-8 and without its byte-order mark. */
-async function* decoded(input: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
-  let begun = Buffer.alloc(0);
+/** The text in UTF-8, without its byte-order mark. UTF-8 passes unchecked, so that the error can name the line. */
+async function* asUtf8(input: AsyncIterable<Buffer>, encoding: string): AsyncGenerator<Buffer> {
+  let start = Buffer.alloc(0);
   let decoder: TextDecoder | undefined;
-  let isBegun = false;
-  let position = 0;
   const convert = (chunk: Buffer, stream: boolean): Buffer => {
-    if (decoder === undefined) return chunk;
+    const mark = decoder === undefined ? getBOMEncoding(chunk) : null;
+    decoder ??= new TextDecoder(mark ?? encoding, { fatal: true });
+    if (decoder.encoding === 'utf-8') return mark === null ? chunk : chunk.subarray(UTF8_MARK_BYTES);
     try {
       return Buffer.from(decoder.decode(chunk, { stream }));
     } catch {
-      throw new CommandError(`the input is not ${decoder.encoding}, near byte ${position}; choose another --encoding`);
-    } finally {
-      position += chunk.length;
+      throw new CommandError(`the input is not in the encoding ${decoder.encoding.toUpperCase()}: ${ADVICE}`);
     }
-  };
-  const begin = (): Buffer => {
-    isBegun = true;
-    const mark = byteOrderMark(begun);
-    if (mark === undefined && encoding === 'utf-8') refuseUnmarkedUtf16(begun);
-    const actual = mark?.encoding ?? encoding;
-    if (!/^utf-?8$/i.test(actual)) decoder = new TextDecoder(actual, { fatal: true, ignoreBOM: true });
-    position = mark?.bytes ?? 0;
-    return begun.subarray(position);
   };
   for await (const chunk of input) {
-    if (isBegun) {
-      yield convert(chunk, true);
-      continue;
-    }
-    begun = Buffer.concat([begun, chunk]);
-    if (!mayBecomeMark(begun)) yield convert(begin(), true);
+    const bytes = start.length === 0 ? chunk : Buffer.concat([start, chunk]);
+    // A mark may arrive in pieces, but a short line that somebody types must not wait.
+    const mayBeMark = decoder === undefined && bytes.length < UTF8_MARK_BYTES && !(bytes[0]! < 0xef);
+    start = mayBeMark ? Buffer.from(bytes) : Buffer.alloc(0);
+    if (!mayBeMark) yield convert(bytes, true);
   }
-  const last = convert(isBegun ? Buffer.alloc(0) : begin(), false);
-  if (last.length > 0) yield last;
-}
-
-const MARKS = [
-  { mark: Buffer.from([0xff, 0xfe, 0, 0]), encoding: 'utf-32' },
-  { mark: Buffer.from([0xef, 0xbb, 0xbf]), encoding: 'utf-8' },
-  { mark: Buffer.from([0xff, 0xfe]), encoding: 'utf-16le' },
-  { mark: Buffer.from([0xfe, 0xff]), encoding: 'utf-16be' },
-] as const;
-
-function byteOrderMark(begun: Buffer): { readonly encoding: string; readonly bytes: number } | undefined {
-  const found = MARKS.find(({ mark }) => begun.subarray(0, mark.length).equals(mark));
-  if (found?.encoding === 'utf-32') throw new CommandError('the input is UTF-32, which is not read; save it as UTF-8');
-  return found && { encoding: found.encoding, bytes: found.mark.length };
-}
-
-/** Whether the bytes are an incomplete byte-order mark. */
-function mayBecomeMark(begun: Buffer): boolean {
-  return MARKS.some(({ mark }) => begun.length < mark.length && mark.subarray(0, begun.length).equals(begun));
-}
-
-function refuseUnmarkedUtf16(begun: Buffer): void {
-  const sample = begun.subarray(0, Math.min(SAMPLE_BYTES, begun.length - (begun.length % 2)));
-  if (sample.length < 4) return;
-  const zeros = [0, 0];
-  for (const [at, byte] of sample.entries()) if (byte === 0) zeros[at % 2]!++;
-  const half = sample.length / 2;
-  const order = zeros[0] === 0 && zeros[1] === half ? 'le' : zeros[1] === 0 && zeros[0] === half ? 'be' : undefined;
-  if (order === undefined) return;
-  throw new CommandError(
-    `the input looks like UTF-16 without a byte-order mark: --encoding utf-16${order} reads it so, --encoding binary sends the bytes as they are`,
-  );
-}
-
-function notUtf8(bytes: Buffer, number: number): CommandError {
-  const at = firstInvalid(bytes);
-  const byte = bytes[at]!.toString(16).toUpperCase().padStart(2, '0');
-  return new CommandError(
-    `line ${number}, byte ${at + 1} (0x${byte}) is no UTF-8: --encoding windows-1252 (or another one) converts the text, --encoding binary sends the bytes as they are`,
-  );
-}
-
-/** The position of the first byte that belongs to no character of UTF-8. */
-function firstInvalid(bytes: Buffer): number {
-  let valid = 0;
-  for (let invalid = bytes.length + 1; invalid - valid > 1; ) {
-    const middle = (valid + invalid) >> 1;
-    if (startOfUtf8(bytes.subarray(0, middle)) === undefined) invalid = middle;
-    else valid = middle;
-  }
-  return Buffer.byteLength(startOfUtf8(bytes.subarray(0, valid))!);
-}
-
-/** Decodes a UTF-8 prefix, allowing an incomplete last character; undefined if it is invalid. */
-function startOfUtf8(bytes: Buffer): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes, { stream: true });
-  } catch {
-    return undefined;
-  }
+  yield convert(start, false);
 }

@@ -1,4 +1,5 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { type KeyStore, keyWithChain, readCertificate } from './store-content.ts';
 import { StoreError, WrongPassword } from './store-error.ts';
 
@@ -12,7 +13,9 @@ export interface PemPart {
  * surrounding text. Empty for files of other formats.
  */
 export function readPem(bytes: Buffer): PemPart[] {
-  const parts = textOf(bytes).matchAll(/-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs);
+  // Not `strictText`: the file may be a binary store, and only the ASCII blocks in it are used.
+  const text = new TextDecoder(getBOMEncoding(bytes) ?? 'latin1').decode(bytes);
+  const parts = text.matchAll(/-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs);
   return Array.from(parts, ([, label, body]) => {
     // Only older encrypted keys have headers, whose lines matter.
     const content = body!.includes(':')
@@ -20,12 +23,6 @@ export function readPem(bytes: Buffer): PemPart[] {
       : (body!.replaceAll(/\s+/g, '').match(/.{1,64}/g) ?? []).join('\n');
     return { label: label!, text: `-----BEGIN ${label}-----\n${content}\n-----END ${label}-----\n` };
   });
-}
-
-/** Windows PowerShell saves UTF-16. */
-function textOf(bytes: Buffer): string {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return bytes.toString('utf16le');
-  return bytes.toString('latin1');
 }
 
 export function certificatesOf(parts: readonly PemPart[]): string[] {

@@ -62,8 +62,9 @@ test('text is decoded according to its byte order mark or --encoding', async () 
 
 test('invalid text is rejected before any record is sent, with its position and the option that helps', async () => {
   const latin1 = Buffer.from('plain\nGr\xfc\xdfe\n', 'latin1');
-  await commands.refuses(['refused'], latin1, /^line 2, byte 3 \(0xFC\) is no UTF-8: --encoding windows-1252 /);
-  await commands.refuses(['refused'], Buffer.from('hello\n', 'utf16le'), /--encoding utf-16le /);
+  await commands.refuses(['refused'], latin1, /^line 2 is not in the encoding UTF-8: .* windows-1252 /);
+  await commands.refuses(['refused'], Buffer.from('hello\n', 'utf16le'), /^line 1 is not in .* utf-16le/);
+  await commands.refuses(['refused'], Buffer.from('fffe0000680000000a000000', 'hex'), /^line 1 is not in /);
   await commands.refuses(['refused'], 'a\rb\rc', /--delimiter '\\r'/);
   await commands.refuses(['refused', '--encoding', 'klingon'], 'a\n', /^--encoding klingon is not known/);
   await commands.refuses(['refused', '--encoding', 'hex'], '00\n0g\n', /^line 2 is no hex: 0g/);
