@@ -21,8 +21,8 @@ const webLayers = [
   ['host'],
   ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
   ['search'],
-  ['columns'],
-  ['duckdb', 'registry', 'scan'],
+  ['store'],
+  ['duckdb', 'registry', 'scan', 'values'],
   ['api'],
 ];
 

@@ -1,6 +1,6 @@
 import type { WebServices } from '../api/index.ts';
-import { restOf } from '../columns/index.ts';
 import { READABLE_ONLY, resolveRange, type ScanRange } from '../scan/index.ts';
+import { restOf } from '../store/index.ts';
 import type { FindTask } from './index/messages.ts';
 import { sharedIndexes } from './index/search-indexes.ts';
 import { boundsOf, rangesWithin } from './query/prefilter.ts';

@@ -3,6 +3,7 @@ import type { AnalyzerName } from '../../config/index.ts';
 import { Decoder, type FormerNames, type SchemaSource } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
 import type { Matcher } from '../scan/index.ts';
+import { Analyzer } from '../values/index.ts';
 import { type Document, type DocumentFormats, toDocument } from './document/document.ts';
 import type { Field } from './document/field.ts';
 import { needsOf } from './document/needs.ts';
@@ -11,7 +12,6 @@ import { type Clause, NO_MATCH } from './query/clause.ts';
 import { translate } from './query/comparisons.ts';
 import { assertReadable, compileWithHints } from './query/compile.ts';
 import { RawCheck } from './query/raw-check.ts';
-import { Analyzer } from './text/analyzer.ts';
 import { dateStyle } from './time/date-style.ts';
 
 /** A `chronik_query` as a filter for the records of one topic. Plain data, for worker threads. */

@@ -1,8 +1,8 @@
 import type { ChannelMessage } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
-import type { InvalidFile, StoredPartition } from '../columns/index.ts';
 import type { ScanSource } from '../scan/index.ts';
+import type { InvalidFile, StoredPartition } from '../store/index.ts';
 
 /**
  * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, or one

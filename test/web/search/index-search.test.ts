@@ -13,8 +13,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
-import { indexFiles } from '../../../src/web/columns/index.ts';
 import { WordsReader } from '../../../src/web/search/index/words-reader.ts';
+import { indexFiles } from '../../../src/web/store/index.ts';
 import { MemoryLog } from './support/memory-log.ts';
 
 const RECORDS = 1_100;

@@ -14,11 +14,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
-import { indexFiles } from '../../../src/web/columns/index.ts';
 import { roomOn } from '../../../src/web/search/index/disk-space.ts';
 import { searchIndexes } from '../../../src/web/search/index/index-search.ts';
 import { PURGE_MS } from '../../../src/web/search/index/partition-index.ts';
 import { WordsWriter } from '../../../src/web/search/index/words-writer.ts';
+import { indexFiles } from '../../../src/web/store/index.ts';
 import { MemoryLog } from './support/memory-log.ts';
 
 /** A log whose first 50 records are indexed. */

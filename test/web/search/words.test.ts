@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { namePattern } from '../../../src/base/index.ts';
 import type { Document } from '../../../src/web/search/document/document.ts';
 import { findField } from '../../../src/web/search/document/field.ts';
-import { compareScalars } from '../../../src/web/search/document/values.ts';
 import { wildcardTest } from '../../../src/web/search/query/patterns.ts';
-import { wordSpans, wordsOf } from '../../../src/web/search/text/words.ts';
-import { parseDateMath } from '../../../src/web/search/time/dates.ts';
+import { parseDateMath } from '../../../src/web/search/time/date-math.ts';
+import { compareScalars } from '../../../src/web/values/leaves.ts';
+import { wordSpans, wordsOf } from '../../../src/web/values/words.ts';
 import { fc } from '../../support/fast-check.ts';
 
 const texts = [

@@ -5,7 +5,7 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
   {
     name: 'sql',
     shows: 'generated queries',
-    when: src('web/sql', 'web/scan', 'web/columns', 'web/search', 'decoding', 'schemas'),
+    when: src('web/sql', 'web/scan', 'web/store', 'web/values', 'web/search', 'decoding', 'schemas'),
     reads: ['test/web/', 'sim/'],
     lane: 'background',
     commands: [`TEST_SEED=2 TEST_SEEDS=4 ${tests('test/web/sql/generated.long.ts test/web/store/generated.long.ts')}`],
@@ -14,7 +14,7 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
     name: 'duckdb-1',
     shows: 'SQL and Iceberg with DuckDB 1.5',
     when: [
-      ...src('web/sql', 'web/duckdb', 'web/iceberg', 'web/columns'),
+      ...src('web/sql', 'web/duckdb', 'web/iceberg', 'web/store', 'web/values'),
       'test/web/sql/',
       'test/web/iceberg/',
       'compat/web/duckdb',

@@ -1,6 +1,7 @@
 // Fields have no mapping, so only their values show that a comparison does not mean what it seems to.
+
+import { dateOf, type Leaf, numberOf } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
-import { dateOf, type Leaf, numberOf } from '../document/values.ts';
 import type { QueryHint } from './hints.ts';
 
 /** Milliseconds of 1973 and 5138. A time of today in another unit is outside. */

@@ -1,4 +1,4 @@
-import { type Leaf, scalarOf } from '../document/values.ts';
+import { type Leaf, scalarOf } from '../../values/index.ts';
 import { groupRows } from '../table/groups.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import type { Entries } from './entries.ts';

@@ -1,5 +1,5 @@
+import type { Leaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
-import type { Leaf } from '../document/values.ts';
 import { type JsonObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { groupRows } from '../table/groups.ts';

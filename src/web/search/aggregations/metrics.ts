@@ -1,5 +1,5 @@
 import { Decimal } from '../../../decoding/index.ts';
-import type { Leaf } from '../document/values.ts';
+import type { Leaf } from '../../values/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import { amountOf, doubleText, type ValueSource } from './source.ts';

@@ -1,4 +1,4 @@
-import { compareScalars, type Scalar } from '../document/values.ts';
+import { compareScalars, type Scalar } from '../../values/index.ts';
 import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Bucket, Buckets } from './aggregation.ts';

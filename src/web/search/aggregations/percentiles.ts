@@ -1,4 +1,4 @@
-import { type Leaf, numberOf } from '../document/values.ts';
+import { type Leaf, numberOf } from '../../values/index.ts';
 import { listOf, type Options } from '../request/json-object.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import { addNumber, type Distribution, mergeDistributions, percentile } from './distribution.ts';

@@ -1,5 +1,5 @@
+import { type Leaf, numberOf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
-import { type Leaf, numberOf } from '../document/values.ts';
 import { type Clause, NO_MATCH, selectRows } from '../query/clause.ts';
 import { isObject, type JsonObject, listOf, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';

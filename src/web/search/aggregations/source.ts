@@ -1,6 +1,6 @@
+import { dateOf, type Leaf, numberOf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { dateOf, type Leaf, numberOf } from '../document/values.ts';
 import type { QueryContext } from '../query/context.ts';
 import { isObject, type Options } from '../request/json-object.ts';
 import type { Table } from '../table/table.ts';

@@ -1,4 +1,4 @@
-import { type Leaf, type Scalar, scalarOf } from '../document/values.ts';
+import { type Leaf, type Scalar, scalarOf } from '../../values/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { groupRows } from '../table/groups.ts';
 import { type Aggregation, type AllValues, aggregation, type Bucket, type Buckets } from './aggregation.ts';

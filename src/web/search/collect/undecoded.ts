@@ -1,5 +1,5 @@
 // A value that cannot be decoded has no fields, so it would drop out of matches and sums unnoticed.
-import { BROKEN_JSON, OPAQUE } from '../../columns/index.ts';
+import { BROKEN_JSON, OPAQUE } from '../../store/index.ts';
 import type { Document } from '../document/document.ts';
 import { findField, namesOf } from '../document/field.ts';
 import { conditions } from '../query/prefilter.ts';

@@ -1,8 +1,9 @@
 import type { NameTest } from '../../../base/index.ts';
 import { Decimal, type Decoded, type Decoder, type Format, type Projection } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import { whyUndecoded } from '../../columns/index.ts';
-import type { Leaf } from './values.ts';
+import { whyUndecoded } from '../../store/index.ts';
+import type { Leaf } from '../../values/index.ts';
+import { headersOf, NO_HEADERS } from '../../values/index.ts';
 
 /** A record's location and timestamp, which the index knows without reading the record. */
 export interface Place {
@@ -64,7 +65,6 @@ export interface DocumentNeeds {
 /** Formats whose values never contain bytes. */
 const WITHOUT_BYTES: ReadonlySet<Format> = new Set(['json', 'json-schema', 'text', 'null', 'empty']);
 const NO_KEY: Decoded = { format: 'null', schemaId: null, value: null };
-const NO_HEADERS: Readonly<Record<string, unknown>> = Object.freeze({});
 
 /** Decodes a record. The result is a promise only while a schema is read for the first time. */
 export function toDocument(
@@ -128,19 +128,6 @@ function copied(value: unknown): unknown {
   if (value instanceof Uint8Array) return new Uint8Array(value);
   if (Array.isArray(value)) return value.map(copied);
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, copied(each)]));
-}
-
-export function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unknown>> {
-  if (headers.length === 0) return NO_HEADERS;
-  // Without a prototype: a header may be called __proto__.
-  const named: Record<string, unknown> = Object.create(null);
-  for (const { key, value } of headers) {
-    const text = value === null ? null : value.toString('utf8');
-    const before = named[key];
-    if (Array.isArray(before)) before.push(text);
-    else named[key] = before === undefined ? text : [before, text];
-  }
-  return named;
 }
 
 /** A document's id is its record's topic, partition and offset. */

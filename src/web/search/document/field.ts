@@ -1,6 +1,6 @@
 import { type NameTest, namePattern } from '../../../base/index.ts';
+import { eachLeaf, isLeaf, isText, type Leaf } from '../../values/index.ts';
 import { type Document, type FieldNames, idOf, type Place } from './document.ts';
-import { eachLeaf, isLeaf, isText, type Leaf } from './values.ts';
 
 /** What the index knows of a document without its record. */
 export type PlaceField = keyof Place;

@@ -1,7 +1,8 @@
 // Large numbers of Kafka's LongSerializer cannot be told from other keys of 8 bytes, so they are decoded as bytes, or by
 // chance as text. A query that compares the key with a number says what they are.
+
+import type { Leaf } from '../../values/index.ts';
 import type { Field } from './field.ts';
-import type { Leaf } from './values.ts';
 
 /** Smaller numbers begin with a byte that no text has, and are decoded as numbers. */
 const SMALL = 2n ** 56n;

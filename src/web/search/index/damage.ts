@@ -1,4 +1,4 @@
-import { DamagedStoreError } from '../../columns/index.ts';
+import { DamagedStoreError } from '../../store/index.ts';
 
 const SQLITE_ERROR = 1;
 const SQLITE_CORRUPT = 11;

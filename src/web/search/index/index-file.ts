@@ -1,7 +1,7 @@
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { AnalyzerName } from '../../../config/index.ts';
-import { DamagedStoreError, type ListedFile, namesIn, newIndexFile, PartList } from '../../columns/index.ts';
+import { DamagedStoreError, type ListedFile, namesIn, newIndexFile, PartList } from '../../store/index.ts';
 import { WordsWriter } from './words-writer.ts';
 
 /** An empty file whose time says since when an index file may hold records that the log has deleted. */

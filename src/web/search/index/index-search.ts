@@ -1,5 +1,5 @@
-import type { UsablePart } from '../../columns/index.ts';
-import { shapeAt } from '../../columns/index.ts';
+import type { UsablePart } from '../../store/index.ts';
+import { shapeAt } from '../../store/index.ts';
 import { Collector, needsOnlyBest } from '../collect/collector.ts';
 import { type Document, idOf, type Place } from '../document/document.ts';
 import { findField } from '../document/field.ts';

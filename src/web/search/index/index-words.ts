@@ -1,5 +1,5 @@
-import { DATE_MARK, dateOf, isText, type Leaf, valueWord } from '../document/values.ts';
-import type { Analyzer } from '../text/analyzer.ts';
+import type { Analyzer } from '../../values/index.ts';
+import { DATE_MARK, dateOf, isText, type Leaf, valueWord } from '../../values/index.ts';
 
 /** Separates two leaves of a field, so that no phrase spans both. No word contains this character. */
 const BORDER = ' \u00a6 ';

@@ -9,7 +9,7 @@ import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { nodeNetwork, type SearchablePartition } from '../../api/index.ts';
-import { LINK_FOLDER, namesIn } from '../../columns/index.ts';
+import { LINK_FOLDER, namesIn } from '../../store/index.ts';
 import { type Room, roomFor } from './disk-space.ts';
 import type { FromIndexer, HostMethods, ToIndexer, WorkerSetup } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';

@@ -1,5 +1,5 @@
+import { VALUE_MARK } from '../../values/index.ts';
 import { coverTest } from '../document/field.ts';
-import { VALUE_MARK } from '../document/values.ts';
 import type { Prefilter } from '../query/prefilter.ts';
 import { encodeWord, VECTOR_SUFFIX, VECTOR_WORD } from './index-words.ts';
 import { NAMED_COLUMNS, REST_COLUMN } from './words-file.ts';

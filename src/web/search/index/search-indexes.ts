@@ -6,9 +6,9 @@ import { existingTopics, type KafkaClient, mayRead } from '../../../client/index
 import { memoryPlan } from '../../../config/index.ts';
 import { schemaMethods } from '../../../schemas/index.ts';
 import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../../api/index.ts';
-import type { InvalidFile, StoredPartition } from '../../columns/index.ts';
-import { LINK_FOLDER } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import type { InvalidFile, StoredPartition } from '../../store/index.ts';
+import { LINK_FOLDER } from '../../store/index.ts';
 import type { IndexQuery, SearchIndex } from '../engine/search-index.ts';
 import type {
   FindTask,

@@ -1,5 +1,5 @@
 import type { Decoder } from '../../../decoding/index.ts';
-import { ColumnFile, shapeAt, type Undecoded, whyUndecoded } from '../../columns/index.ts';
+import { ColumnFile, shapeAt, type Undecoded, whyUndecoded } from '../../store/index.ts';
 import type { LogPiece } from './log-records.ts';
 
 export interface Survivors {

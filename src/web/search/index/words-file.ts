@@ -1,7 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import type { AnalyzerName } from '../../../config/index.ts';
-import { DamagedStoreError } from '../../columns/index.ts';
+import { DamagedStoreError } from '../../store/index.ts';
 import { isRejectedStatement } from './damage.ts';
 
 /** Raise this when the tables, their words or the columns change. Index files of another format are built again. */

@@ -1,10 +1,9 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import type { AnalyzerName } from '../../../config/index.ts';
-import { isVector } from '../../columns/index.ts';
+import { isVector } from '../../store/index.ts';
+import { Analyzer, isLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
-import { isLeaf } from '../document/values.ts';
-import { keyWord } from '../keys/key-text.ts';
-import { Analyzer } from '../text/analyzer.ts';
+import { keyWord } from '../keys/key-matcher.ts';
 import { indexText, joinTexts, VECTOR_SUFFIX, VECTOR_WORD } from './index-words.ts';
 import { createWords, NAMED_COLUMNS, openWords, readState } from './words-file.ts';
 

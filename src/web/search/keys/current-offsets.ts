@@ -2,8 +2,8 @@
 
 import { HttpError, Limiter } from '../../../base/index.ts';
 import { DELETE_FIELDS, isDelete } from '../../../decoding/index.ts';
-import { type Column, ColumnFile, shapeAt, Texts, type UsablePart } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { type Column, ColumnFile, shapeAt, Texts, type UsablePart } from '../../store/index.ts';
 import type { CurrentOffsets } from '../request/task.ts';
 import { KeyHash, NewestByKey, TableFullError } from './newest-by-key.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';

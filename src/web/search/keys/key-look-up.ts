@@ -5,8 +5,8 @@ import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { type Gap, gapWarnings, heldIn, resolveRange, type ScanHit, scanHints, topicSource } from '../../scan/index.ts';
 import { sharedIndexes } from '../index/search-indexes.ts';
+import type { AskedKey } from './key-matcher.ts';
 import { bytesOf, HISTORY_BYTES_MAX, type KeyRecords } from './key-records.ts';
-import type { AskedKey } from './key-text.ts';
 
 /** A commit returns before its markers are written, so a look-up waits this long for a transaction with its key. */
 const MARKER_MS = 1_000;

@@ -3,7 +3,7 @@ import { Limiter } from '../../../base/index.ts';
 import { batchRecords, eachRecord, isRetriable, KafkaError } from '../../../client/index.ts';
 import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { type Gap, type Held, isInSpans, readBatches, type ScanHit, type ScanRange } from '../../scan/index.ts';
-import { type AskedKey, type KeyMatcher, keyMatcher } from './key-text.ts';
+import { type AskedKey, type KeyMatcher, keyMatcher } from './key-matcher.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';
 
 /** A result ends with the record that exceeds this size. */

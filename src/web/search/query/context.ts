@@ -1,8 +1,8 @@
+import type { Analyzer } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
 import type { SearchError } from '../request/search-error.ts';
 import type { Scoring } from '../score/bm25.ts';
-import type { Analyzer } from '../text/analyzer.ts';
 import type { DateStyle } from '../time/date-style.ts';
 import type { Clause } from './clause.ts';
 

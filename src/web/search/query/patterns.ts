@@ -1,7 +1,16 @@
+import type { Analyzer } from '../../values/index.ts';
+import {
+  DATE_MARK,
+  isStopWord,
+  isText,
+  type Leaf,
+  otherStems,
+  stemOf,
+  textOf,
+  VALUE_MARK,
+  wordsOfLeaf,
+} from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
-import { DATE_MARK, isText, type Leaf, textOf, VALUE_MARK, wordsOfLeaf } from '../document/values.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import { isStopWord, otherStems, stemOf } from '../text/english.ts';
 import { type Clause, leafClause } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { and, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';

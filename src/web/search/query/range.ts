@@ -1,13 +1,12 @@
 import { parseIsoTime } from '../../../base/index.ts';
+import { compareTexts, dateOf, type Leaf, nanosOf, numberOf } from '../../values/index.ts';
 import { type AddressRange, parseAddress, versionRange } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { isWholeKey, longIn } from '../document/long-keys.ts';
-import { compareTexts, dateOf, type Leaf, numberOf } from '../document/values.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Interval, LeafTest } from '../table/vector.ts';
 import { type DateStyle, noDate } from '../time/date-style.ts';
-import { nanosOf } from '../time/dates.ts';
 import { type Clause, leafClause } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { type Bounds, UNKNOWN } from './prefilter.ts';

@@ -1,6 +1,6 @@
 import type { Decoder, Side } from '../../../decoding/index.ts';
 import { batchHeader, type KafkaRecord, RecordsError, VarintCursor } from '../../../protocol/index.ts';
-import type { Analyzer } from '../text/analyzer.ts';
+import type { Analyzer } from '../../values/index.ts';
 import type { Prefilter } from './prefilter.ts';
 import { type RawFilter, rawFilter } from './raw-words.ts';
 

@@ -1,6 +1,5 @@
-import { DATE_MARK, VALUE_MARK } from '../document/values.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import { writtenPart } from '../text/english.ts';
+import type { Analyzer } from '../../values/index.ts';
+import { DATE_MARK, VALUE_MARK, writtenPart } from '../../values/index.ts';
 import type { Prefilter } from './prefilter.ts';
 
 /** Whether a match can be in these bytes. */

@@ -1,10 +1,9 @@
 import { editDistance } from '../../../base/index.ts';
+import { isStopWord, isText, type Leaf, wordsOfLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
-import { isText, type Leaf, wordsOfLeaf } from '../document/values.ts';
 import type { Options } from '../request/json-object.ts';
 import { bestField, rarity, type ScoredText } from '../score/bm25.ts';
-import { isStopWord } from '../text/english.ts';
 import { type Clause, leafClause, NO_MATCH } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { UNKNOWN } from './prefilter.ts';

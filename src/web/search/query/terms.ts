@@ -1,6 +1,5 @@
+import { askedValueWord, wordsOf, wordsOfLeaf } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
-import { askedValueWord, wordsOfLeaf } from '../document/values.ts';
-import { wordsOf } from '../text/words.ts';
 import { type Clause, leafClause, NO_MATCH, NOTHING } from './clause.ts';
 import { bestOf } from './combine.ts';
 import type { QueryContext } from './context.ts';

@@ -1,8 +1,7 @@
+import { isStopWord, type Leaf, wordsOfLeaf } from '../../values/index.ts';
 import { parseNetwork, withoutAddresses } from '../document/addresses.ts';
 import type { Field } from '../document/field.ts';
-import { type Leaf, wordsOfLeaf } from '../document/values.ts';
 import { bestField, rarity, type ScoredText, weightOf } from '../score/bm25.ts';
-import { isStopWord } from '../text/english.ts';
 import { type Clause, leafClause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
 import { bestOf, listClause } from './combine.ts';
 import type { QueryContext } from './context.ts';

@@ -1,10 +1,9 @@
 // Finds a piece of a text with its punctuation, as someone has copied it from a log.
 
+import type { Analyzer } from '../../values/index.ts';
+import { isText, type Leaf, withoutColours } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, findField } from '../document/field.ts';
-import { isText, type Leaf } from '../document/values.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import { withoutColours } from '../text/colours.ts';
 import { type Clause, leafClause, NO_MATCH } from './clause.ts';
 import { bestOf } from './combine.ts';
 import type { QueryContext } from './context.ts';

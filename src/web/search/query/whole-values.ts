@@ -1,15 +1,14 @@
 import { namePattern, parseIsoTime } from '../../../base/index.ts';
+import { askedValueWord, DATE_MARK, dateOf, type Leaf, nanosOf, VALUE_MARK, valueWord } from '../../values/index.ts';
 import { type AddressRange, addressesIn, parseAddress, parseNetwork, wrongNetwork } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { isWholeKey, longKeyTest } from '../document/long-keys.ts';
-import { askedValueWord, DATE_MARK, dateOf, type Leaf, VALUE_MARK, valueWord } from '../document/values.ts';
 import { SearchError } from '../request/search-error.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
 import { NO_ROWS } from '../table/rows.ts';
 import { noDate } from '../time/date-style.ts';
-import { nanosOf } from '../time/dates.ts';
 import { type Clause, leafClause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
 import { bestOf } from './combine.ts';
 import { datesFor, type QueryContext } from './context.ts';

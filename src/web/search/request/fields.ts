@@ -1,8 +1,8 @@
+import { compareScalars, dateOf, isText, type Leaf, type Scalar, scalarOf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, leavesByName } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
 import type { RequestFields } from '../document/request-fields.ts';
-import { compareScalars, dateOf, isText, type Leaf, type Scalar, scalarOf } from '../document/values.ts';
 import { type DateStyle, dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';

@@ -1,10 +1,9 @@
+import type { Analyzer, WordSpan } from '../../values/index.ts';
+import { isText, type Leaf, valueWord } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { eachNamedLeaf } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
-import { isText, type Leaf, valueWord } from '../document/values.ts';
 import type { Mark } from '../query/clause.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import type { WordSpan } from '../text/words.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { bestPassages, type Passage, passagesOf } from './passages.ts';
 

@@ -1,4 +1,4 @@
-import { type WordSpan, wordSpans } from '../text/words.ts';
+import { type WordSpan, wordSpans } from '../../values/index.ts';
 
 /** A piece of a value with words that were found. */
 export interface Passage {

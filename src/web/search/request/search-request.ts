@@ -1,3 +1,4 @@
+import { Analyzer } from '../../values/index.ts';
 import type { Aggregations } from '../aggregations/aggregation.ts';
 import { compileAggregations } from '../aggregations/compile.ts';
 import { placeOf } from '../document/document.ts';
@@ -7,7 +8,6 @@ import type { Clause } from '../query/clause.ts';
 import { compileWithHints } from '../query/compile.ts';
 import type { TypedQuery } from '../query/context.ts';
 import { Wanted } from '../score/statistics.ts';
-import { Analyzer } from '../text/analyzer.ts';
 import { durationMs } from '../time/calendar.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { type FieldReader, parseFieldList } from './fields.ts';

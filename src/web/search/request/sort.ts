@@ -1,14 +1,13 @@
 import { type IsoTime, isoTimeText } from '../../../base/index.ts';
+import { compareScalars, dateOf, isLeaf, type Leaf, nanosOf, numberOf, type Scalar } from '../../values/index.ts';
 import { compareAddresses } from '../document/addresses.ts';
 import type { Document, Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
-import { compareScalars, dateOf, isLeaf, type Leaf, numberOf, type Scalar } from '../document/values.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Interval, LeafTest } from '../table/vector.ts';
 import { dateStyle } from '../time/date-style.ts';
-import { nanosOf } from '../time/dates.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 

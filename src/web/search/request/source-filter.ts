@@ -1,8 +1,8 @@
 import type { NameTest } from '../../../base/index.ts';
+import { isLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { findField } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
-import { isLeaf } from '../document/values.ts';
 import { isObject, listOf } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 

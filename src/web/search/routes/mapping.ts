@@ -1,5 +1,5 @@
 import type { WebServices } from '../../api/index.ts';
-import { isText } from '../document/values.ts';
+import { isText } from '../../values/index.ts';
 import { isObject } from '../request/json-object.ts';
 
 /** Newest records of a topic whose fields are described. */

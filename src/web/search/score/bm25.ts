@@ -1,9 +1,9 @@
 import type { NameTest } from '../../../base/index.ts';
+import type { Analyzer } from '../../values/index.ts';
+import { isStopWord } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, leavesNamed, namesIn } from '../document/field.ts';
 import { NO_MATCH } from '../query/clause.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import { isStopWord } from '../text/english.ts';
 import { type FieldStatistics, type Statistics, scoredWords, type Wanted } from './statistics.ts';
 
 const K1 = 1.2;

@@ -1,11 +1,10 @@
+import type { Analyzer } from '../../values/index.ts';
+import { isStopWord, type Leaf, valueWord, wordsOfLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, leavesNamed, namesIn, singleField } from '../document/field.ts';
-import { type Leaf, valueWord, wordsOfLeaf } from '../document/values.ts';
 import { maybe, wordsPrefilter } from '../query/prefilter.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import { isStopWord } from '../text/english.ts';
 import { wordCounts } from './word-counts.ts';
 
 /** Maximum words counted for one prefix or fuzzy term; the alphabetically first are kept. */

@@ -1,5 +1,5 @@
 import type { AnalyzerName } from '../../../config/index.ts';
-import type { Leaf } from '../document/values.ts';
+import type { Leaf } from '../../values/index.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 

@@ -1,4 +1,4 @@
-import type { Leaf } from '../document/values.ts';
+import type { Leaf } from '../../values/index.ts';
 import { type Rows, union } from './rows.ts';
 import type { Vector } from './vector.ts';
 

@@ -1,7 +1,7 @@
-import { ColumnFile, type Description, eachShape, firstNumbers, VALUE_KINDS } from '../../columns/index.ts';
+import { ColumnFile, type Description, eachShape, firstNumbers, VALUE_KINDS } from '../../store/index.ts';
+import type { Leaf } from '../../values/index.ts';
 import type { Document, FieldNames, Place, StoredLeaves } from '../document/document.ts';
 import { type Field, namesOf, OWN_EVENT_TIME } from '../document/field.ts';
-import type { Leaf } from '../document/values.ts';
 import type { Prefilter } from '../query/prefilter.ts';
 import { firstFrom, intersection, NO_ROWS, type Rows, union } from './rows.ts';
 import { type LeafTest, Vector } from './vector.ts';

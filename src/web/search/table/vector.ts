@@ -1,6 +1,6 @@
 import { exactNumber } from '../../../decoding/index.ts';
-import type { Chunk, Column, Kind } from '../../columns/index.ts';
-import type { Leaf } from '../document/values.ts';
+import type { Chunk, Column, Kind } from '../../store/index.ts';
+import type { Leaf } from '../../values/index.ts';
 import { NO_ROWS, type Rows, union } from './rows.ts';
 
 export type Interval = readonly [min: number, max: number];

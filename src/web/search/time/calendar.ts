@@ -1,5 +1,6 @@
+import { DAY_MS, fromLocal, UTC, type Zone } from '../../values/index.ts';
 import { SearchError } from '../request/search-error.ts';
-import { changeBetween, DAY_MS, fromLocal, UTC, type Zone } from './zone.ts';
+import { changeBetween } from './zone.ts';
 
 /** `q` is a quarter. */
 export type Unit = 'y' | 'q' | 'M' | 'w' | 'd' | 'h' | 'm' | 's';

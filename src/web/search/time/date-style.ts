@@ -1,8 +1,9 @@
+import type { Zone } from '../../values/index.ts';
 import type { Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
-import { parseDateMath } from './dates.ts';
+import { parseDateMath } from './date-math.ts';
 import { dateFormat } from './formats.ts';
-import { parseZone, type Zone } from './zone.ts';
+import { parseZone } from './zone.ts';
 
 /** How a part of a request reads and prints dates. */
 export interface DateStyle {

@@ -1,6 +1,5 @@
+import { type DateParser, type DateParts, parseDate, timeOf, type Zone } from '../../values/index.ts';
 import { SearchError } from '../request/search-error.ts';
-import { type DateParser, type DateParts, parseDate, timeOf } from './dates.ts';
-import type { Zone } from './zone.ts';
 
 /** The date format of a request and its response. */
 export interface DateFormat {

@@ -1,27 +1,13 @@
+import { DAY_MS, parseOffset, UTC, type Zone } from '../../values/index.ts';
 import { SearchError } from '../request/search-error.ts';
 
-export const DAY_MS = 86_400_000;
 /** Maximum days whose offset a zone caches; a call to Intl takes microseconds. */
 const DAYS_MAX = 10_000;
 const ZONES_MAX = 16;
 /** The latest time that Intl supports. */
 const TIME_MS_MAX = 8.64e15;
 
-/** The offset from UTC at a time, in milliseconds. */
-export type Zone = (ms: number) => number;
-
-export const UTC: Zone = () => 0;
-
 const zones = new Map<string | undefined, Zone>();
-
-/** Parses `Z`, `+02:00`, `-0530` or `UTC+2`; undefined for anything else. */
-export function parseOffset(text: string): number | undefined {
-  if (text === 'Z' || text === 'UTC' || text === 'GMT') return 0;
-  const found = /^(?:UTC|GMT)?([+-])(\d\d?)(?::?([0-5]\d))?$/.exec(text);
-  if (found === null || Number(found[2]) > 18) return undefined;
-  const minutes = Number(found[2]) * 60 + Number(found[3] ?? 0);
-  return (found[1] === '-' ? -minutes : minutes) * 60_000;
-}
 
 /** An offset, or a name such as Europe/Berlin. Throws SearchError. */
 export function parseZone(name: string | undefined): Zone {
@@ -72,12 +58,4 @@ export function changeBetween(zone: Zone, fromMs: number, toMs: number): number 
     else low = middle;
   }
   return high;
-}
-
-/** Converts local time to UTC. If it is ambiguous, returns the earlier time, or the one with the `preferred` offset. */
-export function fromLocal(localMs: number, zone: Zone, preferred?: number): number {
-  if (preferred !== undefined && zone(localMs - preferred) === preferred) return localMs - preferred;
-  const [before, after] = [zone(localMs - DAY_MS), zone(localMs + DAY_MS)];
-  // A time that the clocks skip is read with the offset before the change.
-  return localMs - (zone(localMs - before) === before || zone(localMs - after) !== after ? before : after);
 }

@@ -1,6 +1,6 @@
 import { backoffMs } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
-import { epochAt, restOf } from '../../columns/index.ts';
+import { epochAt, restOf } from '../../store/index.ts';
 import { type LogSource, logRecords } from '../index/log-records.ts';
 import { ServiceError } from './embedding-service.ts';
 import { covering, type NamedFile } from './file-names.ts';

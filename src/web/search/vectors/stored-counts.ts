@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isMissingPath } from '../../../base/index.ts';
-import { DamagedStoreError, namesIn, restOf } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { DamagedStoreError, namesIn, restOf } from '../../store/index.ts';
 import { firstFrom } from '../table/rows.ts';
 import { covering, parseNames } from './file-names.ts';
 import { type Head, VectorFile } from './vector-file.ts';

@@ -2,8 +2,8 @@
 // of these bounds until no bound can beat the best so far.
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { VectorMetric } from '../../../config/index.ts';
-import { firstNumbers } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { firstNumbers } from '../../store/index.ts';
 import { firstFrom } from '../table/rows.ts';
 import { closenessBy, closenessOf } from './closeness.ts';
 import { boundProducts, CODE_NUMBERS, dot } from './codes.ts';

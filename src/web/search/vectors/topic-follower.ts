@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { VectorSource } from '../../../config/index.ts';
 import { type Decoder, formerNames, type SchemaSource } from '../../../decoding/index.ts';
 import type { VectorTopic } from '../../api/index.ts';
-import { DamagedStoreError } from '../../columns/index.ts';
+import { DamagedStoreError } from '../../store/index.ts';
 import { EmbeddingService, type ServiceAddress } from './embedding-service.ts';
 import { PartitionMaker } from './partition-maker.ts';
 import { RecordContent } from './record-content.ts';

@@ -1,7 +1,7 @@
 // A file of vectors: a JSON head, then the offsets and codes that every search reads, then the exact vectors.
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
-import { DamagedStoreError } from '../../columns/index.ts';
+import { DamagedStoreError } from '../../store/index.ts';
 import { CODE_NUMBERS, type Codes, codeBytes, encode } from './codes.ts';
 
 /** The length and the checksum of the head. */

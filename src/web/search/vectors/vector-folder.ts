@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { mkdir, open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PRIVATE_FOLDER } from '../../../base/index.ts';
-import { namesIn } from '../../columns/index.ts';
+import { namesIn } from '../../store/index.ts';
 import { type NamedFile, named, parseNames } from './file-names.ts';
 import { type Head, VectorFile, type VectorRows, vectorFileBytes } from './vector-file.ts';
 

@@ -5,7 +5,7 @@ import { Channel, type ChannelMessage, Limiter, workerFile } from '../../../base
 import { memoryPlan } from '../../../config/index.ts';
 import { schemaMethods } from '../../../schemas/index.ts';
 import { type VectorTopic, vectorsFolder, type WebHost } from '../../api/index.ts';
-import { namesIn } from '../../columns/index.ts';
+import { namesIn } from '../../store/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { serviceAddress } from './embedding-service.ts';
 import { folderOf } from './file-names.ts';

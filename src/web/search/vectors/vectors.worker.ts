@@ -8,7 +8,7 @@ import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { nodeNetwork, type VectorTopic } from '../../api/index.ts';
-import { namesIn } from '../../columns/index.ts';
+import { namesIn } from '../../store/index.ts';
 import { roomFor } from '../index/disk-space.ts';
 import { folderOf } from './file-names.ts';
 import type { VectorHostMethods, VectorSetup } from './messages.ts';

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { type Decoder, type Projection, toJson } from '../../../decoding/index.ts';
 import { batchHeader, decompress, VarintCursor } from '../../../protocol/index.ts';
-import { headersJson, whyUndecoded } from '../../columns/index.ts';
+import { headersJson, whyUndecoded } from '../../store/index.ts';
 import type { Page, ScanColumn, TextColumn, TextType } from '../duck/types.ts';
 import { exactJson, MisfitError } from '../types/exact-json.ts';
 import type { FieldType } from '../types/field-type.ts';

@@ -1,7 +1,7 @@
 import type { KafkaClient } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
-import type { InvalidFile, StoredPartition } from '../../columns/index.ts';
 import type { ScanSource } from '../../scan/index.ts';
+import type { InvalidFile, StoredPartition } from '../../store/index.ts';
 import type { FromEngine } from '../messages.ts';
 import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';

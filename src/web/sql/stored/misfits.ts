@@ -9,7 +9,7 @@ import {
   shapeAt,
   VALUE_KINDS,
   type ValueKind,
-} from '../../columns/index.ts';
+} from '../../store/index.ts';
 import type { Syntax } from '../engine/syntax.ts';
 import type { TopicTable } from '../engine/topic-table.ts';
 import type { ViewColumns } from '../engine/topic-view.ts';

@@ -7,7 +7,7 @@ import {
   type Shape,
   shapeAt,
   type UsablePart,
-} from '../../columns/index.ts';
+} from '../../store/index.ts';
 import { identifier, literal } from '../engine/typed-values.ts';
 
 /** Maximum number of `read_parquet` for one topic, since planning each takes milliseconds. */

@@ -1,6 +1,7 @@
 import { linkSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isMissingPath } from '../../../base/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
 import {
   ColumnFile,
   commonShape,
@@ -10,8 +11,7 @@ import {
   type Shape,
   shapeAt,
   type UsablePart,
-} from '../../columns/index.ts';
-import type { ScanRange } from '../../scan/index.ts';
+} from '../../store/index.ts';
 import { chunkOf, misfitOffsets, type Suspect } from './misfits.ts';
 import { parquetRows, type UsedColumn } from './parquet-rows.ts';
 

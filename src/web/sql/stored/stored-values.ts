@@ -1,4 +1,4 @@
-import { columnName, type Kind, type Path, type Shape, VALUE_KINDS, type ValueKind } from '../../columns/index.ts';
+import { columnName, type Kind, type Path, type Shape, VALUE_KINDS, type ValueKind } from '../../store/index.ts';
 import { INSTANT_MACRO } from '../duck/zone.ts';
 import {
   type Check,

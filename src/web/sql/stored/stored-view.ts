@@ -1,5 +1,5 @@
-import type { Shape } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import type { Shape } from '../../store/index.ts';
 import { TIMESTAMP_MS_MAX } from '../duck/types.ts';
 import { INSTANT_MACRO } from '../duck/zone.ts';
 import { isOnlyTestedForNull } from '../engine/query-forms.ts';

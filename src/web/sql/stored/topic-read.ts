@@ -1,6 +1,6 @@
 import { isSystemError } from '../../../base/index.ts';
-import { type UsablePart, usableParts } from '../../columns/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { type UsablePart, usableParts } from '../../store/index.ts';
 import { readsOnlyNewest } from '../engine/newest.ts';
 import type { EngineParts } from '../engine/parts.ts';
 import { endsEarly, showsWholeRecords } from '../engine/query-forms.ts';

@@ -1,12 +1,12 @@
 import type { Fetched, ReadNetwork, ReadPosition } from '../../../../src/client/index.ts';
 import { Decoder } from '../../../../src/decoding/index.ts';
 import { buildBatch, type RecordInput, readRecords } from '../../../../src/protocol/index.ts';
-import type { StoredPartition } from '../../../../src/web/columns/index.ts';
 import { type Document, type Place, toDocument } from '../../../../src/web/search/document/document.ts';
 import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
 import { PartitionIndex } from '../../../../src/web/search/index/partition-index.ts';
 import { WordsReader } from '../../../../src/web/search/index/words-reader.ts';
 import type { SearchTask } from '../../../../src/web/search/request/task.ts';
+import type { StoredPartition } from '../../../../src/web/store/index.ts';
 
 export const NO_SCHEMAS = { byId: async () => undefined };
 

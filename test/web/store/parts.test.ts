@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
+import { timesOf } from '../../../src/web/store/columns/times.ts';
 import {
   ColumnFile,
   columnName,
@@ -16,9 +17,8 @@ import {
   type Shape,
   shapeAt,
   writeColumnFile,
-} from '../../../src/web/columns/index.ts';
-import { RowBuilder } from '../../../src/web/columns/row-builder.ts';
-import { timesOf } from '../../../src/web/columns/times.ts';
+} from '../../../src/web/store/index.ts';
+import { RowBuilder } from '../../../src/web/store/rows/row-builder.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { Dice } from '../search/support/random-documents.ts';
 

@@ -1,8 +1,8 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
-import { Column } from './column.ts';
-import type { Chunk } from './pages.ts';
-import { listDepth, type Path, type Shape } from './shape.ts';
+import { Column } from '../columns/column.ts';
+import type { Chunk } from '../columns/pages.ts';
+import { listDepth, type Path, type Shape } from '../columns/shape.ts';
 
 export const MAGIC = 'PAR1';
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */

@@ -2,11 +2,19 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
-import { type Description, HEAD_BYTES, MAGIC, type Origin } from './column-file.ts';
-import type { ColumnData } from './levels.ts';
-import { type Chunk, encodeChunk } from './pages.ts';
-import { columnName, type Kind, listDepth, type Path, type Shape, VALUE_KINDS, type ValueKind } from './shape.ts';
-import { timesOf } from './times.ts';
+import type { ColumnData } from '../columns/levels.ts';
+import { type Chunk, encodeChunk } from '../columns/pages.ts';
+import {
+  columnName,
+  type Kind,
+  listDepth,
+  type Path,
+  type Shape,
+  VALUE_KINDS,
+  type ValueKind,
+} from '../columns/shape.ts';
+import { timesOf } from '../columns/times.ts';
+import { type Description, HEAD_BYTES, MAGIC, type Origin } from './part-file.ts';
 
 type Metadata = Parameters<typeof writeMetadata>[1];
 type SchemaElement = Metadata['schema'][number];

@@ -1,6 +1,6 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
+import { isVector } from '../columns/shape.ts';
 import { WholeDouble } from './row-builder.ts';
-import { isVector } from './shape.ts';
 
 type Reviver = (key: string, value: unknown, context: { readonly source?: string }) => unknown;
 

@@ -1,6 +1,6 @@
-import { Decimal } from '../../../decoding/index.ts';
-import type { Analyzer } from '../text/analyzer.ts';
-import { parseDate } from '../time/dates.ts';
+import { Decimal } from '../../decoding/index.ts';
+import type { Analyzer } from './analyzer.ts';
+import { parseDate } from './dates.ts';
 
 /** A single value in a document: neither a list nor an object, nor null. */
 export type Leaf = string | number | bigint | boolean | Decimal | Uint8Array;

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
-import { type Decoded, isDelete } from '../../decoding/index.ts';
-import type { KafkaRecord } from '../../protocol/index.ts';
-import type { Undecoded } from './column-file.ts';
-import type { Rows } from './file-writer.ts';
+import { type Decoded, isDelete } from '../../../decoding/index.ts';
+import type { KafkaRecord } from '../../../protocol/index.ts';
+import type { Undecoded } from '../parts/part-file.ts';
+import type { Rows } from '../parts/part-writer.ts';
 import { inspectJson } from './json-source.ts';
 import { headersJson, whyUndecoded } from './record-texts.ts';
 import { RowBuilder } from './row-builder.ts';

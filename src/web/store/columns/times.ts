@@ -1,4 +1,4 @@
-import { parseIsoTime } from '../../base/index.ts';
+import { parseIsoTime } from '../../../base/index.ts';
 
 /** The years whose microseconds a double holds exactly. */
 const [FROM_MS, TO_MS] = [Date.UTC(1690, 0), Date.UTC(2250, 0)];

@@ -1,7 +1,7 @@
 // What SQL shows of a record, whether it comes from the log or from columns.
 import { isUtf8 } from 'node:buffer';
-import type { Decoded } from '../../decoding/index.ts';
-import type { KafkaRecord } from '../../protocol/index.ts';
+import type { Decoded } from '../../../decoding/index.ts';
+import type { KafkaRecord } from '../../../protocol/index.ts';
 
 /**
  * Converts headers to a JSON object of strings. Values that are not UTF-8 are in Base64. A repeated name gets a JSON

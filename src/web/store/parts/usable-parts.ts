@@ -1,8 +1,8 @@
 import { isMissingPath } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { DamagedStoreError, type Description, describeFile } from '../column-file.ts';
 import { hasDiverged, indexFiles } from './names.ts';
+import { DamagedStoreError, type Description, describeFile } from './part-file.ts';
 import { SCHEMAS_MAX } from './part-list.ts';
 
 /** A partition that has a store on this node, as the server has just described it. Plain data. */

@@ -1,6 +1,15 @@
-import { Decimal } from '../../decoding/index.ts';
-import { type ColumnData, emptyLevels, type Levels, type Value } from './levels.ts';
-import { hasRoom, isVector, LIMITS, listDepth, type Path, type Shape, shapeAt, type ValueKind } from './shape.ts';
+import { Decimal } from '../../../decoding/index.ts';
+import { type ColumnData, emptyLevels, type Levels, type Value } from '../columns/levels.ts';
+import {
+  hasRoom,
+  isVector,
+  LIMITS,
+  listDepth,
+  type Path,
+  type Shape,
+  shapeAt,
+  type ValueKind,
+} from '../columns/shape.ts';
 
 /** The largest double that 64 bits hold. */
 const INT64_MAX = 2 ** 63 - 1_024;

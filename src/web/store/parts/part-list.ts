@@ -1,8 +1,8 @@
 import { rmSync, statSync } from 'node:fs';
-import { ColumnFile, describeFile, type Origin } from '../column-file.ts';
-import { type Rows, writeColumnFile } from '../file-writer.ts';
-import { mergedRows } from '../merge.ts';
+import { mergedRows } from './merge.ts';
 import { newPart, type Part } from './names.ts';
+import { ColumnFile, describeFile, type Origin } from './part-file.ts';
+import { type Rows, writeColumnFile } from './part-writer.ts';
 
 /** A part whose records name more schemas is not used, because each query would have to check all of them. */
 export const SCHEMAS_MAX = 1_000;

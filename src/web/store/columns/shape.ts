@@ -1,4 +1,4 @@
-import { Decimal } from '../../decoding/index.ts';
+import { Decimal } from '../../../decoding/index.ts';
 
 /**
  * The kinds of values. Each field has one column for each kind that occurs in it, so values never need a common type.

@@ -1,7 +1,7 @@
-import type { ColumnFile } from './column-file.ts';
-import type { Rows } from './file-writer.ts';
-import { type ColumnData, emptyLevels, type Levels, type Value } from './levels.ts';
-import { commonShape, listDepth, type Path, shapeAt, type ValueKind } from './shape.ts';
+import { type ColumnData, emptyLevels, type Levels, type Value } from '../columns/levels.ts';
+import { commonShape, listDepth, type Path, shapeAt, type ValueKind } from '../columns/shape.ts';
+import type { ColumnFile } from './part-file.ts';
+import type { Rows } from './part-writer.ts';
 
 /** The rows of consecutive files as one, a column at a time. `isKept` says by row whether it stays, for one file. */
 export function mergedRows(files: readonly ColumnFile[], isKept?: Uint8Array): Rows {

@@ -1,5 +1,5 @@
 import folder from 'fold-to-ascii';
-import type { AnalyzerName } from '../../../config/index.ts';
+import type { AnalyzerName } from '../../config/index.ts';
 import { colouredPositions, withoutColours } from './colours.ts';
 import { stemOf } from './english.ts';
 import { folded, type WordSpan, wordSpans, wordsOf } from './words.ts';

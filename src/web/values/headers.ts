@@ -1,0 +1,17 @@
+import type { KafkaRecord } from '../../protocol/index.ts';
+
+export const NO_HEADERS: Readonly<Record<string, unknown>> = Object.freeze({});
+
+/** Text by name; a list if there are several with this name. */
+export function headersOf(headers: KafkaRecord['headers']): Readonly<Record<string, unknown>> {
+  if (headers.length === 0) return NO_HEADERS;
+  // Without a prototype: a header may be called __proto__.
+  const named: Record<string, unknown> = Object.create(null);
+  for (const { key, value } of headers) {
+    const text = value === null ? null : value.toString('utf8');
+    const before = named[key];
+    if (Array.isArray(before)) before.push(text);
+    else named[key] = before === undefined ? text : [before, text];
+  }
+  return named;
+}

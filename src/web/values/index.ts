@@ -1,0 +1,27 @@
+// What the values of records mean, for scans and the store alike: their words, dates, numbers and keys.
+export { Analyzer } from './analyzer.ts';
+export { colouredPositions, withoutColours } from './colours.ts';
+export { type DateParser, type DateParts, nanosOf, parseDate, timeOf } from './dates.ts';
+export { isStopWord, otherStems, stemOf, writtenPart } from './english.ts';
+export { headersOf, NO_HEADERS } from './headers.ts';
+export { keyText, sortedJson } from './key-text.ts';
+export {
+  askedValueWord,
+  compareScalars,
+  compareTexts,
+  DATE_MARK,
+  dateOf,
+  eachLeaf,
+  isLeaf,
+  isText,
+  type Leaf,
+  numberOf,
+  type Scalar,
+  scalarOf,
+  textOf,
+  VALUE_MARK,
+  valueWord,
+  wordsOfLeaf,
+} from './leaves.ts';
+export { folded, type WordSpan, wordSpans, wordsOf } from './words.ts';
+export { DAY_MS, fromLocal, parseOffset, UTC, type Zone } from './zone.ts';
