@@ -15,6 +15,8 @@ const JOINED_LIBRARIES = [
   'pino',
   'smol-toml',
   '@exodus/bytes',
+  'lru-cache',
+  'strip-json-comments',
   'fastify',
   'ajv',
   '@peculiar/x509',

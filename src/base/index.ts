@@ -34,6 +34,7 @@ export { cannotSyncFolders } from './folder-sync.ts';
 export { forwardedFor } from './forwarded-for.ts';
 export { freeMemory, freeOwnMemory } from './free-memory.ts';
 export { HttpError } from './http-error.ts';
+export { httpRequest, responseText } from './http-request.ts';
 export { IntervalTask } from './interval-task.ts';
 export { setIntervalTimer } from './interval-timer.ts';
 export { isObject } from './is-object.ts';

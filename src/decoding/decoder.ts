@@ -1,5 +1,5 @@
 import type { AvroType, MessageType, SchemaSource } from '../schemas/index.ts';
-import { ByTopic } from './by-topic.ts';
+import { type ByTopic, byTopic } from './by-topic.ts';
 import { ConnectValues } from './connect/connect-values.ts';
 import type { KeepsField } from './connect/reading.ts';
 import { isRuledOutName, KeySchemas, ruledOutName } from './key-schemas.ts';
@@ -56,7 +56,7 @@ export class Decoder {
     this.#keySchemas = new KeySchemas(schemas, topic);
     const value = new SchemaCodecs(schemas, topic, followsCurrentSchema ? 'value' : undefined);
     this.#codecs = { key: followsCurrentSchema ? new SchemaCodecs(schemas, topic, 'key') : value, value };
-    this.#byTopic = new ByTopic((each) => {
+    this.#byTopic = byTopic((each) => {
       const decoder = new Decoder(schemas, { needsRegistry, followsCurrentSchema, topic: each });
       decoder.onSchema = (key, fingerprint) => this.onSchema?.(key, fingerprint);
       return decoder;
@@ -65,7 +65,7 @@ export class Decoder {
 
   /** Returns the decoder for a topic, whose subjects determine the context of schema ids. */
   forTopic(topic: string): Decoder {
-    return this.#byTopic.get(topic);
+    return this.#byTopic.memo(topic);
   }
 
   /** Each schema is looked up again at its next use. */

@@ -1,6 +1,6 @@
 // JSON format of a record's key and value in exports and imports. A round trip yields the same bytes.
 import type { SchemaSource } from '../schemas/index.ts';
-import { ByTopic } from './by-topic.ts';
+import { type ByTopic, byTopic } from './by-topic.ts';
 import { Decoder, type RecordLike } from './decoder.ts';
 import { ENCODINGS, type EncodeOptions, Encoder, usesSchema } from './encoder.ts';
 import { type Headers, schemaHeader } from './schema-mark.ts';
@@ -27,12 +27,12 @@ export class RecordSides {
   constructor(schemas: SchemaSource, options?: ConstructorParameters<typeof Decoder>[1]) {
     this.decoder = new Decoder(schemas, options);
     this.encoder = new Encoder(schemas, options?.topic);
-    this.#byTopic = new ByTopic((topic) => new RecordSides(schemas, { ...options, topic }));
+    this.#byTopic = byTopic((topic) => new RecordSides(schemas, { ...options, topic }));
   }
 
   /** Returns the instance for a topic, whose subjects determine the context of schema ids. */
   forTopic(topic: string): RecordSides {
-    return this.#byTopic.get(topic);
+    return this.#byTopic.memo(topic);
   }
 
   /**

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import { isSystemError } from '../base/index.ts';
 import { type SchemaSource, type StoredSchema, schemaMethods } from '../schemas/index.ts';
 import { createCodec } from './create-codec.ts';
@@ -42,7 +43,7 @@ export class SchemaCodecs {
   readonly #source: SchemaSource;
   readonly #topic: string | undefined;
   readonly #follows: Side | undefined;
-  readonly #entries = new Map<number | string, Entry>();
+  readonly #entries = new LRUCache<number | string, Entry>({ max: COUNT_MAX });
   /** A timer avoids reading the clock for each record. */
   #timer: NodeJS.Timeout | undefined;
 
@@ -59,8 +60,6 @@ export class SchemaCodecs {
     if (known?.isStale === false) return known.found;
     const loading = this.#load(key, known).then((loaded) => Object.assign(entry, loaded).found);
     const entry: Entry = { found: loading, isStale: false };
-    if (known === undefined && this.#entries.size >= COUNT_MAX)
-      this.#entries.delete(this.#entries.keys().next().value!);
     this.#entries.set(key, entry);
     // The names of fields must not change in the middle of a query.
     this.#timer ??= setTimeout(() => this.expire(this.#follows !== undefined), RECHECK_MS).unref();

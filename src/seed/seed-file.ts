@@ -1,14 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ErrorCode } from 'yaml';
-import { strictText } from '../base/index.ts';
+import { strictText, withoutComments } from '../base/index.ts';
 import { InputError, type Path } from './fields.ts';
 import { type Environment, type Seed, seedOf } from './seed.ts';
 
 const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
 
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[+-]?\d+)?$/i;
-const STRING_OR_COMMENT = /"[^"\\]*(?:\\.[^"\\]*)*"|\/\/.*|\/\*[\s\S]*?\*\//g;
 /** The parser of YAML takes a second for each MB. Above this length, messages about JSON name a path instead of a line. */
 const LARGE_SEED_LENGTH = 1 << 20;
 /** YAML's types that JSON does not have. */
@@ -40,11 +39,14 @@ export async function readSeedFile(path: string, environment: Environment): Prom
 
 /** `name` begins the messages. Files of schemas are relative to `folder`. Throws InputError. */
 export async function parseSeed(text: string, name: string, environment: Environment, folder = '.'): Promise<Seed> {
-  const large = text.length > LARGE_SEED_LENGTH ? jsonOf(text) : undefined;
-  if (large !== undefined) return seedOf(large, (path) => [name, ...path].join('/'), environment, folder);
+  // Editors allow comments in JSON. In YAML, two slashes can be part of a URL without quotes.
+  const blanked = /^\s*[{/]/.test(text) ? withoutComments(text, { trailingCommas: true }) : '';
+  const json = jsonOf(blanked);
+  if (json !== undefined && text.length > LARGE_SEED_LENGTH)
+    return seedOf(json, (path) => [name, ...path].join('/'), environment, folder);
   const { isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } = (await import('yaml')).default;
   const lineCounter = new LineCounter();
-  const document = parseDocument(withoutComments(text), {
+  const document = parseDocument(json === undefined ? text : blanked, {
     lineCounter,
     merge: true,
     prettyErrors: false,
@@ -103,13 +105,4 @@ function jsonOf(text: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-/** Editors allow comments in JSON. They become spaces, so that the lines in messages stay right. */
-function withoutComments(text: string): string {
-  if (!/^\s*[{/]/.test(text)) return text;
-  const blanked = text.replace(STRING_OR_COMMENT, (found) => (found[0] === '"' ? found : found.replace(/./g, ' ')));
-  // Outside of its strings, JSON has no other words. In YAML, two slashes can be part of a URL without quotes.
-  const isJson = /^[\s\d{}[\],:.+\-eE]*$/.test(blanked.replace(STRING_OR_COMMENT, '').replace(/true|false|null/g, ''));
-  return isJson ? blanked : text;
 }

@@ -1,7 +1,5 @@
-import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
-import { formatAddress } from '../../base/index.ts';
+import { formatAddress, httpRequest } from '../../base/index.ts';
 import {
   accessTokenOf,
   type ClientLogin,
@@ -90,26 +88,21 @@ export async function askNode(
   { tls, login }: ConnectionSecurity = {},
   { json, method, signal }: NodeRequest = {},
 ): Promise<Response> {
-  const isEncrypted = url.startsWith('https:');
-  const { request } = isEncrypted ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
   // Never send credentials over plain HTTP if the user has configured TLS.
-  const isSafe = isEncrypted || tls === undefined;
+  const isSafe = url.startsWith('https:') || tls === undefined;
   const mayLogIn = login !== undefined && isSafe && !(login.mechanism === 'OAUTHBEARER' && login.isIam);
   const headers = {
     ...(mayLogIn ? { authorization: await authorizationOf(login, url) } : {}),
     ...(json === undefined ? {} : { 'content-type': 'application/json' }),
   };
   try {
-    const asked = request(url, {
-      ...(isEncrypted ? tls : {}),
+    const response = await httpRequest(new URL(url), {
+      ...tls,
       method: method ?? (json === undefined ? 'GET' : 'POST'),
       headers,
       signal,
-      agent: false,
+      body: JSON.stringify(json),
     });
-    // Errors after the headers reach the reader of the response.
-    asked.on('error', () => {}).end(JSON.stringify(json));
-    const [response] = (await once(asked, 'response')) as [IncomingMessage];
     const answered = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
     return new Response(Readable.toWeb(response) as ReadableStream, {
       status: response.statusCode!,

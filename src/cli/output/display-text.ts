@@ -3,6 +3,8 @@
  * would move the cursor, change colours or reverse the writing direction, and measures widths in columns.
  */
 
+import { createRequire } from 'node:module';
+
 const CONTROLS = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
 const CONTROLS_BUT_LINES = /(?!\n)[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu;
 const SHORT: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\u001b': '\\e' };
@@ -23,21 +25,14 @@ function escapeControl(character: string): string {
 
 const graphemes = new Intl.Segmenter('en', { granularity: 'grapheme' });
 const NARROW_ONLY = /^[\u0020-\u007e]*$/;
-const ZERO_WIDTH = /^[\p{Mn}\p{Me}\p{Cf}]+$/u;
-const WIDE =
-  /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\ua960-\ua97f\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6\u{1f300}-\u{1faff}\u{20000}-\u{3fffd}]|\p{Emoji_Presentation}|\ufe0f/u;
+const require = createRequire(import.meta.url);
+let stringWidth: typeof import('string-width').default | undefined;
 
 /** How many columns of a terminal the text takes. */
 export function displayWidth(text: string): number {
   if (NARROW_ONLY.test(text)) return text.length;
-  let columns = 0;
-  for (const { segment } of graphemes.segment(text)) columns += graphemeWidth(segment);
-  return columns;
-}
-
-function graphemeWidth(grapheme: string): number {
-  if (ZERO_WIDTH.test(grapheme)) return 0;
-  return WIDE.test(grapheme) ? 2 : 1;
+  stringWidth ??= require('string-width').default;
+  return stringWidth!(text);
 }
 
 /** Characters after which a line may be broken. */
@@ -52,7 +47,7 @@ export function wrapText(text: string, columns: number): string[] {
   // Position of the last good break in the line; 0 if there is none.
   let breakAt = 0;
   for (const { segment } of graphemes.segment(text)) {
-    const more = graphemeWidth(segment);
+    const more = displayWidth(segment);
     if (width + more > columns && line !== '') {
       const end = breakAt > 0 ? breakAt : line.length;
       lines.push(line.slice(0, end).trimEnd());

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { Clock } from '../../base/index.ts';
 
 /** Memory limits: 64,000 joins at most. The group whose last join is the oldest is forgotten first. */
@@ -15,7 +16,7 @@ export interface Join {
 /** The latest joins of each group, which reveal consumers that crash and restart. Kept in memory only. */
 export class RecentJoins {
   readonly #clock: Clock;
-  readonly #groups = new Map<string, readonly Join[]>();
+  readonly #groups = new LRUCache<string, readonly Join[]>({ max: GROUPS_MAX });
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -25,13 +26,11 @@ export class RecentJoins {
     const timeMs = this.#clock.wallMs();
     const joins = this.of(group);
     if (joins.some((each) => each.host === host && timeMs - each.timeMs < SAME_START_MS)) return;
-    this.#groups.delete(group);
     this.#groups.set(group, [...joins.slice(1 - JOINS_MAX), { timeMs, host }]);
-    if (this.#groups.size > GROUPS_MAX) this.#groups.delete(this.#groups.keys().next().value!);
   }
 
   /** Oldest first. */
   of(group: string): readonly Join[] {
-    return this.#groups.get(group) ?? [];
+    return this.#groups.peek(group) ?? [];
   }
 }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { RE2JS } from 're2js';
 
 /** Limit for the cache of compiled patterns. */
@@ -10,7 +11,7 @@ const PATTERNS_MAX = 256;
 export class RegexEngine {
   #engine: typeof RE2JS | undefined;
   #loading: Promise<void> | undefined;
-  readonly #patterns = new Map<string, ((name: string) => boolean) | undefined>();
+  readonly #patterns = new LRUCache<string, (name: string) => boolean>({ max: PATTERNS_MAX });
 
   get isLoaded(): boolean {
     return this.#engine !== undefined;
@@ -35,9 +36,7 @@ export class RegexEngine {
    */
   compile(pattern: string): ((name: string) => boolean) | undefined {
     if (this.#engine === undefined) return undefined;
-    if (this.#patterns.has(pattern)) return this.#patterns.get(pattern);
-    if (this.#patterns.size >= PATTERNS_MAX) this.#patterns.delete(this.#patterns.keys().next().value!);
-    const matcher = tryCompile(this.#engine, pattern);
+    const matcher = this.#patterns.get(pattern) ?? tryCompile(this.#engine, pattern);
     this.#patterns.set(pattern, matcher);
     return matcher;
   }

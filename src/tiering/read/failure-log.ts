@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type { Clock, Logger } from '../../base/index.ts';
 import { LogError, type LogId } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
@@ -11,7 +12,7 @@ const REMEMBERED_MAX = 100;
 export class FailureLog {
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #loggedMs = new Map<string, number>();
+  readonly #loggedMs = new LRUCache<string, number>({ max: REMEMBERED_MAX });
 
   constructor(clock: Clock, logger: Logger) {
     this.#clock = clock;
@@ -35,9 +36,7 @@ export class FailureLog {
     const nowMs = this.#clock.monotonicMs();
     const loggedMs = this.#loggedMs.get(what);
     if (loggedMs !== undefined && nowMs - loggedMs < SILENCE_MS) return false;
-    this.#loggedMs.delete(what);
     this.#loggedMs.set(what, nowMs);
-    if (this.#loggedMs.size > REMEMBERED_MAX) this.#loggedMs.delete(this.#loggedMs.keys().next().value!);
     return true;
   }
 }

@@ -92,7 +92,7 @@ export class HeadWriter {
     if (manifest === undefined) {
       manifest = decodeManifest(await store.get(key, undefined, signal), key);
       health.succeeded();
-      manifests.add(key, manifest);
+      manifests.set(key, manifest);
     }
     return { startOffset, endOffset, segments: manifest.segments, ledger: manifest.ledger };
   }
@@ -152,8 +152,8 @@ export class HeadWriter {
     const next = { startOffset, endOffset, sizeBytes, maxTimestamp, manifest: key, epochs };
     const isAgreed = await this.#propose(head, next, needed);
     if (isAgreed && !staysEmpty) {
-      manifests.add(key, manifest);
-      if (head !== undefined) manifests.remove(head.manifest);
+      manifests.set(key, manifest);
+      if (head !== undefined) manifests.delete(head.manifest);
     }
     return isAgreed;
   }
@@ -181,7 +181,7 @@ export class HeadWriter {
   async #require(key: string, head: RemoteHead | undefined, signal: AbortSignal): Promise<void> {
     const { manifests, store } = this.#services;
     if (await hasObject(store, key, signal)) return;
-    if (head !== undefined) manifests.remove(head.manifest);
+    if (head !== undefined) manifests.delete(head.manifest);
     this.#onMissing();
     throw new ObjectStoreError('missing', `There is no ${key} in ${store.description}. Is its disk mounted?`);
   }

@@ -1,10 +1,10 @@
+import { LRUCache } from 'lru-cache';
 import type { UploadError } from '../../api/index.ts';
 import { type BackgroundScheduler, runInSteps, type Timer, withTimeout } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { counterAt, RemoteFormatError } from '../format/index.ts';
 import { DeletedTopics, type DeletedTopicsSource } from './deleted-topics.ts';
-import { ManifestCache } from './manifest-cache.ts';
 import { ObjectRemovals } from './object-removals.ts';
 import { SegmentUploader } from './segment-uploader.ts';
 import { StoreCheck } from './store-check.ts';
@@ -12,6 +12,8 @@ import { StoreHealth } from './store-health.ts';
 import type { UploadedPartition, UploadServices } from './types.ts';
 import { UploadMetrics } from './upload-metrics.ts';
 
+/** Segments of all cached manifests together, about 300 bytes each. */
+const CACHED_SEGMENTS_MAX = 50_000;
 const CLOSE_MS_MAX = 2_000;
 /** Checks per `remote.copy.interval.ms`; records wait at most a quarter longer than that, plus the upload itself. */
 const LOOKS_PER_INTERVAL = 4;
@@ -82,7 +84,7 @@ export class NodeUploader {
       metrics,
       // The credit makes up for the time in which a part is sent, and nothing is read.
       lane: background.lane('upload', { bytesPerSecondMax: () => settings().bytesPerSecondMax, creditMs: 1_000 }),
-      manifests: new ManifestCache(),
+      manifests: new LRUCache({ maxSize: CACHED_SEGMENTS_MAX, sizeCalculation: ({ segments }) => 1 + segments.length }),
       removals: new ObjectRemovals(store, clock, health, metrics, options.points, options.limits),
     };
     this.#deletedTopics = new DeletedTopics(options.deletedTopics, this.#services);

@@ -1,10 +1,10 @@
+import type { LRUCache } from 'lru-cache';
 import type { Clock, Lane, Limits, Logger, Random } from '../../base/index.ts';
 import type { TopicSettings } from '../../config/index.ts';
 import type { LeaderEpoch, LogId, Offset, PartitionLog, RemoteHead, SegmentToUpload } from '../../log/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { Ledger } from '../../recovery-points/index.ts';
-import type { AbortedTransactionRange, RemoteSegment } from '../format/index.ts';
-import type { ManifestCache } from './manifest-cache.ts';
+import type { AbortedTransactionRange, RemoteManifest, RemoteSegment } from '../format/index.ts';
 import type { ObjectRemovals } from './object-removals.ts';
 import type { PointServices } from './point-services.ts';
 import type { StoreHealth } from './store-health.ts';
@@ -123,7 +123,7 @@ export interface UploadServices {
   readonly nextCounter: () => number;
   readonly health: StoreHealth;
   readonly lane: Lane;
-  readonly manifests: ManifestCache;
+  readonly manifests: LRUCache<string, RemoteManifest>;
   readonly removals: ObjectRemovals;
   readonly metrics: UploadMetrics;
   readonly limits: Limits;

@@ -1,5 +1,6 @@
 export type { ClusterFacts, MemberFacts } from '../../api/index.ts';
 export { actorOf } from './actor.ts';
+export { csvCell } from './csv.ts';
 export { disconnectSignal, onClose } from './disconnect.ts';
 export { statusOf } from './errors.ts';
 export type { ClientConnection, ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';

@@ -1,5 +1,4 @@
 import { writeFile } from 'node:fs/promises';
-import { gzipSync } from 'node:zlib';
 import { version } from '../../../base/index.ts';
 import {
   allGroups,
@@ -12,7 +11,6 @@ import {
 import type { Examination } from '../../../diagnosis/index.ts';
 import { CommandError } from '../../failure.ts';
 import { note } from '../../output/output.ts';
-import { tarOf } from './tar.ts';
 
 /** Kafka's ConfigSource of a setting that nobody has set. */
 const SOURCE_DEFAULT = 5;
@@ -34,16 +32,17 @@ export async function writeBundle(file: string, client: KafkaClient, examination
     groups: () => allGroups(client),
   };
   const files = await Promise.all(
-    Object.entries(parts).map(async ([name, read]): Promise<[string, Buffer]> => {
+    Object.entries(parts).map(async ([name, read]) => {
       const content = await read().catch(missing(name));
       const text = JSON.stringify(content, null, 2)
         .replaceAll(URL_USER, `${HIDDEN}@`)
         .replaceAll(URL_QUERY, `$1${HIDDEN}`);
-      return [`chronik-doctor/${name}.json`, Buffer.from(`${text}\n`)];
+      return { name: `chronik-doctor/${name}.json`, data: `${text}\n` };
     }),
   );
+  const { createTarGzip } = await import('nanotar');
   try {
-    await writeFile(file, gzipSync(tarOf(files, Date.now())), { flag: 'wx', mode: 0o600 });
+    await writeFile(file, await createTarGzip(files, { attrs: { mode: '600' } }), { flag: 'wx', mode: 0o600 });
   } catch (error) {
     throw new CommandError(`cannot write the archive (${(error as Error).message}): name another file with --bundle`);
   }

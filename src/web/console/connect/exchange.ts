@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { HttpError } from '../../../base/index.ts';
+import { HttpError, httpRequest, responseText } from '../../../base/index.ts';
 import type { ConnectWorker, LiveConfig } from '../../../config/index.ts';
 
 /** Maximum response size. One response holds the settings and stack traces of all connectors. */
@@ -40,47 +40,42 @@ export async function exchange(
   config: LiveConfig,
 ): Promise<WorkerAnswer> {
   const url = new URL(address);
-  const isEncrypted = url.protocol === 'https:';
-  const { request } = isEncrypted ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
   const headers = {
     accept: 'application/json',
     ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     ...(login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
   };
-  const fullPath = url.pathname.replace(/\/$/, '') + path;
-  const options = { method, path: fullPath, headers, agent: false, ...(isEncrypted ? await tlsFiles(config) : {}) };
+  const tls = url.protocol === 'https:' ? await tlsFiles(config) : {};
   const timeoutMs = config.number('connect.request.timeout.ms');
-  const { promise, resolve, reject } = Promise.withResolvers<WorkerAnswer>();
+  const late = AbortSignal.timeout(timeoutMs);
+  const unreachable = new AbortController();
+  const connecting = setTimeout(() => unreachable.abort(), CONNECT_MS_MAX);
   let wasSent = false;
-  const fail = (error: Error): void => reject(new NoAnswer(explain(error), wasSent));
-
-  const asked = request(url, options, (response) => {
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    response.on('error', fail);
-    response.on('data', (chunk: Buffer) => {
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes > ANSWER_BYTES_MAX) reject(new NoAnswer(`sends more than ${ANSWER_BYTES_MAX / 1024 / 1024} MB`, true));
+  try {
+    const response = await httpRequest(url, {
+      ...tls,
+      method,
+      path: url.pathname.replace(/\/$/, '') + path,
+      headers,
+      body: JSON.stringify(body),
+      signal: AbortSignal.any([late, unreachable.signal]),
+      onConnect() {
+        wasSent = true;
+        clearTimeout(connecting);
+      },
     });
-    response.on('end', () => resolve({ status: response.statusCode!, text: Buffer.concat(chunks).toString() }));
-  });
-  const late = (): void =>
-    reject(new NoAnswer(`does not respond within ${timeoutMs / 1_000} s (connect.request.timeout.ms)`, wasSent, true));
-  const unreachable = (): void =>
-    reject(new NoAnswer(`accepts no connection within ${CONNECT_MS_MAX / 1_000} s`, false));
-  const timers = [setTimeout(unreachable, CONNECT_MS_MAX), setTimeout(late, timeoutMs)];
-  asked.on('error', fail).once('socket', (socket) =>
-    socket.once(isEncrypted ? 'secureConnect' : 'connect', () => {
-      wasSent = true;
-      clearTimeout(timers[0]);
-    }),
-  );
-  asked.end(body === undefined ? undefined : JSON.stringify(body));
-  return promise.finally(() => {
-    for (const timer of timers) clearTimeout(timer);
-    asked.destroy();
-  });
+    const text = await responseText(response, ANSWER_BYTES_MAX);
+    if (text !== undefined) return { status: response.statusCode!, text };
+  } catch (error) {
+    if (late.aborted)
+      throw new NoAnswer(`does not respond within ${timeoutMs / 1_000} s (connect.request.timeout.ms)`, wasSent, true);
+    if (unreachable.signal.aborted)
+      throw new NoAnswer(`accepts no connection within ${CONNECT_MS_MAX / 1_000} s`, false);
+    throw new NoAnswer(explain(error as Error), wasSent);
+  } finally {
+    clearTimeout(connecting);
+  }
+  throw new NoAnswer(`sends more than ${ANSWER_BYTES_MAX / 1024 / 1024} MB`, true);
 }
 
 /** Reads the TLS files for each request, so that renewed certificates need no restart. */

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
 import { HttpError } from '../../../base/index.ts';
 import { type SignedInUser, statusOf, type WebHost } from '../../api/index.ts';
 import { Cookie } from './cookies.ts';
@@ -22,8 +23,7 @@ export interface SignedIn {
 export class BrowserSessions {
   readonly cookie: Cookie;
   readonly #host: WebHost;
-  /** The oldest first. */
-  readonly #local = new Map<string, SignedIn>();
+  readonly #local = new LRUCache<string, SignedIn>({ max: LOCAL_SESSIONS_MAX });
 
   constructor(host: WebHost) {
     this.#host = host;
@@ -55,7 +55,6 @@ export class BrowserSessions {
       if (statusOf(error) === 403) throw new HttpError(403, message);
       logger.warn({}, `${name} is signed in to the console of this node only: ${message}`);
     }
-    if (this.#local.size >= LOCAL_SESSIONS_MAX) this.#local.delete(this.#local.keys().next().value!);
     const secret = LOCAL + randomBytes(32).toString('base64url');
     const expiresMs = Date.now() + config.number('console.session.lifetime.ms');
     this.#local.set(secret, { owner, credentials, expiresMs });

@@ -1,11 +1,10 @@
+import { csvCell } from '../../api/index.ts';
 import type { DecodedRecord } from './preview.ts';
 import { textOf } from './record-json.ts';
 
 /** For spreadsheets, which take a file for another encoding without a byte-order mark. */
 export const CSV_HEADING = '\ufeffpartition,offset,timestamp,key,value,headers\r\n';
 
-/** What a spreadsheet would take for a formula; a number is none. */
-const FORMULA = /^[=+\-@\t\r]/;
 const NUMBER = /^[+-]?\d+(\.\d+)?$/;
 
 export function recordCsv({ found, key, value }: DecodedRecord): string {
@@ -13,16 +12,10 @@ export function recordCsv({ found, key, value }: DecodedRecord): string {
   const headers = record.headers.map((each) => `${each.key}=${each.value?.toString('utf8') ?? ''}`).join('; ');
   const time = record.timestamp < 0 ? '' : timeText(record.timestamp);
   const cells = [key.format === 'null' ? '' : textOf(key), value.format === 'null' ? '' : textOf(value), headers];
-  return `${partition},${record.offset},${time},${cells.map(cellText).join(',')}\r\n`;
+  return `${partition},${record.offset},${time},${cells.map((text) => csvCell(text || null, NUMBER.test(text))).join(',')}\r\n`;
 }
 
 function timeText(ms: number): string {
   const date = new Date(ms);
   return Number.isNaN(date.getTime()) ? String(ms) : date.toISOString();
-}
-
-/** An apostrophe in front makes a spreadsheet take the cell as text. */
-export function cellText(text: string): string {
-  const safe = FORMULA.test(text) && !NUMBER.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { HttpError } from '../../../base/index.ts';
 
 /** The oldest ids are forgotten beyond this number. */
@@ -11,7 +12,7 @@ interface Send {
 
 /** The requests with records to which their senders gave an id, so that each runs once and can be cancelled. */
 export class NamedSends {
-  readonly #sends = new Map<string, Send>();
+  readonly #sends = new LRUCache<string, Send>({ max: SENDS_MAX });
 
   /** Runs `work`, unless an earlier request with this name may have stored something. Rejects with HttpError then. */
   async run<Result>(
@@ -41,7 +42,7 @@ export class NamedSends {
 
   #add(name: string, outcome: string): Send {
     const send = { cancellation: new AbortController(), outcome };
-    if (this.#sends.set(name, send).size > SENDS_MAX) this.#sends.delete(this.#sends.keys().next().value!);
+    this.#sends.set(name, send);
     return send;
   }
 }

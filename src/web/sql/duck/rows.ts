@@ -1,4 +1,5 @@
 import { type DuckDBDataChunk, DuckDBDecimalValue, type DuckDBType, type DuckDBValue } from '@duckdb/node-api';
+import { csvCell } from '../../api/index.ts';
 import type { RowFormat } from '../messages.ts';
 import { jsonOf, textOf } from './values.ts';
 
@@ -18,7 +19,7 @@ export function rowWriter(
 ): RowWriter {
   if (format === 'csv') {
     return {
-      head: `${names.map((name) => csvCell(name, false)).join(',')}\r\n`,
+      head: `${names.map((name) => csvCell(name)).join(',')}\r\n`,
       write: (chunk, columns, from, to) =>
         lines(chunk, columns, from, to, '\r\n', (row) =>
           row
@@ -63,17 +64,7 @@ function lines(
   return text;
 }
 
-/** Spreadsheets treat text with this beginning as a formula. A leading apostrophe prevents that. */
-const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
-
 function isNumber(value: DuckDBValue, type: DuckDBType): boolean {
   if (typeof value === 'string') return type.alias === 'JSON' && Number.isFinite(Number(value));
   return Number.isFinite(value) || typeof value === 'bigint' || value instanceof DuckDBDecimalValue;
-}
-
-function csvCell(text: string | null, isNumber: boolean): string {
-  if (text === null) return '';
-  const safe = !isNumber && FORMULA.test(text) ? `'${text}` : text;
-  // Some spreadsheets also divide cells at semicolons and tabs.
-  return safe === '' || /[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

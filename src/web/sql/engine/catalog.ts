@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { batchRecords, eachRecord, type KafkaClient, mayRead } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
@@ -45,7 +46,7 @@ export class Catalog {
   readonly #findSource: (topic: string) => Promise<ScanSource>;
   readonly #decoder: Decoder;
   readonly #schemas: SchemaSource;
-  readonly #tables = new Map<string, TopicTable>();
+  readonly #tables = new LRUCache<string, TopicTable>({ max: TABLES_MAX });
   #topics: readonly Topic[] = [];
   #askedMs = Number.NEGATIVE_INFINITY;
 
@@ -116,7 +117,6 @@ export class Catalog {
     // The types that a schema has given to an empty table must not bind its first records.
     if (table === undefined || table.topicId !== id || table.schemas !== schemas || table.isOnlyDeclared) {
       table = new TopicTable(name, id, this.#decoder, await this.#ifReadable(name, schemas), format);
-      if (this.#tables.size >= TABLES_MAX) this.#tables.delete(this.#tables.keys().next().value!);
       this.#tables.set(key, table);
     }
     if (!isFresh && performance.now() - table.sampledMs < SAMPLE_MS) return table;
