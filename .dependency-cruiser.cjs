@@ -19,6 +19,7 @@ const layers = [
 const webLayers = [
   ['main'],
   ['host'],
+  ['postgres'],
   ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
   ['search'],
   ['store'],

@@ -73,7 +73,7 @@ export interface BrokerOptions {
 type OutsideUser = Pick<Principal, 'name' | 'groups'>;
 
 interface Logins {
-  readonly users: Pick<ClusterUsers, 'hasPassword' | 'passwordsOf'>;
+  readonly users: Pick<ClusterUsers, 'hasPassword' | 'passwordsOf' | 'secret' | 'sha256Credential'>;
   readonly sessions: ConsoleSessions;
 }
 

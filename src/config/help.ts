@@ -10,6 +10,7 @@ const MAIN_FLAGS = [
   'data.dir',
   'metrics.port',
   'search.port',
+  'postgres.port',
   'config',
   'seed.file',
   'log.level',

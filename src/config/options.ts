@@ -49,6 +49,8 @@ export interface ServerOptions {
   /** Null: disabled; 0: any free port. */
   readonly metricsPort: number | null;
   readonly searchPort: number | null;
+  /** Port for SQL in PostgreSQL's protocol; null if it is off. */
+  readonly postgresPort: number | null;
   /** The address to listen on for other nodes; null when standalone. */
   readonly raft: Address | null;
   /** All configured members including this node, by node id; empty when standalone. */
@@ -188,6 +190,7 @@ function resolveOptions(
     dataDir: dataFolder(given, members),
     metricsPort: derivedPort(given, 'metrics.port', kafka.port, 1000),
     searchPort: derivedPort(given, 'search.port', kafka.port, 2000),
+    postgresPort: given.has('postgres.port') ? derivedPort(given, 'postgres.port', kafka.port, 0) : null,
     raft: members?.raft ?? null,
     peers: members === undefined ? [] : allMembers(members, kafka),
     bootstrap: given.flag('bootstrap'),
@@ -303,6 +306,7 @@ function checkPorts(options: ServerOptions, members: Members | undefined): void 
   take(members?.raft.port, 'the Raft port');
   take(options.metricsPort, 'metrics.port');
   take(options.searchPort, 'search.port');
+  take(options.postgresPort, 'postgres.port');
   // A mapped port means that this node has a network of its own, where it cannot conflict with other members.
   const mapped = options.advertised.port !== options.kafka.port;
   for (const peer of members?.others ?? []) {

@@ -48,6 +48,7 @@ export { OAuthBearerExchange } from './sasl/oauth-bearer.ts';
 export { PlainExchange } from './sasl/plain.ts';
 export {
   isScramPassword,
+  madeUpCredential,
   passwordSpellings,
   SCRAM_ITERATIONS_DEFAULT,
   SCRAM_ITERATIONS_MAX,

@@ -31,6 +31,8 @@ export interface Server {
   readonly isHttpEncrypted: boolean;
   /** Port of the console, search, SQL and the schema registry; undefined if they are switched off. */
   readonly webPort: number | undefined;
+  /** Port for SQL in PostgreSQL's protocol; undefined if it is off. */
+  readonly postgresPort: number | undefined;
   /** Whether the web port requires HTTPS and authentication. */
   readonly isWebEncrypted: boolean;
   /** Who can use each port. Empty for a further event loop. */
@@ -103,6 +105,7 @@ async function assemble(context: NodeContext): Promise<Server> {
     httpPort: cluster.httpPort,
     isHttpEncrypted: cluster.endpoint.isEncrypted,
     webPort: web.port,
+    postgresPort: web.postgresPort,
     isWebEncrypted: web.isEncrypted,
     ports: review?.ports ?? [],
     admin,

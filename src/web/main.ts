@@ -1,6 +1,7 @@
 // The web process: console, search, SQL and schema registry. The server starts it for the first connection to search.port, and gives it
 // all connections from then on. Its memory, its pauses and its end do not affect the server.
 import type { Socket } from 'node:net';
+import { refusal } from './api/index.ts';
 import { modules } from './host/modules.ts';
 import { ServerProcess } from './host/server-process.ts';
 import { createServices } from './host/services.ts';
@@ -11,7 +12,6 @@ const CONNECTIONS_MAX = 1_024;
 const CLOSE_MS_MAX = 2_000;
 /** A refused client has this long to read the refusal. */
 const REFUSED_MS_MAX = 2_000;
-const REFUSAL = `HTTP/1.1 503 Service Unavailable\r\ncontent-type: text/plain\r\nretry-after: 1\r\nconnection: close\r\n\r\nThe limit of ${CONNECTIONS_MAX} connections to the console is reached.\n`;
 
 let web: WebServer | undefined;
 let received = 0;
@@ -34,12 +34,14 @@ const server = new ServerProcess({
       },
     );
   },
-  accept(socket) {
+  accept(socket, protocol) {
     received++;
     // The HTTP server listens for errors only once it has the socket, and a refused one never gets there.
     socket.on('error', () => {});
     if (sockets.size >= CONNECTIONS_MAX) {
-      socket.end(REFUSAL).resume();
+      socket
+        .end(refusal(protocol, `The limit of ${CONNECTIONS_MAX} connections to the console is reached.`, 1))
+        .resume();
       setTimeout(() => socket.destroy(), REFUSED_MS_MAX).unref();
       return;
     }
@@ -48,7 +50,7 @@ const server = new ServerProcess({
       sockets.delete(socket);
       lastUsedMs = performance.now();
     });
-    web?.accept(socket);
+    web?.accept(socket, protocol);
   },
   end() {
     setTimeout(() => process.exit(0), CLOSE_MS_MAX);

@@ -2,9 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { type Controller, PrivateResource, PrivateStore, type PrivateStoreServices } from '../../metadata/index.ts';
 import {
   isScramPassword,
+  madeUpCredential,
   readCredential,
   type ScramCredential,
   type ScramName,
+  scramCredentialLater,
   writeCredential,
 } from '../../security/index.ts';
 
@@ -38,6 +40,22 @@ export class ClusterUsers {
     if (user === COMMON) return undefined;
     const text = this.#store.get(user, mechanism);
     return text === undefined ? undefined : readCredential(text);
+  }
+
+  /** The SCRAM-SHA-256 credential of a password that a listener with these mechanisms accepts for the user. */
+  async sha256Credential(
+    user: string,
+    listener: string,
+    mechanisms: readonly string[],
+  ): Promise<ScramCredential | undefined> {
+    const name = 'SCRAM-SHA-256';
+    const stored = this.credential(user, name);
+    if (stored !== undefined && mechanisms.includes(name)) return stored;
+    if (!mechanisms.includes('PLAIN')) return undefined;
+    const configured = this.#configured.get(listener)?.get(user);
+    if (configured === undefined) return stored;
+    const { iterations, salt } = madeUpCredential(this.secret, user);
+    return configured === '' ? undefined : scramCredentialLater(name, configured, iterations, salt);
   }
 
   /** Sets a password, or deletes it with null. Rejects with ApiError. */

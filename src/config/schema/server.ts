@@ -77,6 +77,7 @@ export const serverSettings: readonly Setting[] = [
     'Port of the console, search, SQL and the schema registry; -1: none. If not set: kafka.port + 2000.',
     port,
   ),
+  int('postgres.port', -1, 'Port for SQL in PostgreSQL’s protocol, such as 5432; -1: none.', port),
   string('log.level', 'info', 'Lowest level that is logged.', {
     choices: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],
     choiceAliases: { warning: 'warn', off: 'silent' },

@@ -44,8 +44,8 @@ export async function scramCredentialLater(
   name: ScramName,
   password: string,
   iterations: number,
+  salt: Buffer = randomBytes(SALT_BYTES),
 ): Promise<ScramCredential> {
-  const salt = randomBytes(SALT_BYTES);
   return scramCredentialOf(name, await saltedLater(name, password, salt, iterations), salt, iterations);
 }
 
@@ -80,6 +80,13 @@ export async function isScramPassword(
   const salted = await saltedLater(name, password, salt, iterations);
   if (credential === undefined) return false;
   return timingSafeEqual(scramCredentialOf(name, salted, salt, iterations).storedKey, credential.storedKey);
+}
+
+/** A credential for SCRAM-SHA-256 that matches no password, and is the same each time. See ScramOptions.secret. */
+export function madeUpCredential(secret: Buffer, user: string): ScramCredential {
+  const digest = createHmac('sha256', secret).update(user).digest();
+  const key = createHmac('sha256', secret).update(digest).digest();
+  return { salt: digest.subarray(0, SALT_BYTES), storedKey: key, serverKey: key, iterations: SCRAM_ITERATIONS_DEFAULT };
 }
 
 export interface ScramOptions {
@@ -126,8 +133,7 @@ export class ScramExchange implements SaslExchange {
     const { credentialOf, secret } = this.#options;
     const credential = credentialOf(user);
     const nonce = clientNonce + randomBytes(18).toString('base64');
-    const salt = credential?.salt ?? createHmac('sha256', secret).update(user).digest().subarray(0, SALT_BYTES);
-    const iterations = credential?.iterations ?? SCRAM_ITERATIONS_DEFAULT;
+    const { salt, iterations } = credential ?? madeUpCredential(secret, user);
     const reply = `r=${nonce},s=${salt.toString('base64')},i=${iterations}`;
     this.#begun = { user, credential, signed: `${bare},${reply}`, nonce };
     return { kind: 'continue', reply: Buffer.from(reply) };

@@ -122,6 +122,8 @@ export async function serveWeb(
   );
   disposers.defer(() => web.close());
   if (options.searchPort === 0 && web.port !== undefined) config.setChosenPort('search.port', web.port);
+  if (options.postgresPort === 0 && web.postgresPort !== undefined)
+    config.setChosenPort('postgres.port', web.postgresPort);
   if (options.metricsPort === 0 && httpPort !== undefined) config.setChosenPort('metrics.port', httpPort);
   broker.readGroupProgressFrom((group) => groupProgress(web.answers, group));
   broker.readHealthFrom(async (includeLoads) => {

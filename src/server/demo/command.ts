@@ -21,15 +21,15 @@ const HELP = `Runs a server with the data and the traffic of a small shop, on 12
 
 Usage: chronik-server demo [--port PORT]
 
-  --port PORT  Port for Kafka clients (default 9092). Metrics are on PORT + 1000, and the console is on PORT + 2000.
-               With 0, all three are free ports
+  --port PORT  Port for Kafka clients (default 9092). Metrics are on PORT + 1000, the console is on PORT + 2000,
+               and PostgreSQL's clients connect to PORT + 3000. With 0, all are free ports
 
 Ctrl-C stops it and deletes its data. CHRONIK_ variables are not read.
 `;
 
 const FLAGS = { port: { type: 'string', default: '9092' }, help: { type: 'boolean', short: 'h' } } as const;
-const [METRICS_DISTANCE, CONSOLE_DISTANCE] = [1_000, 2_000];
-const PORT_MAX = 65_535 - CONSOLE_DISTANCE;
+const [METRICS_DISTANCE, CONSOLE_DISTANCE, POSTGRES_DISTANCE] = [1_000, 2_000, 3_000];
+const PORT_MAX = 65_535 - POSTGRES_DISTANCE;
 const STOP_TIMEOUT_MS = 20_000;
 
 /** `chronik-server demo`. `defaults` are settings that depend on the machine. Throws ConfigError and StartError. */
@@ -67,7 +67,11 @@ async function startShop(
   const folder = temporaryFolder();
   const beside = (distance: number): number => (port === 0 ? 0 : port + distance);
   const ports = { port, metricsPort: beside(METRICS_DISTANCE), consolePort: beside(CONSOLE_DISTANCE) };
-  const given = { ...ports, storage: { folder }, settings: { 'log.level': 'warn' } };
+  const given = {
+    ...ports,
+    storage: { folder },
+    settings: { 'log.level': 'warn', 'postgres.port': beside(POSTGRES_DISTANCE) },
+  };
   const options = serverOptions(given, ['standalone'], defaults);
   const shop = new Shop();
   const history = shop.history();

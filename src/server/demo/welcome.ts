@@ -4,7 +4,7 @@ import { formatAddress, packageFolder, version } from '../../base/index.ts';
 import type { Server } from '../server.ts';
 
 /** What the demo prints when it is ready: its addresses, and five things to try. */
-export function welcome({ advertised, webPort }: Server, folder: string): string {
+export function welcome({ advertised, webPort, postgresPort }: Server, folder: string): string {
   const bootstrap = formatAddress(advertised.host, advertised.port);
   const url = `http://${formatAddress(advertised.host, webPort!)}`;
   const sqlNote = hasDuckDb() ? '' : ' (the first query says how to install the engine)';
@@ -13,6 +13,7 @@ Chronik ${version()} runs a demo: a shop with orders, logs, tickets and customer
 
   Console        ${url}
   Kafka clients  ${bootstrap}
+  PostgreSQL     psql -h ${advertised.host} -p ${postgresPort}
   Data           ${folder}, until you stop the demo with Ctrl-C
 
 In the browser:

@@ -53,6 +53,7 @@ export function furtherLoopOptions(first: ServerOptions, loop: number, raftPort:
     dataDir: folder,
     metricsPort: null,
     searchPort: null,
+    postgresPort: null,
     raft: { host: raft!.host, port },
     peers: [...peers, { ...own, nodeId, raftPort: known, kafkaPort }],
     bootstrap: false,

@@ -29,6 +29,7 @@ export interface MetricsPlan {
   readonly passwordsOf: string | undefined;
 }
 
+/** For search.port, schema.registry.port and postgres.port. */
 export interface WebPlan {
   readonly host: string;
   /** Index of the listener that the web process uses. */
@@ -49,10 +50,17 @@ export interface PortPlan {
 /** Throws ConfigError if a port would bypass the logins or ACLs of the listeners. */
 export function planPorts(options: ServerOptions, config: LiveConfig): PortPlan {
   const isOpenAt = openness(options.listeners, config);
+  const web = options.searchPort === null ? undefined : planWeb(options, config);
+  if (options.postgresPort !== null && web === undefined)
+    throw new ConfigError(
+      options.searchPort === null
+        ? 'Conflict: postgres.port needs search.port, whose process runs the queries. Give that a port, or remove postgres.port.'
+        : 'postgres.port needs a listener where users log in with a password: SASL_SSL or SASL_PLAINTEXT.',
+    );
   return {
     nodes: planNodes(options, config, isOpenAt),
     metrics: options.metricsPort === null ? undefined : planMetrics(options, config, isOpenAt(options.kafka.host)),
-    web: options.searchPort === null ? undefined : planWeb(options, config),
+    web,
   };
 }
 

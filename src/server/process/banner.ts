@@ -21,6 +21,7 @@ export function banner(server: Server, options: BannerOptions): string {
   const rows = [
     ['Kafka clients', bootstrap],
     ['Console', webPort === undefined ? 'off' : `${isWebEncrypted ? 'https' : 'http'}://localhost:${webPort}`],
+    ...(server.postgresPort === undefined ? [] : [['SQL', `psql -h localhost -p ${server.postgresPort}`]]),
     ['Data', options.dataDir],
     [
       'Metrics',

@@ -95,7 +95,16 @@ function stopTimeoutMs({ mode, settings }: ServerOptions): number {
 }
 
 function facts(server: Server, dataDir: string): Record<string, unknown> {
-  const { nodeId, clusterId, advertised, httpPort, webPort } = server;
+  const { nodeId, clusterId, advertised, httpPort, webPort, postgresPort } = server;
   const bootstrap = formatAddress(advertised.host, advertised.port);
-  return { nodeId, clusterId, bootstrap, httpPort, webPort, dataDir, startMs: Math.round(performance.now()) };
+  return {
+    nodeId,
+    clusterId,
+    bootstrap,
+    httpPort,
+    webPort,
+    postgresPort,
+    dataDir,
+    startMs: Math.round(performance.now()),
+  };
 }

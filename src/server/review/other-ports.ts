@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { formatAddress } from '../../base/index.ts';
-import type { ListenerOptions } from '../../config/index.ts';
+import { type ListenerOptions, splitList } from '../../config/index.ts';
 import {
   configuredPasswords,
   nodeEncryption,
@@ -12,6 +12,8 @@ import { METRICS_LISTENER } from '../ports/port-plan.ts';
 import { passwordOwners, warnOfClientAuth } from './listener-ports.ts';
 import { encryptionOf, ofEachLoop, type PortReview, REFUSED, type ReviewContext, trustedIssuers } from './port.ts';
 import { refuseSingleSignOn, reviewSingleSignOn } from './single-sign-on.ts';
+
+const ALSO_CERTIFICATE = 'all also need a client certificate, as on that listener';
 
 /** Reviews the ports for other nodes, or for the event loops of a standalone node. Throws ConfigError. */
 export function reviewNodePort(context: ReviewContext): PortReview[] {
@@ -83,11 +85,25 @@ export function reviewWebPorts(context: ReviewContext): PortReview[] {
   if (web === undefined) return [];
   const review = web.hasLogin ? webWithLogin(context, options.listeners[web.listener]!) : openWeb(context);
   const ports = [options.searchPort!, config.string('schema.registry.port')].filter((port) => port !== '');
-  return ports.map((port) => ({
+  const http = ports.map((port) => ({
     name: 'Console, search, SQL, schema registry',
     address: formatAddress(web.host, port),
     ...review,
   }));
+  if (options.postgresPort === null) return http;
+  const postgres = { name: 'PostgreSQL clients', address: formatAddress(web.host, options.postgresPort), ...review };
+  if (!web.hasLogin) return [...http, { ...postgres, logins: [], anonymous: 'may read all records' }];
+  const listener = options.listeners[web.listener]!;
+  const others = review.logins.filter((login) => login === ALSO_CERTIFICATE);
+  return [...http, { ...postgres, logins: [postgresLogin(context, listener), ...others] }];
+}
+
+function postgresLogin({ config, warn }: ReviewContext, { name, protocol }: ListenerOptions): string {
+  const mechanisms = splitList(config.listenerText(name, 'sasl.enabled.mechanisms'));
+  const usable = ['PLAIN', 'SCRAM-SHA-256', ...(protocol === 'SASL_SSL' ? ['SCRAM-SHA-512'] : [])];
+  if (mechanisms.some((each) => usable.includes(each))) return `password, as on the listener ${name}`;
+  warn(`Nobody can log in at postgres.port: the listener ${name} needs one of the mechanisms ${usable.join(', ')}.`);
+  return 'none';
 }
 
 function webWithLogin(
@@ -100,7 +116,7 @@ function webWithLogin(
   if (refusal !== undefined) warn(`Nobody can log in to the console: ${refusal}.`);
   const needsCertificate = tls?.rejectUnauthorized === true;
   const logins = [`password or access token, as on the listener ${name}`, ...reviewSingleSignOn(context)];
-  if (needsCertificate) logins.push('all also need a client certificate, as on that listener');
+  if (needsCertificate) logins.push(ALSO_CERTIFICATE);
   return { ...encryptionOf(tls && { ...tls, requestCert: needsCertificate }), logins, anonymous: REFUSED };
 }
 

@@ -1,4 +1,4 @@
-import { createServer, type Socket } from 'node:net';
+import { createServer } from 'node:net';
 import { backoffMs, formatAddress, type Listening, type Logger, listenOn, version } from '../../base/index.ts';
 import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { NodeFacts, WebUser } from '../../web/api/index.ts';
@@ -6,7 +6,7 @@ import { checkNotServed } from '../node/port-check.ts';
 import type { WebPlan } from '../ports/port-plan.ts';
 import { addressError } from '../start-error.ts';
 import { type WebAnswers, WebProcess } from './process.ts';
-import { refuse } from './refusal.ts';
+import { refuse, type Unread } from './refusal.ts';
 
 /**
  * Maximum number of connections that wait for the web process or are being refused. The web process limits the others.
@@ -21,7 +21,7 @@ const HEALTHY_MS = 60_000;
 const IDLE_MS = 600_000;
 
 /**
- * Listens on search.port, and on schema.registry.port if set. Only accepts connections and passes them to the web
+ * Listens on search.port, and on schema.registry.port and postgres.port if set. Only accepts connections and passes them to the web
  * process. The first connection starts that process, so an unused console costs nothing.
  */
 export class WebEndpoint {
@@ -33,6 +33,8 @@ export class WebEndpoint {
   #version = '';
   #heapMegabytes = 0;
   readonly #listeners: Listening[] = [];
+  /** Undefined if it is off. */
+  postgresPort: number | undefined;
   #process: WebProcess | undefined;
   #startedMs = 0;
   #failures = 0;
@@ -65,7 +67,7 @@ export class WebEndpoint {
 
   /** Returns the port, or undefined if there is none. Throws StartError if a port that was set is not free. */
   async start(
-    { searchPort, settings }: ServerOptions,
+    { searchPort, postgresPort, settings }: ServerOptions,
     plan: WebPlan | undefined,
     config: ServerConfig,
   ): Promise<number | undefined> {
@@ -75,6 +77,7 @@ export class WebEndpoint {
     const port = await this.#listen(plan.host, searchPort, 'search.port', settings.has('search.port'));
     const registryPort = config.string('schema.registry.port');
     if (registryPort !== '') await this.#listen(plan.host, Number(registryPort), 'schema.registry.port', true);
+    if (postgresPort !== null) this.postgresPort = await this.#listen(plan.host, postgresPort, 'postgres.port', true);
     return port;
   }
 
@@ -91,35 +94,37 @@ export class WebEndpoint {
   }
 
   async #listen(host: string, port: number, setting: string, isRequired: boolean): Promise<number | undefined> {
+    const protocol = setting === 'postgres.port' ? 'postgres' : 'http';
     try {
       await checkNotServed(host, port);
       const listening = await listenOn({ host, port }, () => {
         // Nothing is read here: the web process gets the connection as the client opened it.
-        const server = createServer({ pauseOnConnect: true }, (socket) => this.#accept(socket));
+        const server = createServer({ pauseOnConnect: true }, (socket) => this.#accept({ socket, protocol }));
         server.maxConnections = CONNECTIONS_MAX;
         return server;
       });
       this.#listeners.push(listening);
       return listening.address.port;
     } catch (error) {
-      if (isRequired) throw addressError(error, 'console', host, port, setting);
+      if (isRequired) throw addressError(error, protocol === 'http' ? 'console' : 'PostgreSQL', host, port, setting);
       this.#logger.warn({}, `no console: ${formatAddress(host, port)} is taken; choose another port with ${setting}`);
       return undefined;
     }
   }
 
-  #accept(socket: Socket): void {
+  #accept(client: Unread): void {
+    const { socket } = client;
     socket.on('error', () => {});
     const nowMs = performance.now();
     if (this.#isClosed) socket.destroy();
-    else if (this.#process !== undefined) this.#process.accept(socket);
+    else if (this.#process !== undefined) this.#process.accept(client);
     else if (nowMs < this.#pausedUntilMs) {
       const sentence = `The console has failed and starts again in a moment; the log of the server has more: ${this.#failure}.`;
-      refuse(socket, sentence, (this.#pausedUntilMs - nowMs) / 1_000);
+      refuse(client, sentence, (this.#pausedUntilMs - nowMs) / 1_000);
     } else {
       const obstacle = this.#obstacle();
-      if (obstacle === undefined) this.#startProcess(nowMs).accept(socket);
-      else refuse(socket, obstacle, PAUSE_MS / 1_000);
+      if (obstacle === undefined) this.#startProcess(nowMs).accept(client);
+      else refuse(client, obstacle, PAUSE_MS / 1_000);
     }
   }
 

@@ -53,6 +53,7 @@ const PERMISSIONS: Permissions = {
   icebergReports: () => 'none',
   localReplicas: () => 'none',
   openSession: () => 'none',
+  scramCredential: () => 'none',
   findSession: () => 'none',
   endSession: () => 'none',
   endSessionsOf: () => 'none',

@@ -5,7 +5,7 @@ import { constants, getPriority, setPriority } from 'node:os';
 import { Channel, forkProgram, type Logger, onChildEnd } from '../../base/index.ts';
 import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb, WebUser } from '../../web/api/index.ts';
 import { failureOf, LastOutput } from './failure.ts';
-import { refuse } from './refusal.ts';
+import { refuse, type Unread } from './refusal.ts';
 
 /** Added to the niceness of the server: when the machine is busy, clients of Kafka go before the console. */
 const NICENESS = 5;
@@ -46,7 +46,7 @@ export class WebProcess {
   readonly #options: WebProcessOptions;
   readonly #child: ChildProcess;
   readonly #output = new LastOutput();
-  readonly #waiting: Socket[] = [];
+  readonly #waiting: Unread[] = [];
   readonly #ended = Promise.withResolvers<void>();
   readonly #channel = new Channel((message) => this.#send(message), {
     ask: (question) => this.#answer(question),
@@ -64,8 +64,8 @@ export class WebProcess {
     this.#child = child;
     const late = setTimeout(() => child.kill('SIGKILL'), READY_MS_MAX);
     const slow = setInterval(() => {
-      for (const socket of this.#waiting.splice(0))
-        refuse(socket, 'The console is still starting: the machine is busy.', 5);
+      for (const client of this.#waiting.splice(0))
+        refuse(client, 'The console is still starting: the machine is busy.', 5);
     }, WAIT_MS_MAX);
     const stopTimers = (): void => {
       clearTimeout(late);
@@ -88,11 +88,10 @@ export class WebProcess {
     this.#send({ kind: 'start', facts: options.facts, idleMs: options.idleMs });
   }
 
-  /** Hands over a connection from which nothing has been read. */
-  accept(socket: Socket): void {
-    if (this.#isReady) this.#hand(socket);
-    else if (this.#waiting.length < WAITING_MAX) this.#waiting.push(socket);
-    else refuse(socket, 'Too many connections are waiting for the console to start.', 1);
+  accept(client: Unread): void {
+    if (this.#isReady) this.#hand(client);
+    else if (this.#waiting.length < WAITING_MAX) this.#waiting.push(client);
+    else refuse(client, 'Too many connections are waiting for the console to start.', 1);
   }
 
   /** Resolves when the process has ended. */
@@ -109,7 +108,7 @@ export class WebProcess {
     if (this.#channel.receive(message)) return;
     if (message.kind === 'ready') {
       this.#isReady = true;
-      for (const socket of this.#waiting.splice(0)) this.#hand(socket);
+      for (const client of this.#waiting.splice(0)) this.#hand(client);
     } else if (message.kind === 'idle') {
       // Otherwise a connection is on its way to the process.
       if (message.connections !== this.#handedOver || this.#isEnding) return;
@@ -124,15 +123,15 @@ export class WebProcess {
     const waiting = this.#waiting.splice(0);
     const failure = wasExpected ? undefined : failureOf(reason, await this.#output.complete());
     const pauseMs = wasExpected ? 0 : this.#options.onEnd(failure);
-    for (const socket of waiting) refuse(socket, `The console could not start: ${failure ?? reason}.`, pauseMs / 1_000);
+    for (const client of waiting) refuse(client, `The console could not start: ${failure ?? reason}.`, pauseMs / 1_000);
     this.#ended.resolve();
   }
 
-  #hand(socket: Socket): void {
+  #hand(client: Unread): void {
     if (this.#child.connected) {
       this.#handedOver++;
-      this.#send({ kind: 'connection' }, socket);
-    } else refuse(socket, 'The console has just ended.', 1);
+      this.#send({ kind: 'connection', protocol: client.protocol }, client.socket);
+    } else refuse(client, 'The console has just ended.', 1);
   }
 
   #send(message: ToWeb, socket?: Socket): void {

@@ -1,21 +1,19 @@
 import type { Socket } from 'node:net';
+import { refusal, type WebProtocol } from '../../web/api/index.ts';
 
 /** Time for the client to read the response and close the connection. */
 const LINGER_MS = 2_000;
 
-/** Answers every request on a connection with status 503. Browsers load the page again after `retrySeconds`. */
-export function refuse(socket: Socket, sentence: string, retrySeconds: number): void {
-  const seconds = Math.max(1, Math.ceil(retrySeconds));
-  const body = `${sentence}\n`;
-  const headers = [
-    'content-type: text/plain; charset=utf-8',
-    `content-length: ${Buffer.byteLength(body)}`,
-    `retry-after: ${seconds}`,
-    `refresh: ${seconds}`,
-    'connection: close',
-  ];
+/** A connection from which nothing has been read. */
+export interface Unread {
+  readonly socket: Socket;
+  readonly protocol: WebProtocol;
+}
+
+/** Tells the client to try again after `retrySeconds`, and closes the connection. */
+export function refuse({ socket, protocol }: Unread, sentence: string, retrySeconds: number): void {
   // Closing with unread data resets the connection, and the client might never see the response.
   socket.on('error', () => {}).resume();
-  socket.end(`HTTP/1.1 503 Service Unavailable\r\n${headers.join('\r\n')}\r\n\r\n${body}`);
+  socket.end(refusal(protocol, sentence, Math.max(1, Math.ceil(retrySeconds))));
   socket.setTimeout(LINGER_MS, () => socket.destroy());
 }

@@ -45,7 +45,8 @@ interface Parts
 /** The part of the server behind console, search, SQL and the schema registry. */
 export interface WebService {
   readonly port: number | undefined;
-  /** Whether the port uses HTTPS. */
+  readonly postgresPort: number | undefined;
+  /** Whether the ports use TLS. */
   readonly isEncrypted: boolean;
   readonly answers: WebAnswers;
   close(): Promise<void>;
@@ -108,7 +109,8 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     forgetTables();
     await Promise.all([endpoint.close(), deletion?.close()]);
   };
-  if (port === undefined) return { port, isEncrypted: false, answers, close };
+  const { postgresPort } = endpoint;
+  if (port === undefined) return { port, postgresPort, isEncrypted: false, answers, close };
   const { login } = parts.address();
   if (login !== undefined) void endOutdatedSessions(parts, login.listener);
   const storeSettings = (): string => JSON.stringify([...config.dynamicListenerSettings()]);
@@ -122,6 +124,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   history = new ClusterHistory(nodeId, recorder, metadata, transport);
   return {
     port,
+    postgresPort,
     isEncrypted: login?.isEncrypted === true,
     answers,
     close() {

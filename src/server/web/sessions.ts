@@ -1,8 +1,8 @@
 import { type Clock, HttpError, type Logger, LogThrottle } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
+import { type LiveConfig, splitList } from '../../config/index.ts';
 import { ApiError } from '../../metadata/index.ts';
-import { aclPolicy, oidcSettings } from '../../security/index.ts';
+import { aclPolicy, madeUpCredential, oidcSettings, writeCredential } from '../../security/index.ts';
 import type { SessionQuestions, SignedInUser } from '../../web/api/index.ts';
 import type { WebAnswers } from './process.ts';
 
@@ -32,6 +32,14 @@ export function sessionAnswers(sources: SessionSources, listener: () => string):
       if (basis === undefined) throw new HttpError(403, refusal!);
       const lifetimeMs = config.number('console.session.lifetime.ms');
       return broker.logins().sessions.open(owner, basis, lifetimeMs).catch(unavailable('the session cannot be stored'));
+    },
+    async scramCredential(user) {
+      const mechanisms = splitList(config.listenerText(listener(), 'sasl.enabled.mechanisms'));
+      const { users } = broker.logins();
+      const found = await users.sha256Credential(user, listener(), mechanisms);
+      const madeUp = madeUpCredential(users.secret, user);
+      const isDisguised = !users.hasPassword(user) && madeUp.storedKey[0]! < 128;
+      return { credential: writeCredential(found ?? madeUp), isUsable: found !== undefined || isDisguised };
     },
     findSession: async (secret) =>
       (await broker.logins().sessions.find(secret, (owner) => basisOf(sources, listener(), owner).basis)) ?? null,

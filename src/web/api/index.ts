@@ -17,7 +17,17 @@ export { Instances } from './instances.ts';
 export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { configureRoutes } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
-export type { FromWeb, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebLogin } from './parent-messages.ts';
+export type {
+  FromWeb,
+  LogSeverity,
+  NodeFacts,
+  ServerMethods,
+  ToWeb,
+  WebLogin,
+  WebProtocol,
+} from './parent-messages.ts';
+export type { PortLogins, PortUser } from './port-logins.ts';
+export { refusal } from './refusal.ts';
 export { requestUtf8 } from './request-text.ts';
 export { hasIndexes, indexFolder, type SearchablePartition } from './searchable.ts';
 export type {

@@ -31,11 +31,14 @@ export interface NodeFacts {
   readonly settings: readonly (readonly [string, string])[];
 }
 
+/** What the port of a connection speaks. */
+export type WebProtocol = 'http' | 'postgres';
+
 /** Messages from the server to the web process. A `connection` message carries a client's socket. */
 export type ToWeb =
   /** Without connections and work for `idleMs`, the process reports that it is idle. */
   | { readonly kind: 'start'; readonly facts: NodeFacts; readonly idleMs: number }
-  | { readonly kind: 'connection' }
+  | { readonly kind: 'connection'; readonly protocol: WebProtocol }
   | ChannelMessage;
 
 /** Server methods that the web process calls: a request of `NodeQuestions`, for a user or for the process itself. */

@@ -1,10 +1,13 @@
 import { createRequire } from 'node:module';
 import { DUCKDB_PACKAGE } from './installed.ts';
 
-/** The part of DuckDB's C API that fills vectors without a call for each value. */
+/** The part of DuckDB's C API that fills and reads vectors without a call for each value. */
 interface Bindings {
   data_chunk_get_vector(chunk: unknown, column: number): Vector;
   vector_get_data(vector: Vector, byteCount: number): Uint8Array;
+  /** Null if no row is null. */
+  vector_get_validity(vector: Vector, byteCount: number): Uint8Array | null;
+  get_data_from_pointer(buffer: ArrayBufferLike, pointerAt: number, byteCount: number): Uint8Array;
   vector_assign_string_element_len(vector: Vector, index: number, bytes: Uint8Array): void;
   vector_ensure_validity_writable(vector: Vector): void;
   struct_vector_get_child(vector: Vector, index: number): Vector;

@@ -1,4 +1,4 @@
-export type { Vector } from './bindings.ts';
+export { duckBindings, type Vector } from './bindings.ts';
 export { missingDuckDb } from './installed.ts';
 export { createMemoryWatch, EndRank, isBloated, type MemoryExcess, processBytesMax } from './memory-watch.ts';
 export {
@@ -7,7 +7,9 @@ export {
   copyValidity,
   copyValues,
   describeString,
+  INLINE_BYTES_MAX,
   listItems,
+  POINTER_AT,
   STRING_BYTES,
   storeStrings,
   structChild,

@@ -100,9 +100,9 @@ export class MemoryWatch {
 /** For `WebHost.shared`: queries and the table writer have one watch. */
 export const createMemoryWatch = (): MemoryWatch => new MemoryWatch(containerMemory());
 
-/** Whether an idle process has kept so much memory that its next query would have too little. */
-export function isBloated(pid: number | undefined): boolean {
-  return privateBytes(pid) > OVERHEAD_BYTES;
+/** Whether an idle process has kept so much memory, beside `neededBytes`, that its next query would have too little. */
+export function isBloated(pid: number | undefined, neededBytes = 0): boolean {
+  return privateBytes(pid) > OVERHEAD_BYTES + neededBytes;
 }
 
 function privateBytes(pid: number | undefined): number {

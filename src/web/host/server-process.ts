@@ -1,6 +1,15 @@
 import type { Socket } from 'node:net';
 import { Channel, type Logger } from '../../base/index.ts';
-import type { FromWeb, LocalNode, LogSeverity, NodeFacts, ServerMethods, ToWeb, WebUser } from '../api/index.ts';
+import type {
+  FromWeb,
+  LocalNode,
+  LogSeverity,
+  NodeFacts,
+  ServerMethods,
+  ToWeb,
+  WebProtocol,
+  WebUser,
+} from '../api/index.ts';
 
 /** Timeout for a request to the server process. */
 const ANSWER_MS_MAX = 10_000;
@@ -8,7 +17,7 @@ const ANSWER_MS_MAX = 10_000;
 interface ServerEvents {
   /** Called once, before `accept`. */
   start(node: LocalNode, idleMs: number): void;
-  accept(socket: Socket): void;
+  accept(socket: Socket, protocol: WebProtocol): void;
   /** The server has ended, or needs this process no longer. */
   end(): void;
 }
@@ -21,7 +30,7 @@ export class ServerProcess {
     process.on('message', (message: ToWeb, socket?: Socket) => {
       if (this.#channel.receive(message)) return;
       if (message.kind === 'start') events.start(this.#node(message.facts), message.idleMs);
-      else if (socket !== undefined) events.accept(socket);
+      else if (socket !== undefined) events.accept(socket, message.protocol);
     });
     process.on('disconnect', () => events.end());
   }

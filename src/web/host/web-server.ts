@@ -6,12 +6,15 @@ import { memoryPlan } from '../../config/index.ts';
 import { knownHostNames } from '../../security/index.ts';
 import {
   type MakeWebModule,
+  type PortLogins,
   type RouteAccess,
   statusOf,
   type WebHost,
   type WebModule,
+  type WebProtocol,
   type WebServices,
 } from '../api/index.ts';
+import { PostgresServer } from '../postgres/index.ts';
 import { refuseUnknownElasticRoute } from '../search/index.ts';
 import { refusalOf } from './access.ts';
 import { addAccessRoute } from './access-route.ts';
@@ -43,16 +46,23 @@ const READING = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 type Part = Omit<WebModule, 'routes'>;
 
-/** The HTTP server of the web process, for all users. */
+/** The HTTP server of the web process and its server for PostgreSQL's clients, for all users. */
 export class WebServer {
   readonly app: FastifyInstance;
   readonly description: ApiDescription;
   /** The modules, and whatever else has background work or must be closed. */
   readonly #parts: readonly Part[];
+  readonly #postgres: PostgresServer;
   #requests = 0;
   #onQuiet: (() => void) | undefined;
 
-  private constructor(app: FastifyInstance, description: ApiDescription, parts: readonly Part[]) {
+  private constructor(
+    app: FastifyInstance,
+    description: ApiDescription,
+    parts: readonly Part[],
+    postgres: PostgresServer,
+  ) {
+    this.#postgres = postgres;
     this.app = app;
     this.description = description;
     this.#parts = parts;
@@ -102,7 +112,13 @@ export class WebServer {
     await app.ready();
     // Node starts to watch for slow requests when a server listens. This one gets its connections from elsewhere.
     app.server.emit('listening');
-    return new WebServer(app, description, [users, ...modules, { close: () => host.shared.close() }]);
+    const postgres = new PostgresServer(anonymous, users.ports);
+    return new WebServer(
+      app,
+      description,
+      [postgres, users, ...modules, { close: () => host.shared.close() }],
+      postgres,
+    );
   }
 
   /** Something has to go on although nobody is connected. */
@@ -110,8 +126,9 @@ export class WebServer {
     return this.#parts.some((part) => part.isBusy?.() === true);
   }
 
-  accept(socket: Socket): void {
-    this.app.server.emit('connection', socket);
+  accept(socket: Socket, protocol: WebProtocol): void {
+    if (protocol === 'postgres') this.#postgres.accept(socket);
+    else this.app.server.emit('connection', socket);
   }
 
   /** Ends requests that don't complete in a moment, such as event streams, then the modules. */
@@ -129,7 +146,7 @@ export class WebServer {
 }
 
 /** Gives every request the services of its user. */
-function identifyUsers(app: FastifyInstance, anonymous: WebServices): WebModule {
+function identifyUsers(app: FastifyInstance, anonymous: WebServices): WebModule & { readonly ports?: PortLogins } {
   const { host, own } = anonymous;
   const { login } = host.facts;
   app.decorateRequest('services');

@@ -77,7 +77,7 @@ export async function* eventAnswer(events: Events, explain: (error: unknown) => 
       } else if (event.kind === 'rows') {
         const rows = Buffer.from(event.bytes).toString().trimEnd().replaceAll('\n', ',');
         if (rows !== '') yield `{"rows":[${rows}]}\n`;
-      } else {
+      } else if (event.kind === 'end') {
         const { rowCount, isTruncated } = event.end;
         yield line({ end: { row_count: rowCount, truncated: isTruncated, execution_time_ms: elapsed(startMs) } });
       }

@@ -7,7 +7,7 @@ import { Channel, type ChannelMessage, onChildEnd, PRIVATE_FOLDER, sendToChild, 
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebServices } from '../api/index.ts';
-import { createMemoryWatch, EndRank, type MemoryExcess, processBytesMax } from '../duckdb/index.ts';
+import { createMemoryWatch, EndRank, isBloated, type MemoryExcess, processBytesMax } from '../duckdb/index.ts';
 import { scanSource } from '../scan/index.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
@@ -15,6 +15,8 @@ import { linkFolder, storeAnswers } from './stored/store-access.ts';
 
 /** The process is killed if a cancelled query has not ended after this time. */
 const CANCEL_MS_MAX = 1_000;
+/** The memory that PostgreSQL's catalogue takes while it starts. */
+const CATALOGUE_BYTES = 320 * 1024 * 1024;
 
 /** The events of a query, except its failure. */
 export type EngineEvent = Exclude<FromEngine, { readonly kind: 'failed' } | ChannelMessage>;
@@ -29,6 +31,7 @@ export class EngineProcess {
   #events: Exclude<FromEngine, ChannelMessage>[] = [];
   #onEvent = (): void => {};
   #hasEnded = false;
+  #catalogueBytes = 0;
   /** Why the process has ended. */
   #failure = CRASHED;
 
@@ -44,9 +47,12 @@ export class EngineProcess {
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));
+    const catalogueBytes = (): number => this.#catalogueBytes;
     const endWatch = services.host.shared.get(createMemoryWatch).add({
       pid: child.pid,
-      bytesMax,
+      get bytesMax() {
+        return bytesMax + catalogueBytes();
+      },
       rank: () => (this.isBusy ? EndRank.Query : EndRank.IdleEngine),
       onExcess: (excess) => {
         this.#failure = outOfMemory(excess);
@@ -85,6 +91,10 @@ export class EngineProcess {
     return this.#hasEnded;
   }
 
+  get isBloated(): boolean {
+    return isBloated(this.pid, this.#catalogueBytes);
+  }
+
   /** True while a query is running or being cancelled. */
   isBusy = false;
 
@@ -92,7 +102,7 @@ export class EngineProcess {
    * Runs a query, with backpressure on its rows. The query ends when the caller stops iterating or `signal` aborts,
    * even while the caller is not reading. Calls `onFree` afterwards. Throws SqlError, or the reason of the signal.
    */
-  async *run(query: EngineQuery, signal: AbortSignal): AsyncGenerator<EngineEvent, void> {
+  async *run(query: EngineQuery, signal: AbortSignal, onFree: () => void): AsyncGenerator<EngineEvent, void> {
     this.isBusy = true;
     this.#events = [];
     let isOver = false;
@@ -103,7 +113,7 @@ export class EngineProcess {
       this.#onEvent();
       void (isOver ? Promise.resolve() : this.#cancel()).then(() => {
         this.isBusy = false;
-        this.onFree();
+        onFree();
       });
     };
     signal.addEventListener('abort', release);
@@ -160,12 +170,10 @@ export class EngineProcess {
     clearTimeout(late);
   }
 
-  /** Called when a query, or the process, has ended. */
-  onFree = (): void => {};
-
   #receive(message: FromEngine): void {
     if (this.#channel.receive(message)) return;
-    this.#events.push(message);
+    if (message.kind === 'catalogue') this.#catalogueBytes = CATALOGUE_BYTES;
+    else this.#events.push(message);
     this.#onEvent();
   }
 
@@ -176,7 +184,6 @@ export class EngineProcess {
   #end(): void {
     this.#hasEnded = true;
     this.#onEvent();
-    this.onFree();
   }
 }
 

@@ -16,6 +16,7 @@ import type { EngineParts } from './engine/parts.ts';
 import { QueryRun } from './engine/query-run.ts';
 import { type Piece, RowOutbox } from './engine/row-outbox.ts';
 import type { EngineQuery, EngineQuestions, EngineStart, FromEngine, SqlFailure, ToEngine } from './messages.ts';
+import { PostgresQueries } from './postgres/postgres-run.ts';
 import { SqlError } from './sql-error.ts';
 
 const THREADS = '/proc/self/task';
@@ -26,6 +27,7 @@ let parts: Promise<EngineParts> | undefined;
 let running: AbortController | undefined;
 let folder = '';
 let outbox: RowOutbox | undefined;
+let postgresQueries: PostgresQueries | undefined;
 
 process.on('message', (message: ToEngine) => {
   if (channel.receive(message)) return;
@@ -95,7 +97,13 @@ async function run(query: EngineQuery): Promise<void> {
   try {
     const all = await parts!;
     all.decoder.expireSchemas();
-    const end = await new QueryRun(all, query, outbox, file, controller.signal).run().finally(() => {
+    const { postgres } = query;
+    postgresQueries ??= new PostgresQueries(all);
+    const work =
+      postgres === undefined
+        ? new QueryRun(all, query, controller.signal).run(outbox, file)
+        : postgresQueries.run({ ...query, postgres }, outbox, controller.signal);
+    const end = await work.finally(() => {
       if (all.store !== undefined) rmSync(all.store.folder, { recursive: true, force: true });
     });
     if (query.format === 'parquet') await outbox.sendAll(piecesOf(file));

@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { memoryPlan } from '../../config/index.ts';
 import type { WebServices } from '../api/index.ts';
-import { isBloated } from '../duckdb/index.ts';
 import { type EngineEvent, EngineProcess } from './engine-process.ts';
 import { assertInstalled } from './installed.ts';
 import type { EngineQuery } from './messages.ts';
@@ -10,13 +9,17 @@ import { SqlError } from './sql-error.ts';
 /** An idle process exits after this time. */
 const IDLE_MS = 60_000;
 /** Maximum number of queued queries. */
-const WAITING_MAX = 50;
+const WAITING_MAX = 1_000;
 
-/** Pool of engine processes: one for each running query, up to a limit shared by all users. Further queries wait. */
+/**
+ * Pool of engine processes: one for each running query, up to a limit shared by all users. Further queries wait, and
+ * start in the order of their arrival.
+ */
 export class Engines {
   readonly #processes = new Map<EngineProcess, NodeJS.Timeout | undefined>();
-  readonly #waiting: (() => void)[] = [];
-  #starting = 0;
+  readonly #waiting = new Set<() => void>();
+  /** The queries that have their turn, including those whose process is starting or cancelling them. */
+  #running = 0;
 
   get processIds(): number[] {
     return [...this.#processes.keys()].flatMap(({ pid }) => pid ?? []);
@@ -34,8 +37,15 @@ export class Engines {
     const timer = setTimeout(() => late.abort(timeout(timeoutMs)), timeoutMs);
     const signal = AbortSignal.any([client, late.signal]);
     try {
-      const engine = await this.#take(services, signal);
-      yield* engine.run(query, signal);
+      await this.#turn(services.config.number('sql.queries.max'), signal);
+      const engine = await this.#take(services).catch((error: unknown) => {
+        this.#endTurn();
+        throw error;
+      });
+      yield* engine.run(query, signal, () => {
+        this.#free(engine);
+        this.#endTurn();
+      });
     } finally {
       clearTimeout(timer);
     }
@@ -45,57 +55,49 @@ export class Engines {
     await Promise.all([...this.#processes.keys()].map((engine) => this.#end(engine)));
   }
 
-  async #take(services: WebServices, signal: AbortSignal): Promise<EngineProcess> {
-    const { config } = services;
-    for (;;) {
-      signal.throwIfAborted();
-      const idle = [...this.#processes.keys()].filter((engine) => !engine.isBusy && !engine.hasEnded);
-      const free = idle.find((engine) => engine.services === services);
-      if (free !== undefined) {
-        free.isBusy = true;
-        clearTimeout(this.#processes.get(free));
-        return free;
-      }
-      // Replace an idle process rather than add one, so that memory grows with queries and not with users.
-      if (idle.length > 0) return this.#start(services, idle[0]);
-      if (this.#processes.size + this.#starting < config.number('sql.queries.max')) return this.#start(services);
-      if (this.#waiting.length >= WAITING_MAX) throw busy();
-      const { promise, resolve } = Promise.withResolvers<void>();
-      this.#waiting.push(resolve);
-      signal.addEventListener('abort', () => resolve(), { once: true });
-      await promise;
-      const index = this.#waiting.indexOf(resolve);
-      if (index >= 0) this.#waiting.splice(index, 1);
-    }
+  async #turn(runningMax: number, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    if (this.#running < runningMax) return void this.#running++;
+    if (this.#waiting.size >= WAITING_MAX) throw busy();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    this.#waiting.add(resolve);
+    signal.addEventListener('abort', () => this.#waiting.delete(resolve) && reject(signal.reason), { once: true });
+    await promise;
   }
 
-  /** `replaced` is an idle engine of another user, which ends first. */
-  async #start(services: WebServices, replaced?: EngineProcess): Promise<EngineProcess> {
+  /** The first waiting query takes over the turn. */
+  #endTurn(): void {
+    const [next] = this.#waiting;
+    if (next === undefined) this.#running--;
+    else if (this.#waiting.delete(next)) next();
+  }
+
+  async #take(services: WebServices): Promise<EngineProcess> {
     const { config } = services;
-    this.#starting++;
-    try {
-      if (replaced !== undefined) await this.#end(replaced);
-      const engine = await EngineProcess.start(services, {
-        memoryBytes: config.number('sql.memory.bytes'),
-        threads: Math.max(1, Math.min(Math.floor(availableParallelism() / 2), memoryPlan(config).threadsMax)),
-        niceness: config.number('sql.niceness'),
-        spillBytes: config.number('sql.spill.bytes'),
-      });
-      engine.isBusy = true;
-      engine.onFree = () => this.#free(engine);
-      this.#processes.set(engine, undefined);
-      return engine;
-    } finally {
-      this.#starting--;
+    const idle = [...this.#processes.keys()].filter((engine) => !engine.isBusy);
+    const free = idle.find((engine) => engine.services === services && !engine.hasEnded);
+    if (free !== undefined) {
+      free.isBusy = true;
+      clearTimeout(this.#processes.get(free));
+      return free;
     }
+    // Replace an idle process rather than add one, so that memory grows with queries and not with users.
+    if (idle[0] !== undefined) await this.#end(idle[0]);
+    const engine = await EngineProcess.start(services, {
+      memoryBytes: config.number('sql.memory.bytes'),
+      threads: Math.max(1, Math.min(Math.floor(availableParallelism() / 2), memoryPlan(config).threadsMax)),
+      niceness: config.number('sql.niceness'),
+      spillBytes: config.number('sql.spill.bytes'),
+    });
+    engine.isBusy = true;
+    this.#processes.set(engine, undefined);
+    return engine;
   }
 
   #free(engine: EngineProcess): void {
     if (!this.#processes.has(engine)) return;
-    clearTimeout(this.#processes.get(engine));
-    if (engine.hasEnded || isBloated(engine.pid)) void this.#end(engine);
+    if (engine.hasEnded || engine.isBloated) void this.#end(engine);
     else this.#processes.set(engine, setTimeout(() => void this.#end(engine), IDLE_MS).unref());
-    this.#waiting.shift()?.();
   }
 
   async #end(engine: EngineProcess): Promise<void> {
@@ -104,6 +106,9 @@ export class Engines {
     await engine.close();
   }
 }
+
+/** For `WebHost.shared`: HTTP and PostgreSQL's protocol have the same processes and queue. */
+export const createEngines = (): Engines => new Engines();
 
 function timeout(ms: number): SqlError {
   const message = `the query took longer than ${Math.round(ms / 1_000)} s`;

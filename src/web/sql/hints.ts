@@ -1,6 +1,8 @@
 import type { WebServices } from '../api/index.ts';
 import { scanHints } from '../scan/index.ts';
 import type { EngineEvent } from './engine-process.ts';
+import { createEngines } from './engines.ts';
+import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
 export type QueryEvent =
@@ -8,11 +10,14 @@ export type QueryEvent =
   /** How to make the query faster. Sent before the columns and rows. */
   | { readonly kind: 'hints'; readonly hints: readonly string[] };
 
-/** Adds the hints for a slow scan to the events of a query, or to its timeout. */
-export async function* withHints(
+/** Runs a query as Engines.run does, and adds the hints for a slow scan to its events, or to its timeout. */
+export async function* runQuery(
   services: WebServices,
-  events: AsyncIterable<EngineEvent>,
+  query: EngineQuery,
+  timeoutMs: number,
+  signal: AbortSignal,
 ): AsyncGenerator<QueryEvent, void> {
+  const events = services.host.shared.get(createEngines).run(services, query, timeoutMs, signal);
   let offsets: ReadonlyMap<string, number> = new Map();
   /** Set when the scan begins: the start of the engine takes long, but has nothing to do with the topic. */
   let startMs: number | undefined;
@@ -30,7 +35,8 @@ export async function* withHints(
         continue;
       }
       if (event.kind === 'progress') scannedRecords = Math.max(scannedRecords, event.progress.scannedRecords);
-      else if (isDue) {
+      // In PostgreSQL's format, the rows are sent during the scan.
+      else if (isDue && (query.format !== 'postgres' || event.kind === 'end')) {
         isDue = false;
         const hints = await find();
         if (hints.length > 0) yield { kind: 'hints', hints };

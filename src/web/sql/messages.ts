@@ -5,10 +5,10 @@ import type { ScanSource } from '../scan/index.ts';
 import type { InvalidFile, StoredPartition } from '../store/index.ts';
 
 /**
- * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, or one
- * JSON array of display strings per line.
+ * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, one
+ * JSON array of display strings per line, or DataRow messages of PostgreSQL's protocol.
  */
-export type RowFormat = 'json' | 'ndjson' | 'csv' | 'parquet' | 'cells';
+export type RowFormat = 'json' | 'ndjson' | 'csv' | 'parquet' | 'cells' | 'postgres';
 
 /** `digits` holds the text of a number that a double cannot represent exactly. */
 export type Parameter = null | boolean | number | bigint | string | { readonly digits: string };
@@ -28,6 +28,27 @@ export interface EngineQuery {
   readonly allowsPartial?: boolean;
   /** A name such as Europe/Berlin; undefined for UTC. */
   readonly timeZone?: string | undefined;
+  /** For a client of PostgreSQL. It replaces `parameters`. */
+  readonly postgres?: PostgresRequest;
+}
+
+/** The contents of the messages Parse and Bind. */
+export interface PostgresRequest {
+  /** Only the types of the parameters and columns are wanted. */
+  readonly isDescription: boolean;
+  /** The OID of each parameter's type; 0 if the client leaves it open. */
+  readonly types: readonly number[];
+  readonly values: readonly (Uint8Array | null)[];
+  readonly valueFormats: readonly number[];
+  readonly resultFormats: readonly number[];
+  readonly session: PostgresSession;
+}
+
+/** What the catalogue says about a connection. */
+export interface PostgresSession {
+  readonly user: string;
+  readonly database: string;
+  readonly settings: Readonly<Record<string, string>>;
 }
 
 export interface EngineLimits {
@@ -53,6 +74,8 @@ export interface SqlColumn {
   readonly name: string;
   /** The SQL type name, such as BIGINT or VARCHAR[]. */
   readonly type: string;
+  /** For a column of the catalogue, which has no type of DuckDB. */
+  readonly postgres?: { readonly oid: number; readonly size: number; readonly modifier: number };
 }
 
 export interface SqlProgress {
@@ -73,6 +96,8 @@ export interface SqlFailure {
   /** Zero-based character position of the error in the query. */
   readonly position?: number | undefined;
   readonly hint?: string | undefined;
+  /** PostgreSQL's error code, where `status` and `type` do not imply it. */
+  readonly sqlState?: string | undefined;
 }
 
 export interface SqlEnd {
@@ -104,10 +129,15 @@ export type ToEngine =
 
 /** From the engine process to the web process. */
 export type FromEngine =
+  /** In the format `postgres`, the query may start again: further columns then cancel the rows before them. */
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
+  /** The OIDs of the parameters' types, in the description of a query. */
+  | { readonly kind: 'parameters'; readonly types: readonly number[] }
+  /** The process is about to load PostgreSQL's catalogue, and needs more memory. */
+  | { readonly kind: 'catalogue' }
   /** The number of offsets that each attempt may read, by topic. Sent before it begins. */
   | { readonly kind: 'topics'; readonly offsets: ReadonlyMap<string, number> }
-  /** Sent before the columns and rows. */
+  /** Sent before the columns and rows; in the format `postgres`, after them. */
   | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array; readonly rowCount: number }
   | { readonly kind: 'progress'; readonly progress: SqlProgress }

@@ -3,8 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { memoryPlan } from '../../config/index.ts';
 import { disconnectSignal, type MakeWebModule, type WebHost, type WebServices } from '../api/index.ts';
 import { errorBody, eventAnswer, jsonAnswer, plainAnswer } from './answers.ts';
-import { Engines } from './engines.ts';
-import { type QueryEvent, withHints } from './hints.ts';
+import { type QueryEvent, runQuery } from './hints.ts';
 import type { EngineQuery, RowFormat } from './messages.ts';
 import { METADATA_TABLES } from './metadata-names.ts';
 import { readParametersExactly } from './parameters.ts';
@@ -41,7 +40,6 @@ const ROW_FORMATS: Readonly<Record<AnswerFormat, RowFormat>> = {
 
 /** SQL over topics. */
 export const sqlModule: MakeWebModule = (host) => {
-  const engines = new Engines();
   return {
     routes(app) {
       app.setErrorHandler((error, _, reply) => {
@@ -49,7 +47,7 @@ export const sqlModule: MakeWebModule = (host) => {
         void reply.code(error.statusCode).send(errorBody(error));
       });
       readParametersExactly(app);
-      const queries = new QueryRoutes(host, engines);
+      const queries = new QueryRoutes(host);
       app.post('/_sql', { schema: queryByPost, config: { access: 'read' } }, (request, reply) =>
         queries.answer(request.body as QueryInput, request, reply),
       );
@@ -59,17 +57,14 @@ export const sqlModule: MakeWebModule = (host) => {
       );
       addTableRoutes(app, queries);
     },
-    close: () => engines.close(),
   };
 };
 
 class QueryRoutes {
   readonly #host: WebHost;
-  readonly #engines: Engines;
 
-  constructor(host: WebHost, engines: Engines) {
+  constructor(host: WebHost) {
     this.#host = host;
-    this.#engines = engines;
   }
 
   async answer(input: QueryInput, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
@@ -111,8 +106,7 @@ class QueryRoutes {
     const bytesMax = isKept ? keptBytes : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
     const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax, allowsPartial, timeZone };
     const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000;
-    const { services } = reply.request;
-    return withHints(services, this.#engines.run(services, query, timeoutMs, disconnectSignal(reply)));
+    return runQuery(reply.request.services, query, timeoutMs, disconnectSignal(reply));
   }
 
   #explain(error: unknown): object {

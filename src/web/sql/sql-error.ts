@@ -18,3 +18,8 @@ export class SqlError extends Error {
 export function queryError(message: string, more: Partial<SqlFailure> = {}): SqlError {
   return new SqlError({ status: 400, type: 'QueryError', message, ...more });
 }
+
+/** An error for PostgreSQL's clients, with its SQLSTATE. */
+export function stateError(sqlState: string, message: string, hint?: string): SqlError {
+  return queryError(message, { sqlState, hint });
+}

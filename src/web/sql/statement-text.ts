@@ -25,7 +25,7 @@ export function bareStatement(query: string): string {
 }
 
 /** Finds the end of a block comment, which may be nested; undefined if it is unterminated. */
-function endOfComment(text: string, from: number): number | undefined {
+export function endOfComment(text: string, from: number): number | undefined {
   const marks = /\/\*|\*\//g;
   marks.lastIndex = from;
   let depth = 0;

@@ -135,7 +135,9 @@ test('produce says what to do with indented JSON and with an array of values', a
 });
 
 test('the registry and SQL report the reason of a node whose web process is still starting', async (t) => {
-  const server = createServer((socket) => refuse(socket, 'The console is still starting.', 1)).listen(0, '127.0.0.1');
+  const server = createServer((socket) =>
+    refuse({ socket, protocol: 'http' }, 'The console is still starting.', 1),
+  ).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -38,6 +38,12 @@ export class Audit {
     this.#send({ event: 'failed login', ...origin }, message, true);
   }
 
+  failedPostgresLogin(address: string | undefined, user: string): void {
+    const host = hostOf(address);
+    const message = `refused a PostgreSQL login from ${host}: there is no user ${oneLine(user)}, or the password is wrong`;
+    this.#send({ event: 'failed login', host }, message, true);
+  }
+
   /** Logs a request for a change when it ends, also if it is refused or its client leaves. */
   follow(request: FastifyRequest, reply: FastifyReply, user: string): void {
     const { method, routeOptions } = request;
@@ -79,8 +85,12 @@ export class Audit {
 /** Anyone can send the header of a proxy, so it does not replace the address. */
 function originOf({ socket, headers }: FastifyRequest): { readonly host: string; readonly forwardedFor?: string } {
   const forwarded = headers['x-forwarded-for'] ?? headers.forwarded;
-  const host = socket.remoteAddress?.replace(/^::ffff:/, '') ?? 'unknown';
+  const host = hostOf(socket.remoteAddress);
   return forwarded === undefined ? { host } : { host, forwardedFor: oneLine(String(forwarded)) };
+}
+
+function hostOf(address: string | undefined): string {
+  return address?.replace(/^::ffff:/, '') ?? 'unknown';
 }
 
 /** From the route, because a client can pad the URL until what matters is cut off. */

@@ -1,18 +1,23 @@
 import type { FastifyInstance } from 'fastify';
 import { oidcSettings } from '../../../security/index.ts';
-import type { WebHost, WebLogin, WebModule } from '../../api/index.ts';
+import type { PortLogins, WebHost, WebLogin, WebModule } from '../../api/index.ts';
 import { Audit } from './audit.ts';
 import { authenticate, type LoginParts } from './authentication.ts';
 import { BrowserSessions } from './browser-sessions.ts';
 import { ClusterLogin } from './cluster-login.ts';
 import { FailedPasswords } from './failed-passwords.ts';
+import { ConnectionLogins } from './port-logins.ts';
 import { addRevocationRoute } from './revocation-route.ts';
 import { addSessionRoutes } from './session-routes.ts';
 import { Sessions } from './sessions.ts';
 import { SingleSignOn } from './single-sign-on.ts';
 
 /** Requires authentication for all requests to `app`. The result has the routes with which browsers sign in and out. */
-export function requireLogins(app: FastifyInstance, host: WebHost, login: WebLogin): Required<WebModule> {
+export function requireLogins(
+  app: FastifyInstance,
+  host: WebHost,
+  login: WebLogin,
+): Required<WebModule> & { readonly ports: PortLogins } {
   const cluster = new ClusterLogin(host.facts, login, host.config);
   const browsers = new BrowserSessions(host);
   const sessions = new Sessions(host, cluster, browsers);
@@ -26,13 +31,18 @@ export function requireLogins(app: FastifyInstance, host: WebHost, login: WebLog
   const oidc = oidcSettings(host.config);
   const provider = oidc && new SingleSignOn(host, oidc, parts);
   app.addHook('onRequest', (request, reply) => authenticate(parts, request, reply));
+  const ports = new ConnectionLogins(host, login, parts);
   return {
+    ports,
     routes(scope) {
       addSessionRoutes(scope, parts, cluster.hasPasswords, provider);
       addRevocationRoute(scope, browsers);
       provider?.routes(scope);
     },
     isBusy: () => sessions.isBusy || browsers.isBusy,
-    close: () => sessions.close(),
+    close() {
+      ports.close();
+      return sessions.close();
+    },
   };
 }

@@ -13,7 +13,8 @@ interface Login {
 export class Session {
   readonly login: Login;
   readonly services: WebServices;
-  readonly #replies = new Set<FastifyReply>();
+  /** For each request in progress and each connection, the function that ends it. */
+  readonly #uses = new Set<() => void>();
   #usedMs = performance.now();
 
   constructor(login: Login, services: WebServices) {
@@ -22,12 +23,12 @@ export class Session {
   }
 
   get isBusy(): boolean {
-    return this.#replies.size > 0 || this.services.own.isBusy;
+    return this.#uses.size > 0 || this.services.own.isBusy;
   }
 
   /** Closing it loses only caches and samples. */
   get isDispensable(): boolean {
-    return this.#replies.size === 0 && !this.services.own.isChanging;
+    return this.#uses.size === 0 && !this.services.own.isChanging;
   }
 
   get idleMs(): number {
@@ -35,15 +36,23 @@ export class Session {
   }
 
   track(reply: FastifyReply): void {
-    this.#replies.add(reply);
-    onClose(reply, () => {
-      this.#replies.delete(reply);
+    onClose(
+      reply,
+      this.hold(() => reply.raw.destroy()),
+    );
+  }
+
+  /** Keeps the session until the returned function is called. Calls `end` if it closes before that. */
+  hold(end: () => void): () => void {
+    this.#uses.add(end);
+    return () => {
+      this.#uses.delete(end);
       this.#usedMs = performance.now();
-    });
+    };
   }
 
   async close(): Promise<void> {
-    for (const reply of this.#replies) reply.raw.destroy();
+    for (const end of this.#uses) end();
     await this.services.own.close();
     this.services.kafka.close();
   }

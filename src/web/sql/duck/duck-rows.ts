@@ -1,8 +1,9 @@
 import type { DuckDBConnection, DuckDBDataChunk, DuckDBResult, DuckDBType } from '@duckdb/node-api';
 import { identifier } from '../engine/typed-values.ts';
-import type { RowFormat } from '../messages.ts';
+import type { RowFormat, SqlColumn } from '../messages.ts';
+import { dataRows } from '../postgres/data-rows.ts';
 import { boundValues } from './bound-values.ts';
-import { rowWriter } from './rows.ts';
+import { textRows } from './rows.ts';
 import type { DuckRun, FromDuck } from './types.ts';
 
 /** DuckDB keeps a row group of a Parquet file in memory. Its default size is used with the default memory. */
@@ -13,6 +14,7 @@ const BYTES_PER_ROW = 16 * 1024;
 const PIECE_LENGTH = 128 * 1024;
 /** Maximum number of pieces in flight. */
 const PIECES_MAX = 4;
+const PLAN = /^\s*explain\b/i;
 
 /** Runs a query and sends its rows, with backpressure. */
 export class DuckRows {
@@ -53,6 +55,7 @@ export class DuckRows {
     try {
       if (run.format === 'parquet') await this.#writeFile(run);
       else if (run.format === 'none') await this.#compute(run);
+      else if (run.format === 'columns' || run.format === 'parameters') await this.#describe(run);
       else await this.#sendRows(run, run.format);
     } catch (error) {
       this.#tell({ kind: 'failed', error: (error as Error).message, prefixBytes: Buffer.byteLength(this.#prefix) });
@@ -81,15 +84,18 @@ export class DuckRows {
 
   async #sendRows(run: DuckRun, format: RowFormat): Promise<void> {
     const { rowsMax } = run;
-    const isPlan = /^\s*explain\b/i.test(run.sql);
+    const isPlan = PLAN.test(run.sql);
     const result = isPlan ? await this.#plan(run) : await this.#stream(run);
     this.#result = result;
     // The last column only marks the end of the rows.
     const names = result.columnNames().slice(0, isPlan ? undefined : -1);
     const types = result.columnTypes().slice(0, names.length);
-    const writer = rowWriter(format, names, types, run.isZoned);
-    this.#tell({ kind: 'columns', columns: names.map((name, index) => ({ name, type: typeName(types[index]!) })) });
-    let text = writer.head;
+    const typeNames = types.map(format === 'postgres' ? exactTypeName : typeName);
+    const writer =
+      format === 'postgres'
+        ? dataRows(types, typeNames, run.resultFormats, run.timeZone!)
+        : textRows(format, names, types, run.timeZone !== undefined);
+    this.#tell({ kind: 'columns', columns: names.map((name, index) => ({ name, type: typeNames[index]! })) });
     let position = 0;
     let unsent = 0;
     let hasEnded = false;
@@ -102,20 +108,51 @@ export class DuckRows {
       hasEnded = rowCount < chunk.rowCount;
       const to = Math.min(rowCount, rowsMax - position);
       if (to > 0) {
-        text += writer.write(chunk, names.length, 0, to, position === 0);
+        writer.add(chunk, to);
         unsent += to;
       }
       position += rowCount;
-      if (text.length < PIECE_LENGTH) continue;
-      await this.#send(text, unsent);
-      text = '';
+      if (writer.length < PIECE_LENGTH) continue;
+      await this.#send(writer.take(), unsent);
       unsent = 0;
     }
-    if (text !== '') await this.#send(text, unsent);
+    if (writer.length > 0) await this.#send(writer.take(), unsent);
     const isTruncated = position > rowsMax;
     // Cancel the rest of the query.
     if (isTruncated) this.#connection.interrupt();
     this.#tell({ kind: 'end', rowCount: Math.min(position, rowsMax), isTruncated });
+  }
+
+  /** Sends the columns or the parameters of a query without reading records. Omits parameters of unknown types. */
+  async #describe({ sql, parameters, format }: DuckRun): Promise<void> {
+    this.#prefix = PLAN.test(sql) ? '' : 'from (';
+    const text = PLAN.test(sql) ? sql : `${this.#prefix}${sql}) limit 0`;
+    const prepared = await this.#connection.prepare(text);
+    try {
+      const known = (count: number, read: (index: number) => readonly [string, DuckDBType]): SqlColumn[] =>
+        Array.from({ length: count }, (_, index) => {
+          try {
+            const [name, type] = read(index);
+            return [{ name, type: exactTypeName(type) }];
+          } catch {
+            // The bindings throw for a type that the engine has not resolved.
+            return [];
+          }
+        }).flat();
+      let columns =
+        format === 'parameters'
+          ? known(prepared.parameterCount, (at) => [prepared.parameterName(at + 1), prepared.parameterType(at + 1)])
+          : known(prepared.columnCount, (at) => [prepared.columnName(at), prepared.columnType(at)]);
+      // Some functions are bound only once they have the values of their parameters.
+      if (format === 'columns' && columns.length < prepared.columnCount) {
+        const empty = await this.#connection.run(text, ...boundValues(parameters));
+        columns = known(empty.columnCount, (at) => [empty.columnName(at), empty.columnType(at)]);
+      }
+      this.#tell({ kind: 'columns', columns });
+      this.#tell({ kind: 'end', rowCount: 0, isTruncated: false });
+    } finally {
+      prepared.destroySync();
+    }
   }
 
   #plan({ sql, parameters }: DuckRun): Promise<DuckDBResult> {
@@ -151,8 +188,7 @@ export class DuckRows {
     );
   }
 
-  async #send(text: string, rowCount: number): Promise<void> {
-    const bytes = new TextEncoder().encode(text);
+  async #send(bytes: Uint8Array<ArrayBuffer>, rowCount: number): Promise<void> {
     this.#tell({ kind: 'rows', bytes, rowCount }, [bytes.buffer]);
     this.#underWay++;
     while (this.#underWay >= PIECES_MAX && !this.#isInterrupted) {
@@ -180,6 +216,11 @@ function exactInParquet(column: string, type: DuckDBType): string {
 
 function limitClause(rowCount: number): string {
   return Number.isSafeInteger(rowCount) ? ` limit ${rowCount}` : '';
+}
+
+/** Also tells a list of JSON from one of text. */
+function exactTypeName(type: DuckDBType): string {
+  return 'valueType' in type && !('keyType' in type) ? `${typeName(type.valueType)}[]` : typeName(type);
 }
 
 function typeName(type: DuckDBType): string {

@@ -3,20 +3,53 @@ import { csvCell } from '../../api/index.ts';
 import type { RowFormat } from '../messages.ts';
 import { jsonOf, textOf } from './values.ts';
 
-/** Writes rows as text. */
+/** Collects the rows of a result in its format. */
 export interface RowWriter {
+  /** The approximate size of what has been added and not taken. */
+  readonly length: number;
+  /** Adds the first rows of a chunk. */
+  add(chunk: DuckDBDataChunk, rowCount: number): void;
+  take(): Uint8Array<ArrayBuffer>;
+}
+
+interface TextFormat {
   /** Text that precedes the first row. */
   readonly head: string;
   /** Rows [from, to) of the first columns of a chunk. `isFirst`: no rows were written before. */
   write(chunk: DuckDBDataChunk, columns: number, from: number, to: number, isFirst: boolean): string;
 }
 
-export function rowWriter(
+export function textRows(
   format: RowFormat,
   names: readonly string[],
   types: readonly DuckDBType[],
   isZoned: boolean,
 ): RowWriter {
+  const { head, write } = textFormat(format, names, types, isZoned);
+  let text = head;
+  let isFirst = true;
+  return {
+    get length() {
+      return text.length;
+    },
+    add(chunk, rowCount) {
+      text += write(chunk, names.length, 0, rowCount, isFirst);
+      isFirst = false;
+    },
+    take() {
+      const bytes = new TextEncoder().encode(text);
+      text = '';
+      return bytes;
+    },
+  };
+}
+
+function textFormat(
+  format: RowFormat,
+  names: readonly string[],
+  types: readonly DuckDBType[],
+  isZoned: boolean,
+): TextFormat {
   if (format === 'csv') {
     return {
       head: `${names.map((name) => csvCell(name)).join(',')}\r\n`,

@@ -73,10 +73,12 @@ export interface DuckStart {
 export interface DuckRun {
   readonly sql: string;
   readonly parameters: Parameters;
-  /** `none`: the rows are only computed. */
-  readonly format: RowFormat | 'none';
-  /** The query has a time zone other than UTC. */
-  readonly isZoned: boolean;
+  /** `none`: the rows are only computed. `columns`, `parameters`: only their names and types are sent, as columns. */
+  readonly format: RowFormat | 'none' | 'columns' | 'parameters';
+  /** Undefined if the timestamp columns are plain timestamps in UTC. */
+  readonly timeZone: string | undefined;
+  /** For the format `postgres`: text or binary, as in the message Bind. */
+  readonly resultFormats: readonly number[];
   readonly rowsMax: number;
   readonly file: string;
 }

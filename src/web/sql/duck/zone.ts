@@ -4,13 +4,15 @@
  */
 export const INSTANT_MACRO = 'chronik_instant';
 
+const OWN_BUCKETS = ['time_bucket', 'date_trunc', 'datetrunc']
+  .map((name) => `drop macro if exists temp.${name};`)
+  .join('\n');
+
 /** Defines the macro for queries without a zone, whose columns are plain timestamps in UTC. */
 export const UTC_SQL = `set TimeZone='UTC';
 create or replace macro ${INSTANT_MACRO}(t) as t;
 drop macro if exists temp.epoch_ms;
-drop macro if exists temp.time_bucket;
-drop macro if exists temp.date_trunc;
-drop macro if exists temp.datetrunc;`;
+${OWN_BUCKETS}`;
 
 const overloads = (types: readonly string[], write: (type: string) => string): string => types.map(write).join(', ');
 
@@ -54,13 +56,14 @@ const bucket = (more: string): string =>
  */
 export function zoneSql(zone: string): string {
   const name = `'${zone.replaceAll("'", "''")}'`;
-  return `set TimeZone=${name};
-${START_HELPERS}
+  const buckets = `${START_HELPERS}
 ${START_MACRO}
 ${['date_trunc', 'datetrunc'].map((own) => `create or replace temp macro ${own}(part, t) as ${TRUNCATED};`).join('\n')}
 create or replace temp macro time_bucket(width, t) as ${bucket('')},
   (width, t, shift interval) as ${bucket(', shift')},
-  (width, t, origin) as system.main.time_bucket(width, t, origin);
+  (width, t, origin) as system.main.time_bucket(width, t, origin);`;
+  return `set TimeZone=${name};
+${zone === 'UTC' ? OWN_BUCKETS : buckets}
 create or replace macro ${INSTANT_MACRO}(t) as make_timestamptz(epoch_us(t));
 create or replace temp macro epoch_ms(t bigint) as make_timestamptz(t * 1000),
   ${overloads(['timestamp', 'date', 'timestamptz', 'interval', 'time'], (type) => `(t ${type}) as system.main.epoch_ms(t)`)};`;

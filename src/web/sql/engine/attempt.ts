@@ -1,5 +1,6 @@
 import type { DuckRun, FromDuck } from '../duck/types.ts';
 import type { SqlColumn, SqlEnd } from '../messages.ts';
+import { withPostgresNames } from '../postgres/column-names.ts';
 import { queryError, type SqlError } from '../sql-error.ts';
 import { type EngineFailure, mismatchFailure, readFailure } from './failures.ts';
 import { Feeds } from './feeds.ts';
@@ -14,7 +15,12 @@ import type { TopicView, Views } from './views.ts';
 const PROGRESS_MS = 250;
 
 /** Destination of an attempt's rows: a buffer of limited size, or directly the client. */
-export type RowTarget = { readonly heldBytesMax: number } | { readonly outbox: RowOutbox };
+export type RowTarget =
+  | { readonly heldBytesMax: number }
+  | {
+      readonly outbox: RowOutbox /** The receiver can discard the rows of a failed attempt. */;
+      readonly mayRepeat?: true;
+    };
 
 export interface Result extends SqlEnd {
   readonly columns: readonly SqlColumn[];
@@ -39,8 +45,9 @@ export async function attempt(
   const timer = setInterval(sendProgress, PROGRESS_MS);
   try {
     for (const each of views.byId.values()) noteStored(each, feeds);
+    const isDescribed = run.format === 'columns' || run.format === 'parameters';
     const [view, ...others] = views.byId.values();
-    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0)
+    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0 && !isDescribed)
       await readOnlyNewest(syntax, view, parts, feeds);
     const outcome = Promise.withResolvers<SqlEnd | EngineFailure>();
     let columns: readonly SqlColumn[] = [];
@@ -49,8 +56,11 @@ export async function attempt(
     duck.onMessage = (message: FromDuck) => {
       if (message.kind === 'scan') void feeds.feed(views.byId.get(message.table)!, message.columns, message.port);
       else if (message.kind === 'columns') {
-        columns = message.columns;
-        if ('outbox' in target) send(message);
+        columns =
+          run.format === 'postgres' || run.format === 'columns'
+            ? withPostgresNames(message.columns, syntax)
+            : message.columns;
+        if ('outbox' in target) send({ kind: 'columns', columns });
       } else if (message.kind === 'rows') {
         if ('outbox' in target) void target.outbox.send(message).then(() => over.signal.aborted || duck.taken());
         else {

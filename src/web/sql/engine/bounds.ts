@@ -107,7 +107,12 @@ function columnOf(expression: SyntaxNode, table: TableReference, isAlone: boolea
   const names = (expression['column_names'] as readonly string[]).map((name) => name.toLowerCase());
   const column = names.at(-1)!;
   if (!['_partition', '_offset', '_timestamp'].includes(column)) return undefined;
-  const isMine = names.length === 1 ? isAlone : names.length === 2 && names[0] === table.alias.toLowerCase();
+  const isMine =
+    names.length === 1
+      ? isAlone
+      : [table.alias, `${table.schema}.${table.name}`].some(
+          (own) => own.toLowerCase() === names.slice(0, -1).join('.'),
+        );
   return isMine ? column : undefined;
 }
 

@@ -90,14 +90,33 @@ export function explainFailure(
       ...at,
       status: 400,
       type: 'QueryError',
+      sqlState: '42703',
       message: `there is no column ${name}`,
       hint: columnHint(name ?? '', columns, candidates),
     };
   if (type === 'Permission')
     return { ...at, status: 403, type: 'QueryError', message: 'a query can read topics, but no files and no network' };
   const [first, ...rest] = message.split('\n').filter((line) => line !== '');
-  return { ...at, status: 400, type: 'QueryError', message: first ?? message, hint: adviceFor(message, rest) };
+  const sqlState = /^No function matches|^\w+ Function with name/.test(message) ? '42883' : SQL_STATES[type];
+  return {
+    ...at,
+    status: 400,
+    type: 'QueryError',
+    sqlState,
+    message: first ?? message,
+    hint: adviceFor(message, rest),
+  };
 }
+
+/** PostgreSQL's error codes for the engine's kinds of errors. */
+const SQL_STATES: Readonly<Record<string, string>> = {
+  Parser: '42601',
+  Catalog: '42704',
+  Conversion: '22P02',
+  'Out of Range': '22003',
+  'Invalid Input': '22023',
+  'Not implemented': '0A000',
+};
 
 /** Returns a hint in place of an engine explanation that is long or technical. */
 function adviceFor(message: string, rest: readonly string[]): string | undefined {

@@ -13,6 +13,7 @@ import {
   type TopicPartition,
 } from '../../../client/index.ts';
 import { lagOf } from '../../../protocol/index.ts';
+import type { SqlColumn } from '../messages.ts';
 import { METADATA_TABLES } from '../metadata-names.ts';
 import { queryError } from '../sql-error.ts';
 import type { DuckThread } from './duck-thread.ts';
@@ -150,6 +151,13 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
     },
   },
 };
+
+/** The columns of each table, by its name. */
+export function metadataColumns(): ReadonlyMap<string, readonly SqlColumn[]> {
+  const listed = ({ columns }: MetadataTable): SqlColumn[] =>
+    Object.entries(columns).map(([name, type]) => ({ name, type }));
+  return new Map(METADATA_TABLES.map((name) => [name, listed(metadataTables[name])]));
+}
 
 /** Reads a table into the engine. Throws SqlError if there is none of that name. */
 export async function fillTable(name: string, kafka: KafkaClient, duck: DuckThread): Promise<void> {

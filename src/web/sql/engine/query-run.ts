@@ -1,5 +1,5 @@
 import type { DuckRun } from '../duck/types.ts';
-import type { EngineQuery, SqlEnd } from '../messages.ts';
+import type { EngineQuery, SqlColumn, SqlEnd } from '../messages.ts';
 import { SqlError } from '../sql-error.ts';
 import { bareStatement } from '../statement-text.ts';
 import type { TopicRead } from '../stored/topic-read.ts';
@@ -11,7 +11,7 @@ import { fillTable } from './metadata-tables.ts';
 import { MissingPartitions } from './missing-partitions.ts';
 import type { EngineParts } from './parts.ts';
 import type { RowOutbox } from './row-outbox.ts';
-import { type Lengthened, withFullName } from './short-names.ts';
+import { type Lengthened, positionBefore, withFullName } from './short-names.ts';
 import { parseQuery, type Syntax } from './syntax.ts';
 import { RECORD_COLUMNS } from './topic-table.ts';
 import { assertOnlyListed } from './undecoded.ts';
@@ -41,9 +41,9 @@ const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables$/i;
 export class QueryRun {
   readonly #parts: EngineParts;
   #query: EngineQuery;
-  readonly #outbox: RowOutbox;
   readonly #signal: AbortSignal;
-  readonly #file: string;
+  /** Where a Parquet file is written. */
+  #file = '';
   readonly #adaptation: Adaptation;
   #syntax!: Syntax;
   #topics!: ReadonlyMap<string, NamedTopic>;
@@ -52,16 +52,13 @@ export class QueryRun {
   /** Insertions into the query text, the latest first. */
   readonly #insertions: Lengthened[] = [];
 
-  /** `file` is where a Parquet file is written. */
-  constructor(parts: EngineParts, query: EngineQuery, outbox: RowOutbox, file: string, signal: AbortSignal) {
+  constructor(parts: EngineParts, query: EngineQuery, signal: AbortSignal) {
     const sql = bareStatement(query.sql);
     this.#parts = parts;
     this.#query = {
       ...query,
       sql: SHOW_TABLES.test(sql) ? 'select topic as name from chronik.topics order by topic' : sql,
     };
-    this.#outbox = outbox;
-    this.#file = file;
     this.#signal = signal;
     this.#adaptation = new Adaptation(parts, signal);
     // The engine's times with a zone have only microseconds.
@@ -70,46 +67,81 @@ export class QueryRun {
 
   /**
    * Sends warnings, columns and rows. Returns the row count and whether the result was truncated. Throws SqlError,
-   * KafkaError and others.
+   * KafkaError and others. `file` is where a Parquet file is written.
    */
-  async run(): Promise<SqlEnd> {
+  async run(outbox: RowOutbox, file: string): Promise<SqlEnd> {
     const { send } = this.#parts;
     const { format, bytesMax } = this.#query;
-    // Signals that the engine has started, which takes longer than most queries.
-    send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
-    await this.#parts.duck.setTimeZone(this.#query.timeZone);
-    this.#syntax = await this.#parse();
-    await this.#fillMetadataTables();
-    this.#topics = await findTopics(this.#syntax, this.#parts, this.#signal);
+    this.#file = file;
+    await this.#begin();
     const isExport = format === 'csv' || format === 'ndjson';
-    if (isExport && this.#topics.size === 0) return this.#stream();
+    if (isExport && this.#topics.size === 0) return this.#stream(outbox);
     const held = await this.#settle(format, { heldBytesMax: isExport ? HELD_BYTES_MAX : bytesMax });
     if (held === 'too large' && !isExport) throw tooLarge(bytesMax);
     const result = held === 'too large' ? ((await this.#settle('none', { heldBytesMax: 0 })) as Result) : held;
+    this.#review(result);
+    if (held === 'too large') return this.#stream(outbox);
+    if (format !== 'parquet') send({ kind: 'columns', columns: held.columns });
+    await outbox.sendAll(held.pieces);
+    return { rowCount: held.rowCount, isTruncated: held.isTruncated };
+  }
+
+  /** Like `run`, but sends the columns and rows of each attempt at once, and the warnings after the last one. */
+  async stream(outbox: RowOutbox): Promise<SqlEnd> {
+    await this.#begin();
+    const result = (await this.#settle(this.#query.format, { outbox, mayRepeat: true })) as Result;
+    this.#review(result);
+    return { rowCount: result.rowCount, isTruncated: result.isTruncated };
+  }
+
+  /** The columns or parameters that the query has with the types that are known so far. */
+  async describe(what: 'columns' | 'parameters'): Promise<readonly SqlColumn[]> {
+    await this.#begin();
+    return ((await this.#settle(what, { heldBytesMax: 0 })) as Result).columns;
+  }
+
+  async #begin(): Promise<void> {
+    // Signals that the engine has started, which takes longer than most queries.
+    this.#parts.send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
+    await this.#parts.duck.setTimeZone(this.#query.timeZone);
+    this.#syntax = await this.#parse();
+    await this.#fillMetadataTables();
+    this.#topics = await this.#findTopics(this.#syntax);
+  }
+
+  /** Sends the warnings of a result. Throws SqlError if it depends on values that cannot be decoded. */
+  #review(result: Result): void {
     for (const each of this.#query.allowsPartial || READS_NO_RECORDS.test(this.#query.sql) ? [] : result.undecoded)
       for (const { table } of this.#topics.values())
         if (table.topic === each.topic) assertOnlyListed(each, table, this.#syntax);
     const warnings = [...this.#missing.warnings, ...result.warnings, ...addressWarnings(this.#syntax.statement)];
-    if (warnings.length > 0) send({ kind: 'warnings', warnings });
-    if (held === 'too large') return this.#stream();
-    if (format !== 'parquet') send({ kind: 'columns', columns: held.columns });
-    await this.#outbox.sendAll(held.pieces);
-    return { rowCount: held.rowCount, isTruncated: held.isTruncated };
+    if (warnings.length > 0) this.#parts.send({ kind: 'warnings', warnings });
   }
 
-  async #stream(): Promise<SqlEnd> {
-    const { rowCount, isTruncated } = (await this.#settle(this.#query.format, { outbox: this.#outbox })) as Result;
+  #findTopics(syntax: Syntax): Promise<ReadonlyMap<string, NamedTopic>> {
+    return findTopics(syntax, this.#parts, this.#signal, this.#query.format === 'postgres');
+  }
+
+  async #stream(outbox: RowOutbox): Promise<SqlEnd> {
+    const { rowCount, isTruncated } = (await this.#settle(this.#query.format, { outbox })) as Result;
     return { rowCount, isTruncated };
   }
 
   /** Repeats the query until all values fit their types. */
   async #settle(format: DuckRun['format'], target: RowTarget): Promise<Result | 'too large'> {
+    const mayRepeat = !('outbox' in target) || target.mayRepeat === true;
+    const { timeZone, postgres } = this.#query;
     for (let count = 1; ; count++) {
       this.#signal.throwIfAborted();
-      const uses = new Uses(this.#syntax.statement, this.#syntax.hasHiddenUses, format === 'parquet');
+      const uses = new Uses(
+        this.#syntax.statement,
+        this.#syntax.hasHiddenUses,
+        format === 'parquet',
+        this.#query.format === 'postgres',
+      );
       const { sql, parameters } = this.#withTimesInUtc(uses);
       const syntax = sql === this.#query.sql ? this.#syntax : await this.#parse(sql);
-      const topics = syntax === this.#syntax ? this.#topics : await findTopics(syntax, this.#parts, this.#signal);
+      const topics = syntax === this.#syntax ? this.#topics : await this.#findTopics(syntax);
       const views = new Views(this.#parts, this.#reads, (topic, gap) => this.#missing.add(topic, gap));
       // Creating a view may run a query in the columns.
       const interrupt = (): void => this.#parts.duck.interrupt();
@@ -122,18 +154,18 @@ export class QueryRun {
           ({ topic, ranges }) => [topic, ranges.reduce((sum, { from, to }) => sum + to - from, 0)] as const,
         );
         this.#parts.send({ kind: 'topics', offsets: new Map(sizes) });
-        const isZoned = this.#query.timeZone !== undefined;
-        const run = { sql, parameters, format, isZoned, rowsMax: this.#rowsMax(), file: this.#file };
+        const resultFormats = postgres?.resultFormats ?? [];
+        const run = { sql, parameters, format, timeZone, resultFormats, rowsMax: this.#rowsMax(), file: this.#file };
         const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);
         if (outcome === 'too large' || !('type' in outcome)) return outcome;
-        const lengthened = 'outbox' in target ? undefined : withFullName(this.#query.sql, syntax.statement, outcome);
+        const lengthened = mayRepeat ? withFullName(this.#query.sql, syntax.statement, outcome) : undefined;
         if (lengthened !== undefined && count < ATTEMPTS_MAX) {
           this.#insertions.unshift(lengthened);
           await this.#rewrite(lengthened.sql);
           continue;
         }
         const canGoOn = count < ATTEMPTS_MAX && (await this.#adaptation.adapt(outcome, views, syntax));
-        if (!canGoOn || 'outbox' in target) throw await this.#explain(outcome);
+        if (!canGoOn || !mayRepeat) throw await this.#explain(outcome);
       } finally {
         this.#signal.removeEventListener('abort', interrupt);
         await views.drop();
@@ -162,7 +194,7 @@ export class QueryRun {
   async #rewrite(sql: string): Promise<void> {
     this.#query = { ...this.#query, sql };
     this.#syntax = await this.#parse();
-    this.#topics = await findTopics(this.#syntax, this.#parts, this.#signal);
+    this.#topics = await this.#findTopics(this.#syntax);
   }
 
   async #explain(failure: EngineFailure): Promise<SqlError> {
@@ -173,10 +205,7 @@ export class QueryRun {
     const fields = [...this.#topics.values()].flatMap(({ table }) => [...table.columnNames().values()]);
     const columns = this.#topics.size === 0 ? [] : [...new Set([...fields, ...RECORD_COLUMNS])];
     const found = explainFailure(failure, this.#query.sql, await this.#parts.catalog.topicNames(), columns);
-    let { position } = found;
-    for (const each of this.#insertions)
-      if (position !== undefined && position > each.position) position = Math.max(each.position, position - each.added);
-    const explained = { ...found, position };
+    const explained = { ...found, position: positionBefore(this.#insertions, found.position) };
     const searched = this.#adaptation.searchedRecords?.toLocaleString('en-US');
     if (searched === undefined) return new SqlError(explained);
     const limit = `only the newest ${searched} records were searched for fields; _decoded_value->>'name' reads any of them`;

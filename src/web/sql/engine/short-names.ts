@@ -10,6 +10,12 @@ export interface Lengthened {
   readonly added: number;
 }
 
+/** The position in the original query of one in the lengthened query. `insertions` has the latest first. */
+export function positionBefore(insertions: readonly Omit<Lengthened, 'sql'>[], at?: number): number | undefined {
+  if (at === undefined) return undefined;
+  return insertions.reduce((now, { position, added }) => (now > position ? Math.max(position, now - added) : now), at);
+}
+
 /**
  * Expands a short column name that the engine could not resolve: `select customer.city` yields a column `city`, but the
  * engine rejects `order by city`. Returns undefined if the failure has another cause.

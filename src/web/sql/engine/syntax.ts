@@ -71,6 +71,7 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
     if (parsed.error_type === 'not implemented') {
       const isPivot = /\bpivot\b/i.test(sql);
       throw queryError(ONLY_QUERIES, {
+        sqlState: '25006',
         hint: isPivot
           ? 'PIVOT needs its values: PIVOT … ON column IN (value, …)'
           : 'begin with SELECT, FROM, WITH, DESCRIBE, SUMMARIZE or EXPLAIN',
@@ -78,7 +79,7 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
     }
     const position = parsed.position === undefined ? undefined : positionIn(sql, Number(parsed.position));
     const hint = hintFor(sql, position) ?? longNameHint(sql);
-    throw queryError(parsed.error_message ?? 'the query has a mistake', { position, hint });
+    throw queryError(parsed.error_message ?? 'the query has a mistake', { position, hint, sqlState: '42601' });
   }
   const [first, ...others] = parsed.statements!;
   if (first === undefined) throw queryError('there is no query');
@@ -127,7 +128,7 @@ function readSyntax(statement: SyntaxNode): Syntax {
     }
     if (node.type === 'TABLE_FUNCTION') checkTableFunction(node);
     const inner = statementInWith(node);
-    if (inner !== undefined && !QUERY_NODES.includes(inner.type)) throw queryError(ONLY_QUERIES);
+    if (inner !== undefined && !QUERY_NODES.includes(inner.type)) throw queryError(ONLY_QUERIES, { sqlState: '25006' });
     if (node.type === 'SHOW_REF') isDescription = true;
     if (node.type === 'SHOW_REF' && namesTable(node)) hasHiddenUses = true;
     if (node.class === 'STAR') hasStar = true;

@@ -38,6 +38,8 @@ type Use =
  * with. Uses of an alias also count for its origin. All names are in lower case.
  */
 export class Uses {
+  /** The result keeps the types of lists of scalars, as PostgreSQL's arrays do. */
+  readonly hasArrays: boolean;
   readonly #uses = new Map<string, Set<Use>>();
   /** The fields accessed under each name, in their original spelling. */
   readonly #fields = new Map<string, Set<string>>();
@@ -49,7 +51,8 @@ export class Uses {
    * `hasHiddenUses`: the query uses columns without a name or a star. `needsTypes`: the result keeps their types, as
    * Parquet does.
    */
-  constructor(statement: SyntaxNode, hasHiddenUses: boolean, needsTypes: boolean) {
+  constructor(statement: SyntaxNode, hasHiddenUses: boolean, needsTypes: boolean, hasArrays = false) {
+    this.hasArrays = hasArrays;
     const passed = new Set([...(needsTypes ? [] : [statement]), ...innerTables(statement)].flatMap(passedColumns));
     this.#computesRows = hasHiddenUses;
     this.#originsOf = originsIn(statement);

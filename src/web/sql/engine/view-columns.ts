@@ -125,7 +125,7 @@ export class ColumnChoice implements ViewColumns {
     if (!hasOwnUse || !uses.isUntyped(name)) return undefined;
     // JSON shows a value as it was written, without nulls for the fields of other records.
     if (type.kind !== 'list') return JSON_TEXT;
-    return uses.has(name, 'text', 'printed') ? undefined : LIST_OF_JSON;
+    return uses.has(name, 'text', 'printed') || (uses.hasArrays && !isNested(type.item)) ? undefined : LIST_OF_JSON;
   }
 
   #used(path: FieldPath, type: FieldType, isInWhole = this.#syntax.hasStar): FieldType {

@@ -36,11 +36,12 @@ export interface TopicView extends FeedSource {
   readonly read: TopicRead;
 }
 
-/** The topics that a query reads, by the names of their views. */
+/** The topics that a query reads, by the names of their views. `hasPublic`: topics are also in the schema `public`. */
 export async function findTopics(
   { tables, isDescription }: Syntax,
   { catalog }: EngineParts,
   signal: AbortSignal,
+  hasPublic: boolean,
 ): Promise<Map<string, NamedTopic>> {
   for (const reference of tables) await refuseUnquoted(reference, catalog);
   const byName = Map.groupBy(
@@ -49,7 +50,7 @@ export async function findTopics(
   );
   const found = new Map<string, NamedTopic>();
   const nameOf = ([{ schema, name } = tables[0]!]: readonly TableReference[]): string =>
-    schema === '' ? name : `${schema}.${name}`;
+    schema === '' || (hasPublic && schema.toLowerCase() === 'public') ? name : `${schema}.${name}`;
   await catalog.expect([...byName.values()].map(nameOf));
   for (const [key, references] of byName) {
     const topic = await catalog.find(nameOf(references));

@@ -1,0 +1,143 @@
+import { setFlagsFromString } from 'node:v8';
+import type { PGlite } from '@electric-sql/pglite';
+import { version } from '../../../base/index.ts';
+import type { PostgresSession } from '../messages.ts';
+import { stateError } from '../sql-error.ts';
+import type { CatalogueTable } from './catalogue-tables.ts';
+import { POSTGRES_VERSION } from './server-version.ts';
+import { typeFor } from './types.ts';
+
+const PACKAGES = '@electric-sql/pglite@0.5.8 @electric-sql/pglite-prepopulatedfs@0.5.8';
+/** The role that owns everything, and the one that runs the queries. */
+const [OWNER, READER] = [10, 99_999];
+
+const SETUP = `
+create schema chronik;
+grant usage on schema chronik to public;
+create role reader login;
+update pg_authid set oid = ${READER} where rolname = 'reader';
+delete from pg_database where datname <> current_database();
+alter function version() rename to engine_version;
+create function pg_catalog.version() returns text return 'PostgreSQL ${POSTGRES_VERSION} (Chronik ${version()})';`;
+
+/**
+ * Tables are written as rows of the catalogue, made from those of a table that everyone may read. Unlike CREATE TABLE,
+ * that chooses the OID, and creates no file, so that no query can mistake a topic for an empty table.
+ */
+const MODEL = `'information_schema.sql_sizing'::regclass`;
+const ADD_TABLES = `insert into pg_class select (jsonb_populate_record(model, jsonb_build_object(
+    'oid', t.oid, 'relname', t.name, 'relnamespace', t.schema::regnamespace::oid, 'relnatts', jsonb_array_length(t.columns),
+    'relkind', case when "isView" then 'v' else 'r' end, 'relam', case when "isView" then 0 else relam end,
+    'relfilenode', case when "isView" then 0 else t.oid end, 'reltype', 0, 'reltoastrelid', 0, 'relpages', 0, 'reltuples', -1))).*
+  from jsonb_to_recordset($1::text::jsonb) t(oid oid, schema text, name text, "isView" bool, columns jsonb), pg_class model
+  where model.oid = ${MODEL}`;
+const ADD_COLUMNS = `insert into pg_attribute select (jsonb_populate_record(model, jsonb_build_object(
+    'attrelid', t.oid, 'attname', c->>0, 'attnum', position, 'atttypid', type.oid, 'atttypmod', c->2, 'attlen', typlen,
+    'attndims', (typcategory = 'A')::int, 'attbyval', typbyval, 'attalign', typalign, 'attstorage', typstorage, 'attcollation', typcollation))).*
+  from jsonb_to_recordset($1::text::jsonb) t(oid oid, columns jsonb), jsonb_array_elements(t.columns) with ordinality cs(c, position),
+    pg_type type, pg_attribute model
+  where type.oid = (c->>1)::oid and model.attrelid = ${MODEL} and model.attnum = 1`;
+
+/** PostgreSQL, compiled to WebAssembly, with its files in memory. It reaches neither the disk nor the network. */
+export class CatalogueDatabase {
+  readonly #database: PGlite;
+  /** The tables that it has, as JSON, by their OIDs. */
+  #tables = new Map<number, string>();
+  #names = '';
+
+  private constructor(database: PGlite) {
+    this.#database = database;
+  }
+
+  /** Takes about a second. Throws SqlError if the optional packages are missing. */
+  static async open(): Promise<CatalogueDatabase> {
+    const [{ PGlite }, { dataDir }] = await Promise.all([
+      import('@electric-sql/pglite'),
+      import('@electric-sql/pglite-prepopulatedfs'),
+    ]).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+      throw stateError('0A000', `the catalogue needs PGlite: run npm install ${PACKAGES} where Chronik is installed`);
+    });
+    // The optimizing compiler would take more time and memory than it saves for such small tables.
+    setFlagsFromString('--liftoff-only');
+    const startParams = [
+      ...PGlite.defaultStartParams,
+      '-c',
+      'shared_buffers=2MB',
+      '-c',
+      'wal_level=minimal',
+      '-c',
+      'max_wal_senders=0',
+    ];
+    const database = await PGlite.create({ loadDataDir: await dataDir(), startParams });
+    await database.exec(SETUP);
+    return new CatalogueDatabase(database);
+  }
+
+  async setTables(tables: readonly CatalogueTable[]): Promise<void> {
+    const wanted = new Map(tables.map((table) => [table.oid, jsonOf(table)]));
+    const outdated = [...this.#tables].flatMap(([oid, json]) => (wanted.get(oid) === json ? [] : oid));
+    const added = [...wanted].flatMap(([oid, json]) => (this.#tables.get(oid) === json ? [] : json));
+    if (outdated.length + added.length === 0) return;
+    await this.#database.transaction(async (transaction) => {
+      await transaction.query('delete from pg_attribute where attrelid = any($1)', [outdated]);
+      await transaction.query('delete from pg_class where oid = any($1)', [outdated]);
+      for (const statement of [ADD_TABLES, ADD_COLUMNS]) await transaction.query(statement, [`[${added.join()}]`]);
+    });
+    this.#tables = wanted;
+  }
+
+  /** Sends messages of the protocol as the session's user, and returns the answers. Whatever they change is undone. */
+  async run({ user, database, settings }: PostgresSession, messages: Buffer): Promise<Buffer> {
+    await this.#rename(user, database);
+    const json = [JSON.stringify(settings)];
+    await this.#database.exec('begin read only');
+    try {
+      await this.#database.query('select set_config(key, value, true) from json_each_text($1::text::json)', json);
+      const before = await this.#settings(json);
+      await this.#actAs(user);
+      const answer = Buffer.from(await this.#database.execProtocolRaw(messages));
+      // After an error, the transaction refuses this query.
+      if (messages.includes('set_config') && (await this.#settings(json).catch(() => before)) !== before)
+        throw stateError('0A000', 'set_config cannot change the settings of the session', 'use SET');
+      return answer;
+    } finally {
+      await this.#database.exec('rollback');
+      // PGlite's rollback does not restore the user.
+      await this.#actAs(ownerFor(user));
+    }
+  }
+
+  async #actAs(role: string): Promise<void> {
+    await this.#database.query("select set_config('session_authorization', $1::text::name, false)", [role]);
+  }
+
+  async #settings(json: string[]): Promise<string> {
+    const sql = 'select current_setting(key) from json_each_text($1::text::json)';
+    return JSON.stringify((await this.#database.query(sql, json)).rows);
+  }
+
+  /** Clients may choose any name for the database, and without logins for the user. */
+  async #rename(user: string, database: string): Promise<void> {
+    const names = JSON.stringify([user, database]);
+    if (names === this.#names) return;
+    await this.#database.transaction(async (transaction) => {
+      const rename = (oid: number, name: string) =>
+        transaction.query('update pg_authid set rolname = $2::text where oid = $1', [oid, name]);
+      await transaction.query(`update pg_authid set rolname = 'role ' || oid where oid in (${OWNER}, ${READER})`);
+      await rename(OWNER, ownerFor(user));
+      await rename(READER, user);
+      await transaction.query('update pg_database set datname = $1::text', [database]);
+    });
+    this.#names = names;
+  }
+}
+
+function ownerFor(user: string): string {
+  return user === 'chronik' ? 'chronik_server' : 'chronik';
+}
+
+function jsonOf({ oid, schema, name, isView, columns }: CatalogueTable): string {
+  const typed = columns.map((column) => [column.name, typeFor(column.type).oid, typeFor(column.type).modifier]);
+  return JSON.stringify({ oid, schema, name, isView, columns: typed });
+}

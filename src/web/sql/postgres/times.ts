@@ -1,0 +1,123 @@
+// Dates, times and intervals in PostgreSQL's text format, with DateStyle ISO and IntervalStyle postgres.
+
+export const DAY_MICROS = 86_400_000_000;
+/** The binary format counts from the year 2000, and DuckDB from 1970. */
+export const EPOCH_DAYS = 10_957;
+const DAY_SECONDS = 86_400;
+/** The calendar repeats after 400 years, which lets `Date` handle any year. */
+const CYCLE_DAYS = 146_097;
+/** The days that `Date` and `Intl` can represent, before and after 1970. */
+const DATE_DAYS_MAX = 99_999_998;
+const CACHED_DAYS_MAX = 50_000;
+
+const two = (number: number): string => (number < 10 ? `0${number}` : String(number));
+
+/** The date of a day since 1970, and what follows the whole value if it is before Christ. */
+export function dateParts(days: number): readonly [date: string, era: string] {
+  const cycles = Math.floor(days / CYCLE_DAYS);
+  const date = new Date((days - cycles * CYCLE_DAYS) * DAY_SECONDS * 1_000);
+  const year = date.getUTCFullYear() + 400 * cycles;
+  const shown = String(year > 0 ? year : 1 - year).padStart(4, '0');
+  return [`${shown}-${two(date.getUTCMonth() + 1)}-${two(date.getUTCDate())}`, year > 0 ? '' : ' BC'];
+}
+
+function clock(seconds: number, micros: number): string {
+  const fraction = micros === 0 ? '' : `.${String(1e6 + micros).slice(1)}`.replace(/0+$/, '');
+  return `${two(Math.floor(seconds / 3_600))}:${two(Math.floor(seconds / 60) % 60)}:${two(seconds % 60)}${fraction}`;
+}
+
+export function timeText(micros: bigint): string {
+  return clock(Number(micros / 1_000_000n), Number(micros % 1_000_000n));
+}
+
+export function intervalText(months: number, days: number, micros: bigint): string {
+  const parts: string[] = [];
+  // A positive field that follows a negative one has its sign.
+  let plus = '';
+  for (const [count, unit] of [
+    [Math.trunc(months / 12), 'year'],
+    [months % 12, 'mon'],
+    [days, 'day'],
+  ] as const) {
+    if (count === 0) continue;
+    parts.push(`${count > 0 ? plus : ''}${count} ${unit}${count === 1 ? '' : 's'}`);
+    plus = count < 0 ? '+' : '';
+  }
+  if (micros < 0n) parts.push(`-${timeText(-micros)}`);
+  else if (micros > 0n || parts.length === 0) parts.push(plus + timeText(micros));
+  return parts.join(' ');
+}
+
+/** What the timestamps of one local day with one offset have in common. */
+export interface LocalDay {
+  /** Seconds since 1970 at local midnight, and the range of seconds for which this holds. */
+  readonly midnight: number;
+  readonly from: number;
+  readonly to: number;
+  /** The texts before and after the time of day. */
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Formats the timestamps of a column. */
+export class Timestamps {
+  /** Undefined for timestamps without a zone. */
+  readonly #zone: string | undefined;
+  #offsets: Intl.DateTimeFormat | undefined;
+  /** By the day in UTC. */
+  readonly #days = new Map<number, LocalDay[]>();
+
+  constructor(zone: string | undefined) {
+    this.#zone = zone;
+  }
+
+  /** `micros` count from 1970. */
+  text(micros: bigint): string {
+    const fraction = ((micros % 1_000_000n) + 1_000_000n) % 1_000_000n;
+    const seconds = Number((micros - fraction) / 1_000_000n);
+    const { midnight, before, after } = this.dayOf(seconds);
+    return before + clock(seconds - midnight, Number(fraction)) + after;
+  }
+
+  dayOf(seconds: number): LocalDay {
+    const key = Math.floor(seconds / DAY_SECONDS);
+    const known = this.#days.get(key) ?? [];
+    for (const day of known) if (day.from <= seconds && seconds < day.to) return day;
+    const offset = this.#offsetAt(seconds);
+    const days = Math.floor((seconds + offset) / DAY_SECONDS);
+    const midnight = days * DAY_SECONDS - offset;
+    const [date, era] = dateParts(days);
+    const day = {
+      midnight,
+      from: this.#lastWith(offset, seconds, midnight),
+      to: this.#lastWith(offset, seconds, midnight + DAY_SECONDS - 1) + 1,
+      before: `${date} `,
+      after: (this.#zone === undefined ? '' : offsetText(offset)) + era,
+    };
+    if (this.#days.size >= CACHED_DAYS_MAX) this.#days.clear();
+    this.#days.set(key, [...known, day]);
+    return day;
+  }
+
+  /** The last second on the way from `near` to `far` that has this offset. */
+  #lastWith(offset: number, near: number, far: number): number {
+    if (this.#offsetAt(far) === offset) return far;
+    if (Math.abs(far - near) <= 1) return near;
+    const middle = Math.floor((near + far) / 2);
+    return this.#offsetAt(middle) === offset
+      ? this.#lastWith(offset, middle, far)
+      : this.#lastWith(offset, near, middle);
+  }
+
+  #offsetAt(seconds: number): number {
+    if (this.#zone === undefined || this.#zone === 'UTC' || Math.abs(seconds) > DATE_DAYS_MAX * DAY_SECONDS) return 0;
+    this.#offsets ??= new Intl.DateTimeFormat('en-US', { timeZone: this.#zone, timeZoneName: 'longOffset' });
+    const [, sign, hours = 0, minutes = 0, rest = 0] =
+      /GMT(?:([+-])(\d+):(\d+)(?::(\d+))?)?/.exec(this.#offsets.format(seconds * 1_000)) ?? [];
+    return (sign === '-' ? -1 : 1) * (3_600 * Number(hours) + 60 * Number(minutes) + Number(rest));
+  }
+}
+
+function offsetText(seconds: number): string {
+  return (seconds < 0 ? '-' : '+') + clock(Math.abs(seconds), 0).replace(/(:00)+$/, '');
+}
