@@ -22,7 +22,7 @@ const webLayers = [
   ['postgres'],
   ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
   ['search'],
-  ['store'],
+  ['ingest', 'store'],
   ['duckdb', 'registry', 'scan', 'values'],
   ['api'],
 ];

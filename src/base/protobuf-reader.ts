@@ -56,11 +56,18 @@ export class ProtobufReader {
   }
 
   /** A text, cut off after `bytesMax` bytes. */
-  text(bytesMax: number): string {
+  text(bytesMax = Number.POSITIVE_INFINITY): string {
     const length = this.#length();
     const start = this.#at;
     this.#at += length;
     return this.#bytes.toString('utf8', start, start + Math.min(length, bytesMax));
+  }
+
+  /** A view of the message's bytes. */
+  bytes(): Buffer {
+    const length = this.#length();
+    this.#at += length;
+    return this.#bytes.subarray(this.#at - length, this.#at);
   }
 
   double(): number {
@@ -70,6 +77,22 @@ export class ProtobufReader {
   /** An sfixed64, rounded beyond 2^53. */
   fixedInt(): number {
     return Number(this.#bytes.readBigInt64LE(this.#fixed64()));
+  }
+
+  fixedUint32(): number {
+    this.#expect(Wire.fixed32);
+    return this.#bytes.readUInt32LE(this.#fixed(4));
+  }
+
+  fixedUint64(): bigint {
+    return this.#bytes.readBigUInt64LE(this.#fixed64());
+  }
+
+  /** An int64, as a bigint beyond 2^53. */
+  exactInt(): number | bigint {
+    const start = this.#at;
+    const value = this.int();
+    return Number.isSafeInteger(value) ? value : this.#bigInt(start);
   }
 
   /** An int64, bool or enum, rounded beyond 2^53. */
@@ -160,16 +183,14 @@ export class ProtobufReader {
     // Only negative numbers have ten bytes. Their upper bits are ones, so the value would be rounded to 0.
     const last = this.#byte();
     if (last > 1) throw new ProtobufError('a number is longer than 64 bits');
-    return this.#negative();
+    return Number(this.#bigInt(this.#at - 10));
   }
 
-  /** Reads the ten bytes before the position again. */
-  #negative(): number {
+  /** Reads the varint between `start` and the position again. */
+  #bigInt(start: number): bigint {
     let value = 0n;
-    for (let place = 0; place < 10; place++) {
-      value |= BigInt(this.#bytes[this.#at - 10 + place]! & 0x7f) << BigInt(7 * place);
-    }
-    return Number(BigInt.asIntN(64, value));
+    for (let at = start; at < this.#at; at++) value |= BigInt(this.#bytes[at]! & 0x7f) << BigInt(7 * (at - start));
+    return BigInt.asIntN(64, value);
   }
 
   #byte(): number {

@@ -99,7 +99,7 @@ export {
   writeShareOffsets,
 } from './groups/share-group-state.ts';
 export { IamTokens } from './iam/tokens.ts';
-export { type ClientEffects, isConnectionError, isRetriable, KafkaClient } from './kafka-client.ts';
+export { type ClientEffects, isConnectionError, isRetriable, isTransient, KafkaClient } from './kafka-client.ts';
 export { nodeClient } from './node-client.ts';
 export { type DamageAnswer, findDamage, skipDamage } from './partitions/damage-skipping.ts';
 export {

@@ -1,3 +1,4 @@
 export { readInputRecord } from './input-record.ts';
-export { Outbox, type SentRecord } from './outbox.ts';
+export { Outbox } from './outbox.ts';
 export { NO_RULES, topicRules } from './topic-rules.ts';
+export type { SentRecord } from './valid-records.ts';

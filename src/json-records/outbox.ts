@@ -3,11 +3,7 @@ import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBat
 import { buildBatch, partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
 import { NO_RULES, type TopicRules } from './topic-rules.ts';
-
-export interface SentRecord {
-  readonly partition: number;
-  readonly offset: number;
-}
+import { type Outcome, type SentRecord, sendValidRecords } from './valid-records.ts';
 
 /** Records without a key are sent to the next partition after this many. */
 const KEYLESS_RECORDS = 100;
@@ -133,5 +129,26 @@ export class Outbox {
     }
     if (unsure.length > 0 && this.#count > 1) error.message += `. These may have been stored: ${unsure.join(', ')}`;
     throw error;
+  }
+
+  /** As `send`, but a record that the broker refuses has its error in the result, and the others are stored. */
+  async sendValid(kafka: KafkaClient, signal: AbortSignal): Promise<Outcome[]> {
+    const outcomes = new Array<Outcome>(this.#count);
+    const failed = new AbortController();
+    const stop = AbortSignal.any([signal, failed.signal]);
+    await Promise.all(
+      [...this.#batches].map(async ([partition, batches]) => {
+        try {
+          for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
+            const own = await sendValidRecords(kafka, { topic: this.#topic, partition }, batch.builder.build(), stop);
+            for (const [position, index] of batch.indexes.entries()) outcomes[index] = own[position]!;
+          }
+        } catch (error) {
+          failed.abort(error);
+        }
+      }),
+    );
+    failed.signal.throwIfAborted();
+    return outcomes;
   }
 }

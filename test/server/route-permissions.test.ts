@@ -7,7 +7,7 @@ import { lonelyServices } from '../web/host/support/web.ts';
 
 /** What everybody may see who has logged in: facts about the software, and lists of what the user may see, which are empty here. */
 const OPEN = [
-  /^GET \/(health|openapi\.json|metrics|_session|_api\/access|_cluster\/health)?$/,
+  /^GET \/(health|openapi\.json|metrics|_session|_api\/access|_cluster\/health|_cat\/health|_license)?$/,
   /^GET \/(schemas\/types|v1\/metadata\/(id|version|deployment))$/,
   /^GET \/_api\/(groups|groups\/:group\/lag|transactions|transactions\/hanging|topics|partitions|operations|settings\/resources)$/,
   /^(GET|POST) \/_(search|count|msearch|field_caps|refresh)$/,
@@ -24,6 +24,8 @@ const OPEN = [
   /^GET \/(_api\/iceberg|iceberg\/v1\/(config|namespaces))$/,
   // Refuses everybody, with Iceberg's status for unsupported operations.
   / \/iceberg\/v1\/\*$/,
+  // They store nothing.
+  / \/_(index_template|template|component_template|ingest\/pipeline|ilm\/policy)\/:name$/,
   // There are no partitions that the user may see.
   /^POST \/_api\/cluster\/preferred-leaders$/,
   /^GET \/(_vector\/topics|_mapping|_cat\/indices|_sql\/tables)$/,
@@ -32,11 +34,13 @@ const OPEN = [
 const IMPOSSIBLE = [
   / \/_vector\/:topic\/(backfill|index)$/,
   /^((PUT|POST|DELETE) \/:topic\/_doc\/:id|DELETE \/:topic)$/,
-  / (\/:topic)?\/_(alias|settings|stats|bulk|mget|update_by_query|delete_by_query)$/,
+  / (\/:topic)?\/_(alias|settings|stats|mget|update_by_query|delete_by_query)$/,
+  /^POST \/v1\/(traces|metrics)$/,
 ];
 
 const query = { query: 'select * from secret' };
 const search = '{}\n{}\n';
+const bulk = { body: '{"index":{"_index":"secret"}}\n{}\n' };
 const acl = { principal: 'nobody', operation: 'All', resourceType: 'Topic', resourceName: 'secret' };
 const compatibility = { compatibility: 'NONE' };
 /** Requests that are valid for those who may send them, where the address alone is not enough. */
@@ -85,6 +89,12 @@ const REQUESTS: Readonly<Record<string, { readonly path?: string; readonly body?
   'GET /:topic/_doc/:id': { path: '/secret/_doc/secret-0-0' },
   'GET /:topic/_source/:id': { path: '/secret/_source/secret-0-0' },
   'POST /:topic/_doc': { body: { a: 1 } },
+  'POST /:topic/events': { body: { a: 1 } },
+  'POST /_bulk': bulk,
+  'PUT /_bulk': bulk,
+  'POST /:topic/_bulk': bulk,
+  'PUT /:topic/_bulk': bulk,
+  'POST /v1/logs': { body: { resourceLogs: [{ scopeLogs: [{ logRecords: [{}] }] }] } },
   'POST /_sql': { body: query },
   'GET /_sql': { path: '/_sql?query=select%20*%20from%20secret' },
   'POST /_sql/explain': { body: query },

@@ -68,6 +68,15 @@ export function isDeep(text: string): boolean {
   return false;
 }
 
+/** Valid JSON that {@link toJson} writes unchanged. */
+export class JsonText {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
 /**
  * A decoded value as JSON, with all digits of its numbers. Bytes are Base64; non-finite numbers are strings, such as
  * "NaN".
@@ -104,7 +113,7 @@ function write(value: unknown, indent: string | undefined, line: string): string
       return 'null';
   }
   if (value === null) return 'null';
-  if (value instanceof Decimal) return value.text;
+  if (value instanceof Decimal || value instanceof JsonText) return value.text;
   if (value instanceof Uint8Array)
     return `"${Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64')}"`;
   if (value instanceof Date) return JSON.stringify(value);

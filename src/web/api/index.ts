@@ -1,5 +1,6 @@
 export type { ClusterFacts, MemberFacts } from '../../api/index.ts';
 export { actorOf } from './actor.ts';
+export { unpacked } from './compressed-bodies.ts';
 export { csvCell } from './csv.ts';
 export { disconnectSignal, onClose } from './disconnect.ts';
 export { statusOf } from './errors.ts';

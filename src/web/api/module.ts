@@ -17,6 +17,8 @@ declare module 'fastify' {
     services: WebServices;
     /** Reserves memory until the request ends. Throws HttpError if the limit for all requests together is exceeded. */
     reserveMemory: (bytes: number) => void;
+    /** Keeps the request's memory reserved until `work` ends, also if the client leaves before. */
+    keepMemory: <Result>(work: Promise<Result>) => Promise<Result>;
     /** Describes the change for the audit log if URL and parameters do not: names of settings, never values. */
     changeSummary?: string;
     /** The name that the registry has checked against `schema.registry.users`. */
@@ -30,6 +32,10 @@ declare module 'fastify' {
     readonly parameters?: readonly string[];
     /** The handler refuses unknown fields of the body. Otherwise those that `schema.body` lacks are refused. */
     readonly checksBody?: boolean;
+    /** The body is not converted to UTF-8, because it is binary or its lines are checked one by one. */
+    readonly takesBytes?: boolean;
+    /** Like Produce requests, successful ones are not audited. A shipper would send each such line back as a log. */
+    readonly takesLogs?: boolean;
     /** The route imitates a product, or follows a standard, that ignores unknown parameters and fields. */
     readonly ignoresUnknown?: boolean;
   }

@@ -9,6 +9,7 @@ import {
   topicsModule,
 } from '../console/index.ts';
 import { icebergModule } from '../iceberg/index.ts';
+import { otlpModule } from '../ingest/index.ts';
 import { mcpModule } from '../mcp/index.ts';
 import { messagesModule } from '../messages/index.ts';
 import { registryModule } from '../registry/index.ts';
@@ -25,6 +26,7 @@ export const modules: readonly MakeWebModule[] = [
   linksModule,
   mcpModule,
   messagesModule,
+  otlpModule,
   overviewModule,
   registryModule,
   searchModule,

@@ -9,7 +9,12 @@ import { requestUtf8 } from '../api/index.ts';
 export function convertRequests(app: FastifyInstance): void {
   app.addHook('preParsing', async ({ headers, routeOptions }, reply, body) => {
     const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
-    if (!hasBody || (headers['content-encoding'] ?? 'identity') !== 'identity') return body;
+    if (
+      !hasBody ||
+      routeOptions.config.takesBytes === true ||
+      (headers['content-encoding'] ?? 'identity') !== 'identity'
+    )
+      return body;
     const chunks: Buffer[] = [];
     const converted = Object.assign(
       new Transform({

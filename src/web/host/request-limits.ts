@@ -2,7 +2,7 @@ import { Transform } from 'node:stream';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { checkJsonLimits, HttpError, Limiter } from '../../base/index.ts';
-import { onClose } from '../api/index.ts';
+import { onClose, statusOf } from '../api/index.ts';
 
 const MIB = 1024 * 1024;
 /** For the bodies of all requests in progress, and what they are parsed into. */
@@ -20,6 +20,8 @@ const LARGE_BODY_BYTES = MIB;
 const PAUSE_MS_MAX = 100;
 /** Node checks for progress once in this time, so a stalled client is noticed after twice as long at most. */
 const STALL_TIMEOUT_MS = 15_000;
+const PASSING_STATUSES = [429, 503];
+const RETRY_AFTER_SECONDS = 1;
 
 /** Limits the memory and the parsing time of request bodies, and disconnects clients that stop reading. */
 export function limitRequests(app: FastifyInstance, { scale = 1, stallTimeoutMs = STALL_TIMEOUT_MS } = {}): void {
@@ -27,15 +29,22 @@ export function limitRequests(app: FastifyInstance, { scale = 1, stallTimeoutMs 
   let totalBytes = 0;
   const parsing = new Limiter(1);
   app.decorateRequest('reserveMemory');
+  app.decorateRequest('keepMemory');
   app.addHook('onRequest', async (request, reply) => {
     let ownBytes = 0;
-    let isOpen = true;
-    onClose(reply, () => {
+    let holders = 1;
+    const release = (): void => {
+      if (--holders > 0) return;
       totalBytes -= ownBytes;
-      isOpen = false;
-    });
+      ownBytes = 0;
+    };
+    onClose(reply, release);
+    request.keepMemory = (work) => {
+      holders++;
+      return work.finally(release);
+    };
     request.reserveMemory = (bytes) => {
-      if (!isOpen) return;
+      if (holders === 0) return;
       const own = ownBytes + bytes;
       const limit = bytesMax + (own <= SMALL_REQUEST_BYTES ? SMALL_REQUESTS_RESERVE_BYTES * scale : 0);
       if (own > bytesMax) throw new HttpError(413, `the request needs more than ${bytesMax / MIB} MB of memory`);
@@ -77,6 +86,9 @@ export function limitRequests(app: FastifyInstance, { scale = 1, stallTimeoutMs 
     const discard = (): void => void body.unpipe(counted).resume();
     reply.raw.once('finish', discard);
     return body.pipe(counted.on('error', discard));
+  });
+  app.addHook('onError', async (_, reply, error) => {
+    if (PASSING_STATUSES.includes(statusOf(error))) reply.header('retry-after', RETRY_AFTER_SECONDS);
   });
   const parse = app.getDefaultJsonParser('error', 'error');
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (request, body, done) => {

@@ -1,6 +1,7 @@
 import type { MakeWebModule } from '../api/index.ts';
 import { SearchEngine } from './engine/engine.ts';
 import { sharedIndexes } from './index/search-indexes.ts';
+import { bulkRoutes } from './routes/bulk/bulk-routes.ts';
 import { catalogueRoutes } from './routes/catalogue-routes.ts';
 import { documentRoutes } from './routes/document-routes.ts';
 import { speakElastic } from './routes/elastic.ts';
@@ -11,6 +12,7 @@ import { pointInTimeRoutes } from './routes/point-in-time-routes.ts';
 import { refusedRoutes } from './routes/refused-routes.ts';
 import { scrollRoutes } from './routes/scroll-routes.ts';
 import { searchRoutes } from './routes/search-routes.ts';
+import { setupRoutes } from './routes/setup-routes.ts';
 import { vectorRoutes } from './routes/vector-routes.ts';
 import { sharedVectors } from './vectors/vector-store.ts';
 
@@ -20,7 +22,7 @@ export const searchModule: MakeWebModule = (host) => {
   const vectors = host.shared.get(sharedVectors);
   const engine = new SearchEngine(indexes);
   return {
-    routes(app) {
+    async routes(app) {
       speakElastic(app, host);
       searchRoutes(app, engine);
       scrollRoutes(app, engine);
@@ -30,6 +32,8 @@ export const searchModule: MakeWebModule = (host) => {
       metricsRoute(app, engine, indexes, vectors);
       fieldRoutes(app, engine);
       healthRoutes(app);
+      setupRoutes(app);
+      await app.register(bulkRoutes);
       refusedRoutes(app);
       catalogueRoutes(app, (topic) => indexes.statusOf(topic));
     },

@@ -16,8 +16,10 @@ const HARMLESS = [
   // Searches, and two routes that are refused.
   /^\/_vector\//,
   /^\/(:topic\/)?_(search|msearch|count|field_caps|refresh|pit)$/,
-  /^\/(:topic\/)?_(alias|settings|stats|bulk|mget|update_by_query|delete_by_query)$/,
+  /^\/(:topic\/)?_(alias|settings|stats|mget|update_by_query|delete_by_query)$/,
   /^\/_search\/scroll(\/\*)?$/,
+  /^\/_(index_template|template|component_template|ingest\/pipeline|ilm\/policy)\/:name$/,
+  /^\/v1\/(traces|metrics)$/,
   /^\/mcp$/,
   /^\/_sql(\/explain)?$/,
   /^(\/contexts\/:context)?\/(compatibility\/subjects\/:subject\/versions(\/:version)?|subjects\/:subject)$/,
@@ -102,7 +104,7 @@ suite('every route of the web process', () => {
   test('of Elasticsearch that is missing here is not taken for a missing document or index', async () => {
     for (const [method, url] of [
       ['POST', '/logs/_update/1'],
-      ['PUT', '/_index_template/logs'],
+      ['PUT', '/_snapshot/logs'],
       ['PUT', '/_mapping'],
     ] as const)
       assert.match(await send(method, url, '', {}), /^400 .*"root_cause"/, `${method} ${url}`);

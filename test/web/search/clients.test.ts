@@ -89,8 +89,8 @@ test('typed clients get the fields that they need, and errors that they can read
     headers: { accept: 'application/vnd.elasticsearch+json;compatible-with=9' },
   });
   assert.equal(rows.body[0].index, 'logs');
-  const bulk = await web.request('/logs/_bulk', { method: 'POST', body: {} });
-  assert.deepEqual([bulk.status, bulk.body.error.reason.split(':')[0]], [400, '[_bulk] is not supported']);
+  const several = await web.request('/logs/_mget', { method: 'POST', body: {} });
+  assert.deepEqual([several.status, several.body.error.reason.split(':')[0]], [400, '[_mget] is not supported']);
 });
 
 test('a request about an index that exists is never answered with 404', async () => {

@@ -52,6 +52,7 @@ export async function* pagesOf({ url, topics, query }: Search, options: SearchOp
     size,
     sort,
     current: options.current,
+    source_form: 'record',
     timeout: `${options.timeout}s`,
     track_total_hits: count || (all ? false : undefined),
     ...(fields !== undefined && (options.output === 'json' ? { _source: fields } : { _source: false, fields })),

@@ -56,6 +56,7 @@ export class Audit {
       const status = reply.raw.headersSent ? reply.statusCode : null;
       // Anyone can cause these without end.
       const isRefusal = status !== null && status >= 400 && status < 500;
+      if (routeOptions.config.takesLogs === true && !isRefusal) return;
       const summary = request.changeSummary === undefined ? {} : { summary: oneLine(request.changeSummary) };
       const fields: LogFields = {
         ...origin,

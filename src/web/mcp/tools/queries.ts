@@ -53,6 +53,7 @@ export const queryTools = [
         from,
         current,
         _source: fields,
+        source_form: 'record',
         aggs: aggregations,
       });
       const { total, hits } = answer.hits;

@@ -88,7 +88,7 @@ function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: Name
       config: { access: 'change', checksBody: true },
       schema,
     },
-    async ({ params: { topic }, body, query, services, reserveMemory }, reply) => {
+    async ({ params: { topic }, body, query, services, reserveMemory, keepMemory }, reply) => {
       if (body === null || body === undefined) throw new HttpError(400, 'the request has no records');
       const { kafka } = services;
       const isDryRun = query.dryRun || query.check;
@@ -112,7 +112,7 @@ function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: Name
           ...(outbox.expiredCount > 0 ? [expiredWarning(topic, outbox.expiredCount)] : []),
           ...(isDryRun && rules === undefined ? [UNCHECKED] : []),
         ];
-        const answer = isDryRun ? { count } : { offsets: await outbox.send(kafka, signal) };
+        const answer = isDryRun ? { count } : { offsets: await keepMemory(outbox.send(kafka, signal)) };
         return { ...answer, ...(warnings.length > 0 && { warnings }) };
       };
       const left = disconnectSignal(reply);

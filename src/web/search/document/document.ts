@@ -26,6 +26,8 @@ export interface Document extends Place {
   readonly unresolved?: string | undefined;
   /** Why the value cannot be decoded. */
   readonly undecoded?: string | undefined;
+  /** The text of a value that is JSON without a schema. */
+  readonly json?: string | undefined;
   /** Set if the document has only the needed fields. Decodes all of them, as long as the record is the current one. */
   readonly whole?: (() => Document) | undefined;
   /** Set with `whole`, and valid as long. */
@@ -109,6 +111,7 @@ function document(
     hasBytes: whole !== undefined || !WITHOUT_BYTES.has(key.format) || !WITHOUT_BYTES.has(value.format),
     unresolved: value.unresolved ?? key.unresolved,
     undecoded: whyUndecoded(value),
+    json: value.format === 'json' ? value.source : undefined,
     whole,
     record: whole && record,
   };

@@ -11,6 +11,7 @@ import {
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { SearchError } from '../request/search-error.ts';
+import { dailyNames } from './daily-names.ts';
 import { matchesPattern } from './name-pattern.ts';
 
 export interface TopicChoice {
@@ -40,16 +41,26 @@ export async function chosenTopics(
   return topics;
 }
 
+/** The names and patterns of an expression. Those that exclude topics begin with `-`. */
+export function partsOf(expression: string): readonly string[] {
+  const parts = expression
+    .split(',')
+    .map((part) => part.trim())
+    .filter((part) => part !== '');
+  return parts.length === 0 ? ['*'] : parts.map((part) => (part === '_all' ? '*' : part));
+}
+
 async function namedTopics(
   kafka: KafkaClient,
   expression: string,
   choice: TopicChoice,
 ): Promise<readonly MetadataResponseTopic[]> {
-  const parts = expression
-    .split(',')
-    .map((part) => part.trim())
-    .filter((part) => part !== '');
-  const all = parts.length === 0 ? ['*'] : parts.map((part) => (part === '_all' ? '*' : part));
+  const parts = partsOf(expression);
+  const daily = new Map((await dailyNames(kafka, parts)).map(({ name, topic }) => [name, topic]));
+  // A pattern may match other topics too.
+  const all = parts.flatMap((part) =>
+    daily.has(part) && part.includes('*') ? [part, daily.get(part)!] : (daily.get(part) ?? part),
+  );
   if (all.some((part) => part.includes('*') || part.startsWith('-'))) return matching(kafka, all, choice);
   const names = [...new Set(all)];
   if (choice.ignoresUnavailable === true) {

@@ -116,7 +116,7 @@ export function compileRequest(
   const after = parseAfter(options.any('search_after'), sort);
   if (after !== undefined && from > 0) throw new SearchError('[from] must be 0 with [search_after]');
   const total = parseTotal(options);
-  const source = parseSource(options.any('_source'), options.any('stored_fields'));
+  const source = parseSource(options);
   const fields = parseFieldList(nowMs, names, options.any('docvalue_fields'), options.any('fields'));
   // Some clients always send an empty `script_fields`.
   const scripts = options.any('script_fields');

@@ -1,38 +1,53 @@
-import type { NameTest } from '../../../base/index.ts';
+import { type NameTest, namePattern } from '../../../base/index.ts';
+import { JsonText } from '../../../decoding/index.ts';
 import { isLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { findField } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
-import { isObject, listOf } from './json-object.ts';
+import { isObject, listOf, type Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 
 const NAMES_MAX = 1_024;
 const EVENT_TIME = findField('@timestamp');
 
+/** The header of a record whose value came from `_bulk`. Its value is the date in the index name, or empty. */
+export const DOCUMENT_HEADER = '__document';
+/** `document`: the source of a record with that header is its value. `record`: every source is the whole record. */
+const SOURCE_FORMS = ['document', 'record'] as const;
+
 /** Returns the `_source` of a hit; undefined if none is wanted. */
-export type SourceFilter = (document: Document) => Readonly<Record<string, unknown>> | undefined;
+export type SourceFilter = (document: Document) => object | undefined;
 
 /**
  * Names with `*`, such as `value.customer.*`. Fields of the value can be named without `value.` in front. No field is
  * stored apart from the source, so `stored_fields` only turns off a source that is not asked for, as in Elasticsearch.
  */
-export function parseSource(given: unknown, storedFields: unknown): SourceFilter {
+export function parseSource(options: Options): SourceFilter {
+  const [given, storedFields] = [options.any('_source'), options.any('stored_fields')];
+  const form = options.choice('source_form', SOURCE_FORMS);
+  const isSent = ({ headers, value }: Document): boolean =>
+    form === 'document' && DOCUMENT_HEADER in headers && isObject(value);
   const stored = listOf(storedFields);
   if (stored.includes('_none_'))
     throw new SearchError('[stored_fields] does not support [_none_]: set [_source] to false');
   const setting = given ?? (storedFields === undefined || storedFields === null || stored.includes('_source'));
   if (setting === false || setting === 'false') return () => undefined;
-  if (setting === true || setting === 'true') return sourceOf;
+  if (setting === true || setting === 'true')
+    return (document) => (isSent(document) ? asSent(document) : sourceOf(document));
   const { includes, include, excludes, exclude, ...rest } = isObject(setting) ? setting : { includes: setting };
   const [unknown] = Object.keys(rest);
   if (unknown !== undefined) throw new SearchError(`[_source] does not support [${unknown}]`);
   const names = namesIn(includes ?? include);
-  const wanted = names.map(patternOf);
-  const unwanted = namesIn(excludes ?? exclude).map(patternOf);
+  const unwanted = namesIn(excludes ?? exclude);
   const whole = names.includes(EVENT_TIME.name) ? withEventTime : sourceOf;
-  const keeps = (path: string): boolean =>
-    (wanted.length === 0 || wanted.some((matches) => matches(path))) && !unwanted.some((matches) => matches(path));
-  return (document) => (filtered(whole(document), '', keeps) ?? {}) as Readonly<Record<string, unknown>>;
+  const [keeps, keepsSent] = [keeper(names, unwanted, patternOf), keeper(names, unwanted, sentPatternOf)];
+  return (document) =>
+    (isSent(document) ? filtered(document.value, '', keepsSent) : filtered(whole(document), '', keeps)) ?? {};
+}
+
+/** Line ends can only be spaces in JSON, and would split a line of a streamed answer. */
+function asSent({ json, value }: Document): object {
+  return json === undefined ? (value as object) : new JsonText(json.replace(/[\r\n]/g, ' '));
 }
 
 export function sourceOf({
@@ -57,6 +72,18 @@ function namesIn(setting: unknown): readonly string[] {
   const names = listOf(setting).flatMap((each) => String(each).split(',', NAMES_MAX + 1));
   if (names.length > NAMES_MAX) throw new SearchError(`[_source] may have ${NAMES_MAX} names`);
   return names.map((name) => name.trim());
+}
+
+function keeper(wanted: readonly string[], unwanted: readonly string[], compile: (name: string) => NameTest): NameTest {
+  const [some, none] = [wanted.map(compile), unwanted.map(compile)];
+  return (path) =>
+    (some.length === 0 || some.some((matches) => matches(path))) && !none.some((matches) => matches(path));
+}
+
+/** The mapping has `value.` before the fields of a document. */
+function sentPatternOf(name: string): NameTest {
+  const [plain, short] = [namePattern(name, true), namePattern(name.replace(/^value\./, ''), true)];
+  return (path) => plain(path) || short(path);
 }
 
 function patternOf(name: string): NameTest {

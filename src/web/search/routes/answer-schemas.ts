@@ -111,6 +111,32 @@ export const ANSWERS = {
   },
   source: answers('The record.', source),
   appended: answers('The record was appended.', object({ ...place, ...version, result: text, _shards: shards }), 201),
+  bulk: answers(
+    'An item for each action, in order, under the name of the action. Refused ones have an error.',
+    object(
+      {
+        took: count,
+        errors: flag,
+        items: listOf(
+          byName(
+            object(
+              {
+                _index: text,
+                _id: { type: ['string', 'null'] },
+                _version: count,
+                result: text,
+                status: count,
+                error: object(cause),
+              },
+              ['_version', 'result', 'error'],
+            ),
+          ),
+        ),
+        warnings: listOf(text),
+      },
+      ['warnings'],
+    ),
+  ),
   created: answers('The topic was created.', object({ acknowledged: flag, shards_acknowledged: flag, index: text })),
   mapping: answers(
     'Fields by topic. Each has a type, or properties of its own.',

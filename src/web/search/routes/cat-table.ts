@@ -1,4 +1,6 @@
+import type { FastifyReply } from 'fastify';
 import { maxOf } from '../../../base/index.ts';
+import { sendJson } from './elastic.ts';
 
 type Row = Readonly<Record<string, string>>;
 type Query = Readonly<Record<string, string | undefined>>;
@@ -16,7 +18,7 @@ export const CAT_PARAMETERS = [
 ];
 
 /** Chooses the columns (`h`) and the order (`s`) of a table, as the `_cat` requests of Elasticsearch do. */
-export function arranged(rows: readonly Row[], query: Query): readonly Row[] {
+function arranged(rows: readonly Row[], query: Query): readonly Row[] {
   const sorted = [...rows];
   for (const key of (query['s'] ?? '').split(',').filter(Boolean).reverse()) {
     const [column = '', direction = 'asc'] = key.split(':', 2);
@@ -33,7 +35,7 @@ function compare(a: string, b: string): number {
 }
 
 /** A table as text, with the names of the columns if `hasNames`. */
-export function tableText(rows: readonly Row[], hasNames: boolean): string {
+function tableText(rows: readonly Row[], hasNames: boolean): string {
   const [first] = rows;
   if (first === undefined) return '';
   const names = Object.keys(first);
@@ -48,4 +50,19 @@ export function tableText(rows: readonly Row[], hasNames: boolean): string {
           .trimEnd()}\n`,
     )
     .join('');
+}
+
+/** Answers a `_cat` request, as text or as JSON. */
+export function sendTable(
+  reply: FastifyReply,
+  all: readonly Row[],
+  query: Readonly<Record<string, string>>,
+): FastifyReply {
+  const rows = arranged(all, query);
+  const acceptsJson = /^application\/(?:vnd\.elasticsearch\+)?json[^,]*$/.test(reply.request.headers.accept ?? '');
+  if (query['format'] === 'json' || (query['format'] === undefined && acceptsJson))
+    return sendJson(reply, JSON.stringify(rows));
+  return reply
+    .type('text/plain; charset=utf-8')
+    .send(tableText(rows, query['v'] !== undefined && query['v'] !== 'false'));
 }

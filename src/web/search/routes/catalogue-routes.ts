@@ -8,8 +8,7 @@ import type { IndexStatus } from '../index/status.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';
-import { arranged, CAT_PARAMETERS, tableText } from './cat-table.ts';
-import { sendJson } from './elastic.ts';
+import { CAT_PARAMETERS, sendTable } from './cat-table.ts';
 import { healthOf } from './health-routes.ts';
 import { invalidIndexName } from './refused-routes.ts';
 import { choiceIn } from './search-parameters.ts';
@@ -28,13 +27,7 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
     const topics = await chosenTopics(kafka, expression);
     const counts = await recordCounts(kafka, topics);
     const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!), statusOf(topic.name!)));
-    const rows = arranged(all, query);
-    const acceptsJson = /^application\/(?:vnd\.elasticsearch\+)?json[^,]*$/.test(reply.request.headers.accept ?? '');
-    if (query['format'] === 'json' || (query['format'] === undefined && acceptsJson))
-      return sendJson(reply, JSON.stringify(rows));
-    return reply
-      .type('text/plain; charset=utf-8')
-      .send(tableText(rows, query['v'] !== undefined && query['v'] !== 'false'));
+    return sendTable(reply, all, query);
   };
   const catSchema = {
     tags: TAGS,

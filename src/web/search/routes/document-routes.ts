@@ -1,17 +1,16 @@
-import { randomInt } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits } from '../../../base/index.ts';
-import { existingTopics, sendBatch } from '../../../client/index.ts';
-import { buildBatch, partitionForKey } from '../../../protocol/index.ts';
 import { disconnectSignal } from '../../api/index.ts';
 import { idOf, placeOf } from '../document/document.ts';
 import type { SearchEngine } from '../engine/engine.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 import { ANSWERS } from './answer-schemas.ts';
+import { IndexTargets } from './bulk/index-targets.ts';
 import { sendJson } from './elastic.ts';
-import { invalidIndexName } from './refused-routes.ts';
 import { requestBody } from './search-parameters.ts';
+
+type Append = FastifyRequest<{ Params: { topic: string }; Querystring: { routing?: string } }>;
 
 const idParameters = {
   type: 'object',
@@ -64,41 +63,22 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
       return sendJson(reply, source);
     },
   );
-  app.post<{ Params: { topic: string }; Querystring: { routing?: string } }>(
+  const querystring = { type: 'object', properties: { routing: { type: 'string', description: 'Key of the record' } } };
+  // The record is found as soon as all replicas in sync have it, and the answer waits for that.
+  const change = { access: 'change', parameters: ['refresh', 'timeout', 'op_type', 'wait_for_active_shards'] } as const;
+  const summary = 'Append a record with this JSON as its value';
+  app.post(
     '/:topic/_doc',
+    { schema: { tags, summary, response: ANSWERS.appended, querystring }, config: change },
+    (request: Append, reply) => append(request, reply, false),
+  );
+  app.post(
+    '/:topic/events',
     {
-      schema: {
-        tags,
-        summary: 'Append a record with this JSON as its value',
-        response: ANSWERS.appended,
-        querystring: { type: 'object', properties: { routing: { type: 'string', description: 'Key of the record' } } },
-      },
-      // The record is found as soon as all replicas in sync have it, and the answer waits for that.
-      config: { access: 'change', parameters: ['refresh', 'timeout', 'op_type', 'wait_for_active_shards'] },
+      schema: { tags, summary: 'Append a document, as rsyslog sends it', response: ANSWERS.appended, querystring },
+      config: { ...change, takesLogs: true },
     },
-    async ({ params, query, body, services: { kafka }, reserveMemory }, reply) => {
-      if (params.topic === '_all' || !/^[\w.-]+$/.test(params.topic))
-        throw invalidIndexName(params.topic, 'a document needs the name of one topic');
-      const text = typeof body === 'string' ? body.replace(/^\ufeff/, '') : '';
-      reserveMemory(checkJsonLimits(text));
-      if (text.trim() === '' || parseBody(text) === null) throw new SearchError('a document must be JSON');
-      const [topic] = await existingTopics(kafka, [params.topic]);
-      const key = query.routing === undefined ? null : Buffer.from(query.routing);
-      const count = topic!.partitions.length;
-      const partition = key === null ? randomInt(count) : partitionForKey(key, count);
-      const record = { key, value: Buffer.from(text), timestamp: Date.now() };
-      const offset = await sendBatch(kafka, { topic: topic!.name!, partition }, buildBatch([record]));
-      const id = idOf({ topic: topic!.name!, partition, offset });
-      return reply.code(201).send({
-        _index: topic!.name,
-        _id: id,
-        _version: 1,
-        result: 'created',
-        _shards: { total: 1, successful: 1, failed: 0 },
-        _seq_no: offset,
-        _primary_term: 1,
-      });
-    },
+    (request: Append, reply) => append(request, reply, true),
   );
   app.route({
     method: ['PUT', 'POST', 'DELETE'],
@@ -107,9 +87,36 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
     config: { access: 'read', ignoresUnknown: true },
     handler: async () => {
       throw new SearchError(
-        'records never change, and their ids are their places: append a document with POST /{topic}/_doc, and let a compacted topic keep the newest of each key (routing)',
+        'records never change, and their ids are their places: append a document with POST /{topic}/_doc?routing=KEY or with _bulk, and let a compacted topic keep the newest of each key',
         'illegal_argument_exception',
       );
     },
+  });
+}
+
+/** `isDocument`: the record is marked as those of `_bulk` are. */
+async function append(request: Append, reply: FastifyReply, isDocument: boolean): Promise<FastifyReply> {
+  const { params, query, body, reserveMemory } = request;
+  const text = typeof body === 'string' ? body.replace(/^\ufeff/, '') : '';
+  reserveMemory(checkJsonLimits(text));
+  if (text.trim() === '' || parseBody(text) === null) throw new SearchError('a document must be JSON');
+  const target = await new IndexTargets(reply).open(params.topic);
+  if (target instanceof Error) throw target;
+  const { delivery, headers } = target;
+  const { topic } = delivery;
+  const key = query.routing === undefined ? null : Buffer.from(query.routing);
+  // A daily topic needs the day of each record.
+  const isMarked = isDocument || topic !== params.topic;
+  delivery.add({ key, value: Buffer.from(text), headers: isMarked ? headers : [], timestamp: Date.now() });
+  const outcome = (await delivery.send())[0]!;
+  if (outcome instanceof Error) throw outcome;
+  return reply.code(201).send({
+    _index: topic,
+    _id: idOf({ topic, ...outcome }),
+    _version: 1,
+    result: 'created',
+    _shards: { total: 1, successful: 1, failed: 0 },
+    _seq_no: outcome.offset,
+    _primary_term: 1,
   });
 }

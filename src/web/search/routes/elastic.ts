@@ -1,16 +1,15 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import { configureRoutes, statusOf, type WebServices } from '../../api/index.ts';
+import { configureRoutes, statusOf, unpacked, type WebServices } from '../../api/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
-import { unpacked } from './compressed-bodies.ts';
 import { COMMON_PARAMETERS } from './search-parameters.ts';
 
 const JSON_TYPE = /^application\/(?:vnd\.elasticsearch\+)?json/;
 const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
 /** Routes that get their body unparsed: as lines, or to store it. */
-const TAKES_TEXT = /\/_(?:msearch|bulk|doc)$/;
+const TAKES_TEXT = /\/_(?:msearch|doc)$|\/events$/;
 
 /** Adapts routes to Elasticsearch's clients: their content types, the header that they check, and the error format. */
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {
@@ -51,7 +50,8 @@ export function errorAnswer(error: Error): ErrorAnswer {
 
 function typeOf(error: Error, status: number): string {
   if (status === 404) return error instanceof KafkaError ? 'index_not_found_exception' : 'resource_not_found_exception';
-  if (status === 400) return 'illegal_argument_exception';
+  if (status === 400 || status === 413 || status === 415) return 'illegal_argument_exception';
+  if (status === 429) return 'es_rejected_execution_exception';
   return status === 403 ? 'security_exception' : 'exception';
 }
 

@@ -6,6 +6,7 @@ import { chosenTopics } from '../engine/topics.ts';
 import { Options } from '../request/json-object.ts';
 import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
+import { CAT_PARAMETERS, sendTable } from './cat-table.ts';
 import { choiceIn } from './search-parameters.ts';
 
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonly<Record<string, string>> }>;
@@ -27,6 +28,15 @@ export function healthRoutes(app: FastifyInstance): void {
   const schema = { tags, summary: 'Whether partitions have leaders, and replicas in sync', response: ANSWERS.health };
   const config = { parameters: ['wait_for_status', 'timeout', 'master_timeout', 'local'] };
   for (const url of ['/_cluster/health', '/_cluster/health/:topic']) app.get(url, { schema, config }, health);
+  app.get<{ Querystring: Record<string, string> }>(
+    '/_cat/health',
+    { schema: { tags, summary: 'The health as a table' }, config: { parameters: ['format', 'v', ...CAT_PARAMETERS] } },
+    async ({ query, services: { kafka } }, reply) => {
+      const status = healthOf((await chosenTopics(kafka, '')).flatMap(({ partitions }) => partitions));
+      const nodes = String((await kafka.metadata([])).brokers.length);
+      return sendTable(reply, [{ cluster: 'chronik', status, 'node.total': nodes }], query);
+    },
+  );
   for (const url of ['/_refresh', '/:topic/_refresh'])
     app.route({
       method: ['GET', 'POST'],

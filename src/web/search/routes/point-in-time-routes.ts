@@ -4,6 +4,7 @@ import { openPointInTime } from '../engine/point-in-time.ts';
 import { Options } from '../request/json-object.ts';
 import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
+import { refuseDays } from './days.ts';
 import { choiceIn } from './search-parameters.ts';
 
 type Query = Readonly<Record<string, string | undefined>>;
@@ -20,6 +21,7 @@ export function pointInTimeRoutes(app: FastifyInstance): void {
     async ({ params, query, body, services }) => {
       durationMs(new Options(query, 'pit').string('keep_alive') ?? '1m');
       new Options(body ?? {}, 'pit').end();
+      await refuseDays(services, params.topic, '[_pit]');
       return openPointInTime(services.kafka, params.topic, choiceIn(query));
     },
   );

@@ -13,7 +13,6 @@ const REFUSED: readonly (readonly [url: string, advice: string])[] = [
   ['/_alias', 'topics have no aliases'],
   ['/_settings', USE_CATALOGUE],
   ['/_stats', USE_CATALOGUE],
-  ['/_bulk', 'append each document with POST /{topic}/_doc, or use a Kafka producer'],
   ['/_mget', 'search with the query [ids]'],
   ['/_update_by_query', NO_CHANGES],
   ['/_delete_by_query', NO_CHANGES],

@@ -17,6 +17,7 @@ const COPIED = [
   'min_score',
   'current',
   'rest_total_hits_as_int',
+  'source_form',
 ];
 /** Parameters that have no meaning for topics, or are performance hints. */
 const IGNORED = new Set([
@@ -72,6 +73,10 @@ export const parameterSchema = {
       type: 'string',
       description: 'Such as 1m: begins a scroll through all matches; without sort, in the order of the log',
     },
+    source_form: {
+      type: 'string',
+      description: 'record: the _source of a document from _bulk is its whole record too, with key and headers',
+    },
     filter_path: { type: 'string', description: 'The parts of the answer to keep, such as hits.hits._source' },
     stream: { type: 'string', description: 'true sends the answer as it grows, one JSON object a line' },
     values: {
@@ -86,7 +91,7 @@ export function requestBody(query: Query, body: unknown): JsonObject {
   checkParameters(query, SEARCH_PARAMETERS);
   const given = body ?? (query['source'] === undefined ? {} : parseBody(query['source']));
   if (!isObject(given)) throw new SearchError('the request must be a JSON object');
-  const joined: Record<string, unknown> = { ...given };
+  const joined: Record<string, unknown> = { source_form: 'document', ...given };
   for (const name of COPIED) if (query[name] !== undefined) joined[name] = query[name];
   const { q, df, sort, _source, _source_includes: includes, _source_excludes: excludes } = query;
   if (q !== undefined) {

@@ -10,6 +10,7 @@ import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 import { durationMs } from '../time/calendar.ts';
 import { ANSWERS } from './answer-schemas.ts';
+import { withinDays } from './days.ts';
 import { errorAnswer, sendJson } from './elastic.ts';
 import { pathFilter } from './filter-path.ts';
 import { checkParameters, choiceIn, parameterSchema, requestBody, SEARCH_PARAMETERS } from './search-parameters.ts';
@@ -32,7 +33,7 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
     const signal = disconnectSignal(reply);
     const expression = params.topic ?? '';
     const { scroll, filter_path: paths, ...others } = query;
-    const joined = requestBody(others, body);
+    const joined = await withinDays(request.services, expression, requestBody(others, body));
     if (query['stream'] !== undefined && query['stream'] !== 'false') {
       if ((scroll ?? paths) !== undefined)
         throw new SearchError('[stream] does not go with [scroll] or [filter_path]', 'illegal_argument_exception');
@@ -48,7 +49,7 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
   };
   const count = async (request: Request, reply: FastifyReply): Promise<FastifyReply> => {
     const { query, params, body } = request;
-    const given = requestBody(query, body);
+    const { source_form: _, ...given } = await withinDays(request.services, params.topic, requestBody(query, body));
     const [unknown] = Object.keys(given).filter(
       (name) => !['query', 'min_score', 'terminate_after', 'timeout', 'current'].includes(name),
     );
@@ -83,7 +84,7 @@ export function searchRoutes(app: FastifyInstance, engine: SearchEngine): void {
         const text = await engine.answer(
           request.services,
           expression,
-          requestBody(request.query, body),
+          await withinDays(request.services, expression, requestBody(request.query, body)),
           signal,
           choice,
         );

@@ -56,7 +56,11 @@ function bodyOf(query: URLSearchParams, zone: string): Record<string, unknown> |
   const time = { ...(from === '' ? {} : { gte: from }), ...(to === '' ? {} : { lt: to }) };
   const must = text === '' ? { match_all: {} } : { chronik_query: { query: text, time_zone: zone } };
   const matching = from === '' && to === '' ? must : { bool: { must, filter: { range: { _timestamp: time } } } };
-  const shared = { current: query.has('current') || undefined, _source: ['timestamp', 'key', 'value', 'headers'] };
+  const shared = {
+    current: query.has('current') || undefined,
+    _source: ['timestamp', 'key', 'value', 'headers'],
+    source_form: 'record',
+  };
   if (meaning !== '') {
     // Even a filter that matches all records costs a search.
     const filter = `${text}${from}${to}` === '' ? undefined : matching;

@@ -1,18 +1,17 @@
 import { type Readable, Transform } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { SearchError } from '../request/search-error.ts';
+import { HttpError } from '../../base/index.ts';
+
+/** Each chunk is a task of the thread pool. */
+const CHUNK_BYTES = 128 * 1024;
 
 /** Decompresses a request body. The body size limits apply to the decompressed bytes. */
 export async function unpacked(request: FastifyRequest, reply: FastifyReply, body: Readable): Promise<Readable> {
   const { 'content-encoding': encoding = 'identity', 'content-length': length } = request.headers;
   if (encoding === 'identity' || length === '0') return body;
   if (encoding !== 'gzip' && encoding !== 'deflate')
-    throw new SearchError(
-      `the content encoding [${encoding}] is not supported: use gzip`,
-      'illegal_argument_exception',
-      415,
-    );
+    throw new HttpError(415, `the content encoding [${encoding}] is not supported: use gzip`);
   const counted = new Transform({
     transform(chunk: Buffer, _, done) {
       try {
@@ -26,7 +25,7 @@ export async function unpacked(request: FastifyRequest, reply: FastifyReply, bod
   });
   // Fastify compares this with the length that the client has announced.
   const result = Object.assign(counted, { receivedEncodedLength: 0 });
-  const unzip = createUnzip();
+  const unzip = createUnzip({ chunkSize: CHUNK_BYTES });
   const discard = (): void => {
     body.unpipe(unzip).resume();
     unzip.destroy();
@@ -35,7 +34,7 @@ export async function unpacked(request: FastifyRequest, reply: FastifyReply, bod
     result.receivedEncodedLength += chunk.length;
   });
   body.on('error', (error) => counted.destroy(error));
-  unzip.on('error', ({ message }) => counted.destroy(new SearchError(`the body is no ${encoding}: ${message}`)));
+  unzip.on('error', ({ message }) => counted.destroy(new HttpError(400, `the body is no ${encoding}: ${message}`)));
   reply.raw.once('close', discard);
   return body.pipe(unzip).pipe(result.on('error', discard));
 }

@@ -1,0 +1,110 @@
+import type { FastifyReply } from 'fastify';
+import { HttpError } from '../../base/index.ts';
+import {
+  createTopics,
+  ExplainedError,
+  existingTopics,
+  isTransient,
+  KafkaError,
+  topicRefusal,
+} from '../../client/index.ts';
+import { Outbox, type SentRecord } from '../../json-records/index.ts';
+import { ErrorCode, type RecordInput } from '../../protocol/index.ts';
+import { disconnectSignal, type WebServices } from '../api/index.ts';
+
+/** Of a request with records, after decompression. Logstash sends 20 MB, and OTLP recommends this limit. */
+export const BODY_BYTES_MAX = 64 * 1024 * 1024;
+const LOG_SETTINGS = [
+  ['searchable', 'true'],
+  ['search.analyzer', 'logs'],
+] as const;
+
+const { LEADER_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
+
+/** The records of one request for one topic. Unlike an import, it stores the valid ones even if others are refused. */
+export class Delivery {
+  readonly topic: string;
+  readonly #reply: FastifyReply;
+  readonly #outbox: Outbox;
+  #count = 0;
+
+  private constructor(reply: FastifyReply, topic: string, partitions: number) {
+    this.topic = topic;
+    this.#reply = reply;
+    this.#outbox = new Outbox(topic, partitions);
+  }
+
+  /** Creates the topic if it is missing. Throws as `finalRefusal` does, or that refusal. */
+  static async open(reply: FastifyReply, topic: string): Promise<Delivery> {
+    return new Delivery(reply, topic, await openTopic(reply.request.services, topic).catch(fail));
+  }
+
+  /** Copies the record, and returns its position in the result of `send`. */
+  add({ key, value, headers, timestamp }: RecordInput): number {
+    this.#outbox.add({ key, value, headers, timestamp, partition: undefined }, '');
+    return this.#count++;
+  }
+
+  /** Resolves when each record is committed or refused for good. Throws as `open` does. */
+  send(): Promise<(SentRecord | KafkaError)[]> {
+    const { services, keepMemory } = this.#reply.request;
+    return keepMemory(this.#outbox.sendValid(services.kafka, disconnectSignal(this.#reply))).catch((error: unknown) => {
+      if (error instanceof KafkaError && error.is(TOPIC_AUTHORIZATION_FAILED)) throw forbidden('Write', this.topic);
+      // The next request creates the topic again.
+      if (error instanceof KafkaError && error.is(UNKNOWN_TOPIC_OR_PARTITION)) throw unavailable(error);
+      return fail(error);
+    });
+  }
+}
+
+/** Returns the number of partitions. A missing topic is created for logs, if the user and the settings allow it. */
+export async function openTopic({ kafka, config }: WebServices, name: string): Promise<number> {
+  const count = async (): Promise<number | undefined> => {
+    try {
+      return (await existingTopics(kafka, [name]))[0]!.partitions.length || undefined;
+    } catch (error) {
+      if (error instanceof KafkaError && error.is(TOPIC_AUTHORIZATION_FAILED)) throw forbidden('Write', name);
+      if (error instanceof KafkaError && error.is(UNKNOWN_TOPIC_OR_PARTITION)) return undefined;
+      throw error;
+    }
+  };
+  const known = await count();
+  if (known !== undefined) return known;
+  if (name.startsWith('_'))
+    throw new ExplainedError(
+      ErrorCode.INVALID_TOPIC_EXCEPTION,
+      `there is no topic ${name}, and the name of a new one must not begin with '_'`,
+    );
+  if (!config.boolean('auto.create.topics.enable'))
+    throw new ExplainedError(
+      UNKNOWN_TOPIC_OR_PARTITION,
+      `there is no topic ${name}, and auto.create.topics.enable is false: create it first`,
+    );
+  const [result] = await createTopics(kafka, [{ name, partitions: -1, replicationFactor: -1, settings: LOG_SETTINGS }]);
+  const refusal = topicRefusal(result!);
+  if (refusal.is(TOPIC_AUTHORIZATION_FAILED)) throw forbidden('Create', `${name}, which does not exist`);
+  if (!refusal.is(ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS)) throw refusal;
+  // This node may learn of the topic after the controller has answered.
+  return kafka.retry(async () => (await count()) ?? Promise.reject(new KafkaError(LEADER_NOT_AVAILABLE, null, name)));
+}
+
+/** Returns an error that a repetition of the request would get too. For any other, throws status 503, which shippers retry. */
+export function finalRefusal(error: unknown): KafkaError {
+  if (error instanceof HttpError) throw error;
+  // Too few nodes are up for a new topic.
+  if (error instanceof KafkaError && !isTransient(error) && !error.is(ErrorCode.INVALID_REPLICATION_FACTOR))
+    return error;
+  throw unavailable(error as Error);
+}
+
+function fail(error: unknown): never {
+  throw finalRefusal(error);
+}
+
+function unavailable({ message }: Error): HttpError {
+  return new HttpError(503, `${message}. Some records may have been stored; send the request again`);
+}
+
+function forbidden(operation: string, topic: string): KafkaError {
+  return new ExplainedError(TOPIC_AUTHORIZATION_FAILED, `this needs ${operation} on the topic ${topic}`);
+}

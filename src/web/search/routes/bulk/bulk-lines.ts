@@ -1,0 +1,147 @@
+import { isUtf8 } from 'node:buffer';
+import { checkJsonLimits } from '../../../../base/index.ts';
+import { isObject, Projection, parseJson, projectJson } from '../../../../decoding/index.ts';
+import { SearchError } from '../../request/search-error.ts';
+
+/** The line before a document. Consecutive equal lines share one object. */
+export interface Action {
+  readonly name: string;
+  readonly index?: string | undefined;
+  readonly id?: string | undefined;
+  readonly routing?: string | undefined;
+  readonly pipeline?: string | undefined;
+  readonly refusal?: SearchError | undefined;
+}
+
+/** An action with its document, which is a view of the body, or with the reason why it is refused. */
+export interface BulkItem {
+  readonly action: Action;
+  readonly document: Buffer | SearchError;
+}
+
+const [LF, SPACE] = [0x0a, 0x20];
+/** An `_id` has 512 bytes at most, and the other parts are names. */
+const ACTION_BYTES_MAX = 16 * 1024;
+const ACTION_START = /^\{\s*"(index|create|update|delete)"\s*:/;
+const ACTION_START_BYTES = 32;
+/** Types are gone since Elasticsearch 8, and the others concern mappings or updates, which topics do not have. */
+const WITHOUT_MEANING = new Set(['_type', 'dynamic_templates', 'require_data_stream', 'retry_on_conflict']);
+
+export const NO_ACTION: Action = {
+  name: 'index',
+  refusal: refusal('this is no action, such as {"index":{"_index":"logs"}}'),
+};
+
+/** The items of a `_bulk` body. After a bad line, reading continues at the next action, so that it costs one item. */
+export function* bulkItems(body: Buffer): Generator<BulkItem, void> {
+  const lines = new Lines(body);
+  let known: { readonly line: Buffer; readonly action: Action } | undefined;
+  for (let line = lines.next(); line !== undefined; line = lines.next()) {
+    if (known?.line.equals(line) !== true) known = { line, action: readAction(line) };
+    const { action } = known;
+    const number = lines.number;
+    const document = action.refusal ?? readDocument(lines);
+    if (document instanceof SearchError) lines.skipToAction();
+    const located = document === action.refusal ? refusal(`line ${number}: ${action.refusal.message}`) : document;
+    yield { action, document: located };
+  }
+}
+
+/** The lines that have content, without the white space around it. */
+class Lines {
+  /** Of the line that was returned last, from 1. */
+  number = 0;
+  readonly #body: Buffer;
+  #at = 0;
+
+  constructor(body: Buffer) {
+    this.#body = body;
+  }
+
+  next(): Buffer | undefined {
+    const body = this.#body;
+    let from = this.#at;
+    for (; from < body.length && body[from]! <= SPACE; from++) if (body[from] === LF) this.number++;
+    if (from >= body.length) return undefined;
+    const end = body.indexOf(LF, from);
+    let to = end < 0 ? body.length : end;
+    this.#at = to + 1;
+    this.number++;
+    while (body[to - 1]! <= SPACE) to--;
+    return body.subarray(from, to);
+  }
+
+  /** Moves back, so that the line that was returned last comes again. */
+  repeat(line: Buffer): void {
+    this.#at = line.byteOffset - this.#body.byteOffset;
+    this.number--;
+  }
+
+  skipToAction(): void {
+    let line = this.next();
+    while (line !== undefined && actionName(line) === undefined) line = this.next();
+    if (line !== undefined) this.repeat(line);
+  }
+}
+
+function actionName(line: Buffer): string | undefined {
+  return ACTION_START.exec(line.toString('latin1', 0, ACTION_START_BYTES))?.[1];
+}
+
+function readAction(line: Buffer): Action {
+  const name = actionName(line);
+  if (name === undefined) return NO_ACTION;
+  const refused = (reason: string): Action => ({ name, refusal: refusal(reason) });
+  if (name === 'update' || name === 'delete')
+    return refused(`[${name}] is not supported, because records never change: send the whole document with [index]`);
+  const parsed = line.length > ACTION_BYTES_MAX ? undefined : parsedLine(line);
+  const options = isObject(parsed) && Object.keys(parsed).length === 1 ? parsed[name] : undefined;
+  if (!isObject(options)) return refused(`the action is malformed: write it as {"${name}":{"_index":"logs"}}`);
+  const { _index: index, _id: id, routing, pipeline, ...others } = options;
+  for (const [option, value] of Object.entries(others))
+    if (value !== null && value !== false && !WITHOUT_MEANING.has(option))
+      return refused(`[${name}] does not support [${option}]`);
+  if ([index, id, routing, pipeline].some((value) => isObject(value) || Array.isArray(value)))
+    return refused('[_index], [_id], [routing] and [pipeline] must be texts');
+  return { name, index: textOf(index), id: textOf(id), routing: textOf(routing), pipeline: textOf(pipeline) };
+}
+
+/** Shippers write null or an empty text for what is not set. */
+function textOf(value: unknown): string | undefined {
+  return value === undefined || value === null || value === '' ? undefined : String(value);
+}
+
+function readDocument(lines: Lines): Buffer | SearchError {
+  const before = lines.number;
+  const line = lines.next();
+  const isMissing = line === undefined || (lines.number > before + 1 && actionName(line) !== undefined);
+  if (isMissing && line !== undefined) lines.repeat(line);
+  if (isMissing) return refusal(`line ${before}: the action has no document in the next line`);
+  const problem = documentProblem(line);
+  return problem === undefined
+    ? line
+    : new SearchError(`line ${lines.number}: ${problem}`, 'document_parsing_exception');
+}
+
+function documentProblem(line: Buffer): string | undefined {
+  // This checks the usual document without building its values.
+  if (projectJson(line, Projection.NOTHING) !== undefined) return undefined;
+  const parsed = parsedLine(line);
+  if (parsed instanceof Error) return parsed.message;
+  return isObject(parsed) ? undefined : 'a document must be a JSON object';
+}
+
+function parsedLine(line: Buffer): unknown {
+  if (!isUtf8(line)) return new Error('the document is not UTF-8');
+  try {
+    const text = line.toString();
+    checkJsonLimits(text);
+    return parseJson(text);
+  } catch (error) {
+    return new Error(`the document is no JSON: ${(error as Error).message}`);
+  }
+}
+
+function refusal(reason: string): SearchError {
+  return new SearchError(reason, 'illegal_argument_exception');
+}

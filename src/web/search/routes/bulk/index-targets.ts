@@ -1,0 +1,70 @@
+import type { FastifyReply } from 'fastify';
+import { HttpError } from '../../../../base/index.ts';
+import type { KafkaError } from '../../../../client/index.ts';
+import type { RecordInput } from '../../../../protocol/index.ts';
+import { Delivery, finalRefusal } from '../../../ingest/index.ts';
+import { dailyName, existingNames } from '../../engine/daily-names.ts';
+import { SearchError } from '../../request/search-error.ts';
+import { DOCUMENT_HEADER } from '../../request/source-filter.ts';
+import { invalidIndexName } from '../refused-routes.ts';
+
+/** Index names in one request. Each costs a look-up, and may create a topic. */
+const NAMES_MAX = 1_000;
+
+/** Where the documents for an index name go. */
+export interface Target {
+  readonly delivery: Delivery;
+  readonly headers: RecordInput['headers'];
+}
+
+/** Finds the topics for the index names of one request. */
+export class IndexTargets {
+  readonly #reply: FastifyReply;
+  readonly #byName = new Map<string, Target | Error>();
+  readonly #byTopic = new Map<string, Delivery | KafkaError>();
+
+  constructor(reply: FastifyReply) {
+    this.#reply = reply;
+  }
+
+  get deliveries(): readonly Delivery[] {
+    return [...this.#byTopic.values()].filter((each) => each instanceof Delivery);
+  }
+
+  /** The result of an earlier `open`. */
+  known(name: string): Target | Error | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** Returns the error if no document can be stored under this name. Throws if the whole request has to fail. */
+  async open(name: string): Promise<Target | Error> {
+    if (this.#byName.size >= NAMES_MAX) throw new HttpError(413, `a request may name ${NAMES_MAX} indices`);
+    const target = nameProblem(name) ?? (await this.#find(name));
+    this.#byName.set(name, target);
+    return target;
+  }
+
+  async #find(name: string): Promise<Target | Error> {
+    const { topic, day } = await topicOfIndex(this.#reply, name);
+    const delivery = this.#byTopic.get(topic) ?? (await Delivery.open(this.#reply, topic).catch(finalRefusal));
+    this.#byTopic.set(topic, delivery);
+    if (delivery instanceof Error) return delivery;
+    return { delivery, headers: [{ key: DOCUMENT_HEADER, value: Buffer.from(day) }] };
+  }
+}
+
+async function topicOfIndex({ request }: FastifyReply, name: string): Promise<{ topic: string; day: string }> {
+  const daily = dailyName(name);
+  const existing = await existingNames(request.services.kafka, daily === undefined ? [] : [name]).catch((error) => {
+    throw finalRefusal(error);
+  });
+  return daily === undefined || existing.has(name) ? { topic: name, day: '' } : daily;
+}
+
+export function nameProblem(name: string): SearchError | undefined {
+  if (name === '')
+    return new SearchError('the index is missing: name it in the address or in [_index]', 'illegal_argument_exception');
+  if (name !== '_all' && /^[\w.-]{1,249}$/.test(name)) return undefined;
+  const rule = "a document needs the name of one topic, with up to 249 letters, digits, '.', '_' and '-'";
+  return invalidIndexName(name.slice(0, 300), rule);
+}
