@@ -41,7 +41,9 @@ test('every alert links to a heading of the runbook, which names it', () => {
 });
 
 test('the index lists every page', () => {
-  const listed = linksOf(readPage('docs/README.md')).map((link) => posix.join('docs', link));
+  const listedIn = (folder: string): string[] =>
+    linksOf(readPage(`${folder}/README.md`)).map((link) => posix.join(folder, link));
+  const listed = ['docs', 'docs/internals'].flatMap(listedIn);
   const unlisted = pages.map(({ path }) => path).filter((path) => path !== 'docs/README.md' && !listed.includes(path));
   assert.deepEqual(unlisted, []);
 });

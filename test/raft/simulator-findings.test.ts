@@ -1,4 +1,4 @@
-// Defects that the simulator found in the core (docs/simulator.md), each as the shortest sequence that shows it.
+// Defects that the simulator (docs/internals/simulator.md) found in the core, each as its shortest sequence.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
