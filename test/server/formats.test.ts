@@ -85,8 +85,8 @@ test('a node of a cluster raises the format of its folder when the feature level
     const atStart = await format();
     const { featureLevel } = await server.admin.status().finally(() => server.stop());
     assert.equal(featureLevel, 9);
-    const manual = await readFile(new URL('../../docs/upgrading.md', import.meta.url), 'utf8');
-    assert.ok(manual.includes(`| 0.6.0 | 6 | ${featureLevel} |`), 'the manual calls that level data format 6');
+    const changelog = await readFile(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');
+    assert.ok(changelog.includes(`| 0.6.0 | 6 | ${featureLevel} |`), 'it calls that level data format 6');
     assert.equal(atStart, 'chronik-log 2\n');
     assert.equal(await format(), 'chronik-log 4\n');
   });
