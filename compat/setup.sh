@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg engines search-programs actionlint azurite)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg postgres engines search-programs actionlint azurite)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -28,7 +28,7 @@ as_root() {
 }
 
 debian() {
-  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 iptables nftables util-linux e2fsprogs buildah curl spin gnupg) missing=() package
+  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 iptables nftables util-linux e2fsprogs buildah curl postgresql-client spin gnupg) missing=() package
   for package in "${packages[@]}"; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done
@@ -163,15 +163,37 @@ search_programs() {
   fi
 }
 
+postgres_server() {
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null && return 0
+  as_root apt-get -o DPkg::Lock::Timeout=300 update
+  as_root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends postgresql
+}
+
+# PostgreSQL with psql, and its drivers for Python, Java and Go.
+postgres() {
+  need python3 'install Python 3.11 or newer with its venv module'
+  need mvn 'install Maven'
+  need go 'install Go 1.25 or newer'
+  postgres_server
+  local source=$here/web/postgres target=$cache/postgres jdbc=org.postgresql:postgresql:42.7.15 stamp
+  stamp=$(digest "$source/requirements.txt")-$jdbc-$(python3 --version | tr " " -)
+  if ! fresh postgres "$stamp"; then
+    rm -rf "$target"
+    python3 -m venv "$target/venv"
+    "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$source/requirements.txt"
+    mvn -q -B dependency:copy -Dartifact="$jdbc" -DoutputDirectory="$target/libs"
+    done_with postgres "$stamp"
+  fi
+  javac -nowarn -proc:none -d "$target/classes" -cp "$target/libs/*" "$source/Jdbc.java"
+  (cd "$source/pgx" && go build -buildvcs=false -o "$target/pgx" .)
+}
+
 # Spark, Polars, ClickHouse and Daft, and Debezium with PostgreSQL.
 engines() {
   need python3 'install Python 3.11 or newer with its venv module'
   need mvn 'install Maven'
   local source=$here/web/engines target=$cache/engines stamp
-  if ! compgen -G '/usr/lib/postgresql/*/bin/initdb' > /dev/null; then
-    as_root apt-get -o DPkg::Lock::Timeout=300 update
-    as_root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends postgresql
-  fi
+  postgres_server
   stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$(python3 --version | tr " " -)
   if ! fresh engines "$stamp"; then
     rm -rf "$target"
@@ -301,7 +323,7 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | engines | actionlint | azurite) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | postgres | engines | actionlint | azurite) "$1" ;;
     search-programs) search_programs ;;
     windows | arm64 | musl) platform "$1" ;;
     go) go_clients ;;
@@ -309,7 +331,7 @@ run_step() {
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
     embedded-kafka) embedded_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg engines search-programs actionlint azurite newest-kafka embedded-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg postgres engines search-programs actionlint azurite newest-kafka embedded-kafka)" >&2; return 2 ;;
   esac
 }
 

@@ -2,9 +2,11 @@
 FROM node:24-slim AS build
 WORKDIR /build
 COPY . .
-# The engine for SQL is optional in the package, and a part of the image.
+# The engine for SQL and its catalogue are optional in the package, and a part of the image.
 RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build \
   && npm pkg set "dependencies.@duckdb/node-api=$(node -p "require('@duckdb/node-api/package.json').version")" \
+  && for name in @electric-sql/pglite @electric-sql/pglite-prepopulatedfs; do \
+    npm pkg set "dependencies.$name=$(node -p "require('./package.json').devDependencies['$name']")"; done \
   && npm pkg delete devDependencies peerDependencies peerDependenciesMeta \
   && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 

@@ -151,6 +151,8 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/messages/query.test.ts',
   'test/web/messages/records.test.ts',
   'test/web/messages/uncommitted.test.ts',
+  'test/web/postgres/logins.test.ts',
+  'test/web/postgres/queries.test.ts',
   'test/web/registry/compatibility/avro-data.test.ts',
   'test/web/registry/contexts.test.ts',
   'test/web/registry/contracts.test.ts',

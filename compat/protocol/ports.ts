@@ -1,5 +1,5 @@
 // Starts a server with each kind of configuration in a network of its own, tries every port that it opens without
-// credentials, and compares the outcome with the report of --check. Needs curl, and the right to create namespaces.
+// credentials, and compares the outcome with the report of --check. Needs curl, psql, and the right to create namespaces.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,6 +36,7 @@ const member = (host: string): Settings => ({
   bootstrap: 'true',
 });
 const ADVERTISED = { 'advertised.addr': OUTSIDE };
+const POSTGRES = { 'postgres.port': '5432' };
 const SASL = { ...ADVERTISED, listeners: 'SASL_PLAINTEXT://:9092' };
 const STORES = { 'ssl.keystore.location': join(keys, 'server.pem'), 'ssl.truststore.location': authority };
 const ACLS = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' };
@@ -43,9 +44,10 @@ const ACLS = { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.St
 /** Each has the ports that serve a stranger from the network, or the reason why it does not start. */
 const CONFIGURATIONS: readonly (readonly [name: string, Settings, expected: readonly number[] | RegExp])[] = [
   ['no settings', {}, []],
+  ['only PostgreSQL’s port', POSTGRES, []],
   ['two cores', { cores: '2' }, []],
   ['a cluster on one machine', member('localhost'), []],
-  ['bind', { 'bind.addr': '*' }, [9092, 10092, 11092]],
+  ['bind', { 'bind.addr': '*', ...POSTGRES }, [5432, 9092, 10092, 11092]],
   ['an advertised address', ADVERTISED, [9092, 10092, 11092]],
   ['the image', { container: 'true' }, [9092, 10092, 11092]],
   ['a cluster in a network', member(OUTSIDE), [9092, 9093, 10092, 11092]],
@@ -59,20 +61,33 @@ const CONFIGURATIONS: readonly (readonly [name: string, Settings, expected: read
     },
     [],
   ],
-  ['--secure', { ...ADVERTISED, secure: keys, 'schema.registry.port': '8081' }, []],
+  ['--secure', { ...ADVERTISED, secure: keys, 'schema.registry.port': '8081', ...POSTGRES }, []],
   ['a cluster with --secure and two cores', { ...member(OUTSIDE), secure: keys, cores: '2' }, []],
-  ['SASL with two cores', { ...SASL, cores: '2' }, []],
+  ['SASL with two cores', { ...SASL, ...POSTGRES, cores: '2' }, []],
+  ['PostgreSQL’s port without passwords', { ...ACLS, ...POSTGRES }, /postgres.port needs a listener/],
   ['SASL with open metrics', { ...SASL, 'listener.security.protocol.map': 'METRICS:PLAINTEXT' }, [10092]],
   ['SASL in a cluster', { ...SASL, ...member(OUTSIDE) }, /Raft port .* raft.ssl.optional=true/],
   ['SASL in a private network', { ...SASL, ...member(OUTSIDE), 'raft.ssl.optional': 'true' }, [9093]],
   [
     'SASL beside a local administrator',
-    { ...STORES, ...ACLS, listeners: 'PLAINTEXT://127.0.0.1:9092,SASL_SSL://:9093', 'super.users': 'User:ANONYMOUS' },
+    {
+      ...STORES,
+      ...ACLS,
+      ...POSTGRES,
+      listeners: 'PLAINTEXT://127.0.0.1:9092,SASL_SSL://:9093',
+      'super.users': 'User:ANONYMOUS',
+    },
     [],
   ],
   [
     'certificates beside a local listener',
-    { ...ADVERTISED, ...STORES, listeners: 'SSL://:9092,PLAINTEXT://127.0.0.1:9094', 'ssl.client.auth': 'required' },
+    {
+      ...ADVERTISED,
+      ...STORES,
+      ...POSTGRES,
+      listeners: 'SSL://:9092,PLAINTEXT://127.0.0.1:9094',
+      'ssl.client.auth': 'required',
+    },
     [],
   ],
   [
@@ -162,6 +177,10 @@ async function serves({ name }: PortReview, address: string): Promise<boolean> {
     if (/^(Metrics|Console)/.test(name)) {
       const url = `http${isEncrypted ? 's' : ''}://${address}${name === 'Metrics' ? '/metrics' : '/_api/topics'}`;
       return succeeds('curl', '--noproxy', '*', '--fail', '--max-time', '30', '--cacert', authority, url);
+    }
+    if (name.startsWith('PostgreSQL')) {
+      const url = `postgresql://stranger@${address}/any?sslmode=${isEncrypted ? 'require' : 'disable'}`;
+      return succeeds('psql', '--no-psqlrc', '--no-password', '--command', 'show timezone', url);
     }
     if (!name.startsWith('Kafka'))
       return !isEncrypted && succeeds(COMMAND, 'cluster', 'status', '--json', '--node', address);

@@ -43,6 +43,7 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
   ['web/duckdb', 'the tests of SQL and Iceberg pass with DuckDB 1.5', '[TEST_FILE...]'],
   ['web/iceberg', 'PyIceberg and Java read the same rows as a consumer, after kills'],
   ['web/engines', "Spark, Polars, ClickHouse and Daft read tables, and Debezium's view equals PostgreSQL"],
+  ['web/postgres', 'psql and the drivers of PostgreSQL get the same answers as from a real PostgreSQL'],
   ['web/search-programs', 'elasticdump, ElastAlert and eland read a topic with their defaults'],
   ['web/memory-limit', 'queries, searches and tables stay within a cgroup; needs root', 'MEBIBYTES [SERVER_FLAG...]'],
   ['web/record-opensearch', 'records the answers of OpenSearch for test/web/search/', '[SEED]'],

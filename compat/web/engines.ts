@@ -5,11 +5,12 @@
 import { join } from 'node:path';
 import { Cluster } from '../../test/support/system/cluster.ts';
 import { expect } from '../../test/support/system/expect.ts';
+import { startPostgres } from '../../test/support/system/postgres.ts';
 import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { runProgram } from '../../test/support/system/tools.ts';
 import { topicWith } from '../storage/tiered/topics.ts';
 import { KEEP, readFlags } from '../support/flags.ts';
-import { converters, startDebezium, startPostgres, TOOLS } from './engines/debezium.ts';
+import { converters, startDebezium, TOOLS } from './engines/debezium.ts';
 
 const { values } = readFlags({
   '--only PART': 'awkward (rows in four engines) or debezium',

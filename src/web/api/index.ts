@@ -27,7 +27,7 @@ export type {
   WebLogin,
   WebProtocol,
 } from './parent-messages.ts';
-export type { PortLogins, PortUser } from './port-logins.ts';
+export type { PortLogins, PortUser, Proof } from './port-logins.ts';
 export { refusal } from './refusal.ts';
 export { requestUtf8 } from './request-text.ts';
 export { hasIndexes, indexFolder, type SearchablePartition } from './searchable.ts';

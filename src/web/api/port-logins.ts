@@ -20,13 +20,13 @@ export interface PortLogins {
   /** See the question of that name. */
   scramCredential(user: string): Promise<{ readonly credential: ScramCredential; readonly isUsable: boolean }>;
   /**
-   * Checks a password, or with `verify` a proof of it. Resolves with undefined if it is wrong. Rejects with status 429
-   * after too many guesses, and with 503.
+   * Takes a password, or a proof of it that the caller has checked. Resolves with undefined if it is wrong. Rejects with
+   * status 429 after too many guesses, and with 503.
    */
-  logIn(
-    address: string | undefined,
-    user: string,
-    password: string,
-    verify?: () => Promise<boolean>,
-  ): Promise<PortUser | undefined>;
+  logIn(address: string | undefined, user: string, given: string | Proof): Promise<PortUser | undefined>;
+}
+
+export interface Proof {
+  readonly proof: string;
+  readonly isRight: boolean;
 }

@@ -23,18 +23,15 @@ export async function logIn(peer: Peer, logins: PortLogins, user: string): Promi
     const challenge = exchange.next(first.sized() ?? Buffer.alloc(0)).reply;
     const last = await ask(peer, int32(Ask.SaslContinue), challenge);
     const proof = last.bytes(last.left);
-    return logins.logIn(address, user, proof.toString(), async () => {
-      try {
-        const { reply } = exchange.next(proof);
-        // The password may have changed while the client was thinking.
-        if (!(await logins.scramCredential(user)).credential.storedKey.equals(credential.storedKey)) return false;
-        peer.write(message('R', int32(Ask.SaslFinal), reply));
-        return true;
-      } catch (error) {
-        if (error instanceof SaslError) return false;
-        throw error;
-      }
+    const reply = replyTo(exchange, proof);
+    // The password may have changed while the client was thinking.
+    const isCurrent = (await logins.scramCredential(user)).credential.storedKey.equals(credential.storedKey);
+    const proven = await logins.logIn(address, user, {
+      proof: proof.toString(),
+      isRight: reply !== undefined && isCurrent,
     });
+    if (proven !== undefined) peer.write(message('R', int32(Ask.SaslFinal), reply!));
+    return proven;
   };
   const found = await attempt().catch((error: Error) => {
     if (error instanceof SaslError) throw protocolError(error.message);
@@ -51,4 +48,14 @@ async function ask(peer: Peer, ...fields: readonly (string | Uint8Array)[]): Pro
   const { type, body } = await peer.read(true, STARTUP_BYTES_MAX);
   if (type !== 'p') throw protocolError('the server has asked for a password');
   return new Fields(body);
+}
+
+/** Undefined if the proof is wrong. */
+function replyTo(exchange: ScramExchange, proof: Buffer): Buffer | undefined {
+  try {
+    return exchange.next(proof).reply;
+  } catch (error) {
+    if (error instanceof SaslError) return undefined;
+    throw error;
+  }
 }

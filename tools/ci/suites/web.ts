@@ -23,6 +23,14 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
     commands: ['node compat/run.ts web/duckdb'],
   },
   {
+    name: 'postgres',
+    shows: "PostgreSQL's clients, compared with a real PostgreSQL",
+    when: [...src('web/postgres', 'web/sql'), 'src/web/host/login/', 'compat/web/postgres'],
+    reads: ['test/web/postgres/'],
+    needs: ['postgres'],
+    commands: ['node compat/run.ts web/postgres'],
+  },
+  {
     name: 'iceberg',
     shows: 'tables, read by PyIceberg and Java',
     when: [...src('web/iceberg', 'web/duckdb'), 'src/server/node/iceberg-', 'compat/web/iceberg'],

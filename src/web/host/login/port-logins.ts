@@ -1,7 +1,7 @@
 import type { Server } from 'node:tls';
 import { HttpError } from '../../../base/index.ts';
 import { readCredential } from '../../../security/index.ts';
-import type { PortLogins, PortUser, WebHost, WebLogin } from '../../api/index.ts';
+import type { PortLogins, PortUser, Proof, WebHost, WebLogin } from '../../api/index.ts';
 import type { LoginParts } from './authentication.ts';
 import { httpsOptions, renewCertificate } from './certificate.ts';
 import type { Session } from './session.ts';
@@ -42,14 +42,13 @@ export class ConnectionLogins implements PortLogins {
     return { credential: readCredential(credential), isUsable };
   }
 
-  async logIn(
-    address: string | undefined,
-    user: string,
-    password: string,
-    verify = (): Promise<boolean> => this.#parts.sessions.isAccepted({ user, password }),
-  ): Promise<PortUser | undefined> {
-    const { failures, audit } = this.#parts;
-    const isRight = await failures.attempt(address, { user, password }, async () => (await verify()) || undefined);
+  async logIn(address: string | undefined, user: string, given: string | Proof): Promise<PortUser | undefined> {
+    const { failures, audit, sessions } = this.#parts;
+    // Right proofs all differ, but those of a pool that connects at once are one guess.
+    const password = typeof given === 'string' ? given : given.isRight ? '' : given.proof;
+    const check = async (): Promise<true | undefined> =>
+      (typeof given === 'string' ? await sessions.isAccepted({ user, password }) : given.isRight) || undefined;
+    const isRight = await failures.attempt(address, { user, password }, check);
     if (isRight === undefined) return void audit.failedPostgresLogin(address, user);
     const known = this.#shared.get(user);
     const shared = await known?.catch(() => undefined);

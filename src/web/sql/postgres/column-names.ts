@@ -9,6 +9,8 @@ export function withPostgresNames(columns: readonly SqlColumn[], { statement }: 
   return columns.map((column, at) => {
     const { alias, function_name: name } = selected[at]!;
     const isCall = alias === '' && /^"?\w+"?\(/.test(column.name) && typeof name === 'string';
+    // The name would show how a parameter is bound.
+    if (alias === '' && !isCall && /\$p\d/.test(column.name)) return { ...column, name: '?column?' };
     return isCall ? { ...column, name: name === 'count_star' ? 'count' : name } : column;
   });
 }

@@ -42,11 +42,11 @@ export function bind(sql: string, tokens: readonly Token[], request: PostgresReq
     if (type === undefined && !isUntyped(oid))
       throw stateError('0A000', `parameter $${number} has the unsupported type ${oid}`, 'send it as text');
     const value = readValue(request, number, type);
-    parameters[number] = value === null || typeof value === 'string' ? value : JSON.stringify(value);
-    const own = sql.slice(start, end);
-    const cast = type === undefined ? own : castOf(own, type, value);
+    parameters[`p${number}`] = value === null || typeof value === 'string' ? value : JSON.stringify(value);
+    // The engine takes numbered parameters only without gaps.
+    const cast = type === undefined ? `$p${number}` : castOf(`$p${number}`, type, value);
     text += sql.slice(copied, start);
-    if (cast !== own) insertions.push({ position: text.length, added: cast.length - own.length });
+    insertions.push({ position: text.length, added: cast.length - (end - start) });
     text += cast;
     copied = end;
   }

@@ -43,9 +43,12 @@ export class PostgresQueries {
   async #parameterTypes(query: Query, tokens: readonly Token[], signal: AbortSignal): Promise<readonly number[]> {
     const { types, isDescription } = query.postgres;
     const lists = new Set<number>();
+    const operands = new Set<number>();
     let { sql } = query;
     for (const [at, { kind, text }] of tokens.entries()) {
-      if (kind !== 'parameter' || !isUntyped(types[Number(text) - 1]!) || !isListAt(tokens, at)) continue;
+      if (kind !== 'parameter' || !isUntyped(types[Number(text) - 1]!)) continue;
+      if ([tokens[at - 1], tokens[at + 1]].some(isArithmetic)) operands.add(Number(text) - 1);
+      if (!isListAt(tokens, at)) continue;
       lists.add(Number(text) - 1);
       // The engine infers no type for `x = any($1)`, but that of the items for `x = ($1)`.
       const { start, end } = tokens[at - 2]!;
@@ -54,10 +57,11 @@ export class PostgresQueries {
     const mayHaveList = lists.size > 0 || query.postgres.values.some((value) => value?.[0] === '{'.charCodeAt(0));
     if (!types.some(isUntyped) || !(isDescription || mayHaveList)) return types;
     const found = await this.#bound({ ...query, sql }, tokens, types, signal, (run) => run.describe('parameters'));
-    const names = new Map(found.map(({ name, type }) => [Number(name) - 1, type]));
+    const names = new Map(found.map(({ name, type }) => [Number(name.slice(1)) - 1, type]));
     return types.map((oid, index) => {
       if (!isUntyped(oid)) return oid;
-      const { scalar, isArray } = typeFor(names.get(index) ?? 'VARCHAR');
+      // The engine infers no type for the arguments of operators and functions that have several forms.
+      const { scalar, isArray } = typeFor(names.get(index) ?? (operands.has(index) ? 'DECIMAL' : 'VARCHAR'));
       const type = postgresType(scalar, isArray || lists.has(index));
       return isDescription || type.isArray ? type.oid : oid;
     });
@@ -78,4 +82,8 @@ export class PostgresQueries {
       throw new SqlError({ ...error.failure, position: positionBefore(insertions, error.failure.position) });
     }
   }
+}
+
+function isArithmetic(token: Token | undefined): boolean {
+  return token?.kind === 'sign' && '+-*/%'.includes(token.text);
 }

@@ -1,0 +1,275 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type pg from 'pg';
+import { deleteTopics } from '../../../src/client/index.ts';
+import { int32, message } from '../../../src/web/sql/index.ts';
+import { eventually } from '../../support/patience.ts';
+import { rowsOf, TestPort } from './support/port.ts';
+import { bind, describe, execute, first, parse, STARTUP, SYNC, Wire } from './support/wire.ts';
+
+const ENDLESS = 'select count(*) from range(1000000000000) where range % 7 = 8';
+/** The value in the middle is in no sample. */
+const withFraction = (count: number) =>
+  Array.from({ length: count }, (_, id) => ({ id, amount: id === count / 2 ? 0.5 : id }));
+
+let port: TestPort;
+let client: pg.Client;
+before(async () => {
+  port = await TestPort.start('PLAINTEXT', { 'sql.queries.max': 1, 'sql.spill.bytes': 2 * 1024 * 1024 });
+  await port.send('orders', [
+    {
+      id: 1,
+      total: 44.5,
+      at: '2026-03-29T01:30:00.25Z',
+      tags: ['a b', null],
+      customer: { city: 'Oslo' },
+      items: [{ n: 1 }],
+    },
+    { id: 2, total: 3, customer: { name: 'Ada' } },
+  ]);
+  client = await port.connect();
+});
+after(() => port[Symbol.asyncDispose]());
+
+test('a topic is a table with PostgreSQL’s types, also in the schema public', async () => {
+  assert.deepEqual((await client.query('select count(*), sum(total) from public.orders')).rows, [
+    { count: '2', sum: 47.5 },
+  ]);
+  assert.deepEqual(await rowsOf(client, 'select id, total, "at", tags, customer, items from orders order by id'), [
+    ['1', 44.5, new Date('2026-03-29T01:30:00.25Z'), ['a b', null], { city: 'Oslo' }, [{ n: 1 }]],
+    ['2', 3, null, null, { name: 'Ada' }, null],
+  ]);
+});
+
+test('strings and numbers are the same whether they are read from the engine’s memory or as objects', async () => {
+  const columns = [
+    "nullif(repeat('ü', range::int % 40) || md5(range::varchar), md5('40'))",
+    'range * range * range * -7919',
+    '(range - 2500) / 40',
+    'make_timestamptz((range - 900) * 7919000123456)',
+  ];
+  const text = `select ${columns.map((each) => `${each}, [${each}]`).join(', ')} from range(5000) order by hash(range)`;
+  const { rows } = await client.query({ text, rowMode: 'array', types: { getTypeParser: () => String } as never });
+  assert.equal(rows.length, 5_000);
+  for (const row of rows)
+    for (let at = 0; at < row.length; at += 2) assert.equal(row[at] ?? 'NULL', row[at + 1].replace(/^\{"?|"?\}$/g, ''));
+});
+
+test('parameters are values, and get their types from the query', async () => {
+  assert.deepEqual(
+    await rowsOf(client, 'select id from orders where id = any($1) and total > $2 and "at" < $3', [
+      [1, 7],
+      4,
+      new Date(),
+    ]),
+    [['1']],
+  );
+  assert.deepEqual(await rowsOf(client, 'select $2 as text', [1, "'; select 1"]), [["'; select 1"]]);
+  using wire = await Wire.open(port.port);
+  const { bodies } = await wire.ask(
+    parse('select id from orders where total > $1 and id = any($2)'),
+    describe('S'),
+    SYNC,
+  );
+  assert.deepEqual([bodies[1]!.readInt32BE(2), bodies[1]!.readInt32BE(6)], [701, 1016]);
+  const binary = await wire.ask(parse('select $1 + 1', '', [23]), bind('', '', [int32(41)], 1), execute(), SYNC);
+  assert.equal(binary.bodies[2]!.readInt32BE(6), 42);
+});
+
+test('errors have a SQLSTATE and a position, and warnings are notices', async () => {
+  await assert.rejects(client.query("select '😀'; select idd from orders"), {
+    code: '42703',
+    position: '20',
+    hint: 'did you mean id?',
+  });
+  for (const [sql, code] of [
+    ['select * from nothing', '42P01'],
+    ['select from where', '42601'],
+    ["select 'x'::int", '22P02'],
+    ['select nothing(1)', '42883'],
+    ['delete from orders', '25006'],
+    ['with a as (select 1) insert into orders from a', '25006'],
+    ["select * from read_text('/etc/hostname')", '42000'],
+    ['begin isolation level serializable', '0A000'],
+    ['set work_mem = 1', '42704'],
+    ["set client_encoding = 'latin1'", '22023'],
+    ["set time zone 'Mars/Olympus'", '22023'],
+  ])
+    await assert.rejects(client.query(sql!), { code }, sql);
+  await port.send('mixed', [{ a: 1 }, { a: 'x' }]);
+  const notices: unknown[] = [];
+  client.once('notice', ({ severity, message }) => notices.push(severity, /several types/.test(message!)));
+  await client.query("select a from mixed where a > ''");
+  assert.deepEqual(notices, ['WARNING', true]);
+});
+
+test('settings apply, and follow their transaction', async () => {
+  const own = await port.connect({
+    options: '-c TimeZone=Europe/Berlin',
+    types: { getTypeParser: () => String } as never,
+  });
+  const shown = async () => (await rowsOf(own, 'select "at", "at" - interval \'1 hour\' from orders where id = 1'))[0];
+  assert.deepEqual(await shown(), ['2026-03-29 03:30:00.25+02', '2026-03-29 01:30:00.25+01']);
+  await own.query("begin; set time zone 'Asia/Kolkata'; savepoint a; set local timezone = -3");
+  assert.equal((await shown())![0], '2026-03-28 22:30:00.25-03');
+  await assert.rejects(own.query('select nothing'));
+  await assert.rejects(own.query('select 1'), { code: '25P02' });
+  await own.query('rollback to a');
+  assert.deepEqual(await rowsOf(own, 'show timezone'), [['Asia/Kolkata']]);
+  await own.query('rollback');
+  assert.deepEqual(await rowsOf(own, 'show time zone'), [['Europe/Berlin']]);
+  await own.query('set statement_timeout = 200');
+  await assert.rejects(own.query(ENDLESS), { code: '57014', message: /timeout of 200ms/ });
+});
+
+test('a cancel request with the right key stops the query, and the connection goes on', async () => {
+  using wire = await Wire.open(port.port);
+  const cancel = (key: Buffer) => new Wire(port.port).ask(first(80_877_102, key));
+  let answer: { state?: string | undefined } | undefined;
+  const asked = wire.query(ENDLESS).then((found) => {
+    answer = found;
+  });
+  for (let round = 0; round < 5; round++) await cancel(Buffer.alloc(8));
+  assert.equal(answer, undefined);
+  await eventually(async () => (await cancel(wire.cancelKey)) && answer, 'the query ends');
+  await asked;
+  assert.equal(answer!.state, '57014');
+  assert.equal((await wire.query('select 1')).types, 'TDCZ');
+});
+
+test('queries wait for the engine in one queue with those over HTTP, until their timeout or until their client leaves', async () => {
+  const blocker = await Wire.open(port.port);
+  void blocker.query(ENDLESS);
+  const http = async (timeout_secs: number) => {
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ query: 'select 1', timeout_secs }),
+    };
+    return (await fetch(`http://127.0.0.1:${port.server.webPort}/_sql`, request)).status;
+  };
+  await eventually(async () => (await http(0.3)) === 504, 'the engine is busy');
+  await assert.rejects((await port.connect({ statement_timeout: 100 })).query('select 1'), { code: '57014' });
+  const waiting = [
+    ...Array.from({ length: 80 }, () => http(120)),
+    rowsOf(client, 'select 200').then((rows) => rows[0]![0]),
+  ];
+  assert.equal(await http(0.3), 504);
+  blocker[Symbol.dispose]();
+  assert.deepEqual(new Set(await Promise.all(waiting)), new Set([200]));
+});
+
+test('portals and cursors return their rows in parts, and leave the engine to other queries', async () => {
+  using wire = await Wire.open(port.port);
+  await wire.query('begin');
+  const begun = await wire.ask(parse('from range(5000)'), bind('p'), execute('p', 3), SYNC);
+  assert.equal(begun.types, '12DDDsZ');
+  assert.equal(
+    (await wire.query('declare c cursor for from range(4); fetch 3 c; fetch all c; close c')).types,
+    'CTDDDCTDCCZ',
+  );
+  const rest = await wire.ask(execute('p'), SYNC);
+  assert.deepEqual([rest.bodies[0]!.toString('latin1', 6), rest.bodies.at(-2)!.toString()], ['3', 'SELECT 4997\0']);
+  await wire.query('commit');
+  assert.equal((await wire.ask(execute('p'), parse('select 1'), SYNC)).types, 'EZ');
+});
+
+test('an endless result is streamed, and gives up its engine when the client stops fetching', async () => {
+  using wire = await Wire.open(port.port);
+  await wire.query('begin');
+  await wire.ask(parse('from range(1000000000000)'), bind('p'), describe('P', 'p'), SYNC);
+  assert.equal((await wire.ask(execute('p', 200_000), SYNC)).bodies.at(-3)!.toString('latin1', 6), '199999');
+  await wire.query("set statement_timeout = '1s'");
+  await wire.ask(execute('p', 1), SYNC);
+  assert.deepEqual(await rowsOf(client, 'select 1'), [[1]]);
+  assert.equal((await wire.ask(execute('p', 1), SYNC)).state, '57014');
+});
+
+test('a type widens unseen while it is not announced, and fails the query after that', async () => {
+  await port.send('small', withFraction(20_000));
+  const { fields, rows } = await client.query('select amount from small');
+  assert.deepEqual([fields[0]!.dataTypeID, rows.length, rows[10_000]], [701, 20_000, { amount: 0.5 }]);
+
+  await port.send('described', withFraction(3_000));
+  using wire = await Wire.open(port.port);
+  await wire.ask(parse('select amount from described', 's'), describe('S', 's'), SYNC);
+  const { types, state } = await wire.ask(bind('', 's'), execute(), SYNC);
+  assert.deepEqual([types, state], ['2EZ', '0A000']);
+
+  await port.send('large', withFraction(20_000));
+  const large = "select amount, repeat('x', 1000) from large";
+  await assert.rejects(client.query(large), { code: '0A000', message: /column amount has changed/ });
+  assert.equal((await client.query(large)).rowCount, 20_000);
+});
+
+test('a malformed or oversized message closes only its connection', async () => {
+  for (const bytes of [
+    Buffer.from('517fffffff', 'hex'),
+    message('Q', Buffer.from('x')),
+    message('?'),
+    message('B', '', '', int32(-1)),
+  ]) {
+    using wire = await Wire.open(port.port);
+    const { types, state } = await wire.ask(bytes);
+    assert.deepEqual([types, state], ['E', '08P01']);
+  }
+  for (const bytes of [Buffer.from('GET / HTTP/1.1\r\n\r\n'), first(2 << 16), first(3 << 16, '')])
+    assert.equal((await new Wire(port.port).ask(bytes)).types, 'E');
+  using newer = new Wire(port.port);
+  assert.match((await newer.ask(first((3 << 16) + 2, STARTUP.subarray(8)))).types, /^vRKS+Z$/);
+  assert.deepEqual(await rowsOf(client, 'select 1'), [[1]]);
+});
+
+test('the catalogue has the topics with their columns, and follows them', async () => {
+  const columnsOf = (table: string) =>
+    rowsOf(
+      client,
+      "select column_name, udt_name from information_schema.columns where table_name = $1 and column_name !~ '^_' order by ordinal_position",
+      [table],
+    );
+  const orders = [
+    ['id', 'int8'],
+    ['total', 'float8'],
+    ['at', 'timestamptz'],
+    ['tags', '_text'],
+    ['customer', 'json'],
+    ['items', 'json'],
+  ];
+  assert.deepEqual([await columnsOf('orders'), await columnsOf('orders__current')], [orders, orders]);
+  const { fields } = await client.query('select * from orders');
+  const listed = await rowsOf(
+    client,
+    "select atttypid from pg_attribute where attrelid = 'orders'::regclass order by attnum",
+  );
+  assert.deepEqual(
+    listed.flat(),
+    fields.map(({ dataTypeID }) => dataTypeID),
+  );
+
+  await port.send('pg_Map.v1', [{ xmin: 1.5 }]);
+  assert.deepEqual(await columnsOf('pg_Map.v1'), [['xmin', 'float8']]);
+  assert.deepEqual(await rowsOf(client, 'select xmin from "pg_Map.v1"'), [[1.5]]);
+  await deleteTopics(port.kafka, ['pg_Map.v1']);
+  assert.deepEqual(await columnsOf('pg_Map.v1'), []);
+  await port.send('pg_Map.v1', [{ b: true }]);
+  assert.deepEqual(await columnsOf('pg_Map.v1'), [['b', 'bool']]);
+});
+
+test('the catalogue knows the session, and never passes a topic off as empty', async () => {
+  assert.deepEqual(await rowsOf(client, 'select current_user, session_user, current_database(), current_schema()'), [
+    ['ada', 'ada', 'any', 'public'],
+  ]);
+  const [[version]] = (await rowsOf(client, 'show server_version')) as [[string]];
+  const [[number]] = (await rowsOf(client, 'show server_version_num')) as [[string]];
+  assert.equal(version.split(' ')[0], `${Math.floor(Number(number) / 10_000)}.${Number(number) % 100}`);
+  for (const [sql, code] of [
+    ['select count(*) from pg_class, orders', '0A000'],
+    ['select count(*) from pg_class, orders__current', '0A000'],
+    ["select set_config('timezone', 'Asia/Tokyo', false)", '0A000'],
+    ["select pg_read_file('/etc/hostname')", '42501'],
+    ['with gone as (delete from pg_class returning 1) from gone', '42601'],
+    ['with gone as (delete from pg_class returning 1) select * from gone', '25006'],
+  ])
+    await assert.rejects(client.query(sql!), { code }, sql);
+  assert.deepEqual(await rowsOf(client, 'select pg_id as version from (select 1 as pg_id), orders limit 1'), [[1]]);
+});
