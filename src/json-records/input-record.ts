@@ -40,7 +40,9 @@ export async function readInputRecord(
     if (name.endsWith('Truncated') && json[name] === true)
       throw fail('the value was cut when it was read: read the whole record first');
     if (!FIELDS.has(name) && !IGNORED.has(name) && !name.endsWith('Truncated'))
-      throw fail(`a record has no field ${JSON.stringify(name)}; there are ${[...FIELDS].join(', ')}`);
+      throw fail(
+        `a record has no field ${JSON.stringify(name)}; there are ${[...FIELDS].join(', ')}. If this is only a value, put it into value, or import it with the format values`,
+      );
   }
   if (!SIDES.some((side) => side in json || `${side}Base64` in json) && json['headers'] === undefined)
     throw fail('a record needs a key or a value; a value of null is a tombstone');

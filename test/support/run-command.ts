@@ -17,7 +17,7 @@ export interface Surroundings {
   readonly answer?: string;
   readonly interrupted?: AbortSignal;
   /** Standard input of `produce`. */
-  readonly input?: string;
+  readonly input?: string | Buffer;
   readonly onOutput?: (text: string) => void;
 }
 

@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { type KafkaClient, noPartition, sendBatch } from '../../client/index.ts';
+import type { CsvOptions } from '../../json-records/index.ts';
 import { Compression as Codec } from '../../protocol/index.ts';
 import { acksOption, type Compression, compressionOption, nameValue, wholeNumber } from '../arguments.ts';
 import { registryOption } from '../connection/registry.ts';
@@ -8,6 +9,7 @@ import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, explain, UsageError } from '../failure.ts';
 import { note, printJson } from '../output/output.ts';
 import { Progress } from '../output/progress.ts';
+import { readCsvInput } from '../records/csv-input.ts';
 import { findDestination } from '../records/destination.ts';
 import { delimiter, separator } from '../records/escapes.ts';
 import { checkedRecords, openInput, type ProduceInput } from '../records/produce-input.ts';
@@ -22,7 +24,8 @@ const CODECS = { none: Codec.None, gzip: Codec.Gzip, snappy: Codec.Snappy, lz4: 
 /** Retries after which the reason is shown; an election needs fewer. */
 const SILENT_RETRIES = 4;
 
-interface ProduceOptions extends CodingOptions {
+interface ProduceOptions extends CodingOptions, CsvOptions {
+  readonly csv?: boolean;
   readonly file?: string;
   readonly format: InputFormat;
   readonly json?: boolean;
@@ -30,7 +33,6 @@ interface ProduceOptions extends CodingOptions {
   readonly delimiter: string;
   readonly null?: string;
   readonly keySeparator?: string;
-  readonly key?: string;
   readonly header?: readonly (readonly [string, string])[];
   readonly partition?: number;
   readonly timestamp?: number;
@@ -48,12 +50,13 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
     .addOption(
       new Option(
         '--format <format>',
-        'value: a line is a value; json, binary: as consume writes them; file: all is one value',
+        'value: a line is a value; json, binary: as consume writes them; file: all is one value; csv: a row is a JSON object; array: an item of a JSON array is a value',
       )
         .choices(INPUT_FORMATS)
         .default('value'),
     )
     .option('--json', 'the same as --format json')
+    .addOption(new Option('--csv', 'the same as --format csv').conflicts(['json', 'format']))
     .option(
       '-e, --encoding <name>',
       'of text: utf-8, utf-16le, windows-1252, …; of keys and values: hex, base64; binary: take bytes as they are',
@@ -66,7 +69,16 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
       separator,
     )
     .option('--null <text>', 'a key or value that is this text is null')
-    .option('-k, --key <key>', 'the key of every record that has none')
+    .option('-k, --key <key>', 'the key of every record that has none; with CSV, the column that has the keys')
+    .option('--separator <character>', String.raw`of CSV: between cells; \t is a tab (default: detected)`, separator)
+    .addOption(
+      new Option('--decimal <mark>', 'of CSV: before fractions; turns 1.234,5 or 1,234.5 into numbers').choices([
+        ',',
+        '.',
+      ]),
+    )
+    .option('--heading <line>', 'of CSV: the line that names the columns (default: detected)', wholeNumber(1))
+    .option('--text <column...>', 'of CSV: columns that are text although they have only numbers')
     .option('-H, --header <name=value>', 'a header of every record that has none; may be repeated', nameValue)
     .option('-p, --partition <partition>', 'send to this partition', wholeNumber(0))
     .option('--timestamp <ms>', 'milliseconds since 1970', wholeNumber(0))
@@ -87,10 +99,11 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
       'after',
       String.raw`
 Whatever consume writes with --format json or binary, produce reads back without a difference. Lines cannot hold every record: choose
---encoding base64 on both sides for values with line ends. The input is checked before its first record is sent: all of a file, a pipe
-until it pauses.
+--encoding base64 on both sides for values with line ends. The input is checked before its first record is sent: all of a file or of CSV,
+another pipe until it pauses.
 
 Examples:
+  chronik produce customers --csv --key id < customers.csv
   chronik produce orders -K '\t' < orders.tsv
   chronik produce names --encoding windows-1252 < names.txt
   chronik consume orders --format json | chronik produce copy --format json
@@ -105,7 +118,13 @@ async function produce(topic: string, options: ProduceOptions, standardInput: Re
   if (options.idempotent === true && options.acks !== -1) throw new UsageError('--idempotent needs --acks all');
   const input = openInput(options.file, standardInput);
   if (input.kind === 'terminal') note('Type records, one a line; Ctrl-D ends the input.');
-  const sent = await withKafka(options, (client) => produceAll(client, topic, options, input, inputOptions));
+  const csv = inputOptions.format === 'csv' ? await readCsvInput(input.open(), options.encoding, options) : undefined;
+  for (const warning of csv?.warnings ?? []) note(warning);
+  // CSV is in memory now, so it can be read again as a file can.
+  const source: ProduceInput = csv === undefined ? input : { kind: 'file', open: async function* () {} };
+  const sent = await withKafka(options, (client) =>
+    produceAll(client, topic, options, source, { ...inputOptions, csv }),
+  );
   if (options.output === 'json') printJson({ topic, sent });
   else note(`sent ${sent} record${sent === 1 ? '' : 's'} to ${topic}`);
 }
@@ -129,7 +148,7 @@ async function encodingOptions(
 }
 
 function readingOptions(options: ProduceOptions): InputOptions {
-  const format = options.json === true ? 'json' : options.format;
+  const format = options.json === true ? 'json' : options.csv === true ? 'csv' : options.format;
   const { encoding, keySeparator } = options;
   if (encoding !== 'hex' && encoding !== 'base64') checkEncoding(encoding);
   if (format !== 'value' && keySeparator !== undefined)
@@ -137,13 +156,19 @@ function readingOptions(options: ProduceOptions): InputOptions {
   if (format === 'json' && ['hex', 'base64', 'binary'].includes(encoding)) {
     throw new UsageError(`--encoding ${encoding} does not go with --format json, which has keyBase64 and valueBase64`);
   }
+  if ((format === 'csv' || format === 'array') && ['hex', 'base64', 'binary'].includes(encoding))
+    throw new UsageError(`--encoding ${encoding} does not go with --format ${format}`);
+  const csvOption = (['separator', 'decimal', 'heading', 'text'] as const).find((name) => options[name] !== undefined);
+  if (format !== 'csv' && csvOption !== undefined) throw new UsageError(`--${csvOption} needs --csv`);
+  if (format === 'csv' && (options.delimiter !== '\n' || options.null !== undefined))
+    throw new UsageError('--delimiter and --null do not go with --csv; --separator says what is between cells');
   return {
     format,
     encoding,
     keySeparator,
     delimiter: options.delimiter,
     null: options.null,
-    key: options.key === undefined ? undefined : Buffer.from(options.key),
+    key: options.key === undefined || format === 'csv' ? undefined : Buffer.from(options.key),
     headers: options.header?.map(([name, value]) => [name, Buffer.from(value)] as const),
     timestamp: options.timestamp === undefined ? undefined : BigInt(options.timestamp),
     partition: options.partition,

@@ -113,12 +113,12 @@ export class RecordEncoder {
   }
 }
 
-/** Returns advice for multi-line JSON or arrays. Arrays are never split, since one can be a single record's value. */
+/** Returns advice for multi-line JSON or arrays. An array in one line is not split, since it can be a single record's value. */
 function layoutAdvice(text: string, isSyntax: boolean): string {
   const isArray = /^\s*\[/.test(text);
   if (isSyntax && (isArray || /^\{(.*[^}])?$/.test(text.trim())))
     return `; ${ONE_PER_LINE}; --format file sends the whole input as one value`;
-  return isArray ? "; if the array has several records, each needs one line: jq -c '.[]' splits it" : '';
+  return isArray ? '; if the array has several records, add --format array' : '';
 }
 
 /** Parses input text into the value to encode in the given format. */

@@ -1,16 +1,17 @@
+import type { CsvFile } from '../../json-records/index.ts';
 import { CommandError } from '../failure.ts';
+import { arrayItems } from './json-array.ts';
 import type { Header, RecordContent } from './record.ts';
 import { RECORD_BYTES_MAX, RecordBinaryError, recordFromBinary } from './record-binary.ts';
 import { RecordJsonError, recordFromJson } from './record-json.ts';
 import { type Line, readLines } from './text-input.ts';
 
-/** How `produce` reads records; `consume` has the same names for writing them. */
-export const INPUT_FORMATS = ['value', 'json', 'binary', 'file'] as const;
+/** How `produce` reads records. `consume` writes the first three under the same names. */
+export const INPUT_FORMATS = ['value', 'json', 'binary', 'file', 'csv', 'array'] as const;
 export type InputFormat = (typeof INPUT_FORMATS)[number];
 
-/** Advice for JSON that is indented, or an array of what should be single records. */
-export const ONE_PER_LINE =
-  "each record needs one line: jq -c . joins indented JSON, and jq -c '.[]' splits an array into lines";
+/** Advice for JSON that is indented. */
+export const ONE_PER_LINE = 'each record needs one line: jq -c . joins indented JSON';
 
 export interface InputOptions {
   readonly format: InputFormat;
@@ -29,6 +30,8 @@ export interface InputOptions {
     | ((record: RecordContent, place: string) => Promise<Pick<RecordContent, 'key' | 'value'>>)
     | undefined;
   readonly isEncoded?: boolean | undefined;
+  /** The input, if its format is csv. */
+  readonly csv?: CsvFile | undefined;
   /** Receives warnings, such as about skipped input. */
   readonly warn?: ((text: string) => void) | undefined;
 }
@@ -78,21 +81,52 @@ async function* readAsGiven(
     yield [complete('the input', { key: null, value: await whole(input), headers: [] })];
     return;
   }
+  if (options.csv !== undefined) {
+    for await (const rows of options.csv.records())
+      yield rows.map(({ line, key, value }) => complete(`line ${line}`, { key, value, headers: [] }));
+    return;
+  }
+  for await (const records of readText(input, options)) yield records.map(([place, record]) => complete(place, record));
+}
+
+async function* readText(
+  input: AsyncIterable<Buffer>,
+  options: InputOptions,
+): AsyncGenerator<(readonly [string, RecordContent])[]> {
+  const { format, encoding } = options;
   const fields = fieldReader(options);
-  const textEncoding = isFieldEncoding(options.encoding) ? 'utf-8' : options.encoding;
-  const lines = readLines(input, textEncoding, options.delimiter);
-  const isPlainText = options.format === 'value' && options.isEncoded !== true;
-  for await (const each of options.format === 'value' ? contentLines(lines, options) : withoutArray(lines)) {
-    const records: InputRecord[] = [];
+  const lines = readLines(input, isFieldEncoding(encoding) ? 'utf-8' : encoding, options.delimiter);
+  const mayBeJson = format === 'value' && options.keySeparator === undefined && encoding !== 'binary';
+  let isArray = false;
+  const items = arrayItems(lines, (start) => {
+    if (format === 'array' && start[0] !== '[')
+      throw new CommandError('--format array needs a JSON array, which begins with [');
+    // A line that is an array can be one value, but a bracket alone is none.
+    isArray = format === 'value' ? mayBeJson && start === '[' : start[0] === '[';
+    if (mayBeJson && options.isEncoded !== true && start === '{')
+      options.warn?.(`the input looks like indented JSON, but ${ONE_PER_LINE}; --format file sends it as one value`);
+    if (mayBeJson && options.isEncoded !== true && start === '[{')
+      options.warn?.('each line is one record, also if it is an array; --format array sends a record for each item');
+    return isArray;
+  });
+  for await (const each of format === 'value' ? contentLines(items, options) : items) {
+    const records: (readonly [string, RecordContent])[] = [];
     for (const line of each) {
-      const place = `line ${line.number}`;
-      if (line.number === 1 && isPlainText && /^[[{]$/.test(line.bytes.toString('latin1', 0, 2)))
-        options.warn?.(`the input looks like indented JSON, but ${ONE_PER_LINE}; --format file sends it as one value`);
-      if (options.format === 'value') records.push(complete(place, fields(line)));
-      // Skip blank lines, which are never valid JSON records.
-      else if (line.bytes.some((byte) => byte > 0x20)) records.push(complete(place, ofJson(line, options)));
+      // Blank lines are never valid JSON.
+      if (format !== 'value' && !line.bytes.some((byte) => byte > 0x20)) continue;
+      if (isArray && format !== 'json') checkItem(line);
+      records.push([`line ${line.number}`, format === 'json' ? ofJson(line, options) : fields(line)]);
     }
     if (records.length > 0) yield records;
+  }
+}
+
+function checkItem({ number, bytes }: Line): void {
+  try {
+    JSON.parse(bytes.toString());
+  } catch (error) {
+    const advice = '--encoding binary sends each line as it is';
+    throw new CommandError(`line ${number}: this item of the array is no JSON: ${(error as Error).message}; ${advice}`);
   }
 }
 
@@ -127,24 +161,6 @@ async function* contentLines(
   warn?.(`left out ${lines} at the end of the input; --encoding binary sends everything`);
 }
 
-/** Removes the brackets and commas of a JSON export, which is an array with one record on each line. */
-async function* withoutArray(source: AsyncIterable<readonly Line[]>): AsyncGenerator<readonly Line[]> {
-  let isOpen = false;
-  for await (const lines of source) {
-    if (!isOpen && !(lines[0]?.number === 1 && String(lines[0].bytes) === '[')) {
-      yield lines;
-      continue;
-    }
-    yield lines.flatMap((line) => {
-      const { number, bytes } = line;
-      const isBracket = bytes.length === 1 && (number === 1 || String(bytes) === ']');
-      if (isBracket) isOpen = number === 1;
-      return isBracket ? [] : bytes.at(-1) === 0x2c ? { number, bytes: bytes.subarray(0, -1) } : line;
-    });
-  }
-  if (isOpen) throw new CommandError('the input begins with [ and ends without ]: is it complete?');
-}
-
 /** Whether an encoding applies to keys and values rather than to the input text. */
 export function isFieldEncoding(encoding: string): encoding is 'hex' | 'base64' {
   return encoding === 'hex' || encoding === 'base64';
@@ -155,7 +171,7 @@ function ofJson({ number, bytes }: Line, { isEncoded }: InputOptions): RecordCon
     return recordFromJson(bytes.toString(), isEncoded);
   } catch (error) {
     if (!(error instanceof RecordJsonError)) throw error;
-    const advice = /^\s*\[|[[{]\s*$/.test(bytes.toString()) ? `; ${ONE_PER_LINE}` : '';
+    const advice = /[[{]\s*$/.test(bytes.toString()) ? `; ${ONE_PER_LINE}` : '';
     throw new CommandError(`line ${number}${error.message.startsWith(':') ? '' : ' '}${error.message}${advice}`);
   }
 }

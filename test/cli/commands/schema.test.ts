@@ -127,8 +127,9 @@ test('produce says what to do with indented JSON and with an array of values', a
   const produce = 'produce layout --value-format schema REGISTRY';
   const indented = JSON.stringify({ id: 1 }, null, 2);
   await fails(produce, indented, 1, /each record needs one line.*--format file/);
-  await fails(produce, JSON.stringify([{ id: 1 }], null, 2), 1, /each record needs one line/);
-  await fails(produce, '[{"id":1},{"id":2}]\n', 1, /each needs one line/);
+  await output(produce, JSON.stringify([{ id: 1 }], null, 2));
+  await fails(produce, '[{"id":1},{"id":2}]\n', 1, /add --format array/);
+  await output(`${produce} --format array`, '[{"id":1},{"id":2}]\n');
   await fails('produce layout --json', indented, 1, /each record needs one line/);
   await output(`${produce} --format file`, indented);
   assert.match((await chronik('produce layout', indented)).stderr, /looks like indented JSON/);

@@ -9,14 +9,14 @@ const COMPACTED = { 'cleanup.policy': 'compact' };
 export const imports: Check = {
   name: 'an export keeps the order, and an import is checked first and can be cancelled',
   async run(stage) {
-    for (const part of [roundTrip, cancelled]) await part(stage);
+    for (const part of [roundTrip, spreadsheet, cancelled]) await part(stage);
   },
 };
 
-function choose(page: Page, content: string | readonly object[]): Promise<void> {
+function choose(page: Page, content: string | readonly object[], name = 'records.ndjson'): Promise<void> {
   const text = typeof content === 'string' ? content : content.map((record) => JSON.stringify(record)).join('\n');
-  const file = { name: 'records.ndjson', mimeType: 'application/x-ndjson', buffer: Buffer.from(text) };
-  return page.getByLabel('File with one record a line').setInputFiles(file);
+  const file = { name, mimeType: 'application/x-ndjson', buffer: Buffer.from(text) };
+  return page.getByLabel('File with JSON or CSV').setInputFiles(file);
 }
 
 async function roundTrip(stage: Stage): Promise<void> {
@@ -52,6 +52,21 @@ async function roundTrip(stage: Stage): Promise<void> {
     await dialog.waitFor({ state: 'hidden' });
     assert.deepEqual(await recordsIn(stage, 'import.prices-copy'), history);
     expectFailedRequests(view);
+  });
+}
+
+async function spreadsheet(stage: Stage): Promise<void> {
+  await createTopic(stage, 'import.sheet', {});
+  await visit(stage, '/topics/import.sheet', async ({ page }) => {
+    const dialog = page.getByRole('dialog');
+    await page.getByRole('button', { name: 'Import' }).click();
+    await choose(page, 'id;price\r\n007;12,5\r\n', 'prices.csv');
+    await dialog.getByText('The column price is stored as text').waitFor();
+    await dialog.getByLabel('Key column').selectOption('id');
+    await dialog.getByLabel('Numbers').selectOption(',');
+    await dialog.getByRole('button', { name: 'Send 1 record' }).click();
+    await dialog.waitFor({ state: 'hidden' });
+    assert.deepEqual(await recordsIn(stage, 'import.sheet'), [['007', { id: '007', price: 12.5 }]]);
   });
 }
 

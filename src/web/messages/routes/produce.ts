@@ -1,22 +1,24 @@
-import { setImmediate } from 'node:timers/promises';
-import type { FastifyInstance } from 'fastify';
-import { checkJsonLimits, counted, HttpError } from '../../../base/index.ts';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { counted, HttpError } from '../../../base/index.ts';
 import { existingTopics } from '../../../client/index.ts';
-import { parseJsonAsWritten } from '../../../decoding/index.ts';
-import { NO_RULES, Outbox, readInputRecord, topicRules } from '../../../json-records/index.ts';
-import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import type { RecordSides } from '../../../decoding/index.ts';
+import {
+  type CsvFile,
+  type CsvOptions,
+  NO_RULES,
+  Outbox,
+  readCsv,
+  readInputRecord,
+  topicRules,
+} from '../../../json-records/index.ts';
+import { disconnectSignal, statusOf, type WebServices } from '../../api/index.ts';
+import { BODY_BYTES_MAX, openTopic, Turns } from '../../ingest/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { NamedSends } from '../writing/named-sends.ts';
-import { textLines } from '../writing/text-lines.ts';
+import { checkCount, inputsOf, parseRecords, type SendBody } from '../writing/send-body.ts';
 import { topicParams } from './record-query.ts';
 import { sentRecordSchema } from './record-schema.ts';
 
-/** Of an imported file. Larger ones are for `chronik produce`, which does not keep them in memory. */
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
-/** The answer has an entry for each. */
-const RECORDS_MAX = 1_000_000;
-/** Other requests get their turn after this much work. */
-const TURN_MS = 10;
 const UNCHECKED = 'The records are not compared with the settings of the topic, which needs DescribeConfigs on it.';
 
 const offsets = {
@@ -25,12 +27,24 @@ const offsets = {
   items: { type: 'object', properties: { partition: { type: 'integer' }, offset: { type: 'integer' } } },
 } as const;
 
+const csvParameters = {
+  key: { type: 'string', description: 'CSV: the column that is also the key' },
+  separator: { type: 'string', minLength: 1, maxLength: 1, description: 'CSV: between cells; detected by default' },
+  decimal: { type: 'string', enum: ['.', ','], description: 'CSV: before the fractions of numbers' },
+  heading: { type: 'integer', minimum: 1, description: 'CSV: the line that names the columns; detected by default' },
+  text: {
+    type: 'array',
+    items: { type: 'string' },
+    description: 'CSV: a column that is text although it has only numbers',
+  },
+} as const;
+
 const schema = {
   tags: ['records'],
   summary: 'Sends records',
   description:
-    'The body is {"records":[…]}, a single record, or a file with one record a line, which may have a byte-order mark, UTF-16 and Windows line ends. Nothing is sent if one of them is wrong.',
-  consumes: ['application/json', 'application/x-ndjson'],
+    'The body is {"records":[…]}, a single record, an array of them, a file with one record a line, or CSV. A file may have a byte-order mark, UTF-16 and Windows line ends. Nothing is sent if one of them is wrong.',
+  consumes: ['application/json', 'application/x-ndjson', 'text/csv'],
   body: { type: 'object', properties: { records: { type: 'array', items: sentRecordSchema } } },
   response: {
     200: { type: 'object', properties: { offsets, warnings: { type: 'array', items: { type: 'string' } } } },
@@ -39,6 +53,13 @@ const schema = {
   querystring: {
     type: 'object',
     properties: {
+      format: {
+        type: 'string',
+        enum: ['records', 'values', 'csv'],
+        description:
+          'values: each line, or each item of an array, is only a value. The default is csv for text/csv, and else records',
+      },
+      ...csvParameters,
       dryRun: { type: 'boolean', default: false, description: 'only checks the records' },
       check: { type: 'boolean', default: false, description: 'the same as dryRun' },
       id: {
@@ -51,7 +72,11 @@ const schema = {
   },
 };
 
-type Body = { readonly lines: string } | { readonly json: unknown };
+interface Send {
+  Params: { topic: string };
+  Body: SendBody | null | undefined;
+  Querystring: CsvOptions & { format?: string; dryRun: boolean; check: boolean; id?: string };
+}
 
 /** Sends records. */
 export async function produceRoutes(app: FastifyInstance, context: MessagesContext): Promise<void> {
@@ -77,49 +102,48 @@ export async function produceRoutes(app: FastifyInstance, context: MessagesConte
 /** Needs a scope of its own, because it parses all bodies. */
 function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: NamedSends): void {
   parseRecords(app);
-  app.post<{
-    Params: { topic: string };
-    Body: Body | null;
-    Querystring: { dryRun: boolean; check: boolean; id?: string };
-  }>(
+  app.post<Send>(
     '/_api/topics/:topic/records',
-    {
-      bodyLimit: FILE_BYTES_MAX,
-      config: { access: 'change', checksBody: true },
-      schema,
-    },
-    async ({ params: { topic }, body, query, services, reserveMemory, keepMemory }, reply) => {
+    { bodyLimit: BODY_BYTES_MAX, config: { access: 'change', checksBody: true }, schema },
+    async (request, reply) => {
+      const {
+        params: { topic },
+        body,
+        query,
+        services,
+      } = request;
       if (body === null || body === undefined) throw new HttpError(400, 'the request has no records');
-      const { kafka } = services;
       const isDryRun = query.dryRun || query.check;
-      const [found] = await existingTopics(kafka, [topic]);
+      const input = 'csv' in body ? await csvInput(request, body.csv, isDryRun) : await jsonInput(request, body, sides);
       // The broker refuses a single record by itself.
-      const rules = isDryRun || hasSeveral(body) ? await topicRules(kafka, topic) : undefined;
-      const outbox = new Outbox(topic, found!.partitions.length, { rules: rules ?? NO_RULES });
+      const needsRules = input.partitions !== undefined && (isDryRun || input.hasSeveral);
+      const rules = needsRules ? await topicRules(services.kafka, topic) : NO_RULES;
+      const outbox = new Outbox(topic, input.partitions ?? 1, { rules: rules ?? NO_RULES });
       const work = async (signal: AbortSignal): Promise<object> => {
+        const turns = new Turns();
         let count = 0;
-        let turnMs = performance.now();
-        for (const { json, place } of inputsOf(body)) {
-          reserveMemory(outbox.add(await readInputRecord(json, topic, sides.forTopic(topic), place), place));
+        for await (const { record, place } of input.records) {
+          request.reserveMemory(outbox.add(record, place));
           count++;
-          if (performance.now() - turnMs < TURN_MS) continue;
-          await setImmediate();
+          if (!turns.isOver()) continue;
+          await turns.next();
           if (signal.aborted) throw new HttpError(409, 'the request was cancelled before it stored a record');
-          turnMs = performance.now();
         }
         if (count === 0) throw new HttpError(400, 'the request has no records');
         const warnings = [
+          ...(input.csv?.warnings ?? []),
           ...(outbox.expiredCount > 0 ? [expiredWarning(topic, outbox.expiredCount)] : []),
           ...(isDryRun && rules === undefined ? [UNCHECKED] : []),
         ];
-        const answer = isDryRun ? { count } : { offsets: await keepMemory(outbox.send(kafka, signal)) };
+        const answer = isDryRun
+          ? { count, columns: input.csv?.columns }
+          : { offsets: await request.keepMemory(outbox.send(services.kafka, signal)) };
         return { ...answer, ...(warnings.length > 0 && { warnings }) };
       };
       const left = disconnectSignal(reply);
       if (isDryRun || query.id === undefined) return work(left);
-      const name = nameOf(services, topic, query.id);
       return sends.run(
-        name,
+        nameOf(services, topic, query.id),
         (cancelled) => work(AbortSignal.any([left, cancelled])),
         () => outbox.mayHaveStored,
       );
@@ -127,37 +151,60 @@ function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: Name
   );
 }
 
-function parseRecords(app: FastifyInstance): void {
-  // JSON.parse would change large numbers.
-  app.removeContentTypeParser(['application/json', 'text/plain']);
-  app.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit: FILE_BYTES_MAX }, (request, bytes, done) => {
-    const type = request.headers['content-type'] ?? '';
-    // What curl says of any data, unless it is told better.
-    const isForm = type.startsWith('application/x-www-form-urlencoded');
-    const compression = request.headers['content-encoding'] ?? 'identity';
-    if (compression !== 'identity')
-      return done(
-        new HttpError(415, `the content-encoding ${compression} is not supported: send the records as they are`),
-      );
-    // The server has converted other encodings.
-    const text = bytes.toString('utf8');
-    // An export in the format json is an array.
-    if (!isForm && !/^application\/(.+\+)?json\b/.test(type) && !/^\s*\[[ \t]*[\r\n]/.test(text))
-      return done(null, { lines: text });
-    try {
-      request.reserveMemory(checkJsonLimits(text));
-      done(null, { json: parseJsonAsWritten(text) });
-    } catch (error) {
-      if (isForm) done(null, { lines: text });
-      else if (error instanceof HttpError) done(error);
-      else done(new HttpError(400, `the request is no JSON: ${(error as Error).message}`));
-    }
-  });
+/** The records of a request, each with the text that begins the messages of its errors. */
+interface Input {
+  /** Undefined for a missing topic that a dry run does not create. */
+  readonly partitions: number | undefined;
+  readonly hasSeveral: boolean;
+  readonly records: AsyncIterable<{ readonly record: Parameters<Outbox['add']>[0]; readonly place: string }>;
+  readonly csv?: CsvFile;
 }
 
-function hasSeveral(body: Body): boolean {
-  const [, second] = inputsOf(body);
-  return second !== undefined;
+async function jsonInput(
+  { params: { topic }, query, services }: FastifyRequest<Send>,
+  body: Exclude<SendBody, { csv: Buffer }>,
+  sides: RecordSides,
+): Promise<Input> {
+  const misplaced = Object.keys(csvParameters).find((name) => name in query);
+  if (misplaced !== undefined)
+    throw new HttpError(
+      400,
+      `the parameter [${misplaced}] needs CSV: add format=csv, or send the content type text/csv`,
+    );
+  const [found] = await existingTopics(services.kafka, [topic]);
+  const areValues = query.format === 'values';
+  const [, second] = inputsOf(body, areValues);
+  const records = async function* () {
+    for (const { json, place } of inputsOf(body, areValues))
+      yield { record: await readInputRecord(json, topic, sides.forTopic(topic), place), place };
+  };
+  return { partitions: found!.partitions.length, hasSeveral: second !== undefined, records: records() };
+}
+
+async function csvInput(
+  { params: { topic }, query, services }: FastifyRequest<Send>,
+  bytes: Buffer,
+  isDryRun: boolean,
+): Promise<Input> {
+  const csv = await readCsv(bytes, query);
+  checkCount(csv.count);
+  const existing = (): Promise<number | undefined> =>
+    existingTopics(services.kafka, [topic]).then(
+      ([found]) => found!.partitions.length,
+      (error: unknown) => (statusOf(error) === 404 ? undefined : Promise.reject(error)),
+    );
+  const records = async function* () {
+    const timestamp = Date.now();
+    for await (const rows of csv.records())
+      for (const { line, key, value } of rows)
+        yield { record: { key, value, timestamp, partition: undefined }, place: `line ${line}: ` };
+  };
+  return {
+    partitions: await (isDryRun ? existing() : openTopic(services, topic)),
+    hasSeveral: true,
+    records: records(),
+    csv,
+  };
 }
 
 function nameOf({ user }: WebServices, topic: string, id: string): string {
@@ -166,42 +213,4 @@ function nameOf({ user }: WebServices, topic: string, id: string): string {
 
 function expiredWarning(topic: string, count: number): string {
   return `${counted(count, 'record is', 'records are')} older than the retention of ${topic}, and can be deleted within minutes. Raise retention.ms, or remove the timestamps.`;
-}
-
-/** The records of a body as JSON values. `place` begins the messages of errors. */
-function* inputsOf(body: Body): Generator<{ readonly json: unknown; readonly place: string }, void> {
-  if ('lines' in body) {
-    let count = 0;
-    for (const _ of textLines(body.lines)) checkCount(++count);
-    for (const { number, text } of textLines(body.lines)) {
-      const place = `line ${number}: `;
-      yield { json: parseLine(text, place), place };
-    }
-    return;
-  }
-  const { json } = body;
-  const list = Array.isArray(json) ? json : ((json as { readonly records?: unknown } | null)?.records ?? [json]);
-  if (!Array.isArray(list)) throw new HttpError(400, 'records must be an array');
-  const other =
-    list[0] === json || list === json ? undefined : Object.keys(json as object).find((name) => name !== 'records');
-  if (other !== undefined) throw new HttpError(400, `the field [${other}] is not supported: the body has records`);
-  checkCount(list.length);
-  for (const [index, each] of list.entries())
-    yield { json: each, place: list.length === 1 ? '' : `record ${index + 1}: ` };
-}
-
-function parseLine(text: string, place: string): unknown {
-  try {
-    checkJsonLimits(text);
-    return parseJsonAsWritten(text);
-  } catch (error) {
-    if (error instanceof HttpError) throw new HttpError(error.statusCode, `${place}${error.message}`);
-    throw new HttpError(400, `${place}this is no JSON: ${(error as Error).message}`);
-  }
-}
-
-function checkCount(count: number): void {
-  if (count <= RECORDS_MAX) return;
-  const limit = RECORDS_MAX.toLocaleString('en-US');
-  throw new HttpError(413, `an import may have ${limit} records: split the file, or use chronik produce`);
 }
