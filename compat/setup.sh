@@ -4,7 +4,7 @@
 # Idempotent; everything but the Debian packages goes to ${COMPAT_CACHE:-${XDG_CACHE_HOME:-~/.cache}/chronik-compat}.
 #
 #   compat/setup.sh                 all steps
-#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg postgres engines search-programs actionlint azurite)
+#   compat/setup.sh python go       only these (of: debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg postgres engines search-programs shippers actionlint azurite)
 #
 # A step that cannot be done prints its log and makes the whole command fail.
 set -euo pipefail
@@ -188,6 +188,24 @@ postgres() {
   (cd "$source/pgx" && go build -buildvcs=false -o "$target/pgx" .)
 }
 
+# Programs that send logs. rsyslog and syslog-ng are only unpacked: they exclude each other, and would start as services.
+shippers() {
+  need python3 'install Python 3.11 or newer with its venv module'
+  local requirements=$here/web/shippers/requirements.txt target=$cache/shippers stamp file
+  local debs=(rsyslog rsyslog-elasticsearch libestr0 libfastjson4 syslog-ng-core syslog-ng-mod-http syslog-ng-scl libivykis0 libnet1 libpcre3 libwrap0)
+  local packages=(@opentelemetry/sdk-logs@3.2.0 @opentelemetry/exporter-logs-otlp-http@0.303.0)
+  stamp="$(digest "$requirements") ${debs[*]} ${packages[*]} $(python3 --version)"
+  fresh shippers "$stamp" && return 0
+  rm -rf "$target"
+  python3 -m venv "$target/venv"
+  "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$requirements"
+  npm install --prefix "$target" --silent --ignore-scripts --no-audit --no-fund "${packages[@]}"
+  cd "$target"
+  apt-get download -o APT::Sandbox::User=root "${debs[@]}" || { as_root apt-get update && apt-get download -o APT::Sandbox::User=root "${debs[@]}"; }
+  for file in *.deb; do dpkg-deb -x "$file" . && rm "$file"; done
+  done_with shippers "$stamp"
+}
+
 # Spark, Polars, ClickHouse and Daft, and Debezium with PostgreSQL.
 engines() {
   need python3 'install Python 3.11 or newer with its venv module'
@@ -323,7 +341,7 @@ corpus() {
 
 run_step() {
   case $1 in
-    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | postgres | engines | actionlint | azurite) "$1" ;;
+    debian | python | javascript | native | corpus | kubernetes | kubelet | keycloak | iceberg | postgres | engines | shippers | actionlint | azurite) "$1" ;;
     search-programs) search_programs ;;
     windows | arm64 | musl) platform "$1" ;;
     go) go_clients ;;
@@ -331,7 +349,7 @@ run_step() {
     java) java_clients ;;
     newest-kafka) newest_kafka ;;
     embedded-kafka) embedded_kafka ;;
-    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg postgres engines search-programs actionlint azurite newest-kafka embedded-kafka)" >&2; return 2 ;;
+    *) echo "setup: no step '$1' (debian python javascript go s3 java native corpus kubernetes kubelet windows arm64 musl keycloak iceberg postgres engines search-programs shippers actionlint azurite newest-kafka embedded-kafka)" >&2; return 2 ;;
   esac
 }
 

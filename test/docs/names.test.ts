@@ -42,10 +42,12 @@ const FOREIGN = new Set([
   'KAFKA_SSL_KEY_CREDENTIALS',
   'KAFKA_ZOOKEEPER_CONNECT',
   'MIMALLOC_ALLOW_THP',
+  'OTEL_EXPORTER_OTLP_LOGS_HEADERS',
+  'OTEL_EXPORTER_OTLP_LOGS_PROTOCOL',
 ]);
 /** Spelled like a setting, but a field of a record, a property in the code, a table of SQL or an example. */
 const NO_SETTING =
-  /^(value|customer|status|process|chronik|org|v\d+)\.|^(request\.services|config\.access|state\.next|workers\.redrive|example\.com)$/;
+  /^(value|customer|resource|status|process|chronik|org|v\d+)\.|^(request\.services|config\.access|state\.next|workers\.redrive|example\.com)$/;
 
 function isSetting(name: string): boolean {
   return findSetting(name) !== undefined || [topicSchema, groupSchema, clientMetricsSchema].some((of) => of.has(name));

@@ -14,6 +14,7 @@ Chronik ${version()} runs a demo: a shop with orders, logs, tickets and customer
   Console        ${url}
   Kafka clients  ${bootstrap}
   PostgreSQL     psql -h ${advertised.host} -p ${postgresPort}
+  Log shippers   ${url}, as Elasticsearch or OpenTelemetry (docs/collect-logs.md)
   Data           ${folder}, until you stop the demo with Ctrl-C
 
 In the browser:

@@ -63,6 +63,14 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
     commands: ['node compat/run.ts web/keycloak'],
   },
   {
+    name: 'shippers',
+    shows: "rsyslog, syslog-ng, Elasticsearch's clients and OpenTelemetry's SDKs, and a leader that is killed",
+    when: [...src('web/ingest', 'web/search/routes', 'json-records'), 'compat/web/shippers'],
+    reads: ['docs/collect-logs.md'],
+    needs: ['javascript', 'shippers'],
+    commands: ['node compat/run.ts web/shippers'],
+  },
+  {
     name: 'search-programs',
     shows: 'elasticdump, ElastAlert and eland',
     when: 'all',
