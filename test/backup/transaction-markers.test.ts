@@ -143,7 +143,7 @@ test("a commit marker that found no room in one gap does not commit its producer
     aborted: [abortedAt(1, 8), abortedAt(4, 7)],
   });
   await save('6:7 abort,7:9 commit', { startOffset: 6, aborted: [abortedAt(4, 7)] });
-  // Offset 5 stays free. That 0:7 is hidden is the limit of `--with-deleted` in docs/differences.md.
+  // Offset 5 stays free. That 0:7 is hidden is the limit of `--with-deleted` in docs/internals/restores.md.
   assert.equal(await restored(), '0:7,1:8,2:8 abort,3:8 abort,4:7,6:7 abort,7:9 commit');
 });
 

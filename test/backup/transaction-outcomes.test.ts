@@ -162,7 +162,7 @@ async function checkRestore(history: History, manifest: RemoteManifest): Promise
     const isReported = report.some(
       ({ state, firstOffset }) => state === 'hidden' && source.written[firstOffset]!.transaction === transaction,
     );
-    // docs/differences.md: "With `--with-deleted`, a committed transaction can be hidden without a report if the topic
+    // docs/internals/restores.md: "With `--with-deleted`, a committed transaction can be hidden without a report if the topic
     // removed its marker between two backups." No other restore has records before the start of the source.
     const isExcused = offset < source.startOffset && !source.has(transaction!.end!.offset);
     assert.ok(isReported || isExcused, `${offset} is hidden without a report`);

@@ -14,10 +14,10 @@ function compare(name: string, kafka: unknown, chronik: unknown, remarks: string
   return differencesOf(side(kafka), side(chronik));
 }
 
-test('docs/differences.md has a row for each allowed difference, and no other', () => {
-  const section = readPage('docs/differences.md')
+test('compat/README.md has a row for each allowed difference, and no other', () => {
+  const section = readPage('compat/README.md')
     .text.split(/^## /m)
-    .find((each) => each.startsWith('Answers to requests'))!;
+    .find((each) => each.startsWith('Allowed differences'))!;
   const rows = [...section.matchAll(/^\| (.+?) \|/gm)].map(([, cell]) => cell).slice(2);
   assert.deepEqual(
     rows,

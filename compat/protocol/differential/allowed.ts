@@ -2,7 +2,7 @@ import { type Difference, isOfOutcome, kindOf } from './compare.ts';
 
 /** A difference from Apache Kafka that is intended. */
 export interface Allowance {
-  /** The first cell of its row in docs/differences.md, under "Answers to requests". */
+  /** The first cell of its row in compat/README.md, under "Allowed differences". */
   readonly row: string;
   /** See {@link kindOf}. */
   readonly kinds: readonly (string | RegExp)[];
