@@ -30,9 +30,7 @@ export async function declaredInterface(checkout: string): Promise<string[]> {
       ['', ...fields].map((field) => `test-mode ${route} ${field}`.trim()),
     ),
     // A test compares this page with the server.
-    ...[...read('docs/metrics.md').matchAll(/^\| `(chronik_\w+)[^|]*\| (\w+) /gm)].map(
-      ([, name, type]) => `metric ${name}: ${type}`,
-    ),
+    ...metrics(read('docs/metrics.md')),
     ...grpc(read),
     ...schemaLines('helm ', chart, chart),
     ...globSync('wrappers/**/*.{java,py}', { cwd: checkout }).flatMap((file) => [
@@ -58,6 +56,12 @@ function* commands(reference: string): Iterable<string> {
       if (value !== undefined) yield `${command} ${names.at(-1)} default ${value}`;
     }
   }
+}
+
+/** `page` has list items such as "- Gauges: `a`, `b`", which can continue on indented lines. */
+function* metrics(page: string): Iterable<string> {
+  for (const [, type, names] of page.matchAll(/^- (Gauge|Counter|Histogram)s: (.*(?:\n {2}.*)*)/gm))
+    for (const [name] of names!.matchAll(/chronik_\w+/g)) yield `metric ${name}: ${type!.toLowerCase()}`;
 }
 
 function* settings(kind: string, schema: ReadonlyMap<string, Setting>): Iterable<string> {
