@@ -36,5 +36,21 @@ export const METABASE = [
   `select date_trunc('month', "public"."orders"."placed") as "placed", count(*) as "count" from "public"."orders"
     where "public"."orders"."placed" >= timestamp with time zone '2026-03-01 00:00:00.000+01:00' and lower("public"."orders"."status") like '%aid%'
     group by date_trunc('month', "public"."orders"."placed") order by date_trunc('month', "public"."orders"."placed") asc`,
+  // Its filter for a text with `_` or `%`, and the fields that it finds in JSON columns.
+  String.raw`select count(*) from orders where lower(replace(status, ' ', '_')) like '%g\_t%' or status like '%\%%'`,
+  `select (customer#>> (array['name']::text[]))::text as name, (customer#>> (array['scores', '0']::text[]))::bigint as score
+    from orders where length(cast(customer as text)) < 50000 order by id limit 3`,
+  ...[
+    ...['minute', 'hour', 'quarter', 'year'].map((unit) => `date_trunc('${unit}', placed)`),
+    ...['hour', 'dow', 'doy', 'week', 'quarter'].map((unit) => `cast(extract(${unit} from placed) as integer)`),
+    "date_trunc('week', placed + interval '1 day') + interval '-1 day'",
+    'cast(placed as date)',
+    "timezone('Asia/Tokyo', placed)",
+    "cast(extract(month from age(date_trunc('day', placed), timestamp with time zone '2025-06-15 00:00:00+02')) as integer)",
+    'cast(floor(total / 50.0) * 50.0 as integer)',
+  ].map((bucket) => `select ${bucket} as bucket, count(*) as count from orders group by 1 order by 1 limit 400`),
+  `select percentile_cont(0.5) within group (order by id) as median, count(distinct status) as kinds,
+      cast(sum(case when is_gift then 1 else 0 end) as double precision) / nullif(cast(count(*) as double precision), 0.0) as share
+    from orders where placed >= date_trunc('day', now() + interval '-100 year')`,
   'rollback',
 ];

@@ -64,6 +64,10 @@ test('parameters are values, and get their types from the query', async () => {
     ]),
     [['1']],
   );
+  const computed = `select total * $1, $2 + id, ("at"::date - $3)::text, id * $4::int from orders where id = 1`;
+  assert.deepEqual(await rowsOf(client, computed, [0.5, 2 ** 40, 1, 3]), [
+    [22.25, `${2 ** 40 + 1}`, '2026-03-28', '3'],
+  ]);
   assert.deepEqual(await rowsOf(client, 'select $2 as text', [1, "'; select 1"]), [["'; select 1"]]);
   using wire = await Wire.open(port.port);
   const { bodies } = await wire.ask(
@@ -74,6 +78,18 @@ test('parameters are values, and get their types from the query', async () => {
   assert.deepEqual([bodies[1]!.readInt32BE(2), bodies[1]!.readInt32BE(6)], [701, 1016]);
   const binary = await wire.ask(parse('select $1 + 1', '', [23]), bind('', '', [int32(41)], 1), execute(), SYNC);
   assert.equal(binary.bodies[2]!.readInt32BE(6), 42);
+});
+
+test('LIKE has PostgreSQL’s escape character and #>> reads nested fields, but only through the port', async () => {
+  const likes = String.raw`select 'a_b' like 'a\_b', 'a_b' not like 'a\_b', 'A%' ilike 'a\%', 'A%' not ilike 'a\%'`;
+  for (let round = 0; round < 2; round++) {
+    assert.deepEqual(await rowsOf(client, likes), [[true, false, true, false]]);
+    const url = `http://127.0.0.1:${port.server.webPort}/_sql?format=csv&query=${encodeURIComponent(likes)}`;
+    assert.match(await (await fetch(url)).text(), /^false,true,false,true/m);
+  }
+  const nested = `select customer#>> (array[$1]::text[]), items #>> array['0', 'n'], '{"a/b": 1}'::json #>> array['a/b'], '#>>'
+    from orders where customer #>> array['city'] like $2`;
+  assert.deepEqual(await rowsOf(client, nested, ['city', 'Os%']), [['Oslo', '1', '1', '#>>']]);
 });
 
 test('errors have a SQLSTATE and a position, and warnings are notices', async () => {

@@ -1,5 +1,6 @@
 import { type MessagePort, Worker } from 'node:worker_threads';
 import { workerFile } from '../../../base/index.ts';
+import { operatorsSql } from '../duck/postgres-operators.ts';
 import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
 import { UTC_SQL, zoneSql } from '../duck/zone.ts';
 import type { Parameter } from '../messages.ts';
@@ -16,6 +17,7 @@ export class DuckThread {
   readonly #ready = Promise.withResolvers<void>();
   #lastId = 0;
   #timeZone: string | undefined;
+  #isPostgres = false;
   /** Receives the messages of the running query. */
   onMessage: (message: FromDuck) => void = () => {};
 
@@ -73,6 +75,13 @@ export class DuckThread {
       throw error.message.includes('Unknown TimeZone') ? unknownZone(zone!) : error;
     });
     this.#timeZone = zone;
+  }
+
+  /** Chooses PostgreSQL's or the engine's own operators for the next queries. */
+  async setOperators(isPostgres: boolean): Promise<void> {
+    if (isPostgres === this.#isPostgres) return;
+    await this.ask(operatorsSql(isPostgres));
+    this.#isPostgres = isPostgres;
   }
 
   /** The tables of the next query. */

@@ -104,6 +104,7 @@ export class QueryRun {
     // Signals that the engine has started, which takes longer than most queries.
     this.#parts.send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
     await this.#parts.duck.setTimeZone(this.#query.timeZone);
+    await this.#parts.duck.setOperators(this.#query.format === 'postgres');
     this.#syntax = await this.#parse();
     await this.#fillMetadataTables();
     this.#topics = await this.#findTopics(this.#syntax);

@@ -3,7 +3,7 @@ import { castTarget, childrenOf, constantText, type SyntaxNode, statementInWith 
 import { functionName, isSubscript, originOf, originsIn, sidesOf } from './origins.ts';
 import { isFilled, visit } from './syntax.ts';
 
-const JSON_FUNCTION = /^(->>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
+const JSON_FUNCTION = /^([-@]>>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
 const TEXT_FUNCTION =
   /^(!?~~[*~]?|substr|substring|left|right|starts_with|ends_with|prefix|suffix|contains|split_part|replace|strptime|regexp_\w+)$/;
 /** Functions that convert an object to text, but accept a time or list unchanged. */

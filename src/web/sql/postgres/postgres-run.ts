@@ -1,3 +1,4 @@
+import { PATH_OPERATOR } from '../duck/postgres-operators.ts';
 import type { EngineParts } from '../engine/parts.ts';
 import { QueryRun } from '../engine/query-run.ts';
 import type { RowOutbox } from '../engine/row-outbox.ts';
@@ -23,11 +24,12 @@ export class PostgresQueries {
   }
 
   /** Sends the columns and rows of a query, or the parameters and columns of its description. Throws as QueryRun. */
-  async run(query: Query, outbox: RowOutbox, signal: AbortSignal): Promise<SqlEnd> {
-    const { isDescription } = query.postgres;
-    const tokens = [...tokensOf(query.sql)];
+  async run(given: Query, outbox: RowOutbox, signal: AbortSignal): Promise<SqlEnd> {
+    const { isDescription } = given.postgres;
+    const tokens = [...tokensOf(given.sql)];
+    const query = { ...given, sql: withPathOperator(given.sql, tokens) };
     if (await isAboutCatalogue(query.sql, tokens, this.#parts))
-      return this.#catalogue.run(query.sql, tokens, query.postgres, outbox, signal);
+      return this.#catalogue.run(given.sql, tokens, query.postgres, outbox, signal);
     const types = await this.#parameterTypes(query, tokens, signal);
     if (!isDescription) return this.#bound(query, tokens, types, signal, (run) => run.stream(outbox));
     const columns = await this.#bound(query, tokens, types, signal, (run) => run.describe('columns'));
@@ -37,24 +39,26 @@ export class PostgresQueries {
   }
 
   /**
-   * Chooses the types that the client has left open. To run a query, only lists need one: the engine treats other
-   * values as it does a literal in quotes.
+   * Chooses the types that the client has left open. To run a query, only lists and operands of arithmetic need one:
+   * the engine treats other values as it does a literal in quotes.
    */
   async #parameterTypes(query: Query, tokens: readonly Token[], signal: AbortSignal): Promise<readonly number[]> {
-    const { types, isDescription } = query.postgres;
+    const { values, isDescription } = query.postgres;
+    const types = [...query.postgres.types];
     const lists = new Set<number>();
     const operands = new Set<number>();
     let { sql } = query;
     for (const [at, { kind, text }] of tokens.entries()) {
       if (kind !== 'parameter' || !isUntyped(types[Number(text) - 1]!)) continue;
-      if ([tokens[at - 1], tokens[at + 1]].some(isArithmetic)) operands.add(Number(text) - 1);
+      if (isOperandAt(tokens, at)) operands.add(Number(text) - 1);
       if (!isListAt(tokens, at)) continue;
       lists.add(Number(text) - 1);
       // The engine infers no type for `x = any($1)`, but that of the items for `x = ($1)`.
       const { start, end } = tokens[at - 2]!;
       sql = sql.slice(0, start) + ' '.repeat(end - start) + sql.slice(end);
     }
-    const mayHaveList = lists.size > 0 || query.postgres.values.some((value) => value?.[0] === '{'.charCodeAt(0));
+    for (const index of operands) types[index] = numberType(values[index]) ?? types[index]!;
+    const mayHaveList = lists.size > 0 || values.some((value) => value?.[0] === '{'.charCodeAt(0));
     if (!types.some(isUntyped) || !(isDescription || mayHaveList)) return types;
     const found = await this.#bound({ ...query, sql }, tokens, types, signal, (run) => run.describe('parameters'));
     const names = new Map(found.map(({ name, type }) => [Number(name.slice(1)) - 1, type]));
@@ -84,6 +88,30 @@ export class PostgresQueries {
   }
 }
 
-function isArithmetic(token: Token | undefined): boolean {
-  return token?.kind === 'sign' && '+-*/%'.includes(token.text);
+/** Positions in the text do not change. */
+function withPathOperator(sql: string, tokens: readonly Token[]): string {
+  let [text, copied] = ['', 0];
+  for (const { kind, start } of tokens) {
+    if (kind !== 'sign' || !sql.startsWith('#>>', start)) continue;
+    text += sql.slice(copied, start) + PATH_OPERATOR;
+    copied = start + PATH_OPERATOR.length;
+  }
+  return text + sql.slice(copied);
+}
+
+/** Whether the parameter at this index stands beside a sign of arithmetic, and has no cast. */
+function isOperandAt(tokens: readonly Token[], index: number): boolean {
+  const [before, after, next] = [-1, 1, 2].map((distance) => {
+    const token = tokens[index + distance];
+    return token?.kind === 'sign' ? token.text : ' ';
+  });
+  return !['::', '->'].includes(after! + next!) && /[-+*/%]/.test(before! + after!);
+}
+
+/** The OID that a literal of this text has; undefined if it is no number. */
+function numberType(value: Uint8Array | null | undefined): number | undefined {
+  const text = Buffer.from(value ?? []).toString();
+  if (/^[+-]?\d{1,18}$/.test(text)) return postgresType(Math.abs(Number(text)) < 2 ** 31 ? 'int4' : 'int8').oid;
+  const number = /^[+-]?\d+(?:\.\d+)?(e[+-]?\d+)?$/i.exec(text);
+  return number === null ? undefined : postgresType(number[1] === undefined ? 'numeric' : 'float8').oid;
 }
