@@ -16,7 +16,8 @@ export function writeNpmPackage(folder: string, tarball: string, work: string): 
     private: IS_PUBLISHABLE ? undefined : true,
     repository: NAMES.repository && { type: 'git', url: `git+${NAMES.repository}.git` },
   };
-  // It needs tools/, which the package lacks.
+  // They need tools/, which the package lacks.
+  delete manifest.scripts.prepack;
   delete manifest.scripts.prepare;
   writeFileSync(path, `${JSON.stringify(manifest, null, 2)}\n`);
   run(join(work, 'package'), 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', folder);
