@@ -199,6 +199,7 @@ async function nameCluster(program: Command, command: Command): Promise<void> {
   if (['context', 'completion', 'secure'].includes(path[1]!)) return;
   const cluster = await chooseCluster(clusterFlags(program), terminal().environment, readContexts);
   program.setOptionValue('nodes', cluster.nodes);
+  program.setOptionValue('usualNodes', cluster.usualNodes);
   const file = commandConfigOf(program);
   program.setOptionValue('security', await securityOf(file, cluster.settings));
   program.setOptionValue('clientSettings', file === undefined ? cluster.settings : readConnectionSettings(file));

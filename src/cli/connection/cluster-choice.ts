@@ -4,7 +4,8 @@ import { bootstrapBrokers, refusedAsUsage } from './addresses.ts';
 import { type Context, type Contexts, contextOf } from './contexts.ts';
 
 export const DEFAULT_BOOTSTRAP = 'localhost:9092';
-export const DEFAULT_NODE = 'localhost:9093';
+/** The Raft ports of the manual's examples, and the default one. */
+const USUAL_NODES = ['localhost:9093', 'localhost:5001'];
 
 /** The cluster that commands connect to. */
 export interface ClusterChoice {
@@ -12,6 +13,8 @@ export interface ClusterChoice {
   readonly bootstrap?: string;
   /** Raft addresses. Undefined if only brokers are given; the brokers then supply them. */
   readonly nodes?: readonly string[];
+  /** Raft addresses to try if the brokers do not tell theirs, as while a cluster forms. */
+  readonly usualNodes?: readonly string[];
   /** Kafka client settings for TLS and authentication. */
   readonly settings?: Readonly<Record<string, string>>;
   /** The option, variable or context that selected the cluster. */
@@ -54,7 +57,7 @@ export async function chooseCluster(
   if (peers !== undefined) return peers;
   const contexts = await readContexts();
   if (contexts.current !== undefined) return ofContext(contextOf(contexts, contexts.current), 'chronik context use');
-  return { bootstrap: DEFAULT_BOOTSTRAP, nodes: [DEFAULT_NODE], source: 'default' };
+  return { bootstrap: DEFAULT_BOOTSTRAP, usualNodes: USUAL_NODES, source: 'default' };
 }
 
 /**

@@ -15,13 +15,18 @@ export interface ClusterOptions extends GlobalOptions {
   readonly node?: string;
   /** Raft addresses of the chosen cluster, if they are known. */
   readonly nodes?: readonly string[];
+  /** See ClusterChoice. */
+  readonly usualNodes?: readonly string[];
 }
 
 /** Returns the Raft addresses: from --node, else from the chosen cluster, else from its brokers' settings. */
 export async function nodeAddresses(options: ClusterOptions): Promise<readonly string[]> {
   if (options.node !== undefined) return checkedAddresses(splitList(options.node), '--node');
   if (options.nodes !== undefined) return checkedAddresses(options.nodes, 'a node');
-  const found = await raftAddresses(options);
+  const found = await raftAddresses(options).catch((error: unknown) => {
+    if (options.usualNodes === undefined) throw error;
+    return options.usualNodes;
+  });
   if (found.length > 0) return found;
   throw new CommandError(
     `the broker at ${options.bootstrap} names no Raft port: a standalone server has none, see chronik cluster info. Else name a member with --node HOST:PORT`,

@@ -3,8 +3,10 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { bootstrapBrokers } from '../../../src/cli/connection/addresses.ts';
+import { nodeAddresses } from '../../../src/cli/connection/cluster-session.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { listening, startFakeCluster } from '../../admin/fake-admin.ts';
+import { freePort } from '../../support/free-port.ts';
 import { withFolder } from '../../support/process.ts';
 import { jsonOf, runInProcess } from '../../support/run-command.ts';
 
@@ -24,7 +26,7 @@ test('flags, context and environment choose the cluster in a fixed order, for al
   await withFolder(async (home) => {
     const environment: Record<string, string> = { XDG_CONFIG_HOME: home };
     const chosen = (...flags: string[]): Promise<Choice> => jsonOf([...flags, 'context', 'show'], { environment });
-    const local = { bootstrap: ['localhost:9092'], nodes: ['localhost:9093'], source: 'default' };
+    const local = { bootstrap: ['localhost:9092'], nodes: null, source: 'default' };
     assert.deepEqual(await chosen(), local);
 
     for (const [name, args] of [
@@ -98,6 +100,15 @@ test('commands find the brokers through the Raft address of a member', async () 
   await cluster.stop();
   // The made-up members have names that nobody can look up.
   assert.match(stderr, /node1:9092/);
+});
+
+test('the usual Raft ports are tried only if no broker answers', async () => {
+  const options = { output: 'json', usualNodes: ['localhost:1'] } as const;
+  assert.deepEqual(await nodeAddresses({ ...options, bootstrap: `127.0.0.1:${await freePort()}` }), ['localhost:1']);
+  await assert.rejects(
+    nodeAddresses({ ...options, bootstrap: server.bootstrapServers }),
+    /a standalone server has none/,
+  );
 });
 
 test('the context file is readable by its user only, and keeps unknown fields', async () => {
