@@ -16,6 +16,8 @@ import { ConfigError } from './names.ts';
 /** The distance between the default Kafka ports of members on one host. */
 const KAFKA_PORT_DISTANCE = 100;
 const KAFKA_PORT_FIRST = 9092;
+/** As in the original Chronik Stream. */
+const RAFT_PORT_DEFAULT = 5001;
 
 /** This node and the other members of its cluster, as configured on this node. */
 export interface Members {
@@ -120,12 +122,13 @@ function raftAddress(given: Given, own: Peer | undefined, others: readonly Peer[
   const listener = port === null && controller?.port !== 0 ? controller : undefined;
   if (listener !== undefined && listener.host !== '*') return listener;
   const found = port ?? listener?.port ?? own?.raftPort;
-  if (found === undefined) {
+  // With a default, a member whose list of peers is missing would wait for ever.
+  if (found === undefined && others.length === 0 && given.flag('cluster.enabled') && !given.flag('bootstrap')) {
     throw new ConfigError(
-      'A member of a cluster needs an address for its peers: set CHRONIK_CLUSTER_PEERS with all members, or --raft-addr HOST:PORT and --peers.',
+      'A member of a cluster needs its peers: set CHRONIK_CLUSTER_PEERS with all members, or --peers. The first member may have --bootstrap instead.',
     );
   }
-  return { host: defaultRaftHost(given, own?.host ?? advertisedHost(given), others), port: found };
+  return { host: defaultRaftHost(given, own?.host ?? advertisedHost(given), others), port: found ?? RAFT_PORT_DEFAULT };
 }
 
 /** The configured host at which clients reach this node; undefined when there is none. */

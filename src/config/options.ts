@@ -389,6 +389,9 @@ function staticSettings(given: Given, options: ServerOptions): ReadonlyMap<strin
   settings.set('log.dirs', options.dataDir);
   settings.set('log.dir', options.dataDir);
   settings.set('kafka.port', String(options.kafka.port));
+  // `chronik cluster` asks the brokers for it.
+  const own = options.peers.find(({ nodeId }) => nodeId === options.nodeId);
+  if (own !== undefined && !given.has('raft.port')) settings.set('raft.port', String(own.raftPort));
   const listeners = options.listeners.map(({ name, address: { host, port } }) =>
     listenerText(name, host === '*' ? '' : host, port),
   );

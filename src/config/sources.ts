@@ -15,6 +15,8 @@ export interface Assignment {
 const BOOLEAN_WORD = /^(true|false|yes|no|on|off|[01])$/i;
 
 const COMMANDS = ['standalone', 'start', 'raft-cluster', 'help', 'version'] as const;
+/** With those that have flags of their own, which main.ts starts. */
+const ALL_COMMANDS = [...COMMANDS, 'demo', 'test'];
 export type Command = (typeof COMMANDS)[number];
 
 /** What --recover and --survivor ask for. */
@@ -169,9 +171,11 @@ function unknownCommand(word: string): string {
     return `Unknown command "${word}". Settings begin with --set ${word}`;
   if (word === 'test') return 'The command test comes before its flags, as in chronik-server test --nodes 3.';
   if (word === 'demo') return 'The command demo comes before its flags, as in chronik-server demo --port 0.';
-  const nearest = nearestName(word, COMMANDS);
+  if (word === 'cluster')
+    return 'Unknown command "cluster". Manage a running cluster with the program chronik, as in chronik cluster status. Start a member with raft-cluster.';
+  const nearest = nearestName(word, ALL_COMMANDS);
   const hint = nearest === undefined ? '' : ` Did you mean ${nearest}?`;
-  return `Unknown command "${word}".${hint} Commands are ${COMMANDS.join(', ')}.`;
+  return `Unknown command "${word}".${hint} Commands are ${ALL_COMMANDS.join(', ')}. Use the program chronik for a running server, as in chronik cluster status.`;
 }
 
 function readPair(flag: string, pair: string): Assignment {

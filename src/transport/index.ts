@@ -3,7 +3,7 @@ export { createEncryptedNetwork } from './encrypted-network.ts';
 export { isOtherCluster } from './handshake.ts';
 export { defaultLimits, type TransportLimits } from './limits.ts';
 export { transportFamilies } from './metric-families.ts';
-export type { RpcCounters, RpcStatus, RpcType, TransportMetrics } from './metrics.ts';
+export { type RpcCounters, type RpcStatus, type RpcType, TransportMetrics } from './metrics.ts';
 export { createNodeNetwork } from './node-network.ts';
 export { Health } from './ping.ts';
 export { RpcError, type RpcErrorCode } from './rpc-error.ts';

@@ -154,6 +154,18 @@ raft = "b:5001"
     assert.deepEqual(parsed.warnings, []);
   });
 
+  it('the Raft port is 5001 by default, and local unless a setting names another machine', () => {
+    for (const [flags, host] of [
+      ['--bootstrap', 'localhost'],
+      ['--peers 2@127.0.0.1:5002', 'localhost'],
+      ['--peers 2@node2:5001', '*'],
+      ['--peers 2@node2:5001 --bind 10.0.0.1', '10.0.0.1'],
+    ]) {
+      const { raft, settings } = options(`raft-cluster --node-id 1 ${flags}`);
+      assert.deepEqual([raft, settings.get('raft.port')], [{ host, port: 5001 }, '5001'], flags);
+    }
+  });
+
   it('a cluster can be created by a single node', () => {
     const parsed = options('raft-cluster --node-id 1 --raft-addr 10.0.0.1:5001 --bootstrap');
     assert.deepEqual(parsed.peers, [{ nodeId: 1, host: '10.0.0.1', raftPort: 5001, kafkaPort: 9092 }]);
@@ -268,7 +280,7 @@ describe('invalid clusters', () => {
     ['one id twice', '', list('1@a:1:2,1@b:1:2'), /CHRONIK_CLUSTER_PEERS: node id 1 is named twice/],
     ['an id beyond 32 bits', '', list('2147483648@a:1:2'), /each peer must be id@host:kafkaPort:raftPort/],
     ['two ids', '--broker-id 2', list(three), /CHRONIK_NODE_ID is 1 and --broker-id is 2/],
-    ['no peers and no address', '', { ...enabled, CHRONIK_NODE_ID: '1' }, /CHRONIK_CLUSTER_PEERS.* or --raft-addr/],
+    ['no peers and no address', '', { ...enabled, CHRONIK_NODE_ID: '1' }, /CHRONIK_CLUSTER_PEERS.* or --peers/],
     ['a peer without a Raft port', '', list('a:9092'), /"a:9092" for CHRONIK_CLUSTER_PEERS.*host:kafkaPort:raftPort/],
     ['one address twice', '', list('a:9092:9093,a:9192:9093'), /a:9093 is named twice, for node 1 and node 2/],
     ['one port for two uses', '', list('a:9092:9092,b:9092:9093'), /a:9092 is named twice, for node 1 and node 1/],
@@ -361,6 +373,8 @@ describe('invalid command lines', () => {
     ['--set listeners=9093', {}, /a list of listeners like PLAINTEXT:\/\/host:port/],
     ['--kafka-port 64600', {}, /metrics\.port would be kafka\.port \+ 1000 = 65600, which is no port/],
     ['standalon', {}, /^Unknown command "standalon"\. Did you mean standalone\?/],
+    ['demoo', {}, /Did you mean demo\? Commands are standalone, start, raft-cluster, help, version, demo, test\./],
+    ['cluster status', {}, /with the program chronik, as in chronik cluster status/],
     ['standalone start', {}, /Unexpected argument "start"/],
     ['--data-dir', {}, /--data-dir needs a value/],
     ['--set nonsense', {}, /it must be name=value/],

@@ -107,6 +107,22 @@ test('a server continues when its log output has no disk space', { skip: !exists
   });
 });
 
+test('a standalone server has the Raft metrics only with --raft', async (t) => {
+  for (const flags of [[], ['--raft']])
+    await withFolder(async (folder) => {
+      const server = await startProcess(t, folder, flags);
+      await send(server.port, 'orders', ['a']);
+      const text = await (await fetch(`http://127.0.0.1:${server.httpPort}/metrics`)).text();
+      for (const line of [
+        /^chronik_raft_partition_has_leader\{topic="orders",partition="0"\} 1$/m,
+        /^chronik_raft_leader_count\{.*\} [1-9]/m,
+        /^chronik_raft_rpc_vote_count\{.*\} 0$/m,
+      ])
+        assert.equal(line.test(text), flags.length > 0, `${line} with [${flags}]`);
+      await server.end('SIGTERM');
+    });
+});
+
 test('a second server on the same folder exits with one line of explanation', async (t) => {
   await withFolder(async (folder) => {
     const server = await startProcess(t, folder);

@@ -188,13 +188,23 @@ export const clusterSettings: readonly Setting[] = [
     'All members as id@host:kafkaPort:raftPort. Without ids, node ids are the positions, counted from 1.',
     { importance: 'high', placeholder: 'PEERS' },
   ),
-  boolean('raft', false, 'Accepted for the command standalone, which always runs a Raft group of one member.', {
-    importance: 'low',
-  }),
-  string('raft.addr', null, 'Address and port to listen on for the other nodes.', {
-    placeholder: 'HOST:PORT',
-    aliases: ['cluster.raft.addr', 'raft.address'],
-  }),
+  boolean(
+    'raft',
+    false,
+    'Show the Raft metrics on a standalone server, whose partitions are Raft groups of one member.',
+    {
+      importance: 'low',
+    },
+  ),
+  string(
+    'raft.addr',
+    null,
+    'Address and port to listen on for the other nodes. Default: the port in the peers, or 5001.',
+    {
+      placeholder: 'HOST:PORT',
+      aliases: ['cluster.raft.addr', 'raft.address'],
+    },
+  ),
   int('raft.port', null, 'Port to listen on for the other nodes, if it is neither in raft.addr nor in cluster.peers.', {
     min: 1,
     max: 65_535,

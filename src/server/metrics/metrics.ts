@@ -14,7 +14,7 @@ import {
   raftPartitionMetrics,
   replicationFamilies,
 } from '../../replication/index.ts';
-import { type Transport, transportFamilies } from '../../transport/index.ts';
+import { type Transport, TransportMetrics, transportFamilies } from '../../transport/index.ts';
 import { clientMetricsText } from './client-metrics.ts';
 import { type EndOffsets, endOffsetsFor, groupText } from './group-metrics.ts';
 import { PartitionPage } from './partition-page.ts';
@@ -51,23 +51,24 @@ export interface MetricSources {
 const PARTITIONS_MAX_IN_CLUSTER = 1_000;
 const PARTITIONS_MAX_ALONE = 10_000;
 
-/** Returns the text of /metrics for a query. Raft's metrics are included only in a cluster. */
+/** Returns the text of /metrics for a query. Raft's metrics are included in a cluster, and with the setting `raft`. */
 export function metricsText(sources: MetricSources): {
   local(query: MetricsQuery): Iterable<string>;
   scrape(query: MetricsQuery): Promise<Iterable<string>>;
 } {
   const { node, transport, partitions, clock, broker, logs, groups, metadata } = sources;
   const { nodeId } = node.record;
+  const hasRaft = transport !== undefined || sources.config.boolean('raft');
   const families = [
     ...broker.families(),
     ...logFamilies(logs.metrics),
-    ...(transport === undefined
+    ...(!hasRaft
       ? []
       : [
           ...clusterFamilies(node, metadata),
           ...sources.balancer.families(),
           ...replicationFamilies(nodeId, partitions.metrics),
-          ...transportFamilies(nodeId, transport.metrics, clock),
+          ...transportFamilies(nodeId, transport?.metrics ?? new TransportMetrics(), clock),
         ]),
     plainFamily('chronik_topics', 'Topics, including internal ones.', 'gauge', () => metadata.topics().length),
     ...sources.measured.flatMap((source) => source.families()),
@@ -80,10 +81,10 @@ export function metricsText(sources: MetricSources): {
     metrics: [
       ...logPartitionMetrics,
       ...(sources.ofPartitions ?? []),
-      ...(transport === undefined ? [] : raftPartitionMetrics({ nodeId, staleReads: broker.staleReads, clock })),
-      ...(transport === undefined ? [] : leaderMetrics(nodeId)),
+      ...(hasRaft ? raftPartitionMetrics({ nodeId, staleReads: broker.staleReads, clock }) : []),
+      ...(hasRaft ? leaderMetrics(nodeId) : []),
     ],
-    partitionsMax: transport === undefined ? PARTITIONS_MAX_ALONE : PARTITIONS_MAX_IN_CLUSTER,
+    partitionsMax: hasRaft ? PARTITIONS_MAX_IN_CLUSTER : PARTITIONS_MAX_ALONE,
   });
   function* text(query: MetricsQuery, endOffsets: EndOffsets): Iterable<string> {
     const { names, topics } = query;
