@@ -171,7 +171,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/search/clients.test.ts',
   'test/web/search/highlight.test.ts',
   'test/web/search/histories.test.ts',
-  'test/web/search/partition-index.test.ts',
+  'test/web/store/partition-index.test.ts',
   'test/web/search/pasted.test.ts',
   'test/web/search/sample.test.ts',
   'test/web/search/scroll.test.ts',

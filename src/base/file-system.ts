@@ -39,3 +39,11 @@ export function volumeSize({ blocks, bavail, bsize, frsize }: Blocks): { totalBy
 
 /** Options of `mkdir` for a folder with users' data, which other accounts must not read. */
 export const PRIVATE_FOLDER = { recursive: true, mode: 0o700 } as const;
+
+/**
+ * The free space at which a node refuses records. `setting`: `disk.reserve.bytes`. The default does not grow with the
+ * disk: a large disk that is 99 % full still has room for many records.
+ */
+export function diskReserve(setting: number, totalBytes: number): number {
+  return setting < 0 ? Math.min(256 << 20, Math.floor(totalBytes / 10)) : setting;
+}

@@ -7,7 +7,7 @@ export { BackgroundScheduler } from './background/scheduler.ts';
 export { backoffMs } from './backoff.ts';
 export { type BalancerStatus, isReplaced } from './balancer-status.ts';
 export { BufferPool } from './buffer-pool.ts';
-export { Channel, type ChannelMessage } from './channel.ts';
+export { Channel, type ChannelMessage, type ChannelMethods } from './channel.ts';
 export { forkProgram, onChildEnd, sendToChild } from './child-process.ts';
 export { type Clock, systemClock, type Timer, withTurnBudget } from './clock.ts';
 export { type ContainerMemory, containerMemory } from './container-memory.ts';
@@ -23,6 +23,7 @@ export {
 export { editDistance } from './edit-distance.ts';
 export { familyHead, familyText, labelsText, METRICS_CONTENT_TYPE, sampleText } from './exposition.ts';
 export {
+  diskReserve,
   isMissingPath,
   isSystemError,
   PRIVATE_FOLDER,
@@ -77,7 +78,7 @@ export { SmallCopies } from './small-copies.ts';
 export { FairSteps, runInSteps, Steps } from './steps.ts';
 export { strictText } from './strict-text.ts';
 export type { Symptom, SymptomKind } from './symptom.ts';
-export { lowerThreadPriority, makeThreadIdle } from './thread-priority.ts';
+export { lowerThreadPriority } from './thread-priority.ts';
 export { TokenBucket } from './token-bucket.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';
 export { STEP_MS } from './turn-budget.ts';

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 
@@ -10,22 +9,6 @@ export function lowerThreadPriority(niceness: number): void {
   try {
     const thread = ownThread();
     setPriority(thread, Math.min(constants.priority.PRIORITY_LOW, getPriority(thread) + niceness));
-  } catch {
-    // Not supported, or not allowed.
-  }
-}
-
-/**
- * Lets the calling thread run only on a core that is idle. With the lowest niceness alone, Linux lets it finish its time
- * slice when another thread wakes up, which costs producers a tenth of their throughput. Node.js cannot set that
- * policy, so `chrt` does, where it is installed.
- */
-export function makeThreadIdle(): void {
-  lowerThreadPriority(Number.POSITIVE_INFINITY);
-  try {
-    const thread = ownThread();
-    if (getPriority(thread) === constants.priority.PRIORITY_LOW)
-      execFileSync('chrt', ['-i', '-p', '0', String(thread)], { stdio: 'ignore' });
   } catch {
     // Not supported, or not allowed.
   }

@@ -10,7 +10,7 @@ export { Projection } from './projection.ts';
 export { jsonOf, RecordSides, SIDE_FIELDS } from './record-sides.ts';
 export { type SchemaChecks, schemaChecks, trySchemaChecks } from './schema-checks.ts';
 export { schemaFingerprint } from './schema-codecs.ts';
-export { type SchemaMark, strictMark } from './schema-mark.ts';
+export { type SchemaMark, schemaHeader, strictMark } from './schema-mark.ts';
 export { type Decoded, FORMATS, type Format, type Side } from './types.ts';
 export { signedBytes, unscaled } from './values/big-numbers.ts';
 export { ByteReader } from './values/byte-reader.ts';

@@ -3,6 +3,7 @@ import {
   type DiskState,
   type DiskStatus,
   describeDisk,
+  diskReserve,
   isRefusingRecords,
   type Logger,
   leadingTopics,
@@ -14,9 +15,6 @@ import type { LogMetrics } from './metrics.ts';
 import type { LogError } from './types.ts';
 
 const MEASURE_EVERY_MS = 1_000;
-/** The default reserve does not grow with the disk: a large disk that is 99 % full still has room for many records. */
-const RESERVE_BYTES_DEFAULT = 256 << 20;
-const RESERVE_SHARE_MAX = 0.1;
 /** Thresholds of free space, as multiples of the reserve. */
 const SHORT = 2;
 const RESUME = 1.25;
@@ -176,10 +174,8 @@ export class DiskSpace {
     const [segmentBytes, walBytesBefore] = [metrics.segmentBytesWritten, walBytes()];
     const size = await disk.space?.();
     const writtenBytes = segmentBytes + Math.min(walBytesBefore, walBytes());
-    const wanted = reserveBytes();
-    const usual = Math.min(RESERVE_BYTES_DEFAULT, Math.floor((size?.totalBytes ?? 0) * RESERVE_SHARE_MAX));
     this.#size = size;
-    this.#reserveBytes = wanted < 0 ? usual : wanted;
+    this.#reserveBytes = diskReserve(reserveBytes(), size?.totalBytes ?? 0);
     const isWatched = size !== undefined && this.#reserveBytes > 0;
     this.#budgetBytes = isWatched ? size.freeBytes + writtenBytes : Number.POSITIVE_INFINITY;
   }

@@ -8,7 +8,7 @@ import { toDiskError } from '../../src/log/disk/node-file.ts';
 import { nodeDisk } from '../../src/log/index.ts';
 import { folderError } from '../../src/object-store/folder-errors.ts';
 import { ExitCode, exitCodeOfStart } from '../../src/server/process/exit-code.ts';
-import { roomFor } from '../../src/web/search/index/disk-space.ts';
+import { DiskBudget } from '../../src/web/store/index.ts';
 import { withFolder } from '../log/opened.ts';
 
 test('an exhausted quota is a full disk, although Node has no name for it', { skip: !constants.errno.EDQUOT }, () => {
@@ -33,6 +33,6 @@ test('sizes of a disk count in fragments, or in blocks if their size is unknown'
   });
   await withFolder(async (folder) => {
     assert.deepEqual(await (await nodeDisk(folder)).space!(), { totalBytes: 2 ** 32, freeBytes: 2 ** 26 });
-    assert.equal(roomFor(folder, 0), 'short');
+    assert.equal(new DiskBudget().room(folder), 'short');
   });
 });

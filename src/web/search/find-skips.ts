@@ -1,8 +1,8 @@
 import type { WebServices } from '../api/index.ts';
 import { READABLE_ONLY, resolveRange, type ScanRange } from '../scan/index.ts';
 import { restOf } from '../store/index.ts';
+import { sharedLookUps } from './index/look-ups.ts';
 import type { FindTask } from './index/messages.ts';
-import { sharedIndexes } from './index/search-indexes.ts';
 import { boundsOf, rangesWithin } from './query/prefilter.ts';
 import { queryClause } from './record-query.ts';
 
@@ -22,6 +22,6 @@ export async function findSkips(
   const older = recent.map(({ partition, from }) => ({ partition, from: 0, to: from }));
   const possible = rangesWithin(prefilter, restOf(ranges, older));
   // The store has only committed records.
-  const ruledOut = readUncommitted ? [] : await host.shared.get(sharedIndexes).skipsFor(kafka, task, possible, signal);
+  const ruledOut = readUncommitted ? [] : await host.shared.get(sharedLookUps).skipsFor(kafka, task, possible, signal);
   return [...restOf(ranges, possible), ...ruledOut];
 }

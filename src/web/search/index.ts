@@ -1,7 +1,6 @@
 export type { QueryWarnings } from './advice/query-warnings.ts';
 export { findSkips } from './find-skips.ts';
 export { type FindInput, findWarnings, fruitlessWarnings } from './find-warnings.ts';
-export { sharedIndexes } from './index/search-indexes.ts';
 export { type KeyResult, lookUpKey } from './keys/key-look-up.ts';
 export { translate } from './query/comparisons.ts';
 export { type QueryFilter, queryMatcher, queryProgram } from './record-query.ts';

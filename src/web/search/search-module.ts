@@ -1,6 +1,7 @@
 import type { MakeWebModule } from '../api/index.ts';
+import { sharedStore } from '../store/index.ts';
 import { SearchEngine } from './engine/engine.ts';
-import { sharedIndexes } from './index/search-indexes.ts';
+import { sharedLookUps } from './index/look-ups.ts';
 import { bulkRoutes } from './routes/bulk/bulk-routes.ts';
 import { catalogueRoutes } from './routes/catalogue-routes.ts';
 import { documentRoutes } from './routes/document-routes.ts';
@@ -18,9 +19,9 @@ import { sharedVectors } from './vectors/vector-store.ts';
 
 /** Full-text search over topics, with the interface of Elasticsearch. */
 export const searchModule: MakeWebModule = (host) => {
-  const indexes = host.shared.get(sharedIndexes);
+  const store = host.shared.get(sharedStore);
   const vectors = host.shared.get(sharedVectors);
-  const engine = new SearchEngine(indexes);
+  const engine = new SearchEngine(host.shared.get(sharedLookUps));
   return {
     async routes(app) {
       speakElastic(app, host);
@@ -29,14 +30,14 @@ export const searchModule: MakeWebModule = (host) => {
       pointInTimeRoutes(app);
       documentRoutes(app, engine);
       vectorRoutes(app, engine);
-      metricsRoute(app, engine, indexes, vectors);
+      metricsRoute(app, engine, store, vectors);
       fieldRoutes(app, engine);
       healthRoutes(app);
       setupRoutes(app);
       await app.register(bulkRoutes);
       refusedRoutes(app);
-      catalogueRoutes(app, (topic) => indexes.statusOf(topic));
+      catalogueRoutes(app, (topic) => store.statusOf(topic));
     },
-    isBusy: () => indexes.isBusy || vectors.isBusy,
+    isBusy: () => store.isBusy || vectors.isBusy,
   };
 };

@@ -1,39 +1,27 @@
-export { Column, firstNumbers } from './columns/column.ts';
-export { type Chunk, Texts } from './columns/pages.ts';
+// What is derived from the logs of searchable topics: see docs/internals/store.md.
+export { type Column, firstNumbers, lookedUp } from './columns/column.ts';
+export type { Chunk } from './columns/pages.ts';
 export {
   columnName,
   commonShape,
   type Digits,
   eachShape,
-  isVector,
+  HAS_VECTOR,
   type Kind,
   type Path,
+  REST,
   type Shape,
   shapeAt,
   VALUE_KINDS,
   type ValueKind,
 } from './columns/shape.ts';
-export { mergedRows } from './parts/merge.ts';
-export {
-  createdMs,
-  epochAt,
-  hasDiverged,
-  indexFiles,
-  LINK_FOLDER,
-  type ListedFile,
-  namesIn,
-  newIndexFile,
-} from './parts/names.ts';
-export {
-  ColumnFile,
-  DamagedStoreError,
-  type Description,
-  describeFile,
-  type Origin,
-  type Undecoded,
-} from './parts/part-file.ts';
-export { noteSchema, PartList } from './parts/part-list.ts';
-export { type Rows, writeColumnFile } from './parts/part-writer.ts';
+export { TextTable } from './columns/text-table.ts';
+export { grown, Texts } from './columns/texts.ts';
+export { DiskBudget } from './follower/disk-budget.ts';
+export { type LogPiece, type LogSource, logRecords } from './follower/log-records.ts';
+export type { HostMethods } from './follower/messages.ts';
+export { epochAt, hasDiverged, namesIn } from './parts/names.ts';
+export { DamagedStoreError, type Description, PartFile } from './parts/part-file.ts';
 export {
   type InvalidFile,
   type PartTools,
@@ -42,5 +30,6 @@ export {
   type UsablePart,
   usableParts,
 } from './parts/usable-parts.ts';
-export { RecordRows } from './rows/record-rows.ts';
 export { BROKEN_JSON, headersJson, OPAQUE, whyUndecoded } from './rows/record-texts.ts';
+export { type IndexStatus, type Store, type StoreThread, sharedStore } from './store.ts';
+export { type Found, Words } from './words/words-reader.ts';

@@ -4,7 +4,7 @@ export { colouredPositions, withoutColours } from './colours.ts';
 export { type DateParser, type DateParts, nanosOf, parseDate, timeOf } from './dates.ts';
 export { isStopWord, otherStems, stemOf, writtenPart } from './english.ts';
 export { headersOf, NO_HEADERS } from './headers.ts';
-export { keyText, sortedJson } from './key-text.ts';
+export { keyText, keyWord, sortedJson } from './key-text.ts';
 export {
   askedValueWord,
   compareScalars,
@@ -15,6 +15,7 @@ export {
   isLeaf,
   isText,
   type Leaf,
+  mayBeDate,
   numberOf,
   type Scalar,
   scalarOf,
@@ -23,5 +24,5 @@ export {
   valueWord,
   wordsOfLeaf,
 } from './leaves.ts';
-export { folded, type WordSpan, wordSpans, wordsOf } from './words.ts';
+export { folded, WORD_LENGTH_MAX, type WordSpan, wordSpans, wordsOf } from './words.ts';
 export { DAY_MS, fromLocal, parseOffset, UTC, type Zone } from './zone.ts';

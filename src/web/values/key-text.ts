@@ -26,3 +26,11 @@ function fieldsOf(key: Readonly<Record<string, unknown>>): [string, unknown][] {
 function isEnvelope(key: Readonly<Record<string, unknown>>): boolean {
   return isObject(key['schema']) && 'payload' in key && Object.keys(key).length === 2;
 }
+
+/** The word under which the store has a decoded key. Different keys may share one. Each analyzer leaves digits alone. */
+export function keyWord(key: unknown): string {
+  const text = keyText(key);
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
+  return String(hash >>> 2);
+}

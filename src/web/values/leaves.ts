@@ -11,9 +11,10 @@ export type Leaf = string | number | bigint | boolean | Decimal | Uint8Array;
 export type Scalar = string | number | bigint | boolean;
 
 const NUMERIC = /^-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
+const DATE_LENGTH_MAX = 100;
 const NO_WORDS: readonly string[] = [];
 
-/** Index prefixes for numbers and booleans, and for the milliseconds of dates. No word contains these characters. */
+/** In a prefilter, these stand before a number or boolean, and for a date. No word contains them. */
 export const VALUE_MARK = '\u00a4';
 export const DATE_MARK = '\u00a7';
 
@@ -34,6 +35,16 @@ export function dateOf(leaf: Leaf): number | undefined {
   if (isLogTime(leaf)) return parseDate(leaf);
   const sign = leaf.charCodeAt(4);
   return (sign === 0x2d || sign === 0x2f) && leaf.charCodeAt(7) === sign ? parseDate(leaf) : undefined;
+}
+
+/** False for most of the texts for which `dateOf` is undefined, and for no other. */
+export function mayBeDate(bytes: Uint8Array, from: number, to: number): boolean {
+  if (to - from < 10 || to - from > DATE_LENGTH_MAX) return false;
+  const sign = bytes[from + 4];
+  return (
+    ((sign === 0x2d || sign === 0x2f) && bytes[from + 7] === sign) ||
+    (bytes[from + 2] === 0x2f && bytes[from + 6] === 0x2f)
+  );
 }
 
 /** Whether a text may be the time of an access log, such as `31/Jan/2026:12:00:00 +0100`. */

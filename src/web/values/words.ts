@@ -1,5 +1,5 @@
 /** Longer words are truncated to this length. */
-const WORD_LENGTH_MAX = 255;
+export const WORD_LENGTH_MAX = 255;
 
 /**
  * Word boundaries follow Unicode (UAX #29), as in Elasticsearch's standard analyzer. A period, colon or apostrophe

@@ -10,12 +10,13 @@ import type { KafkaRecord, RecordInput } from '../../../src/protocol/index.ts';
 import { type Document, toDocument } from '../../../src/web/search/document/document.ts';
 import { answerOf } from '../../../src/web/search/engine/answer.ts';
 import { SearchEngine } from '../../../src/web/search/engine/engine.ts';
-import { SearchIndexes } from '../../../src/web/search/index/search-indexes.ts';
+import { LookUps } from '../../../src/web/search/index/look-ups.ts';
 import { NO_MATCH } from '../../../src/web/search/query/clause.ts';
 import { compileRequest } from '../../../src/web/search/request/search-request.ts';
 import { compareRanked } from '../../../src/web/search/request/sort.ts';
 import { parseBody } from '../../../src/web/search/request/task.ts';
 import type { Statistics } from '../../../src/web/search/score/statistics.ts';
+import { Store } from '../../../src/web/store/store.ts';
 import { eventually } from '../../support/patience.ts';
 import { firstSeed } from '../../support/seeds.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
@@ -28,12 +29,13 @@ const REQUESTS = Number(process.env['CHRONIK_TEST_REQUESTS'] ?? 60);
 const FIRST_MS = Date.UTC(2026, 2, 1);
 const TOPIC = 'random';
 /** Small, so that there are several files for each partition. */
-const FILE_RECORDS = 60;
+const PART_ROWS = 60;
 const BATCH_RECORDS = 25;
 
 let web: TestWeb;
 let folder: string;
-let indexes: SearchIndexes;
+let store: Store;
+let indexes: LookUps;
 let indexing: SearchEngine;
 let scanning: SearchEngine;
 const documents: Document[] = [];
@@ -70,15 +72,16 @@ before(async () => {
     isExact: true,
   }));
   const node = { ...web.services.node, ask: async () => searchable as never };
-  indexes = new SearchIndexes({ ...web.services.host, ownNode: node }, FILE_RECORDS);
+  store = new Store({ ...web.services.host, ownNode: node }, PART_ROWS);
+  indexes = new LookUps(web.services.host, store);
   indexing = new SearchEngine(indexes);
   scanning = new SearchEngine(undefined);
-  await eventually(() => indexes.statusOf(TOPIC)?.indexedRecords === 2 * RECORDS, 'the index has all records');
-  assert.ok(readdirSync(join(folder, 'search', `${topicId}-0`)).filter((name) => name.endsWith('.db')).length > 2);
+  await eventually(() => store.statusOf(TOPIC)?.indexedRecords === 2 * RECORDS, 'the index has all records');
+  assert.ok(readdirSync(join(folder, 'search', `${topicId}-0`)).filter((name) => name.endsWith('.parquet')).length > 2);
 });
 
 after(async () => {
-  await indexes.close();
+  await Promise.all([store.close(), indexes.close()]);
   await web[Symbol.asyncDispose]();
   await rm(folder, { recursive: true, force: true });
 });

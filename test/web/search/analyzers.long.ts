@@ -20,7 +20,7 @@ after(() => rm(folder, { recursive: true, force: true }));
 
 for (const collection of analyzedCollections())
   test(`with ${collection.analyzer}, scan and index find and score as OpenSearch has`, async () => {
-    using searcher = await searcherOf(collection, await mkdtemp(join(folder, 'recorded-')));
+    const searcher = await searcherOf(collection, await mkdtemp(join(folder, 'recorded-')));
     let differences = 0;
     for (const { request, answer } of collection.searches) {
       const [scanned, indexed] = await searcher.answers(request);
@@ -38,7 +38,7 @@ for (const analyzer of ['english', 'english_folded', 'logs', 'logs_folded', 'sta
     const dice = new Dice(firstSeed());
     // With this many different values, the store uses its words instead of its columns.
     const values = Array.from({ length: 1_100 }, () => ({ note: prose(dice) }));
-    using searcher = await searcherOf({ values, analyzer }, await mkdtemp(join(folder, 'generated-')));
+    const searcher = await searcherOf({ values, analyzer }, await mkdtemp(join(folder, 'generated-')));
     let found = 0;
     for (let round = 0; round < 150; round++) {
       const query = proseQuery(dice, dice.pick(values).note);

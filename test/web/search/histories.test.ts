@@ -10,14 +10,16 @@ import { register } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import { answerOf } from '../../../src/web/search/engine/answer.ts';
 import { SearchEngine } from '../../../src/web/search/engine/engine.ts';
-import { SearchIndexes } from '../../../src/web/search/index/search-indexes.ts';
+import { LookUps } from '../../../src/web/search/index/look-ups.ts';
+import { Store } from '../../../src/web/store/store.ts';
 import { eventually } from '../../support/patience.ts';
 import { type DiskServer, startDiskServer } from '../scan/support/disk-server.ts';
 
 describe('index and scan agree', () => {
   let folder: string;
   let disk: DiskServer;
-  let indexes: SearchIndexes;
+  let store: Store;
+  let indexes: LookUps;
 
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'chronik-histories-'));
@@ -34,10 +36,11 @@ describe('index and scan agree', () => {
         },
       ],
     });
-    indexes = new SearchIndexes(disk.services.host);
+    store = new Store(disk.services.host);
+    indexes = new LookUps(disk.services.host, store);
   });
   after(async () => {
-    await indexes.close();
+    await Promise.all([store.close(), indexes.close()]);
     await disk[Symbol.asyncDispose]();
     await rm(folder, { recursive: true });
   });
@@ -47,7 +50,7 @@ describe('index and scan agree', () => {
       { key: Buffer.from(key), value: Buffer.from(value), timestamp: Date.now() },
     ]);
 
-  async function search(index: SearchIndexes | undefined, topic: string, query: string) {
+  async function search(index: LookUps | undefined, topic: string, query: string) {
     const engine = new SearchEngine(index);
     const prepared = await engine.prepare(disk.services, topic, {
       query: { query_string: { query } },
@@ -131,7 +134,7 @@ describe('index and scan agree', () => {
     const { id } = await register(registry, 'outage-value', { type: 'AVRO', schema, references: [], normalize: false });
     await eventually(async () => (await disk.services.schemas.byId(id)) !== undefined, 'the schema is known');
     await send('outage', `\0\0\0\0${String.fromCharCode(id)}\x0ahello`, 'key');
-    await eventually(() => indexes.statusOf('outage')?.indexedRecords === 1, 'the record is indexed');
+    await eventually(() => store.statusOf('outage')?.indexedRecords === 1, 'the record is indexed');
     // The first look-up checks the fingerprint of the index file, and the second decodes the record.
     const byId = t.mock.method(disk.services.host.schemas, 'byId');
     byId.mock.mockImplementationOnce(() => Promise.reject(new Error('no leader')), 1);

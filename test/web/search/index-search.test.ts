@@ -1,24 +1,14 @@
 import assert from 'node:assert/strict';
-import {
-  chmodSync,
-  globSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
-import { WordsReader } from '../../../src/web/search/index/words-reader.ts';
-import { indexFiles } from '../../../src/web/store/index.ts';
+import { type Chunk, PartFile, shapeAt } from '../../../src/web/store/index.ts';
+import { partsIn } from '../../../src/web/store/parts/names.ts';
+import { describePart } from '../../../src/web/store/parts/part-file.ts';
 import { MemoryLog } from './support/memory-log.ts';
 
 const RECORDS = 1_100;
-/** More different keys than are compared without the words. */
 const BY_KEY = { query: { term: { 'id.keyword': 'order-42' } } };
 
 async function indexed(
@@ -28,7 +18,6 @@ async function indexed(
   const folder = mkdtempSync(join(tmpdir(), 'chronik-index-'));
   const log = new MemoryLog(folder);
   t.after(() => {
-    log[Symbol.dispose]();
     rmSync(folder, { recursive: true });
   });
   log.append(values);
@@ -37,8 +26,7 @@ async function indexed(
   const clock = t.mock.method(performance, 'now', () => 0);
   await log.catchUp(index);
   clock.mock.restore();
-  index.release();
-  return { folder, log, path: indexFiles(folder)[0]!.path };
+  return { folder, log, path: partsIn(folder)[0]!.path };
 }
 
 test('words find the candidates among any number of offsets where the columns are not exact', async (t) => {
@@ -55,27 +43,20 @@ test('words of a former analyzer answer no search, and are built again', async (
   );
   const body = { query: { match: { note: 'runs' } } };
   log.facts = { analyzer: 'english' };
-  assert.equal((await log.search(body)).findings.total, RECORDS);
-  log.facts = { analyzer: 'english', isExact: false };
   assert.equal((await log.search(body)).records, 0);
   await log.catchUp(log.open());
-  assert.notEqual(indexFiles(folder)[0]!.path, path);
+  assert.notEqual(partsIn(folder)[0]!.path, path);
   const { records, findings } = await log.search({ query: { match_phrase: { note: 'runs 7' } } });
   assert.deepEqual([log.damaged, records, findings.total], [[], RECORDS, 1]);
 });
 
-test('an error that says nothing about an index file is not taken for damage', async (t) => {
+test('an error that says nothing about a part is not taken for damage', async (t) => {
   const { log } = await indexed(t);
-  const errors = [new RangeError('a bug'), Object.assign(new Error('out of memory'), { errcode: 7 })];
-  for (const method of ['reaches', 'find'] as const) {
-    for (const error of errors) {
-      const failing = t.mock.method(WordsReader.prototype, method, () => {
-        throw error;
-      });
-      await assert.rejects(log.search(BY_KEY), error);
-      failing.mock.restore();
-    }
-  }
+  const error = new RangeError('a bug');
+  t.mock.method(PartFile.prototype, 'bytesOf', () => {
+    throw error;
+  });
+  await assert.rejects(log.search(BY_KEY), error);
   assert.deepEqual(log.damaged, []);
 });
 
@@ -91,6 +72,7 @@ test('fields beyond the limits of columns are found by their words, and aggregat
   };
   const terms = (field: string) => ({ aggs: { values: { terms: { field } } } });
   assert.equal(await answer({ query: { match: { '*': 'even' } }, ...terms('level') }), 600);
+  assert.equal(await answer({ query: { match: { 'labels.name1100': 'neither' } } }), 0);
   assert.equal(await answer({ query: { exists: { field: 'labels.name7' } } }), 1);
   assert.equal(await answer({ query: { exists: { field: 'labels.name1100' } } }), 'scanned');
   assert.equal(await answer(terms('labels.name1100')), 'scanned');
@@ -105,42 +87,35 @@ test('scores over many rare fields are left to the scan', async (t) => {
   assert.deepEqual([await covered([]), await covered(['_score'])], [600, 0]);
 });
 
-const changedBy = (statement: string) => (path: string) => {
-  using database = new DatabaseSync(path, { defensive: false });
-  database.exec(statement);
+/** Flips a bit of the column `id`, counted from its start or from that of its words. */
+const flipped = (place: (chunk: Required<Chunk>) => number) => (path: string) => {
+  const bytes = readFileSync(path);
+  const chunk = shapeAt(describePart(path).shape, ['value', 'id'])!.columns.string as Required<Chunk>;
+  bytes[16 + bytes.readUInt32LE(4) + place(chunk)]! ^= 1;
+  writeFileSync(path, bytes);
 };
 
 const DAMAGE = {
   'is empty': (path: string) => truncateSync(path, 0),
   'is cut off': (path: string) => truncateSync(path, 5_000),
-  'is no database': (path: string) => writeFileSync(path, 'x'.repeat(5_000)),
-  'lacks a column': changedBy('alter table state rename column names to other'),
-  'names an unknown tokenizer': changedBy(
-    "pragma writable_schema = on; update sqlite_schema set sql = replace(sql, 'ascii', 'other')",
-  ),
-  'has a garbled state': changedBy("update state set names = '['"),
-  'has a flipped bit in a column': (path: string) => {
-    for (const part of globSync(`${path}.*.parquet`)) {
-      const bytes = readFileSync(part);
-      for (let at = 16 + bytes.readUInt32LE(4); at < bytes.length; at += 50) bytes[at]! ^= 1;
-      chmodSync(part, 0o644);
-      writeFileSync(part, bytes);
-    }
-  },
-  'has garbled words': changedBy("update words_data set block = x'ffffffff' where id > 10"),
+  'is something else': (path: string) => writeFileSync(path, 'x'.repeat(50_000)),
+  'has a flipped bit in a column': flipped(({ at }) => at + 100),
+  'has a flipped bit in the index of its words': flipped(({ words }) => words.at + 9),
+  'has a flipped bit in its words': flipped(({ words }) => words.at + words.length + 9),
 };
 
 for (const [title, damage] of Object.entries(DAMAGE))
-  test(`an index file that ${title} is reported as damaged, and its records are left to the scan`, async (t) => {
+  test(`a part that ${title} is reported as damaged, and its records are left to the scan`, async (t) => {
     const { path, log } = await indexed(t);
+    chmodSync(path, 0o600);
     damage(path);
-    const { rest } = await log.search(BY_KEY);
+    const { rest } = await log.search({ query: { bool: { should: [BY_KEY.query, { match: { id: '0' } }] } } });
     assert.deepEqual([log.damaged, rest], [[path], [{ partition: 0, from: 0, to: RECORDS }]]);
   });
 
-test('a folder that cannot be listed is not taken for one without index files', async (t) => {
+test('a folder that cannot be listed is not taken for one without parts', async (t) => {
   const folder = join((await indexed(t, [{}])).folder, 'other');
-  assert.deepEqual(indexFiles(folder), []);
+  assert.deepEqual(partsIn(folder), []);
   symlinkSync(folder, folder);
-  assert.throws(() => indexFiles(folder), { code: 'ELOOP' });
+  assert.throws(() => partsIn(folder), { code: 'ELOOP' });
 });

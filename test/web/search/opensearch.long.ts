@@ -31,7 +31,7 @@ function verdictOf({ request, answer }: RecordedSearch, own: Json, way: string):
 test('scan and index answer as OpenSearch has', async (context) => {
   const counts = new Map<string, number>();
   for (const [at, collection] of collections.entries()) {
-    using searcher = await searcherOf(collection, await mkdtemp(join(folder, `${at}-`)));
+    const searcher = await searcherOf(collection, await mkdtemp(join(folder, `${at}-`)));
     for (const search of collection.searches) {
       const [scanned, indexed] = await searcher.answers(search.request);
       const verdict = verdictOf(search, scanned, 'scan');

@@ -46,7 +46,7 @@ async function finder(collection: Pick<Collection, 'values' | 'analyzer'>, folde
     assert.deepEqual(indexed, scanned, query);
     return scanned;
   };
-  return { find, [Symbol.dispose]: () => searcher[Symbol.dispose]() };
+  return { find };
 }
 
 for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
@@ -55,7 +55,7 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
       withFolder(async (folder) => {
         const dice = new Dice(seed);
         const lines = Array.from({ length: 30 }, () => logLine(dice));
-        using own = await finder(
+        const own = await finder(
           { values: lines.map(({ written }) => ({ n: 1, message: written })), analyzer },
           folder,
         );
@@ -79,7 +79,7 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
         const dice = new Dice(seed);
         const lines = Array.from({ length: 30 }, () => logLine(dice));
         const values = [1, 0].flatMap((n) => lines.map(({ written }) => ({ n, message: written })));
-        using own = await finder({ values, analyzer }, folder);
+        const own = await finder({ values, analyzer }, folder);
         for (let round = 0; round < 120; round++) {
           const offset = dice.below(lines.length);
           const { shown } = lines[offset]!;
@@ -138,14 +138,14 @@ test('a condition on the time limits what is read, also beside pasted text', () 
 test('an exclusion is not found as the end of a word with a hyphen', () =>
   withFolder(async (folder) => {
     const values = ['unit-test', 'run -test', 'run'].map((message) => ({ n: 1, message }));
-    using own = await finder({ values, analyzer: 'standard' }, folder);
+    const own = await finder({ values, analyzer: 'standard' }, folder);
     for (const query of ['-test', 'n:1 -test']) assert.deepEqual(await own.find(query), [1, 2], query);
   }));
 
 for (const analyzer of ['standard', 'logs'] as const)
   test(`pasted terms find only their records with ${analyzer}, also beside conditions`, () =>
     withFolder(async (folder) => {
-      using own = await finder({ values: VALUES, analyzer }, folder);
+      const own = await finder({ values: VALUES, analyzer }, folder);
       for (const [query, expected] of [
         ['ORD-2026* level:info', [0]],
         ['NOT ORD-2026*', [1, 2, 3, 4]],

@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { idOfState, readPointInTime } from '../../../src/web/search/engine/paging-ids.ts';
-import { SearchIndexes } from '../../../src/web/search/index/search-indexes.ts';
+import { LookUps } from '../../../src/web/search/index/look-ups.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import type { Json } from './reference/recorded.ts';
@@ -68,7 +68,7 @@ test('pages by _doc have each match once, and together read the topic a few time
 
 test('a page is scanned if the store has lost one of its hits to a deletion', async (t) => {
   const findings = { total: 1, scoreMax: 0, hits: [], aggregations: [], aggregationBytes: 0, lacksHits: true };
-  t.mock.method(SearchIndexes.prototype, 'lookUp', async () => ({
+  t.mock.method(LookUps.prototype, 'lookUp', async () => ({
     findings,
     rest: [],
     records: 400,

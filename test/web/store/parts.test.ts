@@ -6,18 +6,19 @@ import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { timesOf } from '../../../src/web/store/columns/times.ts';
 import {
-  ColumnFile,
   columnName,
   DamagedStoreError,
-  describeFile,
   eachShape,
-  mergedRows,
+  PartFile,
   type Path,
-  type Rows,
   type Shape,
   shapeAt,
-  writeColumnFile,
+  Texts,
+  Words,
 } from '../../../src/web/store/index.ts';
+import { mergedRows, rowsOf } from '../../../src/web/store/parts/merge.ts';
+import { describePart } from '../../../src/web/store/parts/part-file.ts';
+import { type Rows, writePart } from '../../../src/web/store/parts/part-writer.ts';
 import { RowBuilder } from '../../../src/web/store/rows/row-builder.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { Dice } from '../search/support/random-documents.ts';
@@ -29,7 +30,7 @@ after(() => rmSync(folder, { recursive: true }));
 let fileCount = 0;
 function written(rows: Rows): string {
   const path = join(folder, `${fileCount++}.parquet`);
-  writeColumnFile(path, { first: 0, next: rows.rowCount, epoch: 0, revision: '', schemas: [] }, rows);
+  writePart(path, { first: 0, next: rows.rowCount, epoch: 0, revision: '', analyzer: 'standard', schemas: [] }, rows);
   return path;
 }
 
@@ -38,19 +39,14 @@ function fileOf(values: readonly unknown[]): string {
   for (const value of values) {
     rows.set('value', value);
     rows.set('_offset', rows.rowCount);
-    rows.rowCount++;
+    rows.endRow();
   }
-  return written(rows);
+  return written(rows.hasLeftOut ? mergedRows([rows]) : rows);
 }
 
-function merged(paths: readonly string[], isKept?: Uint8Array): string {
+function merged(paths: readonly string[]): string {
   using stack = new DisposableStack();
-  return written(
-    mergedRows(
-      paths.map((path) => stack.use(new ColumnFile(path))),
-      isKept,
-    ),
-  );
+  return written(mergedRows(paths.map((path) => rowsOf(stack.use(new PartFile(path))))));
 }
 
 /** Puts the values together again from the columns that DuckDB reads. */
@@ -68,7 +64,7 @@ async function valuesIn(file: string): Promise<unknown[]> {
       ? (cell('string') ?? cell('double') ?? cell('boolean') ?? null)
       : Number(cell('integer'));
   };
-  const shape = shapeAt(describeFile(file).shape, ['value']);
+  const shape = shapeAt(describePart(file).shape, ['value']);
   return (await duck.runAndReadAll(`from '${file}'`)).getRowObjectsJS().map((row) => valueAt(shape, ['value'], row));
 }
 
@@ -83,18 +79,13 @@ function randomValue(dice: Dice, depth = 0): unknown {
 }
 
 for (let seed = firstSeed(); seed < firstSeed() + seedCount(3); seed++)
-  test(`DuckDB reads any values from their columns, also after a merge and a removal (seed ${seed})`, async () => {
+  test(`DuckDB reads any values from their columns, also after a merge (seed ${seed})`, async () => {
     const dice = new Dice(seed);
     const parts = [1, 5, 0, 300].map((length) => Array.from({ length }, () => randomValue(dice)));
     const files = parts.map(fileOf);
     assert.deepEqual(await valuesIn(files[3]!), parts[3]);
     const all = merged(files);
     assert.deepEqual(await valuesIn(all), parts.flat());
-    const isKept = Uint8Array.from(parts.flat(), () => dice.below(2));
-    assert.deepEqual(
-      await valuesIn(merged([all], isKept)),
-      parts.flat().filter((_, row) => isKept[row] === 1),
-    );
   });
 
 test('dictionaries of each size, and columns without one, keep their values', async () => {
@@ -106,7 +97,7 @@ test('dictionaries of each size, and columns without one, keep their values', as
     large: at * 2 ** 32 - 1,
   }));
   const file = merged([fileOf(values.slice(0, 3_000)), fileOf(values.slice(3_000))]);
-  const sizes = shapeAt(describeFile(file).shape, ['value'])!.fields!.map(
+  const sizes = shapeAt(describePart(file).shape, ['value'])!.fields!.map(
     ([, { columns }]) => Object.values(columns)[0]!.dictionary?.[0],
   );
   assert.deepEqual(sizes, [1, 200, 700, undefined, undefined]);
@@ -118,16 +109,38 @@ test('a merge keeps only the names that each file knows, and says that others ar
     { labels: Object.fromEntries(Array.from({ length }, (_, at) => [`n${first + at}`, 1])) },
   ];
   const labelsIn = (file: string) => {
-    const { gap, fields } = shapeAt(describeFile(file).shape, ['value', 'labels'])!;
+    const { gap, fields } = shapeAt(describePart(file).shape, ['value', 'labels'])!;
     return [gap, fields!.length, fields!.at(-1)![0]];
   };
   assert.deepEqual(labelsIn(merged([fileOf(named(0, 150)), fileOf(named(120, 5))])), ['names', 100, 'n99']);
   assert.deepEqual(labelsIn(merged([fileOf(named(0, 60)), fileOf(named(60, 60))])), ['names', 100, 'n99']);
   assert.deepEqual(labelsIn(merged([fileOf(named(0, 150)), fileOf(named(90, 150))])), ['names', 10, 'n99']);
   assert.equal(
-    shapeAt(describeFile(merged([fileOf(['short']), fileOf(['x'.repeat(40_000)])])).shape, ['value'])!.gap,
+    shapeAt(describePart(merged([fileOf(['short']), fileOf([new Uint8Array(40_000)])])).shape, ['value'])!.gap,
     'all',
   );
+});
+
+test('values that lose their columns stay in their rows, without their names', async () => {
+  const restIn = async (file: string) =>
+    (await duck.runAndReadAll(`select "._rest:list" from '${file}'`)).getRowsJS().map(([items]) =>
+      ((items ?? []) as object[])
+        .flatMap(Object.values)
+        .filter((value) => value !== null)
+        .map(String)
+        .sort(),
+    );
+  const vector = Array.from({ length: 128 }, () => 1);
+  const first = fileOf([{ a: { b: ['x', 1.5] } }, { c: 1 }, { a: [vector, 'y'] }, { a: vector }, { a: true }]);
+  assert.deepEqual(await restIn(first), [['1.5', 'x'], [], ['y'], [], ['true']]);
+  assert.deepEqual(await restIn(merged([fileOf([{ a: 7, c: 2 }]), first])), [
+    ['7'],
+    ['1.5', 'x'],
+    [],
+    ['y'],
+    [],
+    ['true'],
+  ]);
 });
 
 test('any flipped byte is noticed', () => {
@@ -136,9 +149,12 @@ test('any flipped byte is noticed', () => {
     const path = join(folder, `flipped-${at}`);
     writeFileSync(path, bytes.with(at, bytes[at]! ^ 16));
     const readAll = (): void => {
-      using file = new ColumnFile(path);
+      using file = new PartFile(path);
       for (const [, { columns }] of eachShape(file.description.shape))
-        for (const chunk of Object.values(columns)) file.bytesOf(chunk);
+        for (const chunk of Object.values(columns)) {
+          file.bytesOf(chunk);
+          if (chunk.words) new Words(chunk, (section) => file.bytesOf(section)).find([''], true);
+        }
       file.checkFooter();
     };
     assert.throws(readAll, DamagedStoreError, `byte ${at}`);
@@ -146,6 +162,11 @@ test('any flipped byte is noticed', () => {
 });
 
 test('times have the values that DuckDB gives them', async () => {
+  const timesIn = (strings: readonly string[]) => {
+    const all = new Texts();
+    for (const each of strings) all.addString(each);
+    return timesOf(all);
+  };
   const texts = [
     '2026-03-01T10:00:00Z',
     '1969-12-31 23:59:59.9999995-01',
@@ -155,13 +176,14 @@ test('times have the values that DuckDB gives them', async () => {
   const rows = await duck.runAndReadAll(
     `select epoch_us(unnest(${JSON.stringify(texts).replaceAll('"', "'")})::timestamptz)`,
   );
-  assert.deepEqual(timesOf(texts), {
-    micros: rows.getRows().map(([micros]) => Number(micros)),
-    nanos: [0, 500, 789, 0],
+  assert.deepEqual(timesIn(texts), {
+    micros: Float64Array.from(rows.getRows(), ([micros]) => Number(micros)),
+    nanos: Float64Array.of(0, 500, 789, 0),
     hasZones: true,
+    hasText: true,
   });
   for (const text of ['2026-02-30T10:00:00Z', '2026-13-01T10:00:00Z', '2026-03-01T10', '2026-03-01'])
-    assert.equal(timesOf([text]), undefined);
+    assert.equal(timesIn([text]), undefined);
 });
 
 test('a footer gives the order of each column, without which readers ignore its bounds', async () => {

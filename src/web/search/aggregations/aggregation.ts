@@ -137,6 +137,11 @@ export class Buckets {
     this.#entries = entries;
   }
 
+  /** Whether buckets have nothing but their counts. */
+  get areBare(): boolean {
+    return this.#within.isEmpty;
+  }
+
   get pipelines(): readonly Pipeline[] {
     return this.#within.pipelines;
   }

@@ -32,7 +32,7 @@ interface Context extends QueryContext {
 type Compile = (options: Options, source: ValueSource, buckets: Buckets, context: Context) => Aggregation;
 
 const BUCKETS: Readonly<Record<string, Compile>> = {
-  terms: (options, source, buckets, { allValues }) => terms(options, source, buckets, allValues),
+  terms,
   histogram,
   date_histogram: dateHistogram,
   auto_date_histogram: autoDateHistogram,

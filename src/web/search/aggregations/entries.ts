@@ -22,11 +22,16 @@ export class Entries {
     this.bytes = 0;
   }
 
+  /** Throws SearchError if the entries are too large. */
+  takeBytes(bytes: number): void {
+    this.bytes += bytes;
+    if (this.bytes > this.#bytesMax) throw aggregationsTooLarge(this.#bytesMax);
+  }
+
   /** Throws SearchError if the entries are too many or too large. */
   take(key?: unknown, subAggregations = 0): void {
     const keyBytes = typeof key === 'string' ? Buffer.byteLength(key) : 0;
-    this.bytes += ENTRY_BYTES + keyBytes + subAggregations * SUB_AGGREGATION_BYTES;
-    if (this.bytes > this.#bytesMax) throw aggregationsTooLarge(this.#bytesMax);
+    this.takeBytes(ENTRY_BYTES + keyBytes + subAggregations * SUB_AGGREGATION_BYTES);
     if (--this.#left >= 0) return;
     throw new SearchError(
       `the aggregations have more than ${ENTRIES_MAX} buckets and different values: ask for fewer, or for fewer records`,

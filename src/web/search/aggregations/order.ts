@@ -25,6 +25,18 @@ export function entryOf<Key extends Scalar>(key: Key, bucket: Bucket | undefined
   };
 }
 
+/** The first `size` of the entries that `each` adds, in order, without sorting the others. */
+export function firstOf(size: number, compare: Compare, each: (add: (entry: Entry) => void) => void): Entry[] {
+  const first: Entry[] = [];
+  let last: Entry | undefined;
+  each((entry) => {
+    if ((last !== undefined && compare(entry, last) >= 0) || first.push(entry) < 2 * size) return;
+    first.sort(compare).length = size;
+    last = first.at(-1);
+  });
+  return first.sort(compare).slice(0, size);
+}
+
 /** Parses `order`. Ties are ordered by key. */
 export function orderOf(order: unknown, buckets: Buckets, usual: JsonObject): Compare {
   const given = listOf(order).flatMap((each) => {

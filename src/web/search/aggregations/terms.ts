@@ -1,19 +1,30 @@
 import { type Leaf, type Scalar, scalarOf } from '../../values/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { groupRows } from '../table/groups.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Vector } from '../table/vector.ts';
 import { type Aggregation, type AllValues, aggregation, type Bucket, type Buckets } from './aggregation.ts';
-import { entryOf, orderOf } from './order.ts';
+import type { Entries } from './entries.ts';
+import { type Entry, entryOf, firstOf, orderOf } from './order.ts';
 import type { ValueSource } from './source.ts';
+import { type CountedTexts, TextCounts } from './text-counts.ts';
 
 const SIZE_MAX = 2 ** 31 - 1;
 
 interface State {
   readonly buckets: Map<Scalar, Bucket>;
+  /** Strings from columns, if buckets need no more than their counts. A thread adds to the first. */
+  readonly counted: CountedTexts[];
   hasDates: boolean;
 }
 
 /** The most frequent values of a field. It counts all values exactly, and fails if they exceed the limits of `Entries`. */
-export function terms(options: Options, source: ValueSource, buckets: Buckets, allValues: AllValues[]): Aggregation {
+export function terms(
+  options: Options,
+  source: ValueSource,
+  buckets: Buckets,
+  { allValues, entries }: { readonly allValues: AllValues[]; readonly entries: Entries },
+): Aggregation {
   const size = options.integer('size', 1, SIZE_MAX) ?? 10;
   const minCount = options.integer('min_doc_count', 0, Number.MAX_SAFE_INTEGER) ?? 1;
   const others: AllValues = { terms: { field: source.field.asked, missing: options.any('missing') ?? null } };
@@ -32,8 +43,23 @@ export function terms(options: Options, source: ValueSource, buckets: Buckets, a
     const isDate = typeof key === 'number' && (hasDates || source.isTime);
     return isDate ? { key, key_as_string: source.dates.print(key) } : { key };
   };
+  const countTexts = (state: State, vector: Vector, rows: Rows): void => {
+    state.counted[0] ??= new TextCounts();
+    const own = state.counted[0] as TextCounts;
+    const before = own.bytes;
+    own.addRows(vector, rows);
+    entries.takeBytes(own.bytes - before);
+  };
+  const eachEntry = (state: State, visit: (entry: Entry) => void): void => {
+    const all = new TextCounts();
+    for (const each of state.counted) all.merge(each);
+    for (const [key, bucket] of state.buckets)
+      if (state.counted.length > 0 && typeof key === 'string' && key.isWellFormed()) all.addString(key, bucket.count);
+      else visit(entryOf(key, bucket, buckets));
+    for (let at = 0; at < all.texts.length; at++) visit(new TextEntry(all, at));
+  };
   return aggregation<State>({
-    start: () => ({ buckets: new Map(), hasDates: false }),
+    start: () => ({ buckets: new Map(), counted: [], hasDates: false }),
     add(state, document) {
       const keys = source.leaves(document).map((leaf) => keyIn(state, leaf));
       for (const key of keys.length > 1 ? new Set(keys) : keys)
@@ -42,26 +68,67 @@ export function terms(options: Options, source: ValueSource, buckets: Buckets, a
     addRows(state, table, rows) {
       const vectors = source.vectors(table);
       if (vectors === undefined) return false;
+      const [vector] = vectors;
+      if (
+        buckets.areBare &&
+        vectors.length === 1 &&
+        vector!.hasPlainTexts &&
+        (source.field.isKeyword || !vector!.hasDates)
+      ) {
+        countTexts(state, vector!, rows);
+        return true;
+      }
       for (const [key, own] of groupRows(vectors, rows, { ofLeaf: (leaf) => keyIn(state, leaf) }))
         buckets.addRowsTo(state.buckets, key, table, own);
       return true;
     },
     merge(into, from) {
       into.hasDates ||= from.hasDates;
+      into.counted.push(...from.counted);
       buckets.mergeMaps(into.buckets, from.buckets);
     },
     finish(state) {
       const whole = (others.found as State | undefined) ?? state;
-      const keys = whole === state ? state.buckets.keys() : new Set([...state.buckets.keys(), ...whole.buckets.keys()]);
-      const all = Array.from(keys, (key) => entryOf(key, state.buckets.get(key), buckets)).sort(compare);
-      const shown = all.filter(({ count }) => count >= minCount).slice(0, size);
-      const countOf = (entries: typeof all): number => entries.reduce((sum, { count }) => sum + count, 0);
+      let total = 0;
+      const shown = firstOf(size, compare, (add) => {
+        const seen = new Set<Scalar>();
+        eachEntry(state, (entry) => {
+          if (whole !== state) seen.add(entry.key);
+          if (entry.count < minCount) return;
+          total += entry.count;
+          add(entry);
+        });
+        if (whole !== state) eachEntry(whole, ({ key }) => seen.has(key) || add(entryOf(key, undefined, buckets)));
+      });
       const error = showsError ? { doc_count_error_upper_bound: 0 } : {};
       return {
         doc_count_error_upper_bound: 0,
-        sum_other_doc_count: countOf(all.filter(({ count }) => count >= minCount)) - countOf(shown),
-        buckets: shown.map(({ key, finished }) => ({ ...headOf(key, whole), ...error, ...finished() })),
+        sum_other_doc_count: shown.reduce((left, { count }) => left - count, total),
+        buckets: shown.map((entry) => ({ ...headOf(entry.key, whole), ...error, ...entry.finished() })),
       };
     },
   });
+}
+
+/** Most entries lose by their count, so that their text is never decoded. */
+class TextEntry implements Entry {
+  readonly count: number;
+  readonly #all: TextCounts;
+  readonly #at: number;
+  #key: string | undefined;
+
+  constructor(all: TextCounts, at: number) {
+    this.count = all.counts[at]!;
+    this.#all = all;
+    this.#at = at;
+  }
+
+  get key(): string {
+    this.#key ??= this.#all.texts.at(this.#at);
+    return this.#key;
+  }
+
+  finished(): JsonObject {
+    return { doc_count: this.count };
+  }
 }

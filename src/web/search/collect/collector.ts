@@ -153,9 +153,9 @@ export class Collector {
     this.#best.add({ sort: values, topic, partition, offset, score, document }, kept);
   }
 
-  /** Whether a document of this time could be among the best. Only for searches that sort by time. */
-  couldRank(timestamp: number): boolean {
-    return this.#best.couldRank(timestamp);
+  /** Whether a document with this first sort value could be among the best. */
+  couldRank(value: number): boolean {
+    return this.#best.couldRank(value);
   }
 
   /**
@@ -262,17 +262,17 @@ export class Best<Entry extends Ranked> {
     if (this.#entries.length >= 2 * this.#countMax) this.#cut();
   }
 
-  couldRank(timestamp: number): boolean {
-    if (this.#entries.length < this.#countMax) return true;
+  couldRank(value: number): boolean {
+    if (this.#entries.length < this.#countMax || Math.abs(value) === Number.MAX_VALUE) return true;
     this.#cut();
-    return !this.isOutranked(timestamp);
+    return !this.isOutranked(value);
   }
 
-  /** Whether a record with this timestamp cannot be among the best. Does not sort, so it may wrongly return false. */
-  isOutranked(timestamp: number): boolean {
-    if (this.#limit === undefined) return false;
-    const worst = this.#limit.sort[0] as number;
-    return this.#request.sort.time === 'newest' ? timestamp < worst : timestamp > worst;
+  /** Whether a record with this first sort value cannot be among the best. Does not sort, so it may wrongly return false. */
+  isOutranked(value: number): boolean {
+    return (
+      this.#limit !== undefined && compareValues(this.#request.sort.keys.slice(0, 1), this.#limit.sort, [value]) < 0
+    );
   }
 
   sorted(): readonly Entry[] {

@@ -1,3 +1,4 @@
+import { Limiter } from '../../../base/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
@@ -17,8 +18,8 @@ import { SampledHints } from './sampled-hints.ts';
 import type { SearchIndex } from './search-index.ts';
 import { chosenTopics, sameTopics, type TopicChoice, withRecords } from './topics.ts';
 
-/** Maximum number of concurrent searches; more are refused, as in Elasticsearch. */
-const SEARCHES_MAX = 32;
+/** Maximum number of searches that run, and that wait for their turn. More are refused, as in Elasticsearch. */
+const [RUNNING_MAX, WAITING_MAX] = [32, 1_000];
 
 export interface Search {
   readonly running: RunningSearch;
@@ -32,6 +33,7 @@ export class SearchEngine {
   readonly index: SearchIndex | undefined;
   startedCount = 0;
   readonly #sampled = new SampledHints(this);
+  readonly #turns = new Limiter(RUNNING_MAX);
   #count = 0;
 
   constructor(index: SearchIndex | undefined) {
@@ -140,18 +142,20 @@ export class SearchEngine {
   }
 
   async run({ running, advise }: Search, signal: AbortSignal): Promise<void> {
-    if (this.#count >= SEARCHES_MAX)
+    if (this.#count >= RUNNING_MAX + WAITING_MAX)
       throw new SearchError(
-        `${SEARCHES_MAX} searches are running: try again in a moment`,
+        `${WAITING_MAX} searches are waiting: try again in a moment`,
         'es_rejected_execution_exception',
         429,
       );
     this.#count++;
     this.startedCount++;
+    const turn = this.#turns.enter();
     try {
-      await running.run(signal);
+      await running.run(signal, turn);
     } finally {
       this.#count--;
+      void Promise.resolve(turn).then(() => this.#turns.leave());
     }
     if (!signal.aborted) await advise?.(signal);
   }

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { workerFile } from '../../../base/index.ts';
 import { type KafkaClient, KafkaError, partitionKey } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
@@ -19,7 +20,7 @@ import {
 import type { QueryWarnings } from '../advice/query-warnings.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
-import { sharedIndexes } from '../index/search-indexes.ts';
+import { sharedLookUps } from '../index/look-ups.ts';
 import { boundsOf, mayMatchIn, rangesWithin } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
@@ -153,8 +154,8 @@ export class RunningSearch {
     return [...missing, ...unresolved];
   }
 
-  /** Resolves when everything was searched, enough was found, the time is up, or `signal` is aborted. */
-  async run(signal: AbortSignal): Promise<void> {
+  /** Resolves when everything was searched, enough was found, the time is up, or `signal` is aborted. The wait for `turn` counts. */
+  async run(signal: AbortSignal, turn?: Promise<void>): Promise<void> {
     const timer = setTimeout(() => {
       this.isTimedOut = true;
       this.#end.abort();
@@ -166,6 +167,7 @@ export class RunningSearch {
         await this.#search(topic, either);
     };
     try {
+      if (turn !== undefined && !either.aborted) await Promise.race([turn, once(either, 'abort')]);
       await Promise.all(Array.from({ length: Math.min(TOPICS_AT_ONCE, waiting.length) }, work));
     } finally {
       clearTimeout(timer);
@@ -310,7 +312,7 @@ export class RunningSearch {
     const ranges = await resolveRange(kafka, topic, { ...this.#gapOptions(topic), passesOpen: true });
     const source = { ...(await topicSource(this.#services, topicId)), held: heldIn(ranges) };
     const tableBytes = KEY_TABLE_BYTES * memoryPlan(config).scale;
-    return host.shared.get(sharedIndexes).read('current', { topic, topicId, source, ranges, tableBytes }, signal);
+    return host.shared.get(sharedLookUps).read('current', { topic, topicId, source, ranges, tableBytes }, signal);
   }
 
   #gapOptions(topic: string): RangeOptions {

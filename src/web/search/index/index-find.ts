@@ -1,7 +1,6 @@
 import type { ScanRange } from '../../scan/index.ts';
-import { selectRows } from '../query/clause.ts';
+import { possibleRows } from '../query/clause.ts';
 import { queryClause } from '../record-query.ts';
-import { GapError } from '../table/table.ts';
 import type { FindTask } from './messages.ts';
 import { type LookUp, type ReaderTools, readParts } from './part-reader.ts';
 
@@ -24,22 +23,15 @@ export function findInIndexes(
       let left = hitsMax;
       for (const part of isNewestFirst ? parts.toReversed() : parts) {
         if (left <= 0) break;
-        await reader.read(part, (table) => {
-          let offsets: readonly number[] | undefined;
-          try {
-            if (part.isExact) {
-              const rows =
-                part.description.rowCount === 0 ? [] : selectRows(clause, table, table.rowsIn(part.from, part.to));
-              offsets = Array.from(rows, (row) => table.offsetOf(row));
-              left -= offsets.length;
-            }
-          } catch (error) {
-            if (!(error instanceof GapError)) throw error;
-          }
-          offsets ??= reader.findWords(part, clause.prefilter)?.offsets;
-          let from = part.from;
-          for (const to of offsets === undefined ? [] : [...offsets, part.to]) {
-            if (to - from >= Math.min(SKIPPED_MIN, part.to - part.from)) skips.push({ partition, from, to });
+        await reader.read(part, (table, range) => {
+          const { rows, isExact } = reader.repeatable(() =>
+            possibleRows(clause, table, table.rowsIn(range.from, range.to)),
+          );
+          if (isExact && part.isExact) left -= rows.length;
+          let { from } = range;
+          for (let at = 0; at <= rows.length; at++) {
+            const to = at < rows.length ? table.offsetOf(rows[at]!) : range.to;
+            if (to - from >= Math.min(SKIPPED_MIN, range.to - range.from)) skips.push({ partition, from, to });
             from = to + 1;
           }
           return true;

@@ -1,9 +1,8 @@
-import type { UsablePart } from '../../store/index.ts';
-import { shapeAt } from '../../store/index.ts';
-import { Collector, needsOnlyBest } from '../collect/collector.ts';
+import type { ScanRange } from '../../scan/index.ts';
+import { Collector } from '../collect/collector.ts';
 import { type Document, idOf, type Place } from '../document/document.ts';
 import { findField } from '../document/field.ts';
-import { selectRows } from '../query/clause.ts';
+import { possibleRows } from '../query/clause.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
 import type { Rows } from '../table/rows.ts';
@@ -32,9 +31,9 @@ class IndexSearch {
   readonly #reader: PartReader;
   readonly #request: SearchRequest;
   readonly #collector: Collector;
-  /** Words often answer for fields that have no columns, so a part with gaps is tried until one has failed. */
+  /** A query often does without the values that have no columns, so a part with gaps is tried until one has failed. */
   readonly #gaps: { areAvoided: boolean };
-  /** Records that the words found, still to be checked against the query. */
+  /** Records that can match, still to be checked against the query. */
   readonly #candidates: Place[] = [];
   readonly #candidatesMax: number;
   #isComplete = true;
@@ -51,11 +50,13 @@ class IndexSearch {
 
   async run(records: Tools['records']): Promise<SearchResult> {
     const [reader, collector] = [this.#reader, this.#collector];
-    const isOldestFirst = this.#request.sort.time === 'oldest';
-    const timed = reader.parts.map((part) => ({ part, bestMs: bestTimeOf(part, isOldestFirst) }));
-    for (const { part, bestMs } of timed.sort((a, b) => (isOldestFirst ? a.bestMs - b.bestMs : b.bestMs - a.bestMs))) {
-      if (part.description.rowCount === 0 || this.#hasEnough(bestMs)) reader.covered.push(part);
-      else await reader.read(part, (table) => this.#searchColumns(part, table) || this.#collectCandidates(part));
+    const { isDescending, bestIn } = this.#request.sort.keys[0]!;
+    // Parts without a bound can hold anything, and come first.
+    const sign = isDescending ? -1 : 1;
+    const ranked = reader.parts.map((part) => ({ part, best: bestIn?.(part.description) ?? -sign * Number.MAX_VALUE }));
+    for (const { part, best } of ranked.sort((a, b) => sign * (a.best - b.best))) {
+      if (part.description.rowCount === 0 || this.#hasEnough(best)) reader.covered.push(part);
+      else await reader.read(part, (table, range) => this.#search(table, range, part.isExact));
     }
     const isStopped = (): boolean => reader.isStopped;
     await records.read(this.#candidates, (document) => void collector.add(document), isStopped);
@@ -70,49 +71,44 @@ class IndexSearch {
     };
   }
 
-  #searchColumns({ from, to, isExact }: UsablePart, table: Table): boolean {
+  /** False if a scan has to find the matches, or finds them faster. */
+  #search(table: Table, { from, to }: ScanRange, isExact: boolean): boolean {
     const { clause, needed, mayReadAll, hasScores } = this.#request;
-    const read = mayReadAll ? [findField('*')] : needed;
-    if (!isExact || (this.#gaps.areAvoided && read.some((field) => table.lacks(field)))) return false;
-    if (hasScores && needed.some((field) => table.isSparse(field))) return false;
-    let rows: Rows | undefined;
+    const all = table.rowsIn(from, to);
+    const found = this.#reader.repeatable(() => possibleRows(clause, table, all));
+    const lacksValues =
+      this.#gaps.areAvoided && (mayReadAll ? [findField('*')] : needed).some((field) => table.lacks(field));
+    if (!isExact || !found.isExact || lacksValues || (hasScores && needed.some((field) => table.isSparse(field))))
+      return (found.rows.length < all.length || all.length === 0) && this.#addCandidates(table, found.rows);
     try {
-      this.#collector.noteUndecodedRows(table, table.rowsIn(from, to));
-      rows = selectRows(clause, table, table.rowsIn(from, to));
-      this.#collector.addRows(table, rows);
+      this.#collector.noteUndecodedRows(table, all);
+      this.#collector.addRows(table, found.rows);
       return true;
     } catch (error) {
       if (!(error instanceof GapError)) throw error;
-      if (rows === undefined) return false;
       this.#gaps.areAvoided = true;
       throw new StartAgain(error.message);
     }
   }
 
-  /** False if a scan finds the matches faster. */
-  #collectCandidates(part: UsablePart): boolean {
-    if (part.description.undecoded.value !== undefined && this.#collector.readsValues) return false;
-    const countMax = this.#candidatesMax - this.#candidates.length;
-    const found = this.#reader.findWords(part, this.#request.clause.prefilter, countMax);
-    for (const offset of found?.offsets ?? [])
-      this.#candidates.push({ topic: this.#topic, partition: part.partition, offset, timestamp: 0 });
-    return found !== undefined;
+  #addCandidates(table: Table, rows: Rows): boolean {
+    const { description, partition } = table.source;
+    if (description.undecoded.value !== undefined && this.#collector.readsValues) return false;
+    if (this.#candidates.length + rows.length > this.#candidatesMax) return false;
+    for (const row of rows)
+      this.#candidates.push({ topic: this.#topic, partition, offset: table.offsetOf(row), timestamp: 0 });
+    return true;
   }
 
-  /** `timeMs`: the best time of all records that are left. */
-  #hasEnough(timeMs: number): boolean {
-    const { countMax, from, size } = this.#request;
-    if (!needsOnlyBest(this.#request)) return false;
+  /** `best`: the best first sort value of all records that are left. */
+  #hasEnough(best: number): boolean {
+    const { countMax, from, size, aggregations, hasScores, collectsPlaces } = this.#request;
+    if (!aggregations.isEmpty || hasScores || collectsPlaces) return false;
     if (this.#collector.total < Math.max(countMax, from + size)) return false;
-    if (size > 0 && this.#collector.couldRank(timeMs)) return false;
+    if (size > 0 && this.#collector.couldRank(best)) return false;
     this.#isComplete = false;
     return true;
   }
-}
-
-function bestTimeOf({ description }: UsablePart, isOldestFirst: boolean): number {
-  const chunk = shapeAt(description.shape, ['_timestamp'])?.columns.integer;
-  return (isOldestFirst ? chunk?.min : chunk?.max) ?? 0;
 }
 
 function isDocument(place: Place): place is Document {

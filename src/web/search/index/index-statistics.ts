@@ -10,7 +10,7 @@ export function countInIndexes(lookUp: LookUp, task: SearchTask, tools: ReaderTo
   return readParts(lookUp, tools, async (reader) => {
     const statistics: Statistics = new Map();
     for (const part of reader.parts.filter(({ isExact }) => isExact))
-      await reader.read(part, (table) => wanted.countRows(statistics, table, table.rowsIn(part.from, part.to)));
+      await reader.read(part, (table, { from, to }) => wanted.countRows(statistics, table, table.rowsIn(from, to)));
     return { statistics, rest: reader.rest };
   });
 }

@@ -1,26 +1,24 @@
 // Worker thread that answers searches from the indexes of this node.
-import { existsSync } from 'node:fs';
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { Channel, type ChannelMessage, lowerThreadPriority } from '../../../base/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { statusOf } from '../../api/index.ts';
 import { UserClients } from '../../scan/index.ts';
+import type { HostMethods } from '../../store/index.ts';
 import { CurrentFinder } from '../keys/current-offsets.ts';
 import { keyRecords } from '../keys/key-records.ts';
 import type { KeyLookUp, KeyTools } from '../keys/topic-reading.ts';
+import { TableCache } from '../table/table-cache.ts';
 import { forgetCodes } from '../vectors/stored-nearest.ts';
 import { topicNearest } from '../vectors/topic-nearest.ts';
 import { findInIndexes } from './index-find.ts';
 import { searchIndexes } from './index-search.ts';
 import { countInIndexes } from './index-statistics.ts';
-import type { HostMethods, LookUpMethods, SearchResult } from './messages.ts';
+import type { LookUpMethods, LookUpSetup, SearchResult } from './messages.ts';
 import type { LookUp, ReaderTools } from './part-reader.ts';
 import { RecordFetcher } from './record-fetcher.ts';
-import { WordsReader } from './words-reader.ts';
 
-/** Maximum number of open index files. */
-const READERS_MAX = 64;
 const TIDY_MS = 30_000;
 /** Added to that of the web process, as for scans. */
 const NICENESS = 5;
@@ -37,26 +35,10 @@ const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, follo
 const clients = new UserClients('chronik-search');
 const currentFinder = new CurrentFinder();
 lowerThreadPriority(NICENESS);
-const readers = new Map<string, WordsReader>();
+const tables = new TableCache((workerData as LookUpSetup).cacheBytes);
 
-function open(path: string): WordsReader {
-  const known = readers.get(path);
-  const reader = known ?? new WordsReader(path);
-  // The map is in LRU order, most recent last.
-  readers.delete(path);
-  readers.set(path, reader);
-  if (readers.size > READERS_MAX) close(readers.keys().next().value!);
-  return reader;
-}
-
-function close(path: string): void {
-  readers.get(path)?.close();
-  readers.delete(path);
-}
-
-/** Deleted files take space until they are closed. */
 setInterval(() => {
-  for (const path of readers.keys()) if (!existsSync(path)) close(path);
+  tables.forgetUnused();
   forgetCodes();
 }, TIDY_MS).unref();
 
@@ -64,8 +46,7 @@ function toolsFor({ topic }: LookUp): ReaderTools {
   // A scan starts with the current schemas too.
   decoder.expireSchemas();
   return {
-    open,
-    close,
+    tables,
     fingerprintOf: (key) => decoder.forTopic(topic).fingerprint(key),
     onInvalid: (file) => parentPort!.postMessage(file),
   };

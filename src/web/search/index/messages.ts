@@ -1,9 +1,5 @@
-import type { ChannelMessage } from '../../../base/index.ts';
 import type { ClusterAddress } from '../../../client/index.ts';
-import type { SchemaMethods } from '../../../schemas/index.ts';
-import type { NodeFacts, NodeQuestions, SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import type { InvalidFile } from '../../store/index.ts';
 import type { Findings } from '../collect/collector.ts';
 import type { CurrentTask } from '../keys/current-offsets.ts';
 import type { KeyRecords, KeyTask } from '../keys/key-records.ts';
@@ -13,11 +9,6 @@ import type { CurrentOffsets, SearchTask } from '../request/task.ts';
 import type { Statistics } from '../score/statistics.ts';
 import type { NearestTask, TopicNearest } from '../vectors/topic-nearest.ts';
 import type { LookUp } from './part-reader.ts';
-
-/** Methods of the main thread that the index threads call. */
-export interface HostMethods extends SchemaMethods {
-  readonly relay: (request: NodeQuestions['relay']['parameter']) => Promise<string>;
-}
 
 export interface LookUpMethods {
   /** `address` has the user's credentials, for reading the records that the store finds. */
@@ -29,33 +20,10 @@ export interface LookUpMethods {
   readonly current: (lookUp: KeyLookUp & CurrentTask) => Promise<CurrentOffsets>;
 }
 
-export interface WorkerSetup {
-  readonly facts: NodeFacts;
-  /** Folder of all indexes of this node. */
-  readonly folder: string;
-  /** Records per index file. */
-  readonly fileRecords: number;
+export interface LookUpSetup {
+  /** Maximum size of the columns that the thread keeps. */
+  readonly cacheBytes: number;
 }
-
-export type ToIndexer =
-  | { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] }
-  | InvalidFile
-  | ChannelMessage;
-
-export interface PartitionState {
-  readonly topicId: string;
-  readonly partition: number;
-  readonly sizeBytes: number;
-  readonly records: number;
-  /** Offsets that are not in the index yet. */
-  readonly lag: number;
-}
-
-export type FromIndexer =
-  | InvalidFile
-  | { readonly kind: 'states'; readonly states: readonly PartitionState[] }
-  | { readonly kind: 'problem'; readonly message: string }
-  | ChannelMessage;
 
 export interface SearchResult {
   readonly findings: Findings;

@@ -1,26 +1,30 @@
-import { existsSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isMissingPath } from '../../../base/index.ts';
 import type { AnalyzerName } from '../../../config/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { type PartTools, restOf, type StoredPartition, type UsablePart, usableParts } from '../../store/index.ts';
-import type { Prefilter } from '../query/prefilter.ts';
-import { firstFrom } from '../table/rows.ts';
-import { Table } from '../table/table.ts';
-import { isDamage } from './damage.ts';
-import type { Candidates, WordsReader } from './words-reader.ts';
+import {
+  DamagedStoreError,
+  type PartTools,
+  restOf,
+  type StoredPartition,
+  type UsablePart,
+  usableParts,
+} from '../../store/index.ts';
+import type { Table } from '../table/table.ts';
+import type { TableCache } from '../table/table-cache.ts';
 
 /** Time after which the other searches of this thread get a turn. */
-const TURN_MS = 20;
-/** Up to this many offsets, one look-up serves all parts of an index file. */
-const [FEW_OFFSETS, PREFIX_OFFSETS] = [4_096, 250_000];
+const TURN_MS = 10;
+/** Work that can be repeated is given up after this time, and continues with fewer offsets at a time. */
+const SLICE_MS = 100;
+const SLICE_OFFSETS_MIN = 64;
 /** Maximum number of new starts because a part was merged or deleted meanwhile. */
 const STARTS_MAX = 5;
 
 /** Offsets of a topic that are looked up in its store. */
 export interface LookUp {
   readonly topic: string;
-  /** That of the query; keys need none. After a change of the setting, index files may still have another. */
+  /** That of the query; keys need none. After a change of the setting, parts may still have another. */
   readonly analyzer?: AnalyzerName;
   readonly partitions: readonly StoredPartition[];
   readonly ranges: readonly ScanRange[];
@@ -29,12 +33,14 @@ export interface LookUp {
 }
 
 export interface ReaderTools extends PartTools {
-  readonly open: (wordsPath: string) => WordsReader;
-  readonly close: (wordsPath: string) => void;
+  readonly tables: TableCache;
 }
 
 /** The work has to begin again, because a part failed after some of it was counted. */
 export class StartAgain extends Error {}
+
+/** The request has ended, or its slice of a part takes too long. */
+class Interrupted extends Error {}
 
 /** Reads the store for one look-up. Rejects on errors other than damage. */
 export async function readParts<Result>(
@@ -45,13 +51,14 @@ export async function readParts<Result>(
   const damaged = new Set<string>();
   const onInvalid: PartTools['onInvalid'] = (file) => {
     damaged.add(file.path);
-    tools.close(file.path);
     tools.onInvalid(file);
   };
   for (let starts = 1; ; starts++) {
     const count = damaged.size;
     const parts = await usableParts(lookUp.partitions, lookUp.ranges, { ...tools, onInvalid });
-    const intact = parts.filter(({ wordsPath }) => !damaged.has(wordsPath));
+    const intact = parts.filter(
+      ({ path, description: { analyzer } }) => !damaged.has(path) && analyzer === (lookUp.analyzer ?? analyzer),
+    );
     try {
       return await work(new PartReader(lookUp, intact, { ...tools, onInvalid }));
     } catch (error) {
@@ -66,15 +73,15 @@ export class PartReader {
   readonly covered: ScanRange[] = [];
   readonly #lookUp: LookUp;
   readonly #tools: ReaderTools;
-  readonly #byFile: ReadonlyMap<string, readonly UsablePart[]>;
-  readonly #found = new Map<string, Map<Prefilter, Candidates | undefined>>();
+  #sliceOffsets = Number.POSITIVE_INFINITY;
+  #sliceEndMs = Number.POSITIVE_INFINITY;
+  #mayRepeat = false;
   #turnMs = performance.now();
 
   constructor(lookUp: LookUp, parts: readonly UsablePart[], tools: ReaderTools) {
     this.parts = parts;
     this.#lookUp = lookUp;
     this.#tools = tools;
-    this.#byFile = Map.groupBy(parts, ({ wordsPath }) => wordsPath);
   }
 
   get isStopped(): boolean {
@@ -85,54 +92,52 @@ export class PartReader {
     return restOf(this.#lookUp.ranges, this.covered);
   }
 
-  /** `use` returns whether it has covered the part. */
-  read(part: UsablePart, use: (table: Table) => boolean): Promise<void> {
-    return this.#guarded(part, () => {
-      const { partition, from, to, path, description } = part;
-      const findWords = (prefilter: Prefilter): Candidates | undefined => this.findWords(part, prefilter);
-      using table = new Table({ topic: this.#lookUp.topic, partition, path, description, findWords });
-      if (use(table)) this.covered.push({ partition, from, to });
-    });
-  }
-
-  /** For the words of the part's whole index file. `use` adds to `covered` itself. */
-  readWords(part: UsablePart, use: (words: WordsReader) => void): Promise<void> {
-    return this.#guarded(part, () => use(this.#tools.open(part.wordsPath)));
-  }
-
-  async #guarded({ path, wordsPath }: UsablePart, work: () => void): Promise<void> {
-    if (performance.now() - this.#turnMs > TURN_MS) {
-      await nextTurn();
-      this.#turnMs = performance.now();
+  /**
+   * Calls `use` for the part, or for slices of it if `use` spends long in `repeatable`. It returns whether it has covered
+   * the offsets.
+   */
+  async read(part: UsablePart, use: (table: Table, range: ScanRange) => boolean): Promise<void> {
+    const { partition } = part;
+    for (let from = part.from; from < part.to; ) {
+      if (performance.now() - this.#turnMs > TURN_MS) {
+        await nextTurn();
+        this.#turnMs = performance.now();
+      }
+      if (this.isStopped) return;
+      const range = { partition, from, to: Math.min(part.to, from + this.#sliceOffsets) };
+      const count = range.to - from;
+      const startMs = performance.now();
+      this.#mayRepeat = count > SLICE_OFFSETS_MIN;
+      try {
+        if (this.#tools.tables.use(this.#lookUp.topic, part, this.#check, (table) => use(table, range)))
+          this.covered.push(range);
+        if (performance.now() - startMs < SLICE_MS / 4) this.#sliceOffsets *= 2;
+        from = range.to;
+      } catch (error) {
+        if (!(error instanceof Interrupted)) throw this.#failure(error, part.path);
+        this.#sliceOffsets = Math.ceil(count / 8);
+      }
     }
-    if (this.isStopped) return;
+  }
+
+  /** For work in `read` that comes before anything is changed. */
+  repeatable<Result>(work: () => Result): Result {
+    if (this.#mayRepeat) this.#sliceEndMs = performance.now() + SLICE_MS;
     try {
-      work();
-    } catch (error) {
-      if (!existsSync(wordsPath) || isMissingPath(error)) throw new StartAgain(`${path} was deleted`);
-      if (!isDamage(error)) throw error;
-      this.#tools.onInvalid({ kind: 'damaged', path: wordsPath });
-      throw new StartAgain(`${path} is damaged`);
+      return work();
+    } finally {
+      this.#sliceEndMs = Number.POSITIVE_INFINITY;
     }
   }
 
-  /** See WordsReader.find. */
-  findWords(part: UsablePart, prefilter: Prefilter, countMax?: number): Candidates | undefined {
-    const { wordsPath, from, to } = part;
-    const words = this.#tools.open(wordsPath);
-    if (!words.reaches(to) || words.analyzer !== this.#lookUp.analyzer) return undefined;
-    const all = this.#byFile.get(wordsPath)!;
-    const known = this.#found.get(wordsPath) ?? new Map<Prefilter, Candidates | undefined>();
-    this.#found.set(wordsPath, known);
-    if (!known.has(prefilter)) {
-      // SQLite collects all words with a prefix for each look-up, whatever offsets it asks for.
-      const max = JSON.stringify(prefilter).includes('"isPrefix":true') ? PREFIX_OFFSETS : FEW_OFFSETS;
-      const end = all.at(-1)!.to;
-      known.set(prefilter, words.reaches(end) ? words.find(prefilter, all[0]!.from, end, max) : undefined);
-    }
-    const found = known.get(prefilter);
-    if (found === undefined) return words.find(prefilter, from, to, countMax);
-    const offsets = found.offsets.slice(firstFrom(found.offsets, from), firstFrom(found.offsets, to));
-    return offsets.length > (countMax ?? offsets.length) ? undefined : { offsets, isExact: found.isExact };
+  readonly #check = (): void => {
+    if (this.isStopped || performance.now() > this.#sliceEndMs) throw new Interrupted();
+  };
+
+  #failure(error: unknown, path: string): unknown {
+    if (isMissingPath(error)) return new StartAgain(`${path} was deleted`);
+    if (!(error instanceof DamagedStoreError)) return error;
+    this.#tools.onInvalid({ kind: 'damaged', path });
+    return new StartAgain(`${path} is damaged`);
   }
 }

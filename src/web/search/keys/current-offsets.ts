@@ -3,7 +3,7 @@
 import { HttpError, Limiter } from '../../../base/index.ts';
 import { DELETE_FIELDS, isDelete } from '../../../decoding/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { type Column, ColumnFile, shapeAt, Texts, type UsablePart } from '../../store/index.ts';
+import { type Column, PartFile, shapeAt, Texts, type UsablePart } from '../../store/index.ts';
 import type { CurrentOffsets } from '../request/task.ts';
 import { KeyHash, NewestByKey, TableFullError } from './newest-by-key.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';
@@ -121,7 +121,7 @@ async function eachKey(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, add
 function eachStoredKey({ path, description, isExact, from, to }: UsablePart, add: Add): boolean {
   if (!isExact || shapeAt(description.shape, ['_key'])?.gap !== undefined) return false;
   if (description.rowCount === 0) return true;
-  using file = new ColumnFile(path);
+  using file = new PartFile(path);
   const columnOf = (name: string, kind: 'integer' | 'boolean' | 'string' | 'bytes'): Column | undefined => {
     const chunk = shapeAt(description.shape, [name])?.columns[kind];
     return chunk && file.column([name], chunk);

@@ -4,7 +4,7 @@ import { existingTopics, KafkaError, mayRead } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { type Gap, gapWarnings, heldIn, resolveRange, type ScanHit, scanHints, topicSource } from '../../scan/index.ts';
-import { sharedIndexes } from '../index/search-indexes.ts';
+import { sharedLookUps } from '../index/look-ups.ts';
 import type { AskedKey } from './key-matcher.ts';
 import { bytesOf, HISTORY_BYTES_MAX, type KeyRecords } from './key-records.ts';
 
@@ -85,7 +85,7 @@ async function lookOnce(
   const [description] = await existingTopics(kafka, [topic], true);
   if (!mayRead(description!)) throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, undefined, topic);
   const { topicId } = description!;
-  const indexes = host.shared.get(sharedIndexes);
+  const indexes = host.shared.get(sharedLookUps);
   const gaps = new Map<number, Gap>();
   const options = { description, onGap: (gap: Gap) => void gaps.set(gap.partition, gap) };
   const [ranges, place] = await Promise.all([

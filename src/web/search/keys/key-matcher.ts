@@ -1,11 +1,8 @@
 // How a key that a user names is compared with the keys of records.
-import { crc32c } from '@node-rs/crc32';
 import type { Decoder } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
-import { keyText, sortedJson } from '../../values/index.ts';
+import { keyText, keyWord, sortedJson } from '../../values/index.ts';
 
-/** Begins the word of a key in the index. No word of a text contains this character. */
-const KEY_MARK = '\u00ab';
 const INTEGER = /^(0|-?[1-9]\d{0,18})$/;
 
 /** A key as text, in any format in which it may be stored; or its exact bytes. */
@@ -23,11 +20,6 @@ interface Form {
   readonly text: string;
   readonly bytes?: Buffer;
   readonly json?: string;
-}
-
-/** The word under which the index has a decoded key. Different keys may share one. */
-export function keyWord(key: unknown): string {
-  return KEY_MARK + crc32c(keyText(key)).toString(36);
 }
 
 export async function keyMatcher(asked: AskedKey, decoder: Decoder): Promise<KeyMatcher> {

@@ -3,12 +3,13 @@ import { Limiter } from '../../../base/index.ts';
 import { batchRecords, eachRecord, isRetriable, KafkaError } from '../../../client/index.ts';
 import { iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { type Gap, type Held, isInSpans, readBatches, type ScanHit, type ScanRange } from '../../scan/index.ts';
+import { or, wordsPrefilter } from '../query/prefilter.ts';
 import { type AskedKey, type KeyMatcher, keyMatcher } from './key-matcher.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';
 
 /** A result ends with the record that exceeds this size. */
 export const HISTORY_BYTES_MAX = 16 * 2 ** 20;
-/** Candidates beyond those that are needed, since keys can share a word and compaction leaves words behind. */
+/** Candidates beyond those that are needed, since keys can share a word and compaction removes records. */
 const SPARE_CANDIDATES = 8;
 /** The log is read backwards in windows, which begin with this many offsets and double. */
 const FIRST_WINDOW = 5_000;
@@ -90,18 +91,20 @@ function possibleRanges(lookUp: KeyLookUp & KeyTask, { words }: KeyMatcher, tool
   const countMax = lookUp.countMax + SPARE_CANDIDATES;
   return fromStore(lookUp, tools, async (reader) => {
     const candidates: ScanRange[] = [];
-    for (const parts of Map.groupBy(reader.parts, ({ wordsPath }) => wordsPath).values()) {
-      const [{ partition, from }, { to }] = [parts[0]!, parts.at(-1)!];
-      await reader.readWords(parts[0]!, (file) => {
-        if (!file.reaches(to)) return;
-        const offsets = file.newest(words, from, to, countMax);
-        const known = offsets.length < countMax ? from : offsets.at(-1)!;
-        const covered = parts.flatMap((part) => (part.to > known ? { ...part, from: Math.max(part.from, known) } : []));
-        reader.covered.push(...covered);
-        for (const offset of offsets)
-          if (covered.some((part) => part.from <= offset && offset < part.to))
-            candidates.push({ partition, from: offset, to: offset + 1 });
-      });
+    const prefilter = or(words.map((word) => wordsPrefilter('_key_word', [word])));
+    for (const [partition, parts] of Map.groupBy(reader.parts, (part) => part.partition)) {
+      let left = countMax;
+      for (const part of parts.toReversed()) {
+        if (left === 0) break;
+        await reader.read(part, (table, { from, to }) => {
+          const rows = table.withKeyWords(prefilter, table.rowsIn(from, to)).subarray(-left);
+          left -= rows.length;
+          for (const row of rows)
+            candidates.push({ partition, from: table.offsetOf(row), to: table.offsetOf(row) + 1 });
+          reader.covered.push({ partition, from: left === 0 ? table.offsetOf(rows[0]!) : from, to });
+          return false;
+        });
+      }
     }
     return [...candidates, ...reader.rest];
   });

@@ -4,7 +4,7 @@ import { batchRecords, eachRecord, Fetcher, type KafkaClient, KafkaError } from 
 import type { Decoder } from '../../../decoding/index.ts';
 import { ErrorCode, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
 import { readBatches, type ScanRange, type ScanSource } from '../../scan/index.ts';
-import { logRecords } from '../index/log-records.ts';
+import { logRecords } from '../../store/index.ts';
 import { type LookUp, type PartReader, type ReaderTools, readParts } from '../index/part-reader.ts';
 
 /** Offsets of a topic that may have no store. */

@@ -1,7 +1,7 @@
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { NO_ROWS, type Rows } from '../table/rows.ts';
-import type { Table } from '../table/table.ts';
+import { GapError, type Table } from '../table/table.ts';
 import type { LeafTest } from '../table/vector.ts';
 import { ALL, NONE, type Prefilter } from './prefilter.ts';
 
@@ -42,6 +42,20 @@ export function selectRows({ select, score, prefilter }: Clause, table: Table, r
   return (
     select?.(table, rows) ?? table.candidates(prefilter, rows).filter((row) => score(table.document(row)) !== NO_MATCH)
   );
+}
+
+/** As `selectRows`, or the rows that can match if the table lacks values that decide. */
+export function possibleRows(
+  clause: Clause,
+  table: Table,
+  rows: Rows,
+): { readonly rows: Rows; readonly isExact: boolean } {
+  try {
+    return { rows: selectRows(clause, table, rows), isExact: true };
+  } catch (error) {
+    if (!(error instanceof GapError)) throw error;
+    return { rows: table.candidates(clause.prefilter, rows), isExact: false };
+  }
 }
 
 /** Matches documents in which a value of the field passes the test, with the score 1. */

@@ -10,7 +10,14 @@ export type Prefilter =
   | { readonly kind: 'all' }
   | { readonly kind: 'none' }
   /** One leaf of the field contains these words, one after the other; the last one may be the beginning of a word. */
-  | { readonly kind: 'words'; readonly field: string; readonly words: readonly string[]; readonly isPrefix: boolean }
+  | {
+      readonly kind: 'words';
+      readonly field: string;
+      readonly words: readonly string[];
+      readonly isPrefix: boolean;
+      /** With DATE_MARK: the first and the last millisecond that the date can have. */
+      readonly span?: readonly [fromMs: number, toMs: number];
+    }
   /** A condition on the record's location or timestamp. */
   | {
       readonly kind: 'place';

@@ -114,12 +114,8 @@ function equalClause(field: Field, texts: readonly string[], context: QueryConte
   return { ...clause, score };
 }
 
-/** Dates are indexed as milliseconds, so all dates in a span begin with the common prefix of its ends. */
-function datePrefilter(field: Field, [fromMs, toMs]: Span): Prefilter {
-  const [from, to] = [String(fromMs), String(toMs)];
-  let shared = 0;
-  while (from.length === to.length && shared < from.length && from[shared] === to[shared]) shared++;
-  return maybe(wordsPrefilter(field.name, [DATE_MARK + from.slice(0, shared)], true));
+function datePrefilter({ name }: Field, [fromMs, toMs]: Span): Prefilter {
+  return maybe({ kind: 'words', field: name, words: [DATE_MARK], isPrefix: true, span: [fromMs, toMs] });
 }
 
 /** Values that are one of the texts as a whole. */

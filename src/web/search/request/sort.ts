@@ -1,12 +1,15 @@
 import { type IsoTime, isoTimeText } from '../../../base/index.ts';
+import type { Description } from '../../store/index.ts';
 import { compareScalars, dateOf, isLeaf, type Leaf, nanosOf, numberOf, type Scalar } from '../../values/index.ts';
 import { compareAddresses } from '../document/addresses.ts';
 import type { Document, Place } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
+import { extremeOf } from '../table/bounds.ts';
+import type { Interval } from '../table/narrowing.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
-import type { Interval, LeafTest } from '../table/vector.ts';
+import type { LeafTest } from '../table/vector.ts';
 import { dateStyle } from '../time/date-style.ts';
 import { isObject, listOf, Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
@@ -29,6 +32,8 @@ export interface SortKey {
   readonly read: (given: unknown) => SortValue;
   /** Sorts documents without a value first, instead of last. */
   readonly isMissingFirst: boolean;
+  /** No record of a part ranks above this value. Undefined if that is not known. */
+  readonly bestIn?: ((part: Description) => number | undefined) | undefined;
   /** Leaves out rows that rank below this value. Undefined if that takes their documents. */
   readonly narrow?: ((table: Table, rows: Rows, limit: NonNullable<SortValue>) => Rows) | undefined;
 }
@@ -93,11 +98,12 @@ function sortKey(asked: string, options: Options, nowMs: number, fields: Request
   const { place, name } = fields.need(field);
   const narrow: SortKey['narrow'] = (table, rows, limit) =>
     table.select(field, ranksWith(limit, field, isDescending), rows);
-  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], narrow };
+  const bestIn: SortKey['bestIn'] = (part) => extremeOf(part, field, isDescending);
+  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], narrow, bestIn };
   const instead = missing === '_first' || missing === '_last' ? null : read(missing);
   const isOwnValue = missing === '_last' && (mode === 'min' || mode === 'max');
   const ofDocument: SortKey['valueOf'] = (document) => chosen(field, document, mode) ?? instead;
-  return { ...shared, name, valueOf: ofDocument, narrow: isOwnValue ? narrow : undefined };
+  return { ...shared, name, valueOf: ofDocument, ...(isOwnValue && { narrow, bestIn }) };
 }
 
 const coarse = (value: NonNullable<SortValue>): Scalar => (typeof value === 'object' ? value.ms : value);

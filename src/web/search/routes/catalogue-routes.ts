@@ -3,8 +3,8 @@ import { EARLIEST, type KafkaClient, KafkaError, LATEST, offsetsAt, partitionKey
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
+import type { IndexStatus } from '../../store/index.ts';
 import { chosenTopics } from '../engine/topics.ts';
-import type { IndexStatus } from '../index/status.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';

@@ -1,18 +1,13 @@
 import type { FastifyInstance } from 'fastify';
 import { familyHead, labelsText, METRICS_CONTENT_TYPE, type MetricFamily, sampleText } from '../../../base/index.ts';
 import type { WebServices } from '../../api/index.ts';
+import type { Store } from '../../store/index.ts';
 import type { SearchEngine } from '../engine/engine.ts';
-import type { SearchIndexes } from '../index/search-indexes.ts';
 import type { VectorReport } from '../vectors/messages.ts';
 import type { VectorStore } from '../vectors/vector-store.ts';
 
 /** Metrics of search in Prometheus' format. The metrics of the server have a port of their own. */
-export function metricsRoute(
-  app: FastifyInstance,
-  engine: SearchEngine,
-  indexes: SearchIndexes,
-  vectors: VectorStore,
-): void {
+export function metricsRoute(app: FastifyInstance, engine: SearchEngine, indexes: Store, vectors: VectorStore): void {
   app.get(
     '/metrics',
     { schema: { tags: ['Search'], summary: 'Metrics of search and its indexes' } },
@@ -39,7 +34,9 @@ export function metricsRoute(
         );
       const text = [
         family('chronik_search_queries_total', 'counter', 'Searches that were started.', [['', engine.startedCount]]),
-        family('chronik_search_queries_running', 'gauge', 'Searches that are running.', [['', engine.runningCount]]),
+        family('chronik_search_queries_running', 'gauge', 'Searches that run or wait for their turn.', [
+          ['', engine.runningCount],
+        ]),
         family(
           'chronik_search_index_bytes',
           'gauge',

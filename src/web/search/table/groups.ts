@@ -25,7 +25,7 @@ export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping:
     const times = grouping.ofTime && vector.times;
     const own = times ?? vector;
     const { owners, positions } = own.valuesIn(rows);
-    const { codes, values } = own.column;
+    const { codes, values } = times === undefined ? own.column : { codes: undefined, values: [] };
     const ofNumber = times === undefined ? grouping.ofLeaf : grouping.ofTime!;
     const groupAt = (at: number): number =>
       numberOf(own.hasNumbers ? ofNumber(own.leaf(at) as number) : grouping.ofLeaf(own.leaf(at)));

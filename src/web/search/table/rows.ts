@@ -3,21 +3,47 @@ export type Rows = Int32Array;
 
 export const NO_ROWS: Rows = new Int32Array(0);
 
+let spare = new Int32Array(0);
+
+/** Room for a result of unknown size, until the next call. A copy of the used part costs less than a large new array. */
+export function scratch(length: number): Int32Array {
+  if (spare.length <= length) spare = new Int32Array(2 * length + 1);
+  return spare;
+}
+
 export function union(a: Rows, b: Rows): Rows {
   if (a.length === 0 || b.length === 0) return a.length === 0 ? b : a;
-  const both = new Int32Array(a.length + b.length);
-  let [left, right, count] = [0, 0, 0];
-  while (left < a.length || right < b.length) {
-    const row = right === b.length || (left < a.length && a[left]! <= b[right]!) ? a[left++]! : b[right++]!;
-    if (count === 0 || both[count - 1] !== row) both[count++] = row;
+  const both = scratch(a.length + b.length);
+  let left = 0;
+  let right = 0;
+  let count = 0;
+  while (left < a.length && right < b.length) {
+    const row = Math.min(a[left]!, b[right]!);
+    both[count++] = row;
+    left += Number(a[left] === row);
+    right += Number(b[right] === row);
   }
-  return both.subarray(0, count);
+  const rest = left < a.length ? a.subarray(left) : b.subarray(right);
+  both.set(rest, count);
+  return both.slice(0, count + rest.length);
+}
+
+/** Joins halves, so that each row is copied only a few times however many lists there are. */
+export function unionOf(all: readonly Rows[]): Rows {
+  if (all.length <= 1) return all[0] ?? NO_ROWS;
+  return union(unionOf(all.slice(0, all.length >> 1)), unionOf(all.slice(all.length >> 1)));
 }
 
 export function intersection(a: Rows, b: Rows): Rows {
-  const [first = 0, last = -1] = [a[0], a.at(-1)];
-  if (last - first + 1 === a.length) return b.subarray(firstFrom(b, first), firstFrom(b, last + 1));
-  return sieve(a, b, true);
+  if (a.length === 0 || b.length === 0) return NO_ROWS;
+  if (isRun(a)) return b.subarray(firstFrom(b, a[0]!), firstFrom(b, a[0]! + a.length));
+  if (isRun(b)) return intersection(b, a);
+  return a.length < b.length ? sieve(a, b, true) : sieve(b, a, true);
+}
+
+/** Whether no row is missing between the first and the last. */
+export function isRun(rows: Rows): boolean {
+  return rows.length > 0 && rows[rows.length - 1]! - rows[0]! + 1 === rows.length;
 }
 
 export function without(a: Rows, b: Rows): Rows {
@@ -25,18 +51,21 @@ export function without(a: Rows, b: Rows): Rows {
 }
 
 function sieve(a: Rows, b: Rows, keepsCommon: boolean): Rows {
-  const kept = new Int32Array(a.length);
-  let [other, count] = [0, 0];
+  const kept = scratch(a.length);
+  let other = 0;
+  let count = 0;
   for (let at = 0; at < a.length; at++) {
-    while (other < b.length && b[other]! < a[at]!) other++;
-    if ((other < b.length && b[other] === a[at]) === keepsCommon) kept[count++] = a[at]!;
+    const row = a[at]!;
+    while (other < b.length && b[other]! < row) other++;
+    if ((other < b.length && b[other] === row) === keepsCommon) kept[count++] = row;
   }
-  return kept.subarray(0, count);
+  return kept.slice(0, count);
 }
 
 /** The position of the first number that is at least `min`, in ascending numbers. */
 export function firstFrom(numbers: ArrayLike<number>, min: number): number {
-  let [low, high] = [0, numbers.length];
+  let low = 0;
+  let high = numbers.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (numbers[middle]! < min) low = middle + 1;

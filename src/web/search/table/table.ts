@@ -1,12 +1,25 @@
-import { ColumnFile, type Description, eachShape, firstNumbers, VALUE_KINDS } from '../../store/index.ts';
-import type { Leaf } from '../../values/index.ts';
+import {
+  type Description,
+  eachShape,
+  firstNumbers,
+  HAS_VECTOR,
+  PartFile,
+  REST,
+  VALUE_KINDS,
+} from '../../store/index.ts';
+import { type Leaf, NO_HEADERS } from '../../values/index.ts';
 import type { Document, FieldNames, Place, StoredLeaves } from '../document/document.ts';
-import { type Field, namesOf, OWN_EVENT_TIME } from '../document/field.ts';
-import type { Prefilter } from '../query/prefilter.ts';
-import { firstFrom, intersection, NO_ROWS, type Rows, union } from './rows.ts';
-import { type LeafTest, Vector } from './vector.ts';
+import { coverTest, type Field, namesOf, OWN_EVENT_TIME } from '../document/field.ts';
+import { isExact, type Prefilter, UNKNOWN } from '../query/prefilter.ts';
+import { intervalsOf } from './narrowing.ts';
+import { firstFrom, intersection, NO_ROWS, type Rows, union, unionOf } from './rows.ts';
+import { type LeafTest, Vector, type VectorOwner } from './vector.ts';
 
-const NO_HEADERS = Object.freeze({});
+const ANY_VALUE: LeafTest = { matches: () => true, isAlwaysTrue: true };
+/** Estimated memory of a vector without its values. */
+const VECTOR_BYTES = 1_000;
+/** The number of values after which a search checks whether it should go on. */
+const TICKS = 256;
 /** Looking into this many columns takes as long as decoding one value of a record. */
 const SPARSE_RATIO = 10;
 
@@ -16,10 +29,6 @@ export class GapError extends Error {}
 export interface TableSource extends Pick<Place, 'topic' | 'partition'> {
   readonly path: string;
   readonly description: Description;
-  /** The offsets whose words fit a prefilter; undefined if words do not narrow it down. */
-  readonly findWords: (
-    prefilter: Prefilter,
-  ) => { readonly offsets: readonly number[]; readonly isExact: boolean } | undefined;
 }
 
 interface Gap {
@@ -28,39 +37,73 @@ interface Gap {
   readonly known: readonly string[];
 }
 
-/** A file of columns, as searches see it. Its methods throw GapError and DamagedStoreError. */
-export class Table implements StoredLeaves, Disposable {
+/** A part, as searches see it. Its methods may be called between `open` and `close`, and throw GapError and DamagedStoreError. */
+export class Table implements StoredLeaves, VectorOwner {
   readonly source: TableSource;
+  readonly rowCount: number;
+  /** Estimated memory. */
+  sizeBytes = VECTOR_BYTES;
   /** By full field name. */
   readonly #vectors = new Map<string, Vector[]>();
   readonly #gaps: Gap[] = [];
   readonly #covered = new Map<FieldNames['covers'], readonly string[]>();
-  #file: ColumnFile | undefined;
+  /** The fields that lack nothing. */
+  readonly #whole = new Set<FieldNames['covers']>();
+  #isAltered = false;
+  #file: PartFile | undefined;
+  #check = (): void => {};
+  #ticks = 0;
 
   constructor(source: TableSource) {
     this.source = source;
+    this.rowCount = source.description.rowCount;
     for (const [path, { columns, fields = [], gap, isAltered, hasDots }] of eachShape(source.description.shape)) {
       const name = path.filter((each) => each !== null).join('.');
+      this.#isAltered ||= isAltered === true;
       const isKnown = gap === 'names' && hasDots !== true && isAltered !== true;
       if (gap !== undefined || isAltered) this.#gaps.push({ name, known: isKnown ? fields.map(([own]) => own) : [] });
       const vectorOf = (kind: Vector['kind'], times?: Vector): Vector | undefined => {
         const chunk = columns[kind];
-        return chunk && new Vector(kind, chunk, () => this.#open().column(path, chunk), times);
+        return chunk && new Vector(this, path, kind, chunk, times);
       };
       const own = VALUE_KINDS.flatMap((kind) =>
         kind === 'object' ? [] : (vectorOf(kind, kind === 'string' ? vectorOf('micros') : undefined) ?? []),
       );
+      this.sizeBytes += own.length * VECTOR_BYTES;
       if (own.length > 0) this.#vectors.set(name, [...(this.#vectors.get(name) ?? []), ...own]);
     }
   }
 
-  [Symbol.dispose](): void {
+  /** `check` is called now and then, and may throw to end the work. */
+  open(check: () => void): void {
+    this.#check = check;
+  }
+
+  close(): void {
     this.#file?.[Symbol.dispose]();
+    this.#file = undefined;
+    this.#covered.clear();
+    this.#whole.clear();
+    if (this.#ticks > 0) for (const vectors of this.#vectors.values()) for (const each of vectors) each.forgetLeaves();
+    this.#ticks = 0;
+  }
+
+  file(): PartFile {
+    this.#file ??= new PartFile(this.source.path);
+    return this.#file;
+  }
+
+  reserve(bytes: number): void {
+    this.sizeBytes += bytes;
+  }
+
+  tick(): void {
+    if (++this.#ticks % TICKS === 0) this.#check();
   }
 
   /** The rows of the offsets [from, to). */
   rowsIn(from: number, to: number): Rows {
-    return firstNumbers(this.source.description.rowCount).subarray(this.#rowFrom(from), this.#rowFrom(to));
+    return firstNumbers(this.rowCount).subarray(this.#rowFrom(from), this.#rowFrom(to));
   }
 
   offsetOf(row: number): number {
@@ -91,12 +134,12 @@ export class Table implements StoredLeaves, Disposable {
 
   /** Those of the rows whose value cannot be decoded, with the reasons. */
   *undecoded(rows: Rows): Generator<readonly [Document, string], void> {
-    for (const row of this.#vectors.get('_undecoded')?.[0]?.select({ matches: () => true, isAlwaysTrue: true }, rows) ??
-      [])
+    for (const row of this.#selectIn('_undecoded', ANY_VALUE, rows))
       yield [this.document(row), this.addLeaves('_undecoded', row, [])[0] as string];
   }
 
   lacks(field: Pick<Field, 'name' | 'covers'>): boolean {
+    if (this.#gaps.length === 0) return false;
     const own = field.name === '@timestamp' ? OWN_EVENT_TIME : field;
     return namesOf(own.name).some((full) => {
       const isIn = (name: string): boolean => `${full}.`.startsWith(`${name}.`);
@@ -111,24 +154,25 @@ export class Table implements StoredLeaves, Disposable {
   /** Whether rows have so few of a field's names that decoding a record is faster than to look into each column. */
   isSparse(field: Field): boolean {
     const vectors = (this.lacks(field) ? undefined : this.vectorsOf(field)) ?? [];
-    const valuesInRow = vectors.reduce((sum, { count }) => sum + count, 0) / this.source.description.rowCount;
+    const valuesInRow = vectors.reduce((sum, { count }) => sum + count, 0) / this.rowCount;
     return vectors.length > SPARSE_RATIO * (valuesInRow + 4);
   }
 
   names(field: FieldNames): readonly string[] {
-    let names = this.#covered.get(field.covers);
-    if (names !== undefined) return names;
-    if (this.lacks(field)) throw new GapError(`the columns lack values of ${field.name}`);
-    names = [...this.#vectors.keys()].filter((name) => !name.startsWith('_') && field.covers(name));
-    this.#covered.set(field.covers, names);
+    if (!this.#whole.has(field.covers) && this.lacks(field)) throw gapIn(field);
+    this.#whole.add(field.covers);
+    return this.#storedNames(field);
+  }
+
+  #storedNames({ covers }: Pick<FieldNames, 'covers'>): readonly string[] {
+    const names =
+      this.#covered.get(covers) ?? [...this.#vectors.keys()].filter((name) => !name.startsWith('_') && covers(name));
+    this.#covered.set(covers, names);
     return names;
   }
 
   addLeaves(name: string, row: number, leaves: Leaf[]): Leaf[] {
-    for (const vector of this.#vectors.get(name) ?? []) {
-      const { starts } = vector.column;
-      for (let at = starts[row]!; at < starts[row + 1]!; at++) leaves.push(vector.leaf(at));
-    }
+    for (const vector of this.#vectors.get(name) ?? []) vector.addLeaves(row, leaves);
     return leaves;
   }
 
@@ -139,25 +183,53 @@ export class Table implements StoredLeaves, Disposable {
     if (!field.isTime) return undefined;
     const [own, ...others] = this.names(OWN_EVENT_TIME).flatMap((name) => this.#vectors.get(name)!);
     if (own === undefined) return [this.#own('_timestamp')];
-    return others.length === 0 ? own.inEachRow(this.source.description.rowCount) : undefined;
+    return others.length === 0 ? own.inEachRow() : undefined;
   }
 
-  /** The rows in which a value of the field passes the test. The words of `prefilter` are a faster way to most of them. */
-  select(field: Field, test: LeafTest, rows: Rows, prefilter?: Prefilter): Rows {
+  /** The rows in which a value of the field passes the test. `prefilter` is that of the test. */
+  select(field: Field, test: LeafTest, rows: Rows, prefilter: Prefilter = UNKNOWN): Rows {
     if (rows.length === 0) return rows;
-    const isQuick = !this.lacks(field) && this.vectorsOf(field)?.every((each) => each.isQuick(test)) === true;
-    const found = isQuick || prefilter === undefined ? undefined : this.source.findWords(prefilter);
-    const left = found === undefined ? rows : this.rowsAmong(rows, found.offsets);
-    if (found?.isExact === true || left.length === 0) return left;
-    const vectors = this.vectorsOf(field);
-    if (vectors === undefined) return left.filter((row) => field.leaves(this.document(row)).some(test.matches));
-    return vectors.reduce((all, vector) => union(all, vector.select(test, left)), NO_ROWS);
+    if (!field.isContent) {
+      const vectors = this.vectorsOf(field);
+      if (vectors === undefined) return rows.filter((row) => field.leaves(this.document(row)).some(test.matches));
+      return unionOf(vectors.map((vector) => vector.select(test, rows)));
+    }
+    const found = unionOf(this.#storedNames(field).map((name) => this.#selectIn(name, test, rows, prefilter)));
+    if (!this.lacks(field)) return found;
+    // The values without columns have lost their names, so they decide only if any field will do, or if none matches.
+    const nameless = this.#selectIn(REST, test, rows, prefilter);
+    const isUnknown = (this.#isAltered && !isExact(prefilter)) || this.#withVectors(prefilter, rows).length > 0;
+    if (isUnknown || (nameless.length > 0 && field.name !== '*')) throw gapIn(field);
+    return union(found, nameless);
   }
 
-  /** The rows that can match a prefilter, by their words. */
+  /** The rows that can match a query with this prefilter. */
   candidates(prefilter: Prefilter, rows: Rows): Rows {
-    const found = rows.length === 0 ? undefined : this.source.findWords(prefilter);
-    return found === undefined ? rows : this.rowsAmong(rows, found.offsets);
+    if (rows.length === 0 || prefilter.kind === 'none') return NO_ROWS;
+    if (prefilter.kind === 'maybe') return this.candidates(prefilter.of, rows);
+    if (prefilter.kind === 'and') return prefilter.of.reduce((left, each) => this.candidates(each, left), rows);
+    if (prefilter.kind === 'or') return unionOf(prefilter.of.map((each) => this.candidates(each, rows)));
+    if (prefilter.kind !== 'words') return rows;
+    const field = { name: prefilter.field, covers: coverTest(prefilter.field) };
+    const isLacking = this.lacks(field);
+    const names = [...this.#storedNames(field), ...(isLacking ? [REST] : [])];
+    const found = unionOf(names.map((name) => this.#selectIn(name, ANY_VALUE, rows, prefilter)));
+    return isLacking ? union(found, this.#withVectors(prefilter, rows)) : found;
+  }
+
+  /** The rows whose key has one of these words: see `keyWord`. */
+  withKeyWords(words: Prefilter, rows: Rows): Rows {
+    return this.#selectIn('_key_word', ANY_VALUE, rows, words);
+  }
+
+  #selectIn(name: string, test: LeafTest, rows: Rows, prefilter?: Prefilter): Rows {
+    this.tick();
+    return unionOf(this.#vectors.get(name)?.map((vector) => vector.select(test, rows, prefilter)) ?? []);
+  }
+
+  /** The numbers of vectors are not stored, so any row with one may have a number that is asked for. */
+  #withVectors(prefilter: Prefilter, rows: Rows): Rows {
+    return intervalsOf(prefilter, 'numbers').length === 0 ? NO_ROWS : this.#selectIn(HAS_VECTOR, ANY_VALUE, rows);
   }
 
   /** Those of the rows that have one of these ascending offsets. */
@@ -165,13 +237,13 @@ export class Table implements StoredLeaves, Disposable {
     return intersection(rows, this.#rowsAt(offsets));
   }
 
-  /** The words of records that compaction has removed have no row. */
+  /** An offset whose record is aborted or deleted has no row. */
   #rowsAt(offsets: readonly number[]): Rows {
     const rows = new Int32Array(offsets.length);
     let count = 0;
     for (const offset of offsets) {
       const row = this.#rowFrom(offset);
-      if (row < this.source.description.rowCount && this.offsetOf(row) === offset) rows[count++] = row;
+      if (row < this.rowCount && this.offsetOf(row) === offset) rows[count++] = row;
     }
     return rows.subarray(0, count);
   }
@@ -191,9 +263,8 @@ export class Table implements StoredLeaves, Disposable {
   #own(name: string): Vector {
     return this.#vectors.get(name)![0]!;
   }
+}
 
-  #open(): ColumnFile {
-    this.#file ??= new ColumnFile(this.source.path);
-    return this.#file;
-  }
+function gapIn({ name }: FieldNames): GapError {
+  return new GapError(`the columns lack values of ${name}`);
 }

@@ -1,9 +1,19 @@
 import { exactNumber } from '../../../decoding/index.ts';
-import type { Chunk, Column, Kind } from '../../store/index.ts';
-import type { Leaf } from '../../values/index.ts';
-import { NO_ROWS, type Rows, union } from './rows.ts';
-
-export type Interval = readonly [min: number, max: number];
+import {
+  type Chunk,
+  type Column,
+  type Found,
+  type Kind,
+  lookedUp,
+  type PartFile,
+  type Path,
+  Texts,
+  Words,
+} from '../../store/index.ts';
+import { DATE_MARK, type Leaf } from '../../values/index.ts';
+import { type Prefilter, UNKNOWN } from '../query/prefilter.ts';
+import { type Interval, intervalsOf, isAlways, textsOf } from './narrowing.ts';
+import { firstFrom, intersection, NO_ROWS, type Rows, scratch, union, unionOf, without } from './rows.ts';
 
 /** A condition on the values of a field. Only `matches` decides; the rest saves calling it for most values. */
 export interface LeafTest {
@@ -15,31 +25,57 @@ export interface LeafTest {
   readonly isAlwaysTrue?: boolean;
 }
 
-/** Testing each of this many different values is faster than looking up words. */
-const FEW_VALUES = 1_024;
+/** Up to this many intervals are each looked for in a pass of their own. */
+const PASSES_MAX = 4;
 const UNTESTED = 2;
 
-/** The values of one kind that a field has in a table. The column is read when it is first needed. */
+/** What a vector needs of its table. */
+export interface VectorOwner {
+  readonly rowCount: number;
+  file(): PartFile;
+  /** Counts memory that stays with the table. */
+  reserve(bytes: number): void;
+  /** Called for each value that is looked at by itself. May throw to end the work. */
+  tick(): void;
+}
+
+/** The values of one kind that a field has in a table. Its column and its words are read when they are first needed. */
 export class Vector {
   readonly kind: Kind;
   /** The same values as milliseconds, if they are strings that are all dates. */
   readonly times: Vector | undefined;
+  readonly #owner: VectorOwner;
+  readonly #path: Path;
   readonly #chunk: Chunk;
-  readonly #read: () => Column;
   #column: Column | undefined;
+  #words: Words | undefined;
   #numbers: Int32Array | Float64Array | undefined;
-  readonly #known: Leaf[] = [];
+  #known: Leaf[] | undefined;
 
-  constructor(kind: Kind, chunk: Chunk, read: () => Column, times?: Vector) {
+  constructor(owner: VectorOwner, path: Path, kind: Kind, chunk: Chunk, times?: Vector) {
     this.kind = kind;
-    this.#chunk = chunk;
-    this.#read = read;
     this.times = times;
+    this.#owner = owner;
+    this.#path = path;
+    this.#chunk = chunk;
   }
 
   get column(): Column {
-    this.#column ??= this.#read();
+    if (this.#column === undefined) {
+      this.#column = this.#owner.file().column(this.#path, this.#chunk);
+      // With the starts of its texts and rows, which are made on demand.
+      const { uncompressedLength, values } = this.#chunk;
+      const starts =
+        (this.#column.values instanceof Texts ? this.#column.values.length : 0) +
+        (this.#isOneForEachRow ? 0 : values + this.#owner.rowCount);
+      this.#owner.reserve(uncompressedLength + 4 * starts);
+    }
     return this.#column;
+  }
+
+  /** Frees the strings that were decoded. */
+  forgetLeaves(): void {
+    this.#known = undefined;
   }
 
   get count(): number {
@@ -48,6 +84,18 @@ export class Vector {
 
   get hasNumbers(): boolean {
     return this.kind === 'integer' || this.kind === 'double' || this.kind === 'micros';
+  }
+
+  /** Whether it has strings, and at most one in a row. */
+  get hasPlainTexts(): boolean {
+    return this.kind === 'string' && !this.#path.includes(null);
+  }
+
+  get hasDates(): boolean {
+    return (
+      this.times !== undefined ||
+      (this.#chunk.words !== undefined && this.#readWords().find([DATE_MARK], false).texts.length > 0)
+    );
   }
 
   /** The smallest and the largest number, if they are known. */
@@ -64,74 +112,144 @@ export class Vector {
     let values = this.column.values as Int32Array | Float64Array;
     if (this.kind === 'micros') values = inMilliseconds(values as Float64Array);
     this.#numbers = codes === undefined ? values : lookedUp(values, codes);
+    // Times are needed only in this form.
+    if (this.kind === 'micros' && this.#isOneForEachRow) {
+      this.#owner.reserve(-this.#chunk.uncompressedLength);
+      this.#column = undefined;
+    }
+    if (this.#numbers !== this.#column?.values) this.#owner.reserve(this.#numbers.byteLength);
     return this.#numbers;
   }
 
   /** This vector as all values of a field, if each row has exactly one. */
-  inEachRow(rowCount: number): readonly Vector[] | undefined {
-    return this.count === rowCount && this.#chunk.entries === rowCount ? [this] : undefined;
+  inEachRow(): readonly Vector[] | undefined {
+    return this.#isOneForEachRow ? [this] : undefined;
   }
 
-  /** The value at a position that `column.starts` gives. */
+  get #isOneForEachRow(): boolean {
+    return this.count === this.#owner.rowCount && !this.#path.includes(null);
+  }
+
+  /** The value at a position that `valuesIn` gives. */
   leaf(at: number): Leaf {
-    const { codes } = this.column;
+    this.#owner.tick();
+    if (this.kind === 'micros') return this.numbers[at]!;
+    const { codes, values } = this.column;
     if (codes === undefined) return this.#leafOf(at);
     const code = codes[at]!;
     if (this.hasNumbers) return this.#leafOf(code);
-    if (this.#known.length === 0) this.#known.length = this.column.values.length;
+    this.#known ??= new Array<Leaf>(values.length);
     this.#known[code] ??= this.#leafOf(code);
     return this.#known[code];
+  }
+
+  addLeaves(row: number, leaves: Leaf[]): void {
+    if (this.#isOneForEachRow) leaves.push(this.leaf(row));
+    else for (let { starts } = this.column, at = starts[row]!; at < starts[row + 1]!; at++) leaves.push(this.leaf(at));
   }
 
   #leafOf(position: number): Leaf {
     const value = this.column.valueAt(position);
     if (this.kind === 'boolean') return value === 1;
     if (this.kind === 'digits') return exactNumber(value as string);
-    if (this.kind === 'micros') return Math.floor((value as number) / 1_000);
     return this.kind === 'bytes' ? Buffer.from(value as string, 'base64') : value;
-  }
-
-  /** Whether `select` takes only nanoseconds for each row. */
-  isQuick(test: LeafTest): boolean {
-    const hasFewValues = this.kind === 'boolean' || (this.#chunk.dictionary?.[0] ?? this.count) <= FEW_VALUES;
-    const interval = this.hasNumbers ? test.numbers : this.times && test.times;
-    return hasFewValues || interval !== undefined || test.isAlwaysTrue === true;
   }
 
   /** The positions of all values of these rows, and the row of each. */
   valuesIn(rows: Rows): { readonly positions: Int32Array; readonly owners: Int32Array } {
-    return this.column.hasOneForEachRow ? { positions: rows, owners: rows } : spread(rows, this.column.starts);
+    return this.#isOneForEachRow ? { positions: rows, owners: rows } : spread(rows, this.column.starts);
   }
 
-  /** The rows that have a matching value. */
-  select(test: LeafTest, rows: Rows): Rows {
+  /** The rows that have a matching value. `prefilter` is that of the test. */
+  select(test: LeafTest, rows: Rows, prefilter: Prefilter = UNKNOWN): Rows {
     if (rows.length === 0 || this.count === 0) return NO_ROWS;
-    const { times } = this;
+    const { times, kind } = this;
+    if (test.isAlwaysTrue === true && prefilter === UNKNOWN) return distinct(this.valuesIn(rows).owners, rows);
     if (times !== undefined && test.times !== undefined) {
+      const inside = times.#within(test.times, () => false, rows);
       // In the first and the last millisecond, the finer digits of the text decide.
       const atEnds = test.times.map((ms) => times.#within([ms, ms], () => true, rows)).reduce(union);
-      const inside = times.#within(test.times, () => false, rows);
-      return union(inside, this.select({ matches: test.matches }, atEnds));
+      return union(inside, this.#testEach(test, atEnds));
     }
     if (this.hasNumbers && test.numbers !== undefined && this.bounds !== undefined)
       return this.#within(test.numbers, test.matches, rows);
-    const { positions, owners } = this.valuesIn(rows);
-    const { codes, values } = this.column;
-    const isMatch = (at: number): boolean => test.matches(this.leaf(at));
-    if (test.isAlwaysTrue === true) return distinct(owners, rows);
-    if (codes === undefined)
-      return distinct(
-        owners.filter((_, index) => isMatch(positions[index]!)),
-        rows,
-        owners,
+    if (kind !== 'string')
+      return this.#testEach(
+        test,
+        this.#among(intervalsOf(prefilter, kind === 'boolean' ? 'booleans' : 'numbers'), rows),
       );
-    return distinct(withCodes(positions, owners, codes, values.length, isMatch), rows, owners);
+    const found = textsOf(prefilter, this.#chunk.words && this.#readWords);
+    if (found !== undefined) return this.#withTexts(test, found, rows);
+    const areDates = times !== undefined && this.#chunk.words === undefined;
+    return this.#testEach(test, areDates ? times.#among(intervalsOf(prefilter, 'times'), rows) : rows);
+  }
+
+  readonly #readWords = (): Words => {
+    if (this.#words === undefined) {
+      this.#words = new Words(this.#chunk, (section) => this.#owner.file().bytesOf(section));
+      this.#owner.reserve(this.#words.sizeBytes);
+    }
+    return this.#words;
+  };
+
+  #withTexts(test: LeafTest, { texts, sure }: Found, rows: Rows): Rows {
+    if (texts.length === 0) return NO_ROWS;
+    const unsure = sure === texts || test.isAlwaysTrue === true ? NO_ROWS : without(texts, sure);
+    const size = this.#chunk.dictionary?.[0];
+    if (size !== undefined) {
+      const verdicts = new Uint8Array(size);
+      for (const code of texts) verdicts[code] = 1;
+      for (const code of unsure) verdicts[code] = UNTESTED;
+      return this.#withVerdicts(test, verdicts, rows);
+    }
+    const rowsOf = (positions: Int32Array): Rows =>
+      intersection(rows, this.#isOneForEachRow ? positions : distinct(lookedUpRows(this.column.owners, positions)));
+    return unsure.length === 0 ? rowsOf(texts) : union(rowsOf(sure), this.#testEach(test, rowsOf(unsure)));
+  }
+
+  #testEach(test: LeafTest, rows: Rows): Rows {
+    if (rows.length === 0) return rows;
+    const size = this.#chunk.dictionary?.[0];
+    if (size !== undefined) return this.#withVerdicts(test, new Uint8Array(size).fill(UNTESTED), rows);
+    const { positions, owners } = this.valuesIn(rows);
+    return distinct(
+      owners.filter((_, index) => test.matches(this.leaf(positions[index]!))),
+      rows,
+      owners,
+    );
+  }
+
+  /** `verdicts`: by code, whether it matches. */
+  #withVerdicts(test: LeafTest, verdicts: Uint8Array, rows: Rows): Rows {
+    const { positions, owners } = this.valuesIn(rows);
+    const isMatch = (at: number): boolean => test.matches(this.leaf(at));
+    return distinct(withCodes(positions, owners, this.column.codes!, verdicts, isMatch), rows, owners);
+  }
+
+  /** The rows that may have a value in one of the intervals. */
+  #among(all: readonly Interval[], rows: Rows): Rows {
+    const { bounds } = this;
+    if (all.length === 0) return NO_ROWS;
+    if (bounds === undefined || isAlways(all)) return rows;
+    const intervals = all.filter(([min, max]) => max >= bounds[0] && min <= bounds[1]);
+    if (intervals.length <= PASSES_MAX) return unionOf(intervals.map((each) => this.#within(each, () => true, rows)));
+    // The furthest end so far, which makes overlapping intervals as good as separate ones.
+    const ends = Float64Array.from(intervals, ([, max]) => max);
+    for (let at = 1; at < ends.length; at++) ends[at] = Math.max(ends[at]!, ends[at - 1]!);
+    const { numbers } = this;
+    const { positions, owners } = this.valuesIn(rows);
+    const isIn = (value: number): boolean => (intervals[firstFrom(ends, value)]?.[0] ?? Number.NaN) <= value;
+    return distinct(
+      owners.filter((_, index) => isIn(numbers[positions[index]!]!)),
+      rows,
+      owners,
+    );
   }
 
   #within([min, max]: Interval, matches: (value: number) => boolean, rows: Rows): Rows {
     const [least, most] = this.bounds!;
     if (most < min || least > max) return NO_ROWS;
-    if (least > min && most < max && this.#chunk.values === this.#chunk.entries) return rows;
+    if (least > min && most < max && this.#isOneForEachRow) return rows;
     /** The end itself if it matches; otherwise NaN, which equals nothing. */
     const included = (end: number): number => (end >= least && end <= most && matches(end) ? end : Number.NaN);
     const { positions, owners } = this.valuesIn(rows);
@@ -149,14 +267,14 @@ function between(
   limits: readonly number[],
 ): Int32Array {
   const [min, max, first, last] = limits as [number, number, number, number];
-  const found = new Int32Array(positions.length);
+  const found = scratch(positions.length);
   let count = 0;
   for (let index = 0; index < positions.length; index++) {
     const value = numbers[positions[index]!]!;
     found[count] = owners[index]!;
     count += (Number(value > min) & Number(value < max)) | Number(value === first) | Number(value === last);
   }
-  return found.subarray(0, count);
+  return found.slice(0, count);
 }
 
 /** Tests equal values only once. */
@@ -164,11 +282,10 @@ function withCodes(
   positions: Int32Array,
   owners: Int32Array,
   codes: Uint8Array | Uint16Array,
-  codeCount: number,
+  verdicts: Uint8Array,
   isMatch: (at: number) => boolean,
 ): Int32Array {
-  const verdicts = new Uint8Array(codeCount).fill(UNTESTED);
-  const found = new Int32Array(positions.length);
+  const found = scratch(positions.length);
   let count = 0;
   for (let index = 0; index < positions.length; index++) {
     const code = codes[positions[index]!]!;
@@ -176,7 +293,7 @@ function withCodes(
     found[count] = owners[index]!;
     count += verdicts[code]!;
   }
-  return found.subarray(0, count);
+  return found.slice(0, count);
 }
 
 function spread(rows: Rows, starts: Int32Array): { readonly positions: Int32Array; readonly owners: Int32Array } {
@@ -195,7 +312,7 @@ function spread(rows: Rows, starts: Int32Array): { readonly positions: Int32Arra
 }
 
 /** Removes repeated rows in place. There are none if each value had a row of its own. */
-function distinct(found: Int32Array, rows: Rows, owners = found): Rows {
+function distinct(found: Int32Array, rows?: Rows, owners = found): Rows {
   if (owners === rows) return found;
   let count = 0;
   for (let index = 0; index < found.length; index++)
@@ -203,10 +320,10 @@ function distinct(found: Int32Array, rows: Rows, owners = found): Rows {
   return found.subarray(0, count);
 }
 
-function lookedUp(values: Int32Array | Float64Array, codes: Uint8Array | Uint16Array): Float64Array {
-  const numbers = new Float64Array(codes.length);
-  for (let at = 0; at < codes.length; at++) numbers[at] = values[codes[at]!]!;
-  return numbers;
+function lookedUpRows(owners: Int32Array, positions: Int32Array): Int32Array {
+  const rows = new Int32Array(positions.length);
+  for (let at = 0; at < rows.length; at++) rows[at] = owners[positions[at]!]!;
+  return rows;
 }
 
 function inMilliseconds(micros: Float64Array): Float64Array {

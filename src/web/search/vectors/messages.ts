@@ -8,6 +8,8 @@ export interface VectorSetup {
   /** Folder of all vectors of this node. */
   readonly folder: string;
   readonly address: ServiceAddress;
+  /** See DiskBudget. */
+  readonly figures: Float64Array;
 }
 
 export interface VectorReport extends VectorStatus {

@@ -17,7 +17,7 @@ import type { Findings } from '../collect/collector.ts';
 import { findField } from '../document/field.ts';
 import type { Failure, RunningSearch } from '../engine/running-search.ts';
 import { chosenTopics, type TopicChoice } from '../engine/topics.ts';
-import { sharedIndexes } from '../index/search-indexes.ts';
+import { sharedLookUps } from '../index/look-ups.ts';
 import { SearchError } from '../request/search-error.ts';
 import { scoreOf } from './closeness.ts';
 import { EmbeddingService, ServiceError, serviceAddress } from './embedding-service.ts';
@@ -137,7 +137,7 @@ export class NearestSearch {
     };
     const found = await store.inTurn(async () => {
       const allowed = isFiltered ? sortedOffsets(await this.search(topic, filtering, true)) : undefined;
-      return host.shared.get(sharedIndexes).read('nearest', { ...task, allowed }, signal);
+      return host.shared.get(sharedLookUps).read('nearest', { ...task, allowed }, signal);
     });
     if (folder === undefined && found.vectorCount === 0 && found.failure !== null)
       throw new SearchError(

@@ -1,6 +1,6 @@
 // Turns records into vectors, for one step.
 import type { VectorSource } from '../../../config/index.ts';
-import type { LogPiece } from '../index/log-records.ts';
+import type { LogPiece } from '../../store/index.ts';
 import { type Failure, failureAt, type RecordContent } from './record-content.ts';
 import { BATCH_TEXTS, type TextBatches } from './text-batches.ts';
 import { stampOf, type VectorRow, type VectorRows } from './vector-file.ts';

@@ -1,7 +1,6 @@
 import { backoffMs } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
-import { epochAt, restOf } from '../../store/index.ts';
-import { type LogSource, logRecords } from '../index/log-records.ts';
+import { epochAt, type LogSource, logRecords, restOf } from '../../store/index.ts';
 import { ServiceError } from './embedding-service.ts';
 import { covering, type NamedFile } from './file-names.ts';
 import { newVectors, type Recipe } from './new-vectors.ts';

@@ -2,8 +2,7 @@
 // a partition writes new ones, and only when it has all that exist, so a vector is made once.
 import { basename } from 'node:path';
 import type { LocalNode, NodeQuestions, SearchablePartition, VectorTopic } from '../../api/index.ts';
-import { DamagedStoreError, hasDiverged, restOf } from '../../store/index.ts';
-import { type LogSource, logRecords } from '../index/log-records.ts';
+import { DamagedStoreError, hasDiverged, type LogSource, logRecords, restOf } from '../../store/index.ts';
 import { covering, type NamedFile, parseNames } from './file-names.ts';
 import { weightOf } from './new-vectors.ts';
 import type { VectorRows } from './vector-file.ts';

@@ -90,7 +90,7 @@ export class TopicFollower {
       );
     const hasRoom = this.#tools.hasRoom();
     if (!hasRoom && status.lagRecords > 0)
-      errors.push(new Error('the disk is almost full, or vectors take half of it'));
+      errors.push(new Error('the disk is almost full, or vectors and search indexes take half of it'));
     const steps = this.#makersOf(surveys)
       .filter(([maker]) => hasRoom && maker.readyMs <= startMs)
       .sort(([a], [b]) => a.readyMs - b.readyMs)

@@ -5,7 +5,7 @@ import { Channel, type ChannelMessage, Limiter, workerFile } from '../../../base
 import { memoryPlan } from '../../../config/index.ts';
 import { schemaMethods } from '../../../schemas/index.ts';
 import { type VectorTopic, vectorsFolder, type WebHost } from '../../api/index.ts';
-import { namesIn } from '../../store/index.ts';
+import { namesIn, sharedStore } from '../../store/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { serviceAddress } from './embedding-service.ts';
 import { folderOf } from './file-names.ts';
@@ -109,8 +109,14 @@ export class VectorStore {
 
   #start(): Worker {
     const { facts, config, schemas, ownNode, logger } = this.#host;
+    const { budget } = this.#host.shared.get(sharedStore);
     const worker = new Worker(workerFile('web/search/vectors/vectors'), {
-      workerData: { facts, folder: this.#root!, address: serviceAddress(config) } satisfies VectorSetup,
+      workerData: {
+        facts,
+        folder: this.#root!,
+        address: serviceAddress(config),
+        figures: budget.figures,
+      } satisfies VectorSetup,
       resourceLimits: { maxOldGenerationSizeMb: memoryPlan(config).heapMegabytes },
     });
     const methods: VectorHostMethods = {
@@ -132,6 +138,7 @@ export class VectorStore {
     worker.once('error', (error) => logger.error({ err: error }, 'the thread for vectors has failed and starts again'));
     worker.once('exit', () => {
       this.#worker = undefined;
+      budget.note('vectors', 0);
     });
     return worker;
   }

@@ -1,15 +1,14 @@
-// Low-priority worker thread that makes and copies this node's vectors.
+// Worker thread that makes and copies this node's vectors.
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { Channel, type ChannelMessage, isSystemError, makeThreadIdle } from '../../../base/index.ts';
+import { Channel, type ChannelMessage, isSystemError } from '../../../base/index.ts';
 import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { nodeNetwork, type VectorTopic } from '../../api/index.ts';
-import { namesIn } from '../../store/index.ts';
-import { roomFor } from '../index/disk-space.ts';
+import { DiskBudget, namesIn } from '../../store/index.ts';
 import { folderOf } from './file-names.ts';
 import type { VectorHostMethods, VectorSetup } from './messages.ts';
 import { type FollowerTools, NO_STATUS, POLL_MS, TopicFollower } from './topic-follower.ts';
@@ -22,7 +21,8 @@ const [FORGET_MS, KEPT_MS] = [60_000, 86_400_000];
 let listed = new Map<string, VectorTopic>();
 const followers = new Map<string, TopicFollower>();
 
-const { facts, folder: root, address } = workerData as VectorSetup;
+const { facts, folder: root, address, figures } = workerData as VectorSetup;
+const budget = new DiskBudget(figures);
 const channel = new Channel<VectorHostMethods>((message) => parentPort!.postMessage(message));
 parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));
 const ask: FollowerTools['ask'] = (name, parameter) => channel.call('ask', { name, parameter }) as never;
@@ -35,14 +35,9 @@ const tools: FollowerTools = {
   ...{ network, ask, address, schemas },
   fetcher: new Fetcher(network),
   decoder: new Decoder(schemas, { needsRegistry: true, followsCurrentSchema: true }),
-  hasRoom: () =>
-    roomFor(
-      root,
-      [...followers.values()].reduce((sum, { status }) => sum + status.sizeBytes, 0),
-    ) === 'enough',
+  hasRoom: () => budget.room(root) === 'enough',
   onProblem: (message) => void channel.call('warn', message),
 };
-makeThreadIdle();
 
 async function follow(folder: string, own: VectorTopic): Promise<void> {
   const { topic } = own;
@@ -93,6 +88,10 @@ function isWorking(folder: string): boolean {
 for (;;) {
   listed = new Map((await ask('vectorTopics', null)).map((each) => [folderOf(each.topicId, each.source!), each]));
   for (const [folder, topic] of listed) if (!followers.has(folder)) void follow(folder, topic);
+  budget.note(
+    'vectors',
+    [...followers.values()].reduce((sum, { status }) => sum + status.sizeBytes, 0),
+  );
   deleteUnused();
   await sleep(POLL_MS);
 }

@@ -3,7 +3,7 @@
 import { exactNumber } from '../../../decoding/index.ts';
 import {
   type Chunk,
-  type ColumnFile,
+  type PartFile,
   type Path,
   type Shape,
   shapeAt,
@@ -104,13 +104,13 @@ export function chunkOf(root: Shape<Chunk>, { path, kind, type }: Suspect): Chun
 
 /** The offsets of the first `countMax` records from `from` on in which the suspect does not fit. */
 export function misfitOffsets(
-  file: ColumnFile,
+  file: PartFile,
   { path, kind, type }: Suspect,
   chunk: Chunk,
   from: number,
   countMax: number,
 ): number[] {
-  const offsets = file.column([], shapeAt(file.description.shape, ['_offset'])!.columns.integer!).all() as number[];
+  const offsets = file.column([], shapeAt(file.description.shape, ['_offset'])!.columns.integer!).all() as Float64Array;
   const column = file.column(kind === 'list' ? [...path, null] : path, chunk);
   const depth = path.filter((name) => name === null).length;
   const { repetitions, definitions } = column.levels();

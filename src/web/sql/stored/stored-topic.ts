@@ -1,12 +1,13 @@
 import { linkSync, mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { LRUCache } from 'lru-cache';
 import { isMissingPath } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import {
-  ColumnFile,
   commonShape,
   DamagedStoreError,
   type InvalidFile,
+  PartFile,
   restOf,
   type Shape,
   shapeAt,
@@ -15,14 +16,11 @@ import {
 import { chunkOf, misfitOffsets, type Suspect } from './misfits.ts';
 import { parquetRows, type UsedColumn } from './parquet-rows.ts';
 
-/** Maximum number of checked columns that the process remembers. */
-const CHECKED_MAX = 200_000;
-
 /** Maximum number of stored records that a query scans because of their types. */
 export const MISFITS_MAX = 50;
 
-/** Columns whose checksum was right, which DuckDB does not verify, and columns whose values all fit a type. */
-const checked = new Set<string>();
+/** Columns whose values all fit a type. */
+const fitting = new LRUCache<string, true>({ max: 200_000 });
 
 /** The columns cannot be used for this query, which scans instead. */
 export class UnusableError extends Error {}
@@ -69,11 +67,11 @@ export class StoredTopic {
         const chunk = found.length < MISFITS_MAX ? chunkOf(part.description.shape, suspect) : undefined;
         if (chunk === undefined) continue;
         const key = `${link} ${chunk.at} ${JSON.stringify(suspect.type)}`;
-        if (checked.has(key)) continue;
+        if (fitting.has(key)) continue;
         const offsets = this.#read(part, (file) =>
           misfitOffsets(file, suspect, chunk, part.from, MISFITS_MAX - found.length),
         );
-        if (offsets.length === 0 && part.from === part.description.first) checked.add(key);
+        if (offsets.length === 0 && part.from === part.description.first) fitting.set(key, true);
         for (const from of offsets) if (from < part.to) found.push({ partition: part.partition, from, to: from + 1 });
       }
     }
@@ -102,26 +100,22 @@ export class StoredTopic {
     return true;
   }
 
+  /** DuckDB verifies no checksums, and a disk can change a file at any time. */
   #check(part: UsablePart, used: readonly UsedColumn[]): void {
-    const link = this.#links.get(part)!;
     const chunks = used.flatMap(({ path, kind }) => shapeAt(part.description.shape, path)?.columns[kind] ?? []);
-    const unchecked = new Set(chunks.filter(({ at }) => !checked.has(`${link} ${at}`)));
-    if (unchecked.size === 0) return;
-    if (checked.size > CHECKED_MAX) checked.clear();
     this.#read(part, (file) => {
       file.checkFooter();
-      for (const chunk of unchecked) file.bytesOf(chunk);
+      for (const chunk of new Set(chunks)) file.bytesOf(chunk);
     });
-    for (const { at } of unchecked) checked.add(`${link} ${at}`);
   }
 
-  #read<Result>(part: UsablePart, read: (file: ColumnFile) => Result): Result {
+  #read<Result>(part: UsablePart, read: (file: PartFile) => Result): Result {
     try {
-      using file = new ColumnFile(this.#links.get(part)!);
+      using file = new PartFile(this.#links.get(part)!);
       return read(file);
     } catch (error) {
       if (!(error instanceof DamagedStoreError)) throw error;
-      this.#onInvalid({ kind: 'damaged', path: part.wordsPath });
+      this.#onInvalid({ kind: 'damaged', path: part.path });
       throw new UnusableError(error.message);
     }
   }

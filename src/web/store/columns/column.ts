@@ -1,15 +1,16 @@
-import { bitWidth, decodeRun, type Levels, type Value } from './levels.ts';
-import { type Chunk, decodePlain, pageContent, Texts, type Values } from './pages.ts';
+import { bitWidth, type ColumnData, decodeRun, type Levels } from './levels.ts';
+import { type Chunk, decodePlain, pageContent, type Values } from './pages.ts';
+import { Texts } from './texts.ts';
 
 let counting = new Int32Array(0);
 
 /** The numbers from 0 to `length` - 1. The array is shared, and must not be changed. */
 export function firstNumbers(length: number): Int32Array {
-  if (counting.length < length) counting = Int32Array.from({ length: 2 * length }, (_, at) => at);
+  if (counting.length < length) counting = new Int32Array(2 * length).map((_, at) => at);
   return counting.subarray(0, length);
 }
 
-/** A column that was read from its file. Levels and values are decoded when they are first used. */
+/** A column that was read from its file. Its levels are decoded when they are first used. */
 export class Column {
   readonly #chunk: Chunk;
   readonly #depth: number;
@@ -20,6 +21,7 @@ export class Column {
   /** For each value, its position in `values`. */
   readonly codes: Uint8Array | Uint16Array | undefined;
   #starts: Int32Array | undefined;
+  #owners: Int32Array | undefined;
 
   constructor(chunk: Chunk, bytes: Buffer, depth: number, rowCount: number) {
     this.#chunk = chunk;
@@ -29,7 +31,8 @@ export class Column {
     this.#runs = Array.from({ length: depth === 0 ? 1 : 2 }, () => {
       const run = page.subarray(4, 4 + page.readUInt32LE());
       page = page.subarray(4 + run.length);
-      return run;
+      // A copy, so that the page is freed if its values are converted.
+      return Buffer.from(run);
     });
     if (chunk.dictionary === undefined) this.values = decodePlain(chunk.type, page, chunk.values);
     else {
@@ -50,18 +53,15 @@ export class Column {
     };
   }
 
-  get hasOneForEachRow(): boolean {
-    return this.#depth === 0 && this.#chunk.values === this.#rowCount;
-  }
-
   /** The values of a row are those from `starts[row]` up to `starts[row + 1]`. */
   get starts(): Int32Array {
-    if (this.hasOneForEachRow) this.#starts ??= firstNumbers(this.#rowCount + 1);
+    if (this.#depth === 0 && this.#chunk.values === this.#rowCount) this.#starts ??= firstNumbers(this.#rowCount + 1);
     if (this.#starts !== undefined) return this.#starts;
     const { repetitions, definitions } = this.levels();
     const defined = 2 * this.#depth + 1;
     const starts = new Int32Array(this.#rowCount + 1);
-    let [row, count] = [0, 0];
+    let row = 0;
+    let count = 0;
     for (let at = 0; at < definitions.length; at++) {
       if (repetitions[at] === 0) starts[row++] = count;
       if (definitions[at] === defined) count++;
@@ -71,18 +71,36 @@ export class Column {
     return starts;
   }
 
+  /** The row of each value. */
+  get owners(): Int32Array {
+    if (this.#owners !== undefined) return this.#owners;
+    const { starts } = this;
+    const owners = new Int32Array(this.#chunk.values);
+    for (let row = 0; row < this.#rowCount; row++)
+      for (let at = starts[row]!; at < starts[row + 1]!; at++) owners[at] = row;
+    this.#owners = owners;
+    return owners;
+  }
+
   /** One of `values`. */
-  valueAt(position: number): Value {
+  valueAt(position: number): string | number {
     return this.values instanceof Texts ? this.values.at(position) : this.values[position]!;
   }
 
-  all(): Value[] {
-    const { codes } = this;
-    const different: Value[] = [];
-    for (let at = 0; at < this.values.length; at++) different.push(this.valueAt(at));
-    if (codes === undefined) return different;
-    const all: Value[] = [];
-    for (let at = 0; at < codes.length; at++) all.push(different[codes[at]!]!);
+  /** Each value by itself, without codes. */
+  all(): ColumnData['values'] {
+    const { codes, values } = this;
+    if (!(values instanceof Texts)) return codes === undefined ? new Float64Array(values) : lookedUp(values, codes);
+    if (codes === undefined) return values;
+    const all = new Texts();
+    for (let at = 0; at < codes.length; at++)
+      all.add(values.bytes, values.startOf(codes[at]!), values.endOf(codes[at]!));
     return all;
   }
+}
+
+export function lookedUp(values: Exclude<Values, Texts>, codes: Uint8Array | Uint16Array): Float64Array {
+  const numbers = new Float64Array(codes.length);
+  for (let at = 0; at < codes.length; at++) numbers[at] = values[codes[at]!]!;
+  return numbers;
 }

@@ -2,16 +2,16 @@
 // a column, an entry has the definition level 2 * depth + 1 if it has a value. Below that, an odd level is an empty
 // list, and an even one a missing list or value. The repetition level is 0 for the first entry of each row.
 
+import type { Texts } from './texts.ts';
+
 export interface Levels {
   readonly repetitions: Uint8Array;
   readonly definitions: Uint8Array;
 }
 
-export type Value = string | number;
-
 /** A column in memory. Booleans are 0 and 1. */
 export interface ColumnData extends Levels {
-  readonly values: readonly Value[];
+  readonly values: Texts | Float64Array;
 }
 
 /** The levels of a column outside of lists that has no values. */
@@ -42,7 +42,9 @@ export function encodeRun(numbers: Uint8Array | Uint16Array, width: number): Buf
 }
 
 export function packBits(numbers: ArrayLike<number>, width: number, into: Uint8Array): void {
-  let [bits, count, at] = [0, 0, 0];
+  let bits = 0;
+  let count = 0;
+  let at = 0;
   for (let index = 0; index < numbers.length; index++) {
     bits |= numbers[index]! << count;
     count += width;
@@ -68,7 +70,9 @@ export function decodeRun(run: Buffer, width: number, length: number): Uint8Arra
 export function unpackBits(data: Uint8Array, width: number, length: number): Uint8Array {
   const numbers = new Uint8Array(length);
   const mask = (1 << width) - 1;
-  let [bits, count, at] = [0, 0, 0];
+  let bits = 0;
+  let count = 0;
+  let at = 0;
   for (let index = 0; index < length; index++) {
     if (count < width) {
       bits |= data[at++]! << count;

@@ -3,19 +3,25 @@ import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { crc32c } from '@node-rs/crc32';
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writePageHeader } from 'hyparquet-writer/src/datapage.js';
-import { aligned, bitWidth, type ColumnData, encodeRun, packBits, unpackBits, type Value } from './levels.ts';
+import { dictionaryOf } from './dictionary.ts';
+import { aligned, bitWidth, type ColumnData, encodeRun, packBits, unpackBits } from './levels.ts';
 import type { Digits, Kind } from './shape.ts';
+import { Texts } from './texts.ts';
 
 export type PhysicalType = 'BOOLEAN' | 'INT32' | 'INT64' | 'DOUBLE' | 'BYTE_ARRAY';
 
-/** Where a column is in its file, and what is known without reading it. */
-export interface Chunk extends Digits {
-  readonly type: PhysicalType;
-  /** Counted from the end of the file's description. */
+/** Bytes of a part that are read together. */
+export interface Section {
+  /** Counted from the end of the part's description. */
   readonly at: number;
   readonly length: number;
-  readonly uncompressedLength: number;
   readonly crc: number;
+}
+
+/** Where a column is in its part, and what is known without reading it. */
+export interface Chunk extends Section, Digits {
+  readonly type: PhysicalType;
+  readonly uncompressedLength: number;
   readonly isCompressed: boolean;
   readonly entries: number;
   readonly values: number;
@@ -26,26 +32,35 @@ export interface Chunk extends Digits {
   /** Only for numbers, and only if all are finite. */
   readonly min?: number;
   readonly max?: number;
+  /** The index of its words, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
+  readonly words?: Section & { readonly blocks: number };
 }
 
-const DICTIONARY_MAX = 65_536;
-/** After this many values, a column in which nearly all differ gets no dictionary. */
-const DICTIONARY_TRIAL = 4_096;
 const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 /** Stands for any number of digits; no decimal has as many. */
 const MANY_DIGITS = 99;
 
-export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: number): [Chunk, Buffer] {
+export interface EncodedChunk {
+  readonly chunk: Chunk;
+  readonly pieces: readonly Uint8Array[];
+  /** What `Column.values` will be. */
+  readonly values: ColumnData['values'];
+}
+
+export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: number): EncodedChunk {
   const { repetitions, definitions, values } = data;
-  const numbers = kind === 'digits' ? textDigits(values as string[]) : numberFacts(kind, values as number[]);
+  const numbers = values instanceof Texts ? textDigits(kind, values) : numberFacts(kind, values);
   const type = physicalType(kind, numbers);
   const dictionary = type === 'BOOLEAN' ? undefined : dictionaryOf(values);
+  const width = 8 * (dictionary?.codes.BYTES_PER_ELEMENT ?? 2);
   // Searches read numbers and codes in place, which is several times faster than to decompress them.
-  const isCompressed = values.length < definitions.length || (type === 'BYTE_ARRAY' && (dictionary?.width ?? 16) > 8);
+  const isCompressed = values.length < definitions.length || (type === 'BYTE_ARRAY' && width > 8);
   const pieces: Uint8Array[] = [];
   let [length, uncompressedLength] = [0, 0];
   const addPage = (content: Buffer, header: object): number => {
-    const stored = isCompressed ? zstdCompressSync(content, FAST) : content;
+    const stored = isCompressed
+      ? zstdCompressSync(content, { ...FAST, chunkSize: 64 + (content.length >> 1) })
+      : content;
     const writer = new ByteWriter(64);
     const sizes = { uncompressed_page_size: content.length, compressed_page_size: stored.length };
     writePageHeader(writer, { type: 'DATA_PAGE', ...sizes, ...header });
@@ -63,9 +78,7 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const content = Buffer.concat([
     ...(depth === 0 ? [] : withLength(encodeRun(repetitions, bitWidth(depth)))),
     ...withLength(encodeRun(definitions, bitWidth(2 * depth + 1))),
-    ...(dictionary === undefined
-      ? [plain(type, values)]
-      : [Buffer.of(dictionary.width), encodeRun(dictionary.codes, dictionary.width)]),
+    ...(dictionary === undefined ? [plain(type, values)] : [Buffer.of(width), encodeRun(dictionary.codes, width)]),
   ]);
   const dataAt = addPage(content, {
     data_page_header: {
@@ -75,10 +88,14 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
       repetition_level_encoding: 'RLE',
     },
   });
-  const bytes = Buffer.concat(pieces);
+  const crc = pieces.reduce((before, piece) => crc32c(piece, before), 0);
   const counts = { entries: definitions.length, values: values.length };
-  const chunk = { type, at, length, uncompressedLength, crc: crc32c(bytes), isCompressed, ...counts, dataAt };
-  return [{ ...chunk, ...(place && { dictionary: place }), ...numbers }, bytes];
+  const chunk = { type, at, length, uncompressedLength, crc, isCompressed, ...counts, dataAt };
+  return {
+    chunk: { ...chunk, ...(place && { dictionary: place }), ...numbers },
+    pieces,
+    values: dictionary?.values ?? values,
+  };
 }
 
 function withLength(run: Buffer): Buffer[] {
@@ -94,10 +111,14 @@ function physicalType(kind: Kind, { min = 0, max = 0 }: Partial<Chunk>): Physica
   return kind === 'micros' ? 'INT64' : 'BYTE_ARRAY';
 }
 
-function numberFacts(kind: Kind, values: readonly number[]): Partial<Chunk> {
-  if (typeof values[0] !== 'number' || kind === 'object' || kind === 'boolean') return {};
-  let [min, max, scale, unit] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, 0, 1];
-  for (const value of values) {
+function numberFacts(kind: Kind, values: Float64Array): Partial<Chunk> {
+  if (values.length === 0 || kind === 'object' || kind === 'boolean') return {};
+  let min = Number.POSITIVE_INFINITY;
+  let max = Number.NEGATIVE_INFINITY;
+  let scale = 0;
+  let unit = 1;
+  for (let at = 0; at < values.length; at++) {
+    const value = values[at]!;
     if (!Number.isFinite(value)) return { whole: MANY_DIGITS };
     if (value < min) min = value;
     if (value > max) max = value;
@@ -109,9 +130,11 @@ function numberFacts(kind: Kind, values: readonly number[]): Partial<Chunk> {
   return { min, max, whole, scale: kind === 'double' && whole + scale > 15 ? MANY_DIGITS : scale };
 }
 
-function textDigits(texts: readonly string[]): Digits {
+function textDigits(kind: Kind, texts: Texts): Digits {
+  if (kind !== 'digits') return {};
   let [whole, scale] = [0, 0];
-  for (const text of texts) {
+  for (let at = 0; at < texts.length; at++) {
+    const text = texts.at(at);
     const [, before, after = ''] = /^-?0?(\d*)(?:\.(\d*[1-9])?0*)?$/.exec(text.length < MANY_DIGITS ? text : '?') ?? [];
     whole = Math.max(whole, before?.length ?? MANY_DIGITS);
     scale = Math.max(scale, after.length);
@@ -119,34 +142,10 @@ function textDigits(texts: readonly string[]): Digits {
   return { whole, scale };
 }
 
-function dictionaryOf(
-  values: readonly Value[],
-): { readonly values: Value[]; readonly codes: Uint8Array | Uint16Array; readonly width: number } | undefined {
-  if (values.length === 0) return undefined;
-  const sizeMax = Math.min(DICTIONARY_MAX, values.length / (typeof values[0] === 'string' ? 2 : 8));
-  const known = new Map<Value, number>();
-  const codes = new Uint16Array(values.length);
-  for (let at = 0; at < values.length; at++) {
-    const value = values[at]!;
-    let code = known.get(value);
-    // A Map does not tell 0 from -0.
-    if (value === 0 && Object.is(value, -0)) return undefined;
-    if (code === undefined) {
-      code = known.size;
-      if (code >= sizeMax || (at >= DICTIONARY_TRIAL && code > at * 0.95)) return undefined;
-      known.set(value, code);
-    }
-    codes[at] = code;
-  }
-  const isSmall = known.size <= 256;
-  return { values: [...known.keys()], codes: isSmall ? new Uint8Array(codes) : codes, width: isSmall ? 8 : 16 };
-}
-
-function plain(type: PhysicalType, values: readonly Value[]): Buffer {
-  if (type === 'BYTE_ARRAY') return plainTexts(values as string[]);
-  const numbers = values as number[];
+function plain(type: PhysicalType, numbers: ColumnData['values']): Buffer {
+  if (numbers instanceof Texts) return numbers.encoded;
   if (type === 'INT32') return Buffer.from(new Int32Array(numbers).buffer);
-  if (type === 'DOUBLE') return Buffer.from(new Float64Array(numbers).buffer);
+  if (type === 'DOUBLE') return Buffer.from(numbers.buffer, numbers.byteOffset, numbers.byteLength);
   if (type === 'BOOLEAN') {
     const bytes = Buffer.alloc(Math.ceil(numbers.length / 8));
     packBits(numbers, 1, bytes);
@@ -160,53 +159,8 @@ function plain(type: PhysicalType, values: readonly Value[]): Buffer {
   return Buffer.from(halves.buffer);
 }
 
-/** One call encodes all texts, with room for their lengths, which is much faster than a call for each. */
-function plainTexts(texts: readonly string[]): Buffer {
-  const joined = `\0\0\0\0${texts.join('\0\0\0\0')}`;
-  const bytes = texts.length === 0 ? Buffer.alloc(0) : Buffer.from(joined);
-  const isAscii = bytes.length === joined.length;
-  let at = 0;
-  for (const text of texts) {
-    const length = isAscii ? text.length : Buffer.byteLength(text);
-    bytes.writeUInt32LE(length, at);
-    at += 4 + length;
-  }
-  return bytes;
-}
-
 /** Values by their position. */
 export type Values = Texts | Uint8Array | Int32Array | Float64Array;
-
-/** Strings that are decoded when they are asked for. */
-export class Texts {
-  readonly bytes: Buffer;
-  readonly #starts: Int32Array;
-
-  constructor(bytes: Buffer, count: number) {
-    this.bytes = bytes;
-    this.#starts = new Int32Array(count + 1);
-    for (let [index, at] = [0, 0]; index < count; index++) {
-      at += 4 + (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16));
-      this.#starts[index + 1] = at;
-    }
-  }
-
-  get length(): number {
-    return this.#starts.length - 1;
-  }
-
-  at(index: number): string {
-    return this.bytes.toString('utf8', this.startOf(index), this.endOf(index));
-  }
-
-  startOf(index: number): number {
-    return this.#starts[index]! + 4;
-  }
-
-  endOf(index: number): number {
-    return this.#starts[index + 1]!;
-  }
-}
 
 export function pageContent({ isCompressed, uncompressedLength }: Chunk, stored: Buffer): Buffer {
   return isCompressed ? zstdDecompressSync(stored, { chunkSize: Math.max(64, uncompressedLength) }) : stored;

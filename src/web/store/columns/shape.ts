@@ -39,7 +39,10 @@ export interface Shape<Column = Digits> {
 }
 
 /** Limits of a file; they keep objects whose names are data from getting a column for each name. */
-export const LIMITS = { fields: 1_000, namesAtTop: 500, names: 100, nameLength: 128, depth: 13, textLength: 32_768 };
+export const LIMITS = { fields: 1_000, namesAtTop: 500, names: 100, nameLength: 128, depth: 13, byteLength: 24_576 };
+
+/** A list of the values that a row has in gaps, without their names, and the mark of a row that has a vector. */
+export const [REST, HAS_VECTOR] = ['_rest', '_has_vector'];
 
 /** Whether an object at this depth may get another field. */
 export function hasRoom(depth: number, names: number, fields: number): boolean {
@@ -118,8 +121,8 @@ export function listDepth(path: Path): number {
   return path.filter((name) => name === null).length;
 }
 
-/** Lists of at least this many numbers, and nothing else, have neither columns nor words. */
-const VECTOR_LENGTH_MIN = 128;
+/** Lists of at least this many numbers, and nothing else, have no columns. */
+export const VECTOR_LENGTH_MIN = 128;
 
 /** Whether a list is like an embedding. Indexing each of its numbers would take many times the size of the log. */
 export function isVector(list: readonly unknown[]): boolean {

@@ -1,61 +1,128 @@
-import { type ColumnData, emptyLevels, type Levels, type Value } from '../columns/levels.ts';
-import { commonShape, listDepth, type Path, shapeAt, type ValueKind } from '../columns/shape.ts';
-import type { ColumnFile } from './part-file.ts';
+import { exactNumber } from '../../../decoding/index.ts';
+import { type ColumnData, emptyLevels, type Levels } from '../columns/levels.ts';
+import {
+  commonShape,
+  eachShape,
+  listDepth,
+  type Path,
+  REST,
+  type Shape,
+  shapeAt,
+  VALUE_KINDS,
+  type ValueKind,
+} from '../columns/shape.ts';
+import { Texts } from '../columns/texts.ts';
+import { NO_BYTES, RowBuilder, WholeDouble } from '../rows/row-builder.ts';
+import type { PartFile } from './part-file.ts';
 import type { Rows } from './part-writer.ts';
 
-/** The rows of consecutive files as one, a column at a time. `isKept` says by row whether it stays, for one file. */
-export function mergedRows(files: readonly ColumnFile[], isKept?: Uint8Array): Rows {
-  const all = files.map(({ description }) => description);
-  const total = all.reduce((sum, { rowCount }) => sum + rowCount, 0);
-  const rowCount = isKept?.reduce((sum, each) => sum + each, 0) ?? total;
+export function rowsOf(file: PartFile): Rows {
+  const { rowCount, bytes, undecoded, shape } = file.description;
+  const dataOf: Rows['dataOf'] = (path, kind) => {
+    const column = file.column(path, shapeAt(shape, path)!.columns[kind]!);
+    return { ...column.levels(), values: column.all() };
+  };
+  return { rowCount, bytes, undecoded, shape, dataOf };
+}
+
+/** Consecutive rows as one, a column at a time. The values of columns that exceed the limits together go to REST. */
+export function mergedRows(all: readonly Rows[]): Rows {
+  const shape = commonShape(
+    all.map((rows) => rows.shape as Shape),
+    true,
+  );
+  const isLost = ([path, kind]: ColumnName): boolean => shapeAt(shape, path)?.columns[kind] === undefined;
+  let rest: RowBuilder | undefined;
+  if (all.some((rows) => columnsOf(rows).some(isLost))) {
+    rest = new RowBuilder();
+    for (const rows of all)
+      addRest(
+        rest,
+        rows,
+        columnsOf(rows).filter((each) => each[0][0] === REST || isLost(each)),
+      );
+    shape.fields = [...shape.fields!.filter(([name]) => name !== REST), ...(rest.shape.fields as [string, Shape][])];
+  }
   return {
-    rowCount,
-    bytes: rowCount === 0 ? 0 : Math.ceil((all.reduce((sum, { bytes }) => sum + bytes, 0) * rowCount) / total),
+    rowCount: all.reduce((sum, { rowCount }) => sum + rowCount, 0),
+    bytes: all.reduce((sum, { bytes }) => sum + bytes, 0),
     undecoded: Object.fromEntries(all.toReversed().flatMap(({ undecoded }) => Object.entries(undecoded))),
-    shape: commonShape(
-      all.map(({ shape }) => shape),
-      true,
-    ),
+    shape,
     dataOf(path, kind) {
-      const parts = files.map((file) => dataIn(file, path, kind));
-      if (isKept !== undefined) return keptRows(parts[0]!, isKept, 2 * listDepth(path) + 1);
+      if (rest !== undefined && path[0] === REST) return rest.dataOf(path, kind);
+      const parts = all.map((rows) =>
+        shapeAt(rows.shape, path)?.columns[kind] ? rows.dataOf(path, kind) : levelsWithout(rows, path),
+      );
       return {
         repetitions: Buffer.concat(parts.map(({ repetitions }) => repetitions)),
         definitions: Buffer.concat(parts.map(({ definitions }) => definitions)),
-        values: ([] as Value[]).concat(...parts.map(({ values }) => values)),
+        values: joined(parts.flatMap((part) => ('values' in part ? [(part as ColumnData).values] : []))),
       };
     },
   };
 }
 
-function dataIn(file: ColumnFile, path: Path, kind: ValueKind): ColumnData {
-  const chunk = shapeAt(file.description.shape, path)?.columns[kind];
-  if (chunk === undefined) return { ...levelsWithout(file, path), values: [] };
-  const column = file.column(path, chunk);
-  return { ...column.levels(), values: column.all() };
+type ColumnName = readonly [path: Path, kind: ValueKind];
+
+/** The columns that hold leaves. */
+function columnsOf({ shape }: Rows): ColumnName[] {
+  return [...eachShape(shape)].flatMap(([path, { columns }]) =>
+    VALUE_KINDS.flatMap((kind): ColumnName[] => (kind !== 'object' && columns[kind] ? [[path, kind]] : [])),
+  );
 }
 
-/** The levels of a column that the file lacks: those of the innermost list around it that the file has. */
-function levelsWithout(file: ColumnFile, path: Path): Levels {
+function addRest(rest: RowBuilder, rows: Rows, columns: readonly ColumnName[]): void {
+  const byRow: unknown[][] = [];
+  for (const [path, kind] of columns) {
+    const { repetitions, definitions, values } = rows.dataOf(path, kind);
+    const defined = 2 * listDepth(path) + 1;
+    // U+FFFD cannot be told from the surrogate that it has replaced.
+    const isAltered = shapeAt(rows.shape, path)!.isAltered === true;
+    for (let at = 0, row = -1, next = 0; at < definitions.length; at++) {
+      if (repetitions[at] === 0) row++;
+      if (definitions[at] !== defined) continue;
+      const value = values.at(next++)!;
+      byRow[row] ??= [];
+      byRow[row]!.push(
+        isAltered && kind === 'string' ? String(value).replaceAll('\ufffd', '\ud800') : leafOf(kind, value),
+      );
+    }
+  }
+  for (let row = 0; row < rows.rowCount; row++) {
+    for (const leaf of byRow[row] ?? []) rest.addToRest(leaf);
+    rest.endRow();
+  }
+}
+
+function leafOf(kind: ValueKind, value: string | number): unknown {
+  if (kind === 'boolean') return value === 1;
+  if (kind === 'double') return new WholeDouble(value as number);
+  if (kind === 'digits') return exactNumber(value as string);
+  return kind === 'bytes' ? NO_BYTES : value;
+}
+
+/** The levels of a column that the rows lack: those of the innermost list around it that they have. */
+function levelsWithout(rows: Rows, path: Path): Levels {
   const itemPath = path.slice(0, path.lastIndexOf(null) + 1);
-  if (itemPath.length === 0) return emptyLevels(file.description.rowCount);
-  const chunk = shapeAt(file.description.shape, itemPath)?.columns.object;
-  if (chunk === undefined) return levelsWithout(file, itemPath.slice(0, -1));
-  const { repetitions, definitions } = file.column(itemPath, chunk).levels();
+  if (itemPath.length === 0) return emptyLevels(rows.rowCount);
+  if (shapeAt(rows.shape, itemPath)?.columns.object === undefined) return levelsWithout(rows, itemPath.slice(0, -1));
+  const { repetitions, definitions } = rows.dataOf(itemPath, 'object');
   const missing = 2 * listDepth(itemPath);
   return { repetitions, definitions: definitions.map((level) => Math.min(level, missing)) };
 }
 
-function keptRows({ repetitions, definitions, values }: ColumnData, isKept: Uint8Array, defined: number): ColumnData {
-  const kept: Value[] = [];
-  let [row, position, count] = [-1, 0, 0];
-  for (let at = 0; at < definitions.length; at++) {
-    if (repetitions[at] === 0) row++;
-    const value = definitions[at] === defined ? values[position++] : undefined;
-    if (isKept[row] === 0) continue;
-    if (value !== undefined) kept.push(value);
-    repetitions[count] = repetitions[at]!;
-    definitions[count++] = definitions[at]!;
+function joined(parts: readonly ColumnData['values'][]): ColumnData['values'] {
+  if (parts[0] instanceof Texts) {
+    const size = (parts as Texts[]).reduce((sum, { encoded }) => sum + encoded.length, 4);
+    const texts = new Texts(Buffer.allocUnsafe(size));
+    for (const part of parts) texts.addAll(part as Texts);
+    return texts;
   }
-  return { repetitions: repetitions.subarray(0, count), definitions: definitions.subarray(0, count), values: kept };
+  const numbers = new Float64Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    numbers.set(part as Float64Array, at);
+    at += part.length;
+  }
+  return numbers;
 }

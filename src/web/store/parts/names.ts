@@ -1,6 +1,6 @@
-// The columns of an index file are in parts: immutable Parquet files for consecutive offsets, named after it.
+// The store of a partition is a folder of parts: files for consecutive offsets that never change.
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, sep } from 'node:path';
 import { isMissingPath } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 
@@ -10,17 +10,10 @@ export interface Part {
   readonly next: number;
 }
 
-/** An index file: the path of its words, and its parts in offset order, without those that were replaced. */
-export interface ListedFile {
-  readonly path: string;
-  readonly parts: readonly Part[];
-}
-
 /** In the folder of all indexes. Each SQL process has a folder in it. */
 export const LINK_FOLDER = 'in-use';
 
-const WORDS = /^\d+-[a-z0-9]+\.db$/;
-const PART = /^(\d+-[a-z0-9]+\.db)\.(\d+)-(\d+)-[a-z0-9]+\.parquet$/;
+const PART = /^(\d+)-(\d+)-([a-z0-9]+)\.parquet$/;
 
 let lastName = 0;
 
@@ -30,16 +23,12 @@ function newName(): string {
   return lastName.toString(36);
 }
 
-export function newIndexFile(folder: string, first: number): string {
-  return join(folder, `${first}-${newName()}.db`);
+export function newPart(folder: string, first: number, next: number): Part {
+  return { path: join(folder, `${first}-${next}-${newName()}.parquet`), first, next };
 }
 
-export function createdMs(path: string): number {
-  return Number.parseInt(/-([a-z0-9]+)\.db$/.exec(path)![1]!, 36);
-}
-
-export function newPart(wordsPath: string, first: number, next: number): Part {
-  return { path: `${wordsPath}.${first}-${next}-${newName()}.parquet`, first, next };
+export function createdMs({ path }: Part): number {
+  return Number.parseInt(PART.exec(basename(path))![3]!, 36);
 }
 
 export function namesIn(folder: string): readonly string[] {
@@ -51,23 +40,17 @@ export function namesIn(folder: string): readonly string[] {
   }
 }
 
-/** The index files of a partition, by first offset. */
-export function indexFiles(folder: string): readonly ListedFile[] {
-  const names = namesIn(folder);
-  const found = names.flatMap((name) => {
-    const [, words, first, next] = PART.exec(name) ?? [];
-    return words === undefined ? [] : [{ words, path: join(folder, name), first: Number(first), next: Number(next) }];
-  });
+/** The parts of a partition in offset order, without those that were replaced. */
+export function partsIn(folder: string): readonly Part[] {
+  const found: Part[] = [];
+  for (const name of namesIn(folder)) {
+    const match = PART.exec(name);
+    if (match !== null) found.push({ path: folder + sep + name, first: Number(match[1]), next: Number(match[2]) });
+  }
   found.sort((a, b) => a.first - b.first || b.next - a.next || (a.path < b.path ? 1 : -1));
-  const byFile = Map.groupBy(found, ({ words }) => words);
-  return names
-    .filter((name) => WORDS.test(name))
-    .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
-    .map((name) => {
-      const parts: Part[] = [];
-      for (const part of byFile.get(name) ?? []) if (part.first >= (parts.at(-1)?.next ?? 0)) parts.push(part);
-      return { path: join(folder, name), parts };
-    });
+  const parts: Part[] = [];
+  for (const part of found) if (part.first >= (parts.at(-1)?.next ?? 0)) parts.push(part);
+  return parts;
 }
 
 /** The leader epoch of an offset; 0 if the log no longer knows it. */

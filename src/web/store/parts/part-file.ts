@@ -1,16 +1,20 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
+import { LRUCache } from 'lru-cache';
+import type { AnalyzerName } from '../../../config/index.ts';
 import { Column } from '../columns/column.ts';
-import type { Chunk } from '../columns/pages.ts';
+import type { Chunk, Section } from '../columns/pages.ts';
 import { listDepth, type Path, type Shape } from '../columns/shape.ts';
 
 export const MAGIC = 'PAR1';
+/** Raise this when columns or words change. Parts of another format are built again. */
+export const FORMAT = 9;
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
 export const HEAD_BYTES = 16;
 /** Maximum size of the descriptions that a thread keeps. */
 const CACHE_BYTES = 8 * 2 ** 20;
 
-/** The content of a file of the store is not what this release writes. */
+/** The content of a file of the store is not what this release writes. `cause` is its path. */
 export class DamagedStoreError extends Error {
   override readonly name = 'DamagedStoreError';
 }
@@ -24,8 +28,7 @@ export interface Origin {
   readonly epoch: number;
   /** See SearchablePartition. */
   readonly revision: string;
-  /** Rows were removed from it, so its words still have those of deleted records. */
-  readonly hasLostRows?: boolean;
+  readonly analyzer: AnalyzerName;
   /** The schemas that the records name, each with the fingerprint of what decoded them. */
   readonly schemas: readonly (readonly [key: number | string, fingerprint: string])[];
 }
@@ -37,6 +40,7 @@ export interface Undecoded {
 
 /** JSON before the first column, where Parquet allows any bytes. It saves parsing the footer, and has checksums. */
 export interface Description extends Origin {
+  readonly format: number;
   readonly rowCount: number;
   /** Estimated size of the values without compression. */
   readonly bytes: number;
@@ -51,20 +55,19 @@ interface Head {
   readonly dataAt: number;
 }
 
-/** By path, the oldest first. Files never change, and their names are not used again. */
-const heads = new Map<string, Head>();
-let cachedBytes = 0;
+/** By path. Parts never change, and their names are not used again. */
+const heads = new LRUCache<string, Head>({ maxSize: CACHE_BYTES, sizeCalculation: ({ dataAt }) => dataAt });
 
 /** Throws DamagedStoreError, and errors of the file system. */
-export function describeFile(path: string): Description {
+export function describePart(path: string): Description {
   const known = heads.get(path);
   if (known !== undefined) return known.description;
-  using file = new ColumnFile(path);
+  using file = new PartFile(path);
   return file.description;
 }
 
-/** An open file of columns. It stays readable when it is deleted. Throws DamagedStoreError. */
-export class ColumnFile implements Disposable {
+/** An open part. It stays readable when it is deleted. Throws DamagedStoreError. */
+export class PartFile implements Disposable {
   readonly path: string;
   readonly description: Description;
   readonly #handle: number;
@@ -87,7 +90,7 @@ export class ColumnFile implements Disposable {
     return new Column(chunk, this.bytesOf(chunk), listDepth(path), this.description.rowCount);
   }
 
-  bytesOf({ at, length, crc }: Chunk): Buffer {
+  bytesOf({ at, length, crc }: Section): Buffer {
     return this.#read(this.#dataAt + at, length, crc);
   }
 
@@ -107,26 +110,21 @@ export class ColumnFile implements Disposable {
     if (start.toString('latin1', 0, 4) !== MAGIC || length === 0 || length > fstatSync(this.#handle).size)
       throw this.#damage();
     const description = JSON.parse(this.#read(HEAD_BYTES, length, start.readUInt32LE(8)).toString()) as Description;
+    if (description.format !== FORMAT) throw new DamagedStoreError(`${this.path} is of another release`);
     const head = { description, dataAt: HEAD_BYTES + length };
     heads.set(this.path, head);
-    cachedBytes += head.dataAt;
-    for (const [path, { dataAt }] of heads) {
-      if (cachedBytes <= CACHE_BYTES) break;
-      heads.delete(path);
-      cachedBytes -= dataAt;
-    }
     return head;
   }
 
   /** The bytes end at a multiple of 8 in memory, so that the numbers at the end of a page can be used in place. */
   #read(at: number, length: number, crc?: number): Buffer {
-    const bytes = Buffer.allocUnsafeSlow(Math.ceil(length / 8) * 8).subarray(-length & 7);
+    const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * 8).subarray(-length & 7);
     const isWhole = readSync(this.#handle, bytes, 0, length, at) === length;
     if (!isWhole || (crc !== undefined && crc32c(bytes) !== crc)) throw this.#damage();
     return bytes;
   }
 
   #damage(): DamagedStoreError {
-    return new DamagedStoreError(`${this.path} is cut off, or does not match its checksum`);
+    return new DamagedStoreError(`${this.path} is cut off, or does not match its checksum`, { cause: this.path });
   }
 }

@@ -1,20 +1,24 @@
-import { rmSync, statSync } from 'node:fs';
-import { mergedRows } from './merge.ts';
-import { newPart, type Part } from './names.ts';
-import { ColumnFile, describeFile, type Origin } from './part-file.ts';
-import { type Rows, writeColumnFile } from './part-writer.ts';
+import { mkdirSync, rmSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { PRIVATE_FOLDER } from '../../../base/index.ts';
+import { mergedRows, rowsOf } from './merge.ts';
+import { namesIn, newPart, type Part, partsIn } from './names.ts';
+import { DamagedStoreError, describePart, type Origin, PartFile } from './part-file.ts';
+import { type Rows, writePart } from './part-writer.ts';
 
 /** A part whose records name more schemas is not used, because each query would have to check all of them. */
 export const SCHEMAS_MAX = 1_000;
 /** Limits of a part. A search holds the columns that it needs of one part in memory. */
-const [ROWS_MAX, BYTES_MAX] = [131_072, 24 * 2 ** 20];
+export const [ROWS_MAX, BYTES_MAX] = [131_072, 24 * 2 ** 20];
+/** A part with this share of a limit is not merged again. */
+const FULL = 0.5;
 /** Parts are merged when that makes the largest this many times larger: while records arrive, and when they pause. */
-const [BUSY_GROWTH, IDLE_GROWTH] = [6, 1.5];
-const MERGED_MAX = 64;
+const GROWTH = { busy: 8, idle: 2 };
+const [MERGED_MIN, MERGED_MAX] = [3, 64];
 /** Replaced parts stay this long, for queries that have just listed them. */
 const REPLACED_MS = 2_000;
 
-export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision' | 'hasLostRows'> {
+export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision' | 'analyzer'> {
   readonly rowCount: number;
   readonly fileBytes: number;
   /** Its share of the limits of a part. */
@@ -29,54 +33,83 @@ export function noteSchema(schemas: Map<number | string, string>, key: number | 
   else if (schemas.size <= SCHEMAS_MAX) schemas.set(key, fingerprint);
 }
 
-/** The parts of one index file, for its writer. Methods throw DamagedStoreError. */
+/** The parts of one partition, for their only writer. */
 export class PartList {
-  readonly all: KnownPart[];
-  readonly #wordsPath: string;
+  /** In offset order, without overlap. */
+  all: readonly KnownPart[] = [];
+  readonly #folder: string;
+  readonly #rowsMax: number;
+  readonly #onDamage: (path: string) => void;
   #replaced: { readonly path: string; readonly untilMs: number }[] = [];
 
-  constructor(wordsPath: string, parts: readonly Part[]) {
-    this.#wordsPath = wordsPath;
-    this.all = parts.map(known);
+  /** Deletes all else in the folder: drafts, damaged and replaced parts, and the files of earlier releases. */
+  constructor(folder: string, rowsMax: number, onDamage: (path: string) => void) {
+    this.#folder = folder;
+    this.#rowsMax = rowsMax;
+    this.#onDamage = onDamage;
+    this.all = partsIn(folder).flatMap((part) => {
+      try {
+        return this.#known(part);
+      } catch (error) {
+        if (!(error instanceof DamagedStoreError)) throw error;
+        onDamage(part.path);
+        return [];
+      }
+    });
+    const own = new Set(this.all.map(({ path }) => basename(path)));
+    for (const name of namesIn(folder))
+      if (!own.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
   }
 
+  /** Writes a part, in place of those that it overlaps. */
   add(origin: Origin, rows: Rows): void {
-    this.all.push(this.#write(origin, rows));
+    const part = newPart(this.#folder, origin.first, origin.next);
+    // The folder may have been deleted.
+    mkdirSync(this.#folder, PRIVATE_FOLDER);
+    writePart(part.path, origin, rows);
+    const isReplaced = ({ first, next }: Part): boolean => first < part.next && next > part.first;
+    for (const { path } of this.all.filter(isReplaced))
+      this.#replaced.push({ path, untilMs: performance.now() + REPLACED_MS });
+    this.all = [...this.all.filter((each) => !isReplaced(each)), this.#known(part)].sort((a, b) => a.first - b.first);
   }
 
-  /** Deletes the newest part, whose words could not be stored. */
-  dropLast(): void {
-    rmSync(this.all.pop()!.path, { force: true });
-  }
-
-  /** Merges some small parts of this revision. Returns whether there were any. */
-  mergeSome(revision: string, pace: 'busy' | 'idle' | 'complete'): boolean {
-    const run = this.#runToMerge(revision, pace);
+  /** Merges some small parts of those that `isCurrent`. Returns whether there were any. */
+  mergeSome(isCurrent: (part: KnownPart) => boolean, pace: keyof typeof GROWTH): boolean {
+    const run = this.#runToMerge(isCurrent, GROWTH[pace]);
     if (run === undefined) return false;
     using stack = new DisposableStack();
-    const files = run.map(({ path }) => stack.use(new ColumnFile(path)));
-    const schemas = new Map<number | string, string>();
-    for (const { description } of files) for (const each of description.schemas) noteSchema(schemas, ...each);
-    const { next, epoch } = run.at(-1)!;
-    const hasLostRows = run.some((part) => part.hasLostRows);
-    this.#replace(
-      run,
-      { first: run[0]!.first, next, epoch, revision, hasLostRows, schemas: [...schemas] },
-      mergedRows(files),
-    );
+    try {
+      const files = run.map(({ path }) => stack.use(new PartFile(path)));
+      const schemas = new Map<number | string, string>();
+      for (const { description } of files) for (const each of description.schemas) noteSchema(schemas, ...each);
+      const { next, epoch, revision, analyzer } = run.at(-1)!;
+      this.add(
+        { first: run[0]!.first, next, epoch, revision, analyzer, schemas: [...schemas] },
+        mergedRows(files.map(rowsOf)),
+      );
+    } catch (error) {
+      if (!(error instanceof DamagedStoreError)) throw error;
+      this.#onDamage(error.cause as string);
+      this.drop(({ path }) => path === error.cause);
+    }
     return true;
   }
 
-  /** Writes a part again for a new revision, with only the rows that `isKept`. */
-  revise(part: KnownPart, revision: string, isKept: Uint8Array, undecoded: Rows['undecoded']): void {
-    using file = new ColumnFile(part.path);
-    const { first, next, epoch, schemas } = file.description;
-    const hasLostRows = part.hasLostRows || isKept.includes(0);
-    this.#replace(
-      [part],
-      { first, next, epoch, revision, hasLostRows, schemas },
-      { ...mergedRows([file], isKept), undecoded },
-    );
+  /** Returns the number of parts that it has deleted. */
+  drop(isDropped: (part: KnownPart) => boolean): number {
+    const dropped = new Set(this.all.filter(isDropped));
+    if (dropped.size === 0) return 0;
+    // Otherwise queries would find the parts again that these have replaced.
+    this.deleteReplaced(Number.POSITIVE_INFINITY);
+    for (const { path } of dropped) rmSync(path, { force: true });
+    this.all = this.all.filter((part) => !dropped.has(part));
+    return dropped.size;
+  }
+
+  /** Forgets the parts that were deleted by hand. */
+  dropMissing(): void {
+    const names = new Set(namesIn(this.#folder));
+    this.drop(({ path }) => !names.has(basename(path)));
   }
 
   deleteReplaced(nowMs: number): void {
@@ -84,39 +117,28 @@ export class PartList {
     this.#replaced = this.#replaced.filter(({ untilMs }) => untilMs > nowMs);
   }
 
-  #replace(run: readonly KnownPart[], origin: Origin, rows: Rows): void {
-    this.all.splice(this.all.indexOf(run[0]!), run.length, this.#write(origin, rows));
-    for (const { path } of run) this.#replaced.push({ path, untilMs: performance.now() + REPLACED_MS });
+  #known(part: Part): KnownPart {
+    const { epoch, revision, analyzer, rowCount, bytes } = describePart(part.path);
+    const weight = Math.max(Math.max(1, rowCount) / this.#rowsMax, bytes / BYTES_MAX);
+    return { ...part, epoch, revision, analyzer, rowCount, weight, fileBytes: statSync(part.path).size };
   }
 
-  #write(origin: Origin, rows: Rows): KnownPart {
-    const part = newPart(this.#wordsPath, origin.first, origin.next);
-    writeColumnFile(part.path, origin, rows);
-    return known(part);
-  }
-
-  #runToMerge(revision: string, pace: 'busy' | 'idle' | 'complete'): readonly KnownPart[] | undefined {
+  #runToMerge(isCurrent: (part: KnownPart) => boolean, growth: number): readonly KnownPart[] | undefined {
     let run: KnownPart[] = [];
     let weight = 0;
     for (const part of this.all) {
-      if (part.revision !== revision) return undefined;
-      if (weight + part.weight > 1 || run.length === MERGED_MAX) {
+      const isSmall = part.weight < FULL && isCurrent(part);
+      if (!isSmall || part.first !== run.at(-1)?.next || weight + part.weight > 1 || run.length === MERGED_MAX) {
+        // The run cannot grow any more.
         if (run.length > 1) return run;
         [run, weight] = [[], 0];
       }
+      if (!isSmall) continue;
       run.push(part);
       weight += part.weight;
     }
-    const growth = pace === 'complete' ? 0 : pace === 'idle' ? IDLE_GROWTH : BUSY_GROWTH;
-    for (; run.length > 1; weight -= run.shift()!.weight)
+    for (; run.length >= MERGED_MIN; weight -= run.shift()!.weight)
       if (weight >= growth * Math.max(...run.map((each) => each.weight))) return run;
     return undefined;
   }
-}
-
-function known(part: Part): KnownPart {
-  const { epoch, revision, hasLostRows = false, rowCount, bytes } = describeFile(part.path);
-  const weight = Math.max(1 / ROWS_MAX, rowCount / ROWS_MAX, bytes / BYTES_MAX);
-  const { path, first, next } = part;
-  return { path, first, next, epoch, revision, hasLostRows, rowCount, weight, fileBytes: statSync(path).size };
 }

@@ -1,7 +1,8 @@
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, renameSync, rmSync, writevSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
+import { Analyzer } from '../../values/index.ts';
 import type { ColumnData } from '../columns/levels.ts';
 import { type Chunk, encodeChunk } from '../columns/pages.ts';
 import {
@@ -9,17 +10,22 @@ import {
   type Kind,
   listDepth,
   type Path,
+  REST,
   type Shape,
   VALUE_KINDS,
   type ValueKind,
 } from '../columns/shape.ts';
+import type { Texts } from '../columns/texts.ts';
 import { timesOf } from '../columns/times.ts';
-import { type Description, HEAD_BYTES, MAGIC, type Origin } from './part-file.ts';
+import { encodeWords } from '../words/words-writer.ts';
+import { type Description, FORMAT, HEAD_BYTES, MAGIC, type Origin } from './part-file.ts';
 
 type Metadata = Parameters<typeof writeMetadata>[1];
 type SchemaElement = Metadata['schema'][number];
 
 const DRAFT_SUFFIX = '.draft';
+/** The top-level fields whose strings have words. */
+const SEARCHED: readonly Path[number][] = ['key', 'value', 'headers', '_key_word', REST];
 
 /** The rows for a new file. */
 export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'undecoded'> {
@@ -28,13 +34,13 @@ export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'undecode
 }
 
 /**
- * Writes a Parquet file with one row group. It is not synced: after a power loss, its checksums tell whether it has to
+ * Writes a Parquet file with one row group, and words between its columns. It is not synced: after a power loss, its checksums tell whether it has to
  * be built again.
  */
-export function writeColumnFile(path: string, origin: Origin, rows: Rows): void {
+export function writePart(path: string, origin: Origin, rows: Rows): void {
   const { rowCount, bytes, undecoded } = rows;
-  const layout = new Layout(rows);
-  const description: Description = { ...origin, rowCount, bytes, undecoded, ...layout.result };
+  const layout = new Layout(rows, new Analyzer(origin.analyzer));
+  const description: Description = { format: FORMAT, ...origin, rowCount, bytes, undecoded, ...layout.result };
   const text = Buffer.from(JSON.stringify(description));
   const footer = layout.footer(HEAD_BYTES + text.length);
   const head = Buffer.alloc(HEAD_BYTES);
@@ -43,11 +49,23 @@ export function writeColumnFile(path: string, origin: Origin, rows: Rows): void 
     head.writeUInt32LE(number, 4 + 4 * at);
   const draft = path + DRAFT_SUFFIX;
   try {
-    writeFileSync(draft, Buffer.concat([head, text, ...layout.pieces, footer]), { mode: 0o444, flag: 'wx' });
+    writeAll(draft, [head, text, ...layout.pieces, footer]);
     renameSync(draft, path);
   } catch (error) {
     rmSync(draft, { force: true });
     throw error;
+  }
+}
+
+function writeAll(path: string, pieces: readonly Uint8Array[]): void {
+  const handle = openSync(path, 'wx', 0o400);
+  try {
+    // Node.js writes until all is written or an error occurs, and reports that only if nothing was written before.
+    const written = writevSync(handle, pieces);
+    if (written < pieces.reduce((sum, { length }) => sum + length, 0))
+      throw new Error(`the disk has no room for ${path}`);
+  } finally {
+    closeSync(handle);
   }
 }
 
@@ -59,14 +77,16 @@ interface Group {
 
 /** Encodes the columns in the order of the Parquet schema. */
 class Layout {
-  readonly pieces: Buffer[] = [];
+  readonly pieces: Uint8Array[] = [];
   readonly result: Pick<Description, 'shape' | 'dataBytes'>;
   readonly #rows: Rows;
+  readonly #analyzer: Analyzer;
   readonly #schema: SchemaElement[] = [{ name: 'record', num_children: 0 }];
   readonly #chunks: { readonly names: string[]; readonly chunk: Chunk }[] = [];
   #bytes = 0;
 
-  constructor(rows: Rows) {
+  constructor(rows: Rows, analyzer: Analyzer) {
+    this.#analyzer = analyzer;
     this.#rows = rows;
     const shape = this.#field(rows.shape, [], { element: this.#schema[0]!, names: [] });
     this.result = { shape, dataBytes: this.#bytes };
@@ -79,13 +99,13 @@ class Layout {
       ...(isAltered && { isAltered }),
       ...(hasDots && { hasDots }),
     };
-    const add = (kind: Kind, data: ColumnData): void => {
-      shape.columns[kind] = this.#column(path, kind, data, group);
+    const add = (kind: Kind, data: ColumnData, hasWords = false): void => {
+      shape.columns[kind] = this.#column(path, kind, data, group, hasWords);
     };
     for (const kind of VALUE_KINDS.filter((each) => columns[each] !== undefined)) {
       const data = this.#rows.dataOf(path, kind);
-      add(kind, data);
-      const times = kind === 'string' ? timesOf(data.values as string[]) : undefined;
+      const times = kind === 'string' ? timesOf(data.values as Texts) : undefined;
+      add(kind, data, kind === 'string' && times?.hasText !== false && SEARCHED.includes(path[0]!));
       if (times !== undefined) add('micros', { ...data, values: times.micros });
       if (times?.hasZones === true) shape.hasZones = true;
       if (times?.nanos.some((each) => each > 0) === true) add('nanos', { ...data, values: times.nanos });
@@ -108,17 +128,22 @@ class Layout {
     return { element, names: [...parent.names, name, 'list', 'element'] };
   }
 
-  #column(path: Path, kind: Kind, data: ColumnData, group: Group): Chunk {
+  #column(path: Path, kind: Kind, data: ColumnData, group: Group, hasWords: boolean): Chunk {
     const name = columnName(path, kind);
-    const [chunk, bytes] = encodeChunk(kind, data, listDepth(path), this.#bytes);
+    const { chunk, pieces, values } = encodeChunk(kind, data, listDepth(path), this.#bytes);
     const { type } = chunk;
     const converted = type === 'BYTE_ARRAY' ? 'UTF8' : kind === 'micros' ? 'TIMESTAMP_MICROS' : undefined;
     group.element.num_children!++;
     this.#schema.push({ name, type, repetition_type: 'OPTIONAL', ...(converted && { converted_type: converted }) });
     this.#chunks.push({ names: [...group.names, name], chunk });
-    this.pieces.push(bytes);
-    this.#bytes += bytes.length;
-    return chunk;
+    this.pieces.push(...pieces);
+    this.#bytes += chunk.length;
+    if (!hasWords) return chunk;
+    const { index, blocks, blockCount } = encodeWords(values as Texts, this.#analyzer);
+    const words = { at: this.#bytes, length: index.length, crc: crc32c(index), blocks: blockCount };
+    this.pieces.push(index, blocks);
+    this.#bytes += index.length + blocks.length;
+    return { ...chunk, words };
   }
 
   footer(dataAt: number): Buffer {

@@ -1,8 +1,8 @@
 import { isMissingPath } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { hasDiverged, indexFiles } from './names.ts';
-import { DamagedStoreError, type Description, describeFile } from './part-file.ts';
+import { hasDiverged, partsIn } from './names.ts';
+import { DamagedStoreError, type Description, describePart } from './part-file.ts';
 import { SCHEMAS_MAX } from './part-list.ts';
 
 /** A partition that has a store on this node, as the server has just described it. Plain data. */
@@ -13,13 +13,12 @@ export interface StoredPartition extends SearchablePartition {
 /** A part, with those of its offsets that a query needs. */
 export interface UsablePart extends ScanRange {
   readonly path: string;
-  readonly wordsPath: string;
   readonly description: Description;
-  /** False: compaction may have removed some of its records, so only its words can be used, to find candidates. */
+  /** False: compaction may have removed some of its records, so its matches are only candidates. */
   readonly isExact: boolean;
 }
 
-/** A query could not read an index file, or it was written with other schemas than the registry has now. */
+/** A query could not read a part, or it was written with other schemas than the registry has now. */
 export interface InvalidFile {
   readonly kind: 'damaged' | 'outdated';
   readonly path: string;
@@ -40,36 +39,34 @@ export async function usableParts(
   const byNumber = new Map(partitions.map((each) => [each.partition, each]));
   const found = ranges.flatMap((range) => {
     const own = byNumber.get(range.partition);
-    return own === undefined ? [] : partsIn(own, range, onInvalid);
+    return own === undefined ? [] : partsFor(own, range, onInvalid);
   });
   const keys = new Set(found.flatMap(({ description }) => description.schemas.map(([key]) => key)));
   const current = new Map(await Promise.all([...keys].map(async (key) => [key, await fingerprintOf(key)] as const)));
-  return found.filter(({ description, wordsPath }) => {
+  return found.filter(({ description, path }) => {
     const isCurrent = description.schemas.every(([key, fingerprint]) => current.get(key) === fingerprint);
-    if (!isCurrent) onInvalid({ kind: 'outdated', path: wordsPath });
+    if (!isCurrent) onInvalid({ kind: 'outdated', path });
     return isCurrent;
   });
 }
 
-function partsIn(own: StoredPartition, range: ScanRange, onInvalid: PartTools['onInvalid']): UsablePart[] {
+function partsFor(own: StoredPartition, range: ScanRange, onInvalid: PartTools['onInvalid']): UsablePart[] {
   const found: UsablePart[] = [];
-  for (const { path: wordsPath, parts } of indexFiles(own.folder)) {
-    for (const { path, first, next } of parts) {
-      const [from, to] = [
-        Math.max(first, range.from, own.from),
-        Math.min(next, range.to, own.to, range.held?.from ?? next),
-      ];
-      if (from >= to || from < (found.at(-1)?.to ?? 0)) continue;
-      try {
-        const description = describeFile(path);
-        if (description.schemas.length > SCHEMAS_MAX || hasDiverged(own, description)) continue;
-        const isExact = own.isExact && description.revision === own.revision;
-        found.push({ partition: range.partition, from, to, path, wordsPath, description, isExact });
-      } catch (error) {
-        // A missing part was just merged or deleted.
-        if (error instanceof DamagedStoreError) onInvalid({ kind: 'damaged', path: wordsPath });
-        else if (!isMissingPath(error)) throw error;
-      }
+  for (const { path, first, next } of partsIn(own.folder)) {
+    const [from, to] = [
+      Math.max(first, range.from, own.from),
+      Math.min(next, range.to, own.to, range.held?.from ?? next),
+    ];
+    if (from >= to) continue;
+    try {
+      const description = describePart(path);
+      if (description.schemas.length > SCHEMAS_MAX || hasDiverged(own, description)) continue;
+      const isExact = own.isExact && description.revision === own.revision;
+      found.push({ partition: range.partition, from, to, path, description, isExact });
+    } catch (error) {
+      // A missing part was just merged or deleted.
+      if (error instanceof DamagedStoreError) onInvalid({ kind: 'damaged', path });
+      else if (!isMissingPath(error)) throw error;
     }
   }
   return found;

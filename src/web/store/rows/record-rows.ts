@@ -1,26 +1,18 @@
 import { isUtf8 } from 'node:buffer';
-import { type Decoded, isDelete } from '../../../decoding/index.ts';
+import { type Decoded, isDelete, schemaHeader } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
+import { headersOf, keyWord } from '../../values/index.ts';
 import type { Undecoded } from '../parts/part-file.ts';
 import type { Rows } from '../parts/part-writer.ts';
+import { JsonRows } from './json-rows.ts';
 import { inspectJson } from './json-source.ts';
 import { headersJson, whyUndecoded } from './record-texts.ts';
-import { RowBuilder } from './row-builder.ts';
-
-const NO_BYTES = new Uint8Array(0);
-
-/** A record with its decoded parts. */
-export interface DecodedRecord {
-  readonly record: KafkaRecord;
-  readonly isAppendTime: boolean;
-  readonly key: Decoded;
-  readonly value: Decoded;
-  readonly headers: Readonly<Record<string, unknown>>;
-}
+import { NO_BYTES, RowBuilder } from './row-builder.ts';
 
 /**
  * The rows of records. `key`, `value` and `headers` have what searches see. `_partition`, `_offset`, `_timestamp`,
- * `_key` and `_headers` are as in SQL. `_undecoded` says why the value cannot be decoded. The other columns are true or missing:
+ * `_key` and `_headers` are as in SQL. `_key_word` has `keyWord`, and `_undecoded` says why the value cannot be
+ * decoded. The other columns are true or missing:
  *
  * - `_is_append_time`, `_is_tombstone`, `_is_delete` for those of Debezium, and `_is_binary` if the value is not UTF-8.
  * - `_lacks_key`, `_lacks_value`: SQL has NULL for the decoded key or value.
@@ -29,6 +21,7 @@ export interface DecodedRecord {
 export class RecordRows extends RowBuilder implements Rows {
   readonly undecoded: Partial<Record<'key' | 'value', Undecoded>> = {};
   readonly #partition: number;
+  readonly #json = new JsonRows(this, 'value');
   #isIrregular = false;
 
   constructor(partition: number) {
@@ -36,25 +29,39 @@ export class RecordRows extends RowBuilder implements Rows {
     this.#partition = partition;
   }
 
-  add({ record, isAppendTime, key, value, headers }: DecodedRecord): void {
-    this.set('_partition', this.#partition);
-    this.set('_offset', record.offset);
-    this.setInteger('_timestamp', record.timestamp);
-    if (isAppendTime) this.set('_is_append_time', true);
+  /** Adds a record whose value is ordinary JSON, without decoding that. False if it needs `addDecoded`. */
+  addJson(record: KafkaRecord, isAppendTime: boolean, key: Decoded): boolean {
+    if (record.value === null || schemaHeader(record.headers, 'value') || !this.#json.add(record.value)) return false;
+    this.#addOthers(record, isAppendTime, key);
+    return true;
+  }
+
+  addDecoded(record: KafkaRecord, isAppendTime: boolean, key: Decoded, value: Decoded): void {
     if (record.value === null) this.set('_is_tombstone', true);
     else if (value.format !== 'json' && !isUtf8(record.value)) this.set('_is_binary', true);
     if (isDelete(value.value)) this.set('_is_delete', true);
     this.set('_undecoded', whyUndecoded(value));
-    if (record.key !== null) this.set('_key', isUtf8(record.key) ? record.key.toString() : record.key);
-    this.#addSide('key', key, record.offset);
     this.#addSide('value', value, record.offset);
+    this.#addOthers(record, isAppendTime, key);
+  }
+
+  #addOthers(record: KafkaRecord, isAppendTime: boolean, key: Decoded): void {
+    this.setInteger('_partition', this.#partition);
+    this.setInteger('_offset', record.offset);
+    this.setInteger('_timestamp', record.timestamp);
+    if (isAppendTime) this.set('_is_append_time', true);
+    if (record.key !== null) {
+      this.set('_key', key.format === 'text' ? key.value : isUtf8(record.key) ? record.key.toString() : record.key);
+      if (key.value !== null) this.set('_key_word', keyWord(key.value));
+      this.#addSide('key', key, record.offset);
+    }
     if (this.#isIrregular) this.set('_is_irregular', true);
     this.#isIrregular = false;
     if (record.headers.length > 0) {
       this.set('_headers', headersJson(record.headers));
-      this.set('headers', headers);
+      this.set('headers', headersOf(record.headers));
     }
-    this.rowCount++;
+    this.endRow();
   }
 
   #addSide(side: 'key' | 'value', decoded: Decoded, offset: number): void {

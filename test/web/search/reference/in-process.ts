@@ -14,7 +14,7 @@ import { type Collection, type Json, TOPIC, timestampAt } from './recorded.ts';
 
 const schemas = { byId: async () => undefined };
 
-interface Searcher extends Disposable {
+interface Searcher {
   answers(body: Json): Promise<readonly [scanned: Json, indexed: Json]>;
   /** The number of matches if each document is looked at. */
   count(body: Json): number;
@@ -69,5 +69,5 @@ export async function searcherOf(
     const { clause } = compileRequest(body, 0, { analyzer });
     return documents.filter((document) => clause.score(document) !== NO_MATCH).length;
   };
-  return { answers, count, [Symbol.dispose]: () => log[Symbol.dispose]() };
+  return { answers, count };
 }

@@ -3,27 +3,26 @@ import { Decoder } from '../../../../src/decoding/index.ts';
 import { buildBatch, type RecordInput, readRecords } from '../../../../src/protocol/index.ts';
 import { type Document, type Place, toDocument } from '../../../../src/web/search/document/document.ts';
 import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
-import { PartitionIndex } from '../../../../src/web/search/index/partition-index.ts';
-import { WordsReader } from '../../../../src/web/search/index/words-reader.ts';
 import type { SearchTask } from '../../../../src/web/search/request/task.ts';
+import { TableCache } from '../../../../src/web/search/table/table-cache.ts';
+import { PartitionIndex } from '../../../../src/web/store/follower/partition-index.ts';
 import type { StoredPartition } from '../../../../src/web/store/index.ts';
 
 export const NO_SCHEMAS = { byId: async () => undefined };
 
 /** One partition in memory with its store in a folder, without a server and its threads. */
-export class MemoryLog implements Disposable {
+export class MemoryLog {
   /** By offset; compaction and aborted transactions leave holes. */
   readonly records: (RecordInput | undefined)[] = [];
   /** What the leader knows to be committed. */
   known = Number.POSITIVE_INFINITY;
   /** Replaces what the server would say. */
   facts: Partial<StoredPartition> = {};
-  /** Index files that the indexer or a search has found damaged. */
+  /** Parts that the indexer or a search has found damaged. */
   readonly damaged: string[] = [];
   readonly #folder: string;
   readonly #topic: string;
-  readonly #readers = new Map<string, WordsReader>();
-  readonly #indexes: PartitionIndex[] = [];
+  readonly #tables = new TableCache(2 ** 26);
 
   constructor(folder: string, topic = 'orders') {
     this.#folder = folder;
@@ -48,7 +47,7 @@ export class MemoryLog implements Disposable {
     for (const value of values) this.records.push({ value: Buffer.from(JSON.stringify(value)) });
   }
 
-  open(fileRecords = 1_000_000): PartitionIndex {
+  open(partRows = 131_072): PartitionIndex {
     const read = async ({ offset }: ReadPosition): Promise<Fetched> => {
       const nextOffset = Math.max(offset, Math.min(this.records.length, this.known));
       const batches = Array.from({ length: nextOffset - offset }, (_, at) => this.#batchAt(offset + at) ?? []).flat();
@@ -59,12 +58,10 @@ export class MemoryLog implements Disposable {
       network: {} as ReadNetwork,
       fetcher: { read },
       decoder: new Decoder(NO_SCHEMAS),
-      fileRecords,
+      partRows,
       onDamage,
     };
-    const index = new PartitionIndex(this.#folder, this.partition, tools);
-    this.#indexes.push(index);
-    return index;
+    return new PartitionIndex(this.#folder, this.partition, tools);
   }
 
   async catchUp(index: PartitionIndex): Promise<void> {
@@ -84,8 +81,7 @@ export class MemoryLog implements Disposable {
     };
     return {
       records: { read },
-      open: (path: string) => this.#readers.get(path) ?? this.#readers.set(path, new WordsReader(path)).get(path)!,
-      close() {},
+      tables: this.#tables,
       fingerprintOf: async () => '',
       onInvalid: ({ path }: { path: string }) => void this.damaged.push(path),
     };
@@ -117,10 +113,5 @@ export class MemoryLog implements Disposable {
     const batch = record && buildBatch([{ timestamp: offset, ...record }]);
     batch?.writeBigInt64BE(BigInt(offset), 0);
     return batch;
-  }
-
-  [Symbol.dispose](): void {
-    for (const index of this.#indexes) index.release();
-    for (const reader of this.#readers.values()) reader.close();
   }
 }

@@ -11,8 +11,9 @@ import { createServices, WebServer } from '../../../../src/web/host/index.ts';
 import { messagesModule } from '../../../../src/web/messages/index.ts';
 import { registryModule } from '../../../../src/web/registry/index.ts';
 import { resolveRange } from '../../../../src/web/scan/index.ts';
-import { searchModule, sharedIndexes } from '../../../../src/web/search/index.ts';
+import { searchModule } from '../../../../src/web/search/index.ts';
 import { sqlModule } from '../../../../src/web/sql/index.ts';
+import { sharedStore } from '../../../../src/web/store/index.ts';
 import { eventually } from '../../../support/patience.ts';
 import { type DiskServer, startDiskServer } from '../../scan/support/disk-server.ts';
 
@@ -53,7 +54,7 @@ export class TestStore implements AsyncDisposable {
       const web = await WebServer.create(services, MODULES);
       store.#stack.defer(() => web.close().finally(() => services.kafka.close()));
       store.#urls.push(await web.app.listen({ host: '127.0.0.1', port: 0 }));
-      store.#statusOf ??= (topic) => services.host.shared.get(sharedIndexes).statusOf(topic);
+      store.#statusOf ??= (topic) => services.host.shared.get(sharedStore).statusOf(topic);
     }
     return store;
   }
@@ -75,7 +76,7 @@ export class TestStore implements AsyncDisposable {
   }
 
   wordFiles(): string[] {
-    return globSync('search/*/*.db', { cwd: this.folder });
+    return globSync('search/*/*.parquet', { cwd: this.folder });
   }
 
   send(topic: string, records: readonly RecordInput[], partition = 0): Promise<number[]> {

@@ -6,11 +6,11 @@ import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { ApiKey, type MetadataResponse } from '../../../src/protocol/index.ts';
 import { startTestServer } from '../../../src/server/testing.ts';
-import type { FromIndexer } from '../../../src/web/search/index/messages.ts';
+import type { FromThread } from '../../../src/web/store/follower/messages.ts';
 import { connect } from '../../server/test-mode/support.ts';
 import { eventually } from '../../support/patience.ts';
 
-const INDEXER = new URL('../../../src/web/search/index/indexer.worker.ts', import.meta.url);
+const INDEXER = new URL('../../../src/web/store/follower/indexer.worker.ts', import.meta.url);
 const BEHIND = {
   from: 0,
   to: 1,
@@ -30,8 +30,8 @@ test('the backlog of a deleted topic does not hold up other indexes', async () =
   });
   await using folder = await mkdtempDisposable(join(tmpdir(), 'chronik-indexer-'));
   const facts = { kafka: { host: '127.0.0.1', port: kafka.port } };
-  await using worker = new Worker(INDEXER, { workerData: { folder: folder.path, facts, fileRecords: 1_000 } });
-  const messages: FromIndexer[] = [];
+  await using worker = new Worker(INDEXER, { workerData: { folder: folder.path, facts, partRows: 1_000 } });
+  const messages: FromThread[] = [];
   worker.on('message', (message) => messages.push(message));
   const list = (topic: string, topicId: string, length: number) => {
     const partitions = Array.from({ length }, (_, partition) => ({ topic, topicId, partition, ...BEHIND }));
@@ -49,12 +49,12 @@ test('the backlog of a deleted topic does not hold up other indexes', async () =
 
 test('an index that cannot be opened keeps its files, and does not hold up other indexes', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'chronik-indexer-'));
-  const unreadable = join(folder.path, 'id-0', '0-a.db');
+  const unreadable = join(folder.path, 'id-0', '0-1-a.parquet');
   await mkdir(dirname(unreadable));
   await symlink(unreadable, unreadable);
   const facts = { nodeId: 1, login: {} };
-  await using worker = new Worker(INDEXER, { workerData: { folder: folder.path, facts, fileRecords: 1_000 } });
-  const messages: FromIndexer[] = [];
+  await using worker = new Worker(INDEXER, { workerData: { folder: folder.path, facts, partRows: 1_000 } });
+  const messages: FromThread[] = [];
   worker.on('message', (message) => messages.push(message));
   const partitions = [0, 1].map((partition) => ({ topic: 'orders', topicId: 'id', partition, ...BEHIND, to: 0 }));
   await eventually(() => {
@@ -62,5 +62,5 @@ test('an index that cannot be opened keeps its files, and does not hold up other
     return messages.some((each) => each.kind === 'states' && each.states.some(({ partition }) => partition === 1));
   }, 'the other partition is followed');
   assert.match(JSON.stringify(messages), /cannot open the search index in .*id-0/);
-  assert.deepEqual(await readdir(dirname(unreadable)), ['0-a.db']);
+  assert.deepEqual(await readdir(dirname(unreadable)), ['0-1-a.parquet']);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import {
-  copyFileSync,
+  chmodSync,
   globSync,
   mkdtempSync,
   readdirSync,
@@ -9,24 +9,22 @@ import {
   rmSync,
   symlinkSync,
   truncateSync,
+  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { type TestContext, test } from 'node:test';
-import { roomOn } from '../../../src/web/search/index/disk-space.ts';
 import { searchIndexes } from '../../../src/web/search/index/index-search.ts';
-import { PURGE_MS } from '../../../src/web/search/index/partition-index.ts';
-import { WordsWriter } from '../../../src/web/search/index/words-writer.ts';
-import { indexFiles } from '../../../src/web/store/index.ts';
-import { MemoryLog } from './support/memory-log.ts';
+import { PURGE_MS } from '../../../src/web/store/follower/partition-index.ts';
+import { DiskBudget } from '../../../src/web/store/index.ts';
+import { partsIn } from '../../../src/web/store/parts/names.ts';
+import { MemoryLog } from '../search/support/memory-log.ts';
 
 /** A log whose first 50 records are indexed. */
 async function indexed(t: TestContext) {
   const folder = mkdtempSync(join(tmpdir(), 'chronik-index-'));
   const log = new MemoryLog(folder);
   t.after(() => {
-    log[Symbol.dispose]();
     rmSync(folder, { recursive: true, force: true });
   });
   const append = (count: number, word = 'word') =>
@@ -34,15 +32,14 @@ async function indexed(t: TestContext) {
   append(50);
   const index = log.open();
   await log.catchUp(index);
-  index.release();
-  const [words] = globSync(join(folder, '*.db')) as [string];
+  const [path] = globSync(join(folder, '*.parquet')) as [string];
   /** The number of matches in the store, and of the offsets that it leaves to the scan. */
   const found = async (query: object = { match_all: {} }) => {
     const { findings, rest } = await log.search({ query });
     return [findings.total, rest.reduce((sum, { from, to }) => sum + to - from, 0)];
   };
   const holds = (text: string) => readdirSync(folder).some((name) => readFileSync(join(folder, name)).includes(text));
-  return { folder, log, index, words, append, found, holds };
+  return { folder, log, index, path, append, found, holds };
 }
 
 test('an index goes on where it was when its process was killed', async (t) => {
@@ -54,64 +51,47 @@ test('an index goes on where it was when its process was killed', async (t) => {
   assert.deepEqual([next.state().records, next.state().lag, await found()], [80, 0, [80, 0]]);
 });
 
-test('columns whose words were not committed before a crash are written again, and no record counts twice', async (t) => {
-  const { log, index, words, append, found } = await indexed(t);
-  copyFileSync(words, `${words}.before`);
+test('after a failed write, the records of the step are indexed once', async (t) => {
+  const { folder, log, index, append, found } = await indexed(t);
   append(30);
-  await log.catchUp(index);
-  index.release();
-  renameSync(`${words}.before`, words);
-  const next = log.open();
-  assert.deepEqual([next.state().lag, log.damaged], [30, []]);
-  await log.catchUp(next);
-  assert.deepEqual(
-    [await found(), await found({ match: { text: 'word60' } })],
-    [
-      [80, 0],
-      [1, 0],
-    ],
-  );
-});
-
-test('after a full disk, the records of the failed step are indexed once', async (t) => {
-  const { log, index, append, found } = await indexed(t);
-  append(30);
-  t.mock.method(WordsWriter.prototype, 'commit').mock.mockImplementationOnce(() => {
-    throw Object.assign(new Error('database or disk is full'), { errcode: 13 });
-  });
-  await assert.rejects(log.catchUp(index), /disk is full/);
+  index.update(log.partition);
+  renameSync(folder, `${folder}-aside`);
+  writeFileSync(folder, '');
+  await assert.rejects(index.follow(new AbortController().signal), { code: 'EEXIST' });
+  rmSync(folder);
+  renameSync(`${folder}-aside`, folder);
   assert.deepEqual(await found(), [50, 30]);
   await log.catchUp(index);
   assert.deepEqual([await found(), log.damaged], [[80, 0], []]);
 });
 
-test('damaged words are made again from the log, with their columns', async (t) => {
-  const { log, words, found } = await indexed(t);
-  truncateSync(words, 100);
-  const next = log.open();
-  assert.deepEqual([next.state().lag, log.damaged, globSync(`${words}*`)], [50, [words], []]);
-  await log.catchUp(next);
-  assert.deepEqual(await found(), [50, 0]);
+test('a part that a merge finds damaged is made again from the log, and its neighbors stay', async (t) => {
+  const { log, index, path, append, found } = await indexed(t);
+  chmodSync(path, 0o600);
+  truncateSync(path, readFileSync(path).length >> 1);
+  for (let step = 0; step < 9; step++) {
+    append(50);
+    await log.catchUp(index);
+  }
+  assert.deepEqual([await found(), await found({ match: { text: 'word7' } }), log.damaged], [[500, 0], [1, 0], [path]]);
 });
 
 test('a file that cannot be opened for the moment is kept', async (t) => {
-  const { log, words } = await indexed(t);
+  const { folder, log } = await indexed(t);
   // A link to itself cannot be opened by any user, and says nothing about the content.
-  renameSync(words, `${words}.aside`);
-  symlinkSync(words, words);
-  assert.throws(() => log.open(), /unable to open/);
-  rmSync(words);
-  renameSync(`${words}.aside`, words);
-  assert.equal(log.open().state().lag, 0);
+  const link = join(folder, '50-60-a.parquet');
+  symlinkSync(link, link);
+  assert.throws(() => log.open(), { code: 'ELOOP' });
+  assert.equal(readdirSync(folder).length, 2);
 });
 
-test('a file of an earlier release is made again', async (t) => {
-  const { log, words, found } = await indexed(t);
-  const database = new DatabaseSync(words);
-  database.exec('update state set format = 3');
-  database.close();
+test('drafts and the files of release 0.7.0 are never read, and are deleted', async (t) => {
+  const { folder, log, path, found } = await indexed(t);
+  renameSync(path, join(folder, '0-a.db.0-50-b.parquet'));
+  for (const name of ['0-a.db', '0-a.db-wal', '0-50-c.parquet.draft']) writeFileSync(join(folder, name), 'old');
+  assert.deepEqual(await found(), [0, 50]);
   const next = log.open();
-  assert.deepEqual([next.state().lag, globSync(`${words}*`)], [50, []]);
+  assert.deepEqual([next.state().lag, readdirSync(folder)], [50, []]);
   await log.catchUp(next);
   assert.deepEqual(await found(), [50, 0]);
 });
@@ -138,7 +118,7 @@ test('a file goes when all of its records are deleted', async (t) => {
   assert.deepEqual(await found(), [50, 0]);
 });
 
-test('a deleted record never shows, and leaves the files after a day, also across a restart', async (t) => {
+test('a deleted record never shows, and leaves the files after an hour, also across a restart', async (t) => {
   const { log, index, found, holds } = await indexed(t);
   log.facts = { from: 1 };
   assert.deepEqual(
@@ -153,12 +133,13 @@ test('a deleted record never shows, and leaves the files after a day, also acros
   next.update(log.partition, Date.now() + PURGE_MS - 60_000);
   assert.deepEqual([next.state().lag, holds('word0')], [0, true]);
   next.update(log.partition, Date.now() + PURGE_MS + 60_000);
-  await log.catchUp(next);
+  await next.follow(new AbortController().signal);
+  log.open();
   assert.deepEqual([await found(), holds('word0')], [[49, 0], false]);
 });
 
 test('after compaction, the columns are not used until they have only the records of the log', async (t) => {
-  const { log, index, words, found } = await indexed(t);
+  const { log, index, found, holds } = await indexed(t);
   for (let offset = 0; offset < 50; offset += 2) log.records[offset] = undefined;
   log.facts = { revision: 'compacted' };
   const word = (text: string) => found({ match: { text } });
@@ -179,20 +160,19 @@ test('after compaction, the columns are not used until they have only the record
       [1, 0],
     ],
   );
-  assert.equal(indexFiles(log.partition.folder)[0]!.path, words, 'the words are not built again at once');
-  index.update(log.partition, Date.now() + PURGE_MS + 60_000);
-  assert.deepEqual(globSync(`${words}*`), []);
+  log.open();
+  assert.equal(holds('word0'), false);
 });
 
-for (const isCompared of [true, false])
-  test(`a compaction that removed nothing ${isCompared ? 'leaves the file' : 'counts as a deletion until the file is compared'}`, async (t) => {
-    const { log, index, words } = await indexed(t);
-    log.facts = { revision: 'compacted' };
-    if (isCompared) await log.catchUp(index);
-    else index.update(log.partition);
-    index.update(log.partition, Date.now() + PURGE_MS + 60_000);
-    assert.equal(globSync(words).length, isCompared ? 1 : 0);
-  });
+test('a part that cannot be compared with the compacted log is deleted after an hour', async (t) => {
+  const { folder, log, index } = await indexed(t);
+  log.facts = { revision: 'compacted' };
+  log.known = 20;
+  await log.catchUp(index);
+  assert.equal(readdirSync(folder).length, 1);
+  index.update(log.partition, Date.now() + PURGE_MS + 60_000);
+  assert.deepEqual(readdirSync(folder), []);
+});
 
 test('records of a later epoch than the recovered log has do not show', async (t) => {
   const { log, index, append, found } = await indexed(t);
@@ -241,14 +221,11 @@ test('a trickle of records leaves few parts', async (t) => {
   for (let count = 0; count < 100; count++) {
     append(1);
     await log.catchUp(index);
-    assert.ok(indexFiles(folder)[0]!.parts.length <= 15);
+    assert.ok(partsIn(folder).length <= 15);
   }
   assert.deepEqual(await found(), [150, 0]);
   const next = log.open();
-  assert.deepEqual(
-    [next.state().lag, globSync(join(folder, '*.parquet')).length],
-    [0, indexFiles(folder)[0]!.parts.length],
-  );
+  assert.deepEqual([next.state().lag, globSync(join(folder, '*.parquet')).length], [0, partsIn(folder).length]);
 });
 
 test('what a leader does not know to be committed yet is not taken for missing', async (t) => {
@@ -262,9 +239,31 @@ test('what a leader does not know to be committed yet is not taken for missing',
   assert.deepEqual([index.state().records, index.state().lag], [100, 0]);
 });
 
-test('the store takes at most half of the disk, and gives way to the log', () => {
-  const room = (freeBytes: number, storeBytes: number) => roomOn({ totalBytes: 1_000, freeBytes }, storeBytes);
-  assert.deepEqual([room(400, 499), room(400, 500), room(50, 100), room(24, 100)], ['enough', 'none', 'none', 'short']);
+test('parts and vectors together take at most half of the disk, and give way before records are refused', () => {
+  const room = (freeBytes: number, partBytes: number, reserveBytes = 0) => {
+    const budget = new DiskBudget();
+    budget.note('parts', partBytes);
+    new DiskBudget(budget.figures).note('vectors', 200);
+    budget.note('disk.reserve.bytes', reserveBytes);
+    return budget.roomOn({ totalBytes: 1_000, freeBytes });
+  };
+  assert.deepEqual([room(400, 299), room(400, 300), room(50, 100), room(24, 100)], ['enough', 'none', 'none', 'short']);
+  assert.deepEqual(
+    [room(251, 0, -1), room(250, 0, -1), room(199, 0, -1), room(599, 0, 300)],
+    ['enough', 'none', 'short', 'short'],
+  );
+});
+
+test('while records keep arriving, the next step waits for more of them', async (t) => {
+  const { log, index, append } = await indexed(t);
+  t.mock.method(performance, 'now', () => 1e12);
+  append(1);
+  await log.catchUp(index);
+  append(1);
+  index.update(log.partition);
+  assert.equal(index.isEarly, true);
+  index.update(log.partition);
+  assert.equal(index.isEarly, false);
 });
 
 test('offsets that only the leader still has are left to the scan', async (t) => {

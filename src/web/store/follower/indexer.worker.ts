@@ -1,23 +1,19 @@
-// Low-priority worker thread that writes this node's search indexes.
+// Worker thread that writes this node's parts.
 
 import { rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { Channel, makeThreadIdle } from '../../../base/index.ts';
+import { Channel } from '../../../base/index.ts';
 import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { nodeNetwork, type SearchablePartition } from '../../api/index.ts';
-import { LINK_FOLDER, namesIn } from '../../store/index.ts';
-import { type Room, roomFor } from './disk-space.ts';
-import type { FromIndexer, HostMethods, ToIndexer, WorkerSetup } from './messages.ts';
+import { LINK_FOLDER, namesIn } from '../parts/names.ts';
+import { DiskBudget, type Room } from './disk-budget.ts';
+import type { FromThread, HostMethods, IndexerSetup, ToIndexer } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';
 
-/** Idle time after which files are closed. */
-const RELEASE_MS = 30_000;
-/** Maximum number of open index files. Each has three file handles and a cache of 2 MB. */
-const OPEN_MAX = 32;
 /** A partition that is not listed for this long has left this node, or no longer needs an index. */
 const FORGET_MS = 60_000;
 const PAUSE_WITHOUT_RECORDS_MS = 500;
@@ -32,7 +28,8 @@ interface Followed {
   pausedUntilMs: number;
 }
 
-const { folder, facts, fileRecords } = workerData as WorkerSetup;
+const { folder, facts, partRows, figures } = workerData as IndexerSetup;
+const budget = new DiskBudget(figures);
 const channel = new Channel<HostMethods>(tell);
 const network =
   facts.login === undefined
@@ -42,7 +39,7 @@ const tools = {
   network,
   fetcher: new Fetcher(network),
   decoder: new Decoder(remoteSchemas(channel), { followsCurrentSchema: true }),
-  fileRecords,
+  partRows,
   onDamage: (path: string) =>
     tell({
       kind: 'problem',
@@ -50,7 +47,6 @@ const tools = {
     }),
 };
 const followed = new Map<string, Followed>();
-makeThreadIdle();
 const signal = new AbortController().signal;
 /** Time of the latest list of partitions. */
 let listedMs = 0;
@@ -58,7 +54,7 @@ let listedMs = 0;
 let openAgainMs = 0;
 let wake = Promise.withResolvers<void>();
 
-function tell(message: FromIndexer): void {
+function tell(message: FromThread): void {
   parentPort!.postMessage(message);
 }
 
@@ -146,42 +142,26 @@ function report(): void {
   reportedMs = performance.now();
   const all = [...followed.values()].map(({ index }) => ({ index, state: index.state() }));
   tell({ kind: 'states', states: all.map(({ state }) => state) });
-  const bytes = all.reduce((sum, { state }) => sum + state.sizeBytes, 0);
+  budget.note(
+    'parts',
+    all.reduce((sum, { state }) => sum + state.sizeBytes, 0),
+  );
   const before = room;
-  room = roomFor(folder, bytes);
+  room = budget.room(folder);
   if (room !== before) tell({ kind: 'problem', message: ROOM_MESSAGES[room] });
-  for (const { index } of all.sort((a, b) => b.state.sizeBytes - a.state.sizeBytes))
-    if (room === 'short' && roomFor(folder, bytes) === 'short') index.dropOldest();
-}
-
-/** The indexes whose words may be open, the longest idle first. */
-const opened = new Map<Followed, number>();
-
-function keepOpen(entry: Followed): void {
-  opened.delete(entry);
-  opened.set(entry, performance.now());
-}
-
-function closeIdle(): void {
-  for (const [entry, usedMs] of opened) {
-    if (opened.size <= OPEN_MAX && performance.now() - usedMs < RELEASE_MS) break;
-    opened.delete(entry);
-    entry.index.release();
-  }
+  let left = room === 'short' ? all.sort((a, b) => b.state.sizeBytes - a.state.sizeBytes) : [];
+  while (left.length > 0) left = left.filter(({ index }) => budget.room(folder) === 'short' && index.dropOldest());
 }
 
 /** One step for each partition that has something to do. Returns whether any had. */
-async function round(step: (entry: Followed) => Promise<boolean>): Promise<boolean> {
+async function round(step: (entry: Followed) => boolean | Promise<boolean>): Promise<boolean> {
   let isBusy = false;
   for (const [name, entry] of followed) {
     takeMessages();
     attempt(report);
-    attempt(closeIdle);
     if (room !== 'enough' || !followed.has(name) || entry.pausedUntilMs > performance.now()) continue;
     try {
-      if (!(await step(entry))) continue;
-      isBusy = true;
-      keepOpen(entry);
+      if (await step(entry)) isBusy = true;
     } catch (error) {
       entry.pausedUntilMs = performance.now() + PAUSE_AFTER_ERROR_MS;
       tell({
@@ -195,9 +175,8 @@ async function round(step: (entry: Followed) => Promise<boolean>): Promise<boole
 
 async function follow(entry: Followed): Promise<boolean> {
   // Each fetch from a deleted topic would hold up the other indexes until its retries end.
-  if (!entry.index.isBehind || entry.namedMs < listedMs) return false;
+  if (!entry.index.isBehind || entry.index.isEarly || entry.namedMs < listedMs) return false;
   const hasAdvanced = await entry.index.follow(signal);
-  keepOpen(entry);
   if (!hasAdvanced) entry.pausedUntilMs = performance.now() + PAUSE_WITHOUT_RECORDS_MS;
   return hasAdvanced;
 }

@@ -1,0 +1,139 @@
+import { availableParallelism } from 'node:os';
+import { existingTopics, type KafkaClient, mayRead } from '../../../client/index.ts';
+import { memoryPlan } from '../../../config/index.ts';
+import type { WebHost } from '../../api/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
+import { type Store, type StoredPartition, type StoreThread, sharedStore } from '../../store/index.ts';
+import type { IndexQuery, SearchIndex } from '../engine/search-index.ts';
+import type { FindTask, LookUpMethods, LookUpSetup } from './messages.ts';
+import type { LookUp } from './part-reader.ts';
+
+const THREADS_MAX = 8;
+/** The columns that each thread keeps, on a node with enough memory. */
+const CACHE_BYTES = 192 * 2 ** 20;
+
+type Question<Name extends keyof LookUpMethods> = Omit<Parameters<LookUpMethods[Name]>[0], 'partitions' | 'stop'> &
+  Pick<LookUp, 'topic'>;
+type Answer<Name extends keyof LookUpMethods> = Awaited<ReturnType<LookUpMethods[Name]>>;
+
+/** Its thread starts with its first question. */
+interface Lane {
+  thread?: StoreThread<LookUpMethods> | undefined;
+  questions: number;
+}
+
+/** Runs the threads that answer searches from the store. */
+export class LookUps implements SearchIndex {
+  readonly #host: WebHost;
+  readonly #store: Store;
+  readonly #lanes: readonly Lane[];
+  /** Keys have a thread of their own, so that no search delays them. */
+  readonly #forKeys: Lane = { questions: 0 };
+
+  constructor(host: WebHost, store: Store) {
+    this.#host = host;
+    this.#store = store;
+    const length = Math.min(THREADS_MAX, availableParallelism(), memoryPlan(host.config).threadsMax);
+    this.#lanes = Array.from({ length }, () => ({ questions: 0 }));
+  }
+
+  lookUp({ task, topicId, address }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('search', { topic: task.topic, analyzer: task.analyzer, ranges, task, address }, topicId, signal);
+  }
+
+  count({ task, topicId }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('count', { topic: task.topic, analyzer: task.analyzer, ranges, task }, topicId, signal);
+  }
+
+  /** Offsets without a match, which a scan for the query's first hits can skip. */
+  async skipsFor(
+    kafka: KafkaClient,
+    task: FindTask,
+    ranges: readonly ScanRange[],
+    signal: AbortSignal,
+  ): Promise<readonly ScanRange[]> {
+    const { topic, analyzer, keyFormat, valueFormat } = task.filter;
+    if (keyFormat !== undefined || valueFormat !== undefined || !this.#store.topics().includes(topic)) return [];
+    const [description] = await existingTopics(kafka, [topic], true);
+    if (!mayRead(description!)) return [];
+    return (await this.#ask('find', { ...task, topic, analyzer, ranges }, description!.topicId, signal)) ?? [];
+  }
+
+  /** For the methods that also read the log, and so work for any topic. The caller checks that its user may read it. */
+  async read<Name extends 'key' | 'current' | 'nearest'>(
+    name: Name,
+    question: Question<Name> & { readonly topicId: string },
+    signal: AbortSignal,
+  ): Promise<Answer<Name>> {
+    const partitions = await this.#store.partitionsOf(question.topic, question.topicId);
+    signal.throwIfAborted();
+    // The thread may be slow to notice the end of a request that waits for its turn.
+    return this.#call(name, question, partitions, signal, signal);
+  }
+
+  async #ask<Name extends keyof LookUpMethods>(
+    name: Name,
+    question: Question<Name>,
+    topicId: string,
+    signal: AbortSignal,
+  ): Promise<Answer<Name> | undefined> {
+    const { topic } = question;
+    try {
+      const partitions = await this.#store.partitionsOf(topic, topicId);
+      return partitions.length === 0 ? undefined : await this.#call(name, question, partitions, signal);
+    } catch (error) {
+      this.#host.logger.warn({ err: error, topic }, 'the search index gives no answer; the topic is scanned');
+      return undefined;
+    }
+  }
+
+  async #call<Name extends keyof LookUpMethods>(
+    name: Name,
+    question: Question<Name>,
+    partitions: readonly StoredPartition[],
+    signal: AbortSignal,
+    rejectsAt?: AbortSignal,
+  ): Promise<Answer<Name>> {
+    const stop = new Int32Array(new SharedArrayBuffer(4));
+    const end = (): void => void Atomics.store(stop, 0, 1);
+    if (signal.aborted) end();
+    signal.addEventListener('abort', end, { once: true });
+    const lane = this.#laneFor(name);
+    lane.questions++;
+    try {
+      return await this.#threadOf(lane).channel.call(name, { ...question, partitions, stop } as never, rejectsAt);
+    } finally {
+      lane.questions--;
+      // After an error in one partition, the thread may still be reading others.
+      end();
+      signal.removeEventListener('abort', end);
+    }
+  }
+
+  /** The first threads are preferred, since they have compiled code and columns at hand. */
+  #laneFor(name: keyof LookUpMethods): Lane {
+    if (name === 'key') return this.#forKeys;
+    // These keep large results between questions, which should exist only once.
+    if (name === 'current' || name === 'nearest') return this.#lanes[0]!;
+    return this.#lanes.reduce((best, lane) => (lane.questions < best.questions ? lane : best));
+  }
+
+  #threadOf(lane: Lane): StoreThread<LookUpMethods> {
+    if (lane.thread !== undefined) return lane.thread;
+    const share = memoryPlan(this.#host.config).scale ** 2 / (lane === this.#forKeys ? 4 : 1);
+    const setup: LookUpSetup = { cacheBytes: Math.floor(CACHE_BYTES * share) };
+    lane.thread = this.#store.startThread('web/search/index/look-up', setup, () => {
+      lane.thread = undefined;
+    });
+    return lane.thread;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#lanes, this.#forKeys].map(({ thread }) => thread?.worker.terminate()));
+  }
+}
+
+/** The threads of the process, for `host.shared`. */
+export function sharedLookUps(host: WebHost): LookUps {
+  return new LookUps(host, host.shared.get(sharedStore));
+}

@@ -1,0 +1,65 @@
+import { randomInt } from 'node:crypto';
+import { Texts } from './texts.ts';
+
+/** Random, so that no records can be written whose texts all collide. */
+const SEED = randomInt(2 ** 30);
+
+/** Numbers different texts in the order in which they come, by their bytes. */
+export class TextTable {
+  readonly texts = new Texts();
+  /** Pairs of a hash and a number plus 1. At most half of them are in use. */
+  #slots = new Int32Array(2 * 64);
+
+  /** The number of a text, which is added if it is new. */
+  numberOf(source: Uint8Array, from: number, to: number): number {
+    let hash = SEED;
+    let at = from;
+    for (; at + 3 < to; at += 4) {
+      const four = source[at]! | (source[at + 1]! << 8) | (source[at + 2]! << 16) | (source[at + 3]! << 24);
+      hash = Math.imul(hash ^ four, 0x85ebca6b);
+      hash ^= hash >>> 15;
+    }
+    for (; at < to; at++) hash = Math.imul(hash ^ source[at]!, 0x01000193);
+    hash = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);
+    hash ^= hash >>> 15;
+    const slots = this.#slots;
+    const mask = slots.length - 2;
+    let slot = (hash << 1) & mask;
+    for (; slots[slot + 1] !== 0; slot = (slot + 2) & mask)
+      if (slots[slot] === hash && this.#isAt(slots[slot + 1]! - 1, source, from, to)) return slots[slot + 1]! - 1;
+    const { texts } = this;
+    texts.add(source, from, to);
+    slots[slot] = hash;
+    slots[slot + 1] = texts.length;
+    if (4 * texts.length > slots.length) this.#grow();
+    return texts.length - 1;
+  }
+
+  numberOfString(text: string): number {
+    const bytes = Buffer.from(text);
+    return this.numberOf(bytes, 0, bytes.length);
+  }
+
+  #isAt(number: number, source: Uint8Array, from: number, to: number): boolean {
+    const { texts } = this;
+    const { bytes } = texts;
+    let at = texts.startOf(number);
+    if (texts.endOf(number) - at !== to - from) return false;
+    for (let next = from; next < to; next++) if (bytes[at++] !== source[next]) return false;
+    return true;
+  }
+
+  #grow(): void {
+    const old = this.#slots;
+    const slots = new Int32Array((old.length < 2 ** 18 ? 4 : 2) * old.length);
+    const mask = slots.length - 2;
+    for (let at = 0; at < old.length; at += 2) {
+      if (old[at + 1] === 0) continue;
+      let slot = (old[at]! << 1) & mask;
+      while (slots[slot + 1] !== 0) slot = (slot + 2) & mask;
+      slots[slot] = old[at]!;
+      slots[slot + 1] = old[at + 1]!;
+    }
+    this.#slots = slots;
+  }
+}

@@ -1,0 +1,39 @@
+import type { ChannelMessage } from '../../../base/index.ts';
+import type { SchemaMethods } from '../../../schemas/index.ts';
+import type { NodeFacts, NodeQuestions, SearchablePartition } from '../../api/index.ts';
+import type { InvalidFile } from '../parts/usable-parts.ts';
+
+/** Methods of the main thread that the threads of the store call. */
+export interface HostMethods extends SchemaMethods {
+  readonly relay: (request: NodeQuestions['relay']['parameter']) => Promise<string>;
+}
+
+export interface IndexerSetup {
+  readonly facts: NodeFacts;
+  /** Folder of all parts of this node. */
+  readonly folder: string;
+  /** Maximum number of records in a part. */
+  readonly partRows: number;
+  /** See DiskBudget. */
+  readonly figures: Float64Array;
+}
+
+export type ToIndexer =
+  | { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] }
+  | InvalidFile
+  | ChannelMessage;
+
+export interface PartitionState {
+  readonly topicId: string;
+  readonly partition: number;
+  readonly sizeBytes: number;
+  readonly records: number;
+  /** Offsets that are not in the store yet. */
+  readonly lag: number;
+}
+
+export type FromThread =
+  | InvalidFile
+  | { readonly kind: 'states'; readonly states: readonly PartitionState[] }
+  | { readonly kind: 'problem'; readonly message: string }
+  | ChannelMessage;

@@ -1,0 +1,180 @@
+import { rmSync } from 'node:fs';
+import type { Decoder } from '../../../decoding/index.ts';
+import type { SearchablePartition } from '../../api/index.ts';
+import { mergedRows } from '../parts/merge.ts';
+import { createdMs, epochAt, hasDiverged } from '../parts/names.ts';
+import { BYTES_MAX, type KnownPart, noteSchema, PartList } from '../parts/part-list.ts';
+import { RecordRows } from '../rows/record-rows.ts';
+import { type LogSource, logRecords } from './log-records.ts';
+import type { PartitionState } from './messages.ts';
+
+/**
+ * A part that begins before the log is built again when it has this age, which limits how often that happens. A part
+ * with deleted records that could not be built again for this long is deleted.
+ */
+export const PURGE_MS = 3_600_000;
+/** Maximum time for which a step reads new records. */
+const STEP_MS = 2_000;
+/** While records keep arriving, steps are this far apart, since few large parts cost less than many small ones. */
+const PACE_MS = 2_000;
+/** Time without new records after which small parts are merged sooner. */
+const IDLE_MS = 2_000;
+/** Interval for noticing files that were deleted by hand. */
+const CHECK_MS = 2_000;
+
+export interface IndexTools extends LogSource {
+  readonly decoder: Decoder;
+  /** Maximum number of records in a part. */
+  readonly partRows: number;
+  /** Called for each part that is deleted because of damage. */
+  readonly onDamage: (path: string) => void;
+}
+
+/** Follows one partition. The only writer of its parts. No method may be called while another is running. */
+export class PartitionIndex {
+  readonly #folder: string;
+  readonly #tools: IndexTools;
+  readonly #parts: PartList;
+  /** Since when each part has been due to be built again. */
+  readonly #dueSince = new WeakMap<KnownPart, number>();
+  #partition: SearchablePartition;
+  #isGrowing = false;
+  #addedMs = Number.NEGATIVE_INFINITY;
+  #checkedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(folder: string, partition: SearchablePartition, tools: IndexTools) {
+    this.#folder = folder;
+    this.#partition = partition;
+    this.#tools = tools;
+    this.#parts = new PartList(folder, tools.partRows, tools.onDamage);
+    this.update(partition);
+  }
+
+  /** Takes the partition's current state, and deletes the parts that it makes invalid. */
+  update(partition: SearchablePartition, nowMs = Date.now()): void {
+    this.#isGrowing = partition.to > this.#partition.to;
+    this.#partition = partition;
+    const { from, analyzer, revision } = partition;
+    this.#parts.deleteReplaced(performance.now());
+    this.#parts.drop((part) => {
+      const isDue = part.revision !== revision || (part.first < from && nowMs - createdMs(part) >= PURGE_MS);
+      if (!isDue) this.#dueSince.delete(part);
+      else if (!this.#dueSince.has(part)) this.#dueSince.set(part, nowMs);
+      const isOverdue = nowMs - (this.#dueSince.get(part) ?? nowMs) >= PURGE_MS;
+      return isOverdue || part.next <= from || part.analyzer !== analyzer || hasDiverged(partition, part);
+    });
+    if (Math.abs(nowMs - this.#checkedMs) < CHECK_MS) return;
+    this.#checkedMs = nowMs;
+    this.#parts.dropMissing();
+  }
+
+  /** Whether there are records to index, or parts to build again. */
+  get isBehind(): boolean {
+    return this.#gap() !== undefined || this.#outdated() !== undefined;
+  }
+
+  /** Whether the next step should wait for more records. */
+  get isEarly(): boolean {
+    const { from = 0, to = 0 } = this.#gap() ?? {};
+    return this.#isGrowing && performance.now() - this.#addedMs < PACE_MS && 2 * (to - from) < this.#tools.partRows;
+  }
+
+  /** Does one step of that work. Returns false if the log cannot be read yet. */
+  async follow(signal: AbortSignal): Promise<boolean> {
+    this.#tools.decoder.expireSchemas();
+    const gap = this.#gap();
+    const hasAdded = gap !== undefined && (await this.#build(gap.from, gap.to, false, signal));
+    if (hasAdded) {
+      this.#addedMs = performance.now();
+      this.tidy();
+    }
+    // Both in each step, so that neither a stream of records nor frequent compaction holds up the other.
+    const old = this.#outdated();
+    return (
+      (old !== undefined && (await this.#build(Math.max(old.first, this.#partition.from), old.next, true, signal))) ||
+      hasAdded
+    );
+  }
+
+  /** Writes a part that begins at `first`. Unless it `isWhole`, it may end before `to`. */
+  async #build(first: number, to: number, isWhole: boolean, signal: AbortSignal): Promise<boolean> {
+    const own = this.#partition;
+    const schemas = new Map<number | string, string>();
+    this.#tools.decoder.onSchema = (key, fingerprint) => noteSchema(schemas, key, fingerprint);
+    const decoder = this.#tools.decoder.forTopic(own.topic);
+    const rows = new RecordRows(own.partition);
+    // A part that is built again can be larger than it was, if it was read from a leader that had compacted more.
+    const [rowsMax, bytesMax] = isWhole ? [2 * this.#tools.partRows, 2 * BYTES_MAX] : [this.#tools.partRows, BYTES_MAX];
+    const isFull = (): boolean => rows.rowCount >= rowsMax || rows.bytes >= bytesMax;
+    const endMs = performance.now() + STEP_MS;
+    let next = first;
+    reading: for await (const { records, isAppendTime, next: end } of logRecords(this.#tools, own, first, to, signal)) {
+      for (const record of records) {
+        let key = decoder.key(record);
+        if (key instanceof Promise) key = await key;
+        if (!rows.addJson(record, isAppendTime, key)) {
+          const value = decoder.value(record);
+          rows.addDecoded(record, isAppendTime, key, value instanceof Promise ? await value : value);
+        }
+        next = record.offset + 1;
+        if (isFull()) break reading;
+      }
+      next = end;
+      if (!isWhole && next > first && performance.now() >= endMs) break;
+    }
+    if (next === first || (isWhole && next < to && !isFull())) return false;
+    const { revision, analyzer } = own;
+    const origin = { first, next, epoch: epochAt(own, next - 1), revision, analyzer, schemas: [...schemas] };
+    this.#parts.add(origin, rows.hasLeftOut ? mergedRows([rows]) : rows);
+    // The old part may begin earlier, and would then hide the new one.
+    if (isWhole) this.#parts.deleteReplaced(Number.POSITIVE_INFINITY);
+    return true;
+  }
+
+  /** Merges some parts. Returns whether there was work to do. */
+  tidy(): boolean {
+    const { from, revision } = this.#partition;
+    const pace = performance.now() - this.#addedMs < IDLE_MS || this.#isGrowing ? 'busy' : 'idle';
+    return this.#parts.mergeSome((part) => part.first >= from && part.revision === revision, pace);
+  }
+
+  state(): PartitionState {
+    const { topicId, partition, from, to, revision } = this.#partition;
+    const state = { topicId, partition, sizeBytes: 0, records: 0, lag: Math.max(0, to - from) };
+    for (const part of this.#parts.all) {
+      state.sizeBytes += part.fileBytes;
+      state.records += part.rowCount;
+      if (part.revision === revision) state.lag -= Math.max(0, Math.min(part.next, to) - Math.max(part.first, from));
+    }
+    return state;
+  }
+
+  /** A part that a query found damaged or outdated is made again from the log. */
+  dropPath(path: string, isDamaged: boolean): void {
+    if (this.#parts.drop((part) => part.path === path) > 0 && isDamaged) this.#tools.onDamage(path);
+  }
+
+  /** Frees disk space. Returns whether there was a part. */
+  dropOldest(): boolean {
+    const [oldest] = this.#parts.all;
+    return this.#parts.drop((part) => part === oldest) > 0;
+  }
+
+  delete(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  /** The oldest offsets that are in no part. */
+  #gap(): { readonly from: number; readonly to: number } | undefined {
+    const { all } = this.#parts;
+    let { from } = this.#partition;
+    let at = 0;
+    for (; at < all.length && all[at]!.first <= from; at++) from = Math.max(from, all[at]!.next);
+    const to = Math.min(this.#partition.to, all[at]?.first ?? Number.POSITIVE_INFINITY);
+    return from < to ? { from, to } : undefined;
+  }
+
+  #outdated(): KnownPart | undefined {
+    return this.#parts.all.findLast((part) => this.#dueSince.has(part) && part.next <= this.#partition.to);
+  }
+}

@@ -1,0 +1,163 @@
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { Channel, type ChannelMethods, workerFile } from '../../base/index.ts';
+import { memoryPlan } from '../../config/index.ts';
+import { schemaMethods } from '../../schemas/index.ts';
+import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../api/index.ts';
+import { DiskBudget } from './follower/disk-budget.ts';
+import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './follower/messages.ts';
+import { LINK_FOLDER } from './parts/names.ts';
+import { ROWS_MAX } from './parts/part-list.ts';
+import type { InvalidFile, StoredPartition } from './parts/usable-parts.ts';
+
+/** Interval for polling the server for new records. */
+const FOLLOW_MS = 400;
+/** Interval for polling whether any topic has an index. */
+const POLL_INTERVAL_MS = 5_000;
+
+/** The index of a topic on this node. */
+export interface IndexStatus {
+  readonly sizeBytes: number;
+  readonly indexedRecords: number;
+  /** Records that are not in the index yet. Searches scan them. */
+  readonly lagRecords: number;
+}
+
+export interface StoreThread<Methods extends ChannelMethods<Methods>> {
+  readonly worker: Worker;
+  readonly channel: Channel<Methods>;
+}
+
+/** The store of this node, with parts for each partition that has a replica here. Every node makes its own. */
+export class Store {
+  /** For hard links to the parts that SQL queries are reading. */
+  readonly linkFolder: string | undefined;
+  readonly budget = new DiskBudget();
+  readonly #host: WebHost;
+  readonly #setup: IndexerSetup | undefined;
+  #partitions: readonly SearchablePartition[] = [];
+  #states: readonly PartitionState[] = [];
+  #indexer: Worker | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(host: WebHost, partRows = ROWS_MAX) {
+    this.#host = host;
+    const { facts } = host;
+    if (facts.dataDir === null) return;
+    this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
+    this.linkFolder = join(this.#setup.folder, LINK_FOLDER);
+    try {
+      // A crash may have left links, which keep deleted records on the disk.
+      rmSync(this.linkFolder, { recursive: true, force: true });
+    } catch (error) {
+      host.logger.warn({ err: error }, `cannot delete ${this.linkFolder}; delete it by hand`);
+    }
+    this.#timer = setTimeout(() => void this.#follow(), 0);
+  }
+
+  /** Topics are indexed even while no client is connected. */
+  get isBusy(): boolean {
+    return this.#partitions.length > 0;
+  }
+
+  statusOf(topic: string): IndexStatus | undefined {
+    const own = this.#partitions.filter((each) => each.topic === topic);
+    if (own.length === 0) return undefined;
+    const states = this.#states.filter((each) => each.topicId === own[0]!.topicId);
+    const sum = (of: (state: PartitionState) => number): number =>
+      states.reduce((total, state) => total + of(state), 0);
+    // The indexer thread reports new partitions with a delay.
+    const unknown = own.filter(({ partition }) => !states.some((state) => state.partition === partition));
+    return {
+      sizeBytes: sum(({ sizeBytes }) => sizeBytes),
+      indexedRecords: sum(({ records }) => records),
+      lagRecords: unknown.reduce(
+        (lag, { from, to }) => lag + to - from,
+        sum(({ lag }) => lag),
+      ),
+    };
+  }
+
+  topics(): readonly string[] {
+    return [...new Set(this.#partitions.map(({ topic }) => topic))];
+  }
+
+  /**
+   * The partitions of a topic that have a store here. The server is asked each time, so that no query sees what was
+   * compacted before it began. The caller checks that its user may read the topic.
+   */
+  async partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]> {
+    if (!this.#partitions.some((each) => each.topicId === topicId)) return [];
+    const all = await this.#host.ownNode.ask('searchable', topic);
+    return all
+      .filter((each) => each.topicId === topicId)
+      .map((each) => ({ ...each, folder: join(this.#setup!.folder, `${topicId}-${each.partition}`) }));
+  }
+
+  /** Has a part built again. */
+  invalidate(file: InvalidFile): void {
+    this.#tell(file);
+  }
+
+  /** Starts a thread that writes or reads parts. */
+  startThread<Methods extends ChannelMethods<Methods>>(
+    program: string,
+    workerData: unknown,
+    onEnd: () => void,
+  ): StoreThread<Methods> {
+    const { schemas, ownNode, logger, config } = this.#host;
+    const resourceLimits = { maxOldGenerationSizeMb: memoryPlan(config).heapMegabytes };
+    const worker = new Worker(workerFile(program), { workerData, resourceLimits });
+    const methods: HostMethods = { ...schemaMethods(schemas), relay: (request) => ownNode.ask('relay', request) };
+    const channel = new Channel<Methods>((message) => worker.postMessage(message), methods);
+    worker.unref();
+    worker.on('message', (message: FromThread) => {
+      if (channel.receive(message)) return;
+      if (message.kind === 'states') this.#states = message.states;
+      else if (message.kind === 'problem') logger.warn({}, message.message);
+      else this.invalidate(message);
+    });
+    worker.once('error', (error) => logger.error({ err: error }, `the thread ${program} has failed and starts again`));
+    worker.once('exit', () => {
+      onEnd();
+      channel.fail(new Error(`the thread ${program} has ended`));
+    });
+    return { worker, channel };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    await this.#indexer?.terminate();
+  }
+
+  async #follow(): Promise<void> {
+    const { ownNode, facts, config, logger } = this.#host;
+    try {
+      this.budget.note('disk.reserve.bytes', config.number('disk.reserve.bytes'));
+      this.#partitions = await ownNode.ask('searchable', null);
+      if (this.#partitions.length > 0 || this.#indexer !== undefined || hasIndexes(facts.dataDir!))
+        this.#tell({ kind: 'partitions', partitions: this.#partitions });
+    } catch (error) {
+      logger.debug({ err: error }, 'the server does not say which topics have a search index');
+    }
+    if (this.#isClosed) return;
+    this.#timer = setTimeout(() => void this.#follow(), this.isBusy ? FOLLOW_MS : POLL_INTERVAL_MS);
+    this.#timer.unref();
+  }
+
+  #tell(message: ToIndexer): void {
+    if (this.#isClosed) return;
+    this.#indexer ??= this.startThread('web/store/follower/indexer', this.#setup, () => {
+      this.#indexer = undefined;
+    }).worker;
+    this.#indexer.postMessage(message);
+  }
+}
+
+/** The store of the process, for `host.shared`. */
+export function sharedStore(host: WebHost): Store {
+  return new Store(host);
+}

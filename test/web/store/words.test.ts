@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { crc32c } from '@node-rs/crc32';
+import { type Chunk, Texts, Words } from '../../../src/web/store/index.ts';
+import { Splitter } from '../../../src/web/store/words/splitter.ts';
+import { encodeWords } from '../../../src/web/store/words/words-writer.ts';
+import { Analyzer, DATE_MARK, dateOf, isText, wordsOfLeaf } from '../../../src/web/values/index.ts';
+import { firstSeed, seedCount } from '../../support/seeds.ts';
+import { Dice } from '../search/support/random-documents.ts';
+
+const ANALYZERS = (['standard', 'logs', 'english', 'logs_folded', 'english_folded'] as const).map(
+  (name) => new Analyzer(name),
+);
+const PIECES = [
+  ...'aZs07_.:\',;- \n/"#'.repeat(3),
+  ...[
+    'é',
+    'e\u0301',
+    '\u200d',
+    '\u200b',
+    '中',
+    'カ',
+    'ー',
+    'ก',
+    '😀',
+    '٣',
+    '’',
+    '·',
+    'İ',
+    'Σ',
+    '‿',
+    '\u00ad',
+    '\ufe0f',
+  ],
+  ...[
+    '\x1b[31m',
+    '\x1b[',
+    '\x1b(B',
+    'x'.repeat(130),
+    'The',
+    '2026-01-31',
+    'T12:00:00Z',
+    ' 12:00:00',
+    '31/Jan/2026:12:00:00',
+  ],
+];
+
+for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
+  test(`bytes are split as the analyzer splits their text (seed ${seed})`, () => {
+    const dice = new Dice(seed);
+    for (const analyzer of ANALYZERS) {
+      const splitter = new Splitter(analyzer);
+      for (let round = 0; round < 6_000; round++) {
+        const text = dice.list(9, () => dice.pick(PIECES)).join('');
+        // The neighbors of a text must not continue its words.
+        const bytes = Buffer.from(`a1${text}a1`);
+        const count = splitter.split(bytes, 2, bytes.length - 2);
+        assert.deepEqual(
+          Array.from(splitter.found.subarray(0, count), (token) => splitter.tokens.texts.at(token)),
+          [...(isText(text) ? analyzer.tokens(text) : []), ...(dateOf(text) === undefined ? [] : [DATE_MARK])],
+          `${analyzer.name}: ${JSON.stringify(text)}`,
+        );
+      }
+    }
+  });
+
+  test(`words, phrases and prefixes are found in the texts that have them (seed ${seed})`, () => {
+    const dice = new Dice(seed);
+    const analyzer = dice.pick(ANALYZERS);
+    const word = () =>
+      dice.below(2) === 0
+        ? dice.pick(['a', 'ab', 'running', 'runs', 'the', 'über'])
+        : `w${dice.below(1 + dice.below(3_000))}`;
+    const strings = Array.from({ length: 3_000 }, (_, at) => dice.list(at % 200 === 0 ? 600 : 6, word).join(' '));
+    const texts = new Texts();
+    for (const each of strings) texts.addString(each);
+    const { index, blocks, blockCount } = encodeWords(texts, analyzer);
+    const bytes = Buffer.concat([index, blocks]);
+    const chunk = {
+      values: strings.length,
+      words: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount },
+    };
+    const words = new Words(chunk as Chunk, ({ at, length, crc }) => {
+      assert.equal(crc32c(bytes.subarray(at, at + length)), crc);
+      return bytes.subarray(at, at + length);
+    });
+    assert.ok(blockCount > 5);
+    const split = strings.map((each) => wordsOfLeaf(each, analyzer));
+    for (let round = 0; round < 200; round++) {
+      const source =
+        round % 5 === 0
+          ? analyzer.words(`${word()} ${word()} zz`)
+          : split[round % 4 === 0 ? 200 * dice.below(15) : dice.below(3_000)]!;
+      const asked = source.slice(dice.below(source.length + 1)).slice(0, 1 + dice.below(3));
+      if (asked.length === 0) continue;
+      const isPrefix = dice.below(3) === 0;
+      if (isPrefix) asked.push(asked.pop()!.slice(0, 1 + dice.below(3)));
+      const fits = (own: string | undefined, at: number) =>
+        isPrefix && at === asked.length - 1 ? own?.startsWith(asked[at]!) : own === asked[at];
+      const right = split.flatMap((own, text) =>
+        own.some((_, start) => asked.every((__, at) => fits(own[start + at], at))) ? [text] : [],
+      );
+      const { texts: found, sure } = words.find(asked, isPrefix);
+      const title = JSON.stringify([asked, isPrefix]);
+      assert.deepEqual(
+        [...found].filter((text) => sure.includes(text) || right.includes(text)),
+        right,
+        title,
+      );
+      // Only a repeated or a late word leaves a doubt.
+      const isPlain = (text: number) => split[text]!.length < 255 && new Set(split[text]).size === split[text]!.length;
+      if (!isPrefix || asked.length === 1)
+        assert.deepEqual(
+          [...found].filter((text) => isPlain(text) && !sure.includes(text)),
+          [],
+          title,
+        );
+    }
+  });
+}
