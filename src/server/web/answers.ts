@@ -8,6 +8,7 @@ import { LINK_SOURCE, type MetadataView, reservedNames } from '../../metadata/in
 import type { ClusterHistory } from '../history/cluster-history.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
+import { ownSearchable } from './own-searchable.ts';
 import type { WebAnswers } from './process.ts';
 import { relay } from './relay.ts';
 import type { SearchableTopics } from './searchable-topics.ts';
@@ -74,7 +75,7 @@ export function webAnswers({
     lagSamples: async (group) => (await nodes.all('lagSamples', group)).flatMap(({ answer }) => answer),
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
-    searchable: async (topic) => (await nodes.ownLoops('searchable', topic)).flatMap(({ answer }) => answer),
+    searchable: (topic) => ownSearchable(topic, metadata, nodes),
     analyzer: (topic) => analyzerName(metadata.topic(topic)?.configs ?? new Map()),
     unsearchableTopics: (topics) =>
       topics.filter((name) => {
