@@ -1,6 +1,6 @@
 // What the values of records mean, for scans and the store alike: their words, dates, numbers and keys.
 export { Analyzer } from './analyzer.ts';
-export { colouredPositions, withoutColours } from './colours.ts';
+export { withoutColours } from './colours.ts';
 export { type DateParser, type DateParts, nanosOf, parseDate, timeOf } from './dates.ts';
 export { isStopWord, otherStems, stemOf, writtenPart } from './english.ts';
 export { headersOf, NO_HEADERS } from './headers.ts';
@@ -24,5 +24,5 @@ export {
   valueWord,
   wordsOfLeaf,
 } from './leaves.ts';
-export { folded, WORD_LENGTH_MAX, type WordSpan, wordSpans, wordsOf } from './words.ts';
+export { WORD_LENGTH_MAX, type WordSpan, wordSpans, wordsOf } from './words.ts';
 export { DAY_MS, fromLocal, parseOffset, UTC, type Zone } from './zone.ts';

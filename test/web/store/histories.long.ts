@@ -64,7 +64,7 @@ test('aborted and open transactions', async () => {
     if (id < 4) await client.end(id !== 2);
   }
   await store.send('transactions', orders(5, 6));
-  await shows('transactions', [1, 3]);
+  await shows('transactions', [1, 3, 5]);
   await client.end(false);
   await eventually(async () => (await resolveRange(store.kafka, 'transactions', {}))[0]!.to === 9, 'the marker');
   await shows('transactions', [1, 3, 5]);

@@ -109,9 +109,8 @@ export class Collector {
 
   /** Adds rows that `selectRows` has found. Their hits have only a location, and are read at the end. */
   addRows(table: Table, found: Rows): void {
-    const { aggregations, hasScores, isCurrent, size, sort } = this.#request;
-    const { partition } = table.source;
-    const rows = isCurrent ? found.filter((row) => !this.#isSuperseded(partition, table.offsetOf(row))) : found;
+    const { aggregations, hasScores, isCurrent, current, size, sort } = this.#request;
+    const rows = isCurrent ? table.rowsAmong(found, current!.get(table.source.partition) ?? []) : found;
     if (rows.length === 0) return;
     if (hasScores) {
       for (const row of rows) this.add(table.document(row));

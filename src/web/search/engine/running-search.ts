@@ -36,8 +36,8 @@ import { type SharedTask, topicTask } from './topic-task.ts';
 const TOPICS_AT_ONCE = 3;
 /** Maximum text of the best hits of all topics, which are kept until the search ends. */
 const KEPT_MB_MAX = 128;
-/** Maximum size of a table of keys for `current`, which then holds 3 million. */
-const KEY_TABLE_BYTES = 128 * 2 ** 20;
+/** Maximum size of a table of keys for `current`, which then holds 12 million. */
+const KEY_TABLE_BYTES = 512 * 2 ** 20;
 
 export interface SearchProgress {
   /** How many of `totalRecords` were scanned, or skipped because they cannot match. */
@@ -311,7 +311,7 @@ export class RunningSearch {
     const topicId = this.#topics.get(topic)!;
     const ranges = await resolveRange(kafka, topic, { ...this.#gapOptions(topic), passesOpen: true });
     const source = { ...(await topicSource(this.#services, topicId)), held: heldIn(ranges) };
-    const tableBytes = KEY_TABLE_BYTES * memoryPlan(config).scale;
+    const tableBytes = KEY_TABLE_BYTES * memoryPlan(config).scale ** 2;
     return host.shared.get(sharedLookUps).read('current', { topic, topicId, source, ranges, tableBytes }, signal);
   }
 

@@ -12,13 +12,13 @@ import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-readi
 const PASSES_MAX = 8;
 /** A result is kept this long, because the console sends several searches for one page. */
 const KEPT_MS = 30_000;
+/** Unless fewer than one in this many offsets are current, marking them is faster than sorting them. */
+const SPARSE = 8;
 
 export interface CurrentTask {
-  /** Maximum size of a hash table. Two exist at a time. */
+  /** Maximum size of a hash table. A second one has the keys that are in several partitions. */
   readonly tableBytes: number;
 }
-
-type Add = (key: Uint8Array, from: number, to: number, offset: number, timestamp: number, isTombstone: boolean) => void;
 
 /** Computes one result at a time, which limits the memory. */
 export class CurrentFinder {
@@ -54,51 +54,47 @@ async function currentOffsets(lookUp: KeyLookUp & CurrentTask, tools: KeyTools):
   throw new HttpError(400, `${lookUp.topic} has too many keys for [current]: query ${lookUp.topic}__current with SQL`);
 }
 
-async function inPasses(lookUp: KeyLookUp & CurrentTask, passes: number, tools: KeyTools): Promise<CurrentOffsets> {
+async function inPasses(lookUp: KeyLookUp & CurrentTask, count: number, tools: KeyTools): Promise<CurrentOffsets> {
+  const { ranges, tableBytes } = lookUp;
   const hash = new KeyHash();
-  const pieces = new Map<number, Float64Array[]>();
-  for (let pass = 0; pass < passes; pass++) {
-    let all: NewestByKey | undefined;
-    for (const range of lookUp.ranges) {
-      const own = new NewestByKey(lookUp.tableBytes);
-      await eachKey(lookUp, range, tools, (key, from, to, offset, timestamp, isTombstone) => {
-        hash.of(key, from, to);
-        if ((hash.lanes[1]! & (passes - 1)) === pass)
-          own.add(hash.lanes, range.partition, offset, timestamp, isTombstone);
-      });
-      all?.merge(own);
-      all ??= own;
+  const recordsMax = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+  const passes: Float64Array[][] = [];
+  for (let index = 0; index < count; index++) {
+    const newest = new NewestByKey({ hash, index, count }, recordsMax, tableBytes);
+    for (const range of ranges) {
+      await addKeys(lookUp, range, tools, newest);
+      newest.endPartition();
     }
-    const counts: number[] = [];
-    all?.eachLive((partition) => {
-      counts[partition] = (counts[partition] ?? 0) + 1;
-    });
-    const offsets = counts.map((count) => new Float64Array(count));
-    all?.eachLive((partition, offset) => {
-      offsets[partition]![--counts[partition]!] = offset;
-    });
-    for (const [partition, piece] of offsets.entries())
-      if (piece !== undefined) pieces.set(partition, [...(pieces.get(partition) ?? []), piece]);
+    passes.push(newest.liveOffsets((ranges.at(-1)?.partition ?? 0) + 1));
   }
-  return new Map([...pieces].map(([partition, own]) => [partition, joined(own.splice(0)).sort()]));
+  const listsOf = ({ partition }: ScanRange): Float64Array[] => passes.map((lists) => lists[partition]!);
+  return new Map(ranges.map((range) => [range.partition, inOrder(listsOf(range), range)]));
 }
 
-function joined(pieces: readonly Float64Array[]): Float64Array {
-  const all = new Float64Array(new SharedArrayBuffer(pieces.reduce((sum, { byteLength }) => sum + byteLength, 0)));
-  let at = 0;
-  for (const piece of pieces) {
-    all.set(piece, at);
-    at += piece.length;
+/** Joins lists of different offsets of a range, in memory that threads share. */
+function inOrder(lists: readonly Float64Array[], { from, to }: ScanRange): Float64Array {
+  const all = new Float64Array(new SharedArrayBuffer(lists.reduce((sum, { byteLength }) => sum + byteLength, 0)));
+  let count = 0;
+  for (const list of lists) {
+    all.set(list, count);
+    count += list.length;
+  }
+  if (to - from > SPARSE * count) return all.sort();
+  const isThere = new Uint8Array(to - from);
+  for (let at = 0; at < count; at++) isThere[all[at]! - from] = 1;
+  for (let offset = from, at = 0; at < count; offset++) {
+    all[at] = offset;
+    at += isThere[offset - from]!;
   }
   return all;
 }
 
-/** Calls `add` for each record that has a key, in any order and possibly twice. */
-async function eachKey(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, add: Add): Promise<void> {
+/** Adds each record that has a key. */
+async function addKeys(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, newest: NewestByKey): Promise<void> {
   let full: TableFullError | undefined;
   const rest = await fromStore({ ...lookUp, ranges: [range] }, tools, async (reader) => {
     try {
-      for (const part of reader.parts) await reader.read(part, () => eachStoredKey(part, add));
+      for (const part of reader.parts) await reader.read(part, () => addStoredKeys(part, newest));
     } catch (error) {
       if (!(error instanceof TableFullError)) throw error;
       full = error;
@@ -113,12 +109,12 @@ async function eachKey(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, add
         if (key === null) continue;
         const decoding = tools.decoder.value(record, undefined, DELETE_FIELDS);
         const { value } = decoding instanceof Promise ? await decoding : decoding;
-        add(key, 0, key.length, offset, timestamp, record.value === null || isDelete(value));
+        newest.add(key, 0, key.length, range.partition, offset, timestamp, record.value === null || isDelete(value));
       }
 }
 
 /** False if the part's columns may differ from the log, or lack keys. */
-function eachStoredKey({ path, description, isExact, from, to }: UsablePart, add: Add): boolean {
+function addStoredKeys({ path, description, isExact, partition, from, to }: UsablePart, newest: NewestByKey): boolean {
   if (!isExact || shapeAt(description.shape, ['_key'])?.gap !== undefined) return false;
   if (description.rowCount === 0) return true;
   using file = new PartFile(path);
@@ -126,25 +122,31 @@ function eachStoredKey({ path, description, isExact, from, to }: UsablePart, add
     const chunk = shapeAt(description.shape, [name])?.columns[kind];
     return chunk && file.column([name], chunk);
   };
-  const [offsets, timestamps] = [columnOf('_offset', 'integer')!, columnOf('_timestamp', 'integer')!];
-  const deletes = ['_is_tombstone', '_is_delete'].map((name) => columnOf(name, 'boolean')?.starts);
-  const numberOf = ({ values, codes }: Column, row: number): number => (values as Float64Array)[codes?.[row] ?? row]!;
+  const numbersOf = (name: string): ArrayLike<number> => columnOf(name, 'integer')!.all() as Float64Array;
+  const [offsets, timestamps] = [numbersOf('_offset'), numbersOf('_timestamp')];
+  const isDeleted = new Uint8Array(description.rowCount);
+  for (const name of ['_is_tombstone', '_is_delete'])
+    for (const row of columnOf(name, 'boolean')?.owners ?? []) isDeleted[row] = 1;
   for (const kind of ['string', 'bytes'] as const) {
     const keys = columnOf('_key', kind);
-    if (keys === undefined || !(keys.values instanceof Texts)) continue;
-    const { starts, codes, values } = keys;
-    for (let row = 0; row < description.rowCount; row++) {
-      const offset = numberOf(offsets, row);
-      if (starts[row] === starts[row + 1] || offset < from || offset >= to) continue;
-      const at = codes?.[starts[row]!] ?? starts[row]!;
-      const isTombstone = deletes.some((marks) => marks?.[row] !== marks?.[row + 1]);
-      const timestamp = numberOf(timestamps, row);
-      if (kind === 'string') add(values.bytes, values.startOf(at), values.endOf(at), offset, timestamp, isTombstone);
-      else {
-        const key = Buffer.from(values.at(at), 'base64');
-        add(key, 0, key.length, offset, timestamp, isTombstone);
-      }
+    if (keys === undefined) continue;
+    const { owners, codes } = keys;
+    const texts = kind === 'string' ? (keys.values as Texts) : fromBase64(keys.values as Texts);
+    for (let at = 0; at < owners.length; at++) {
+      const row = owners[at]!;
+      const offset = offsets[row]!;
+      if (offset < from || offset >= to) continue;
+      const text = codes === undefined ? at : codes[at]!;
+      const isTombstone = isDeleted[row] === 1;
+      newest.add(texts.bytes, texts.startOf(text), texts.endOf(text), partition, offset, timestamps[row]!, isTombstone);
     }
   }
   return true;
+}
+
+function fromBase64(encoded: Texts): Texts {
+  const keys = new Texts();
+  const key = Buffer.allocUnsafe(encoded.encoded.length);
+  for (let at = 0; at < encoded.length; at++) keys.add(key, 0, key.write(encoded.at(at), 'base64'));
+  return keys;
 }

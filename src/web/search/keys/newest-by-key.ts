@@ -4,34 +4,38 @@ import { randomFillSync } from 'node:crypto';
 const SLOT_BYTES = 32;
 const FIRST_SLOTS = 1_024;
 const LOAD_MAX = 0.75;
+const GROWTH = 8;
 const [INTEGERS, DOUBLES] = [SLOT_BYTES / 4, SLOT_BYTES / 8];
 /** Positions in a slot. The partition is stored plus 1, negated for a tombstone; 0 marks a free slot. */
 const [PARTITION, OFFSET, TIMESTAMP] = [3, 2, 3];
+/** Records wait in groups of this size, so that the processor loads their slots at the same time. */
+const WAITING_MAX = 64;
 
 /** The table cannot hold more keys. */
 export class TableFullError extends Error {}
 
 /**
- * The hash of one key at a time. Two of 50 million keys share their 96 bits with a probability below 10^-13. The seeds
- * are random, so that no pair of keys collides repeatedly.
+ * The hash of keys. Two of 100 million keys share their 96 bits with a probability below 10^-13. The seeds are random,
+ * so that no pair of keys collides repeatedly.
  */
 export class KeyHash {
-  readonly lanes = new Int32Array(3);
   readonly #seeds = randomFillSync(new Int32Array(3));
 
-  of(bytes: Uint8Array, from: number, to: number): void {
+  write(bytes: Uint8Array, from: number, to: number, lanes: Int32Array, start: number): void {
     let a = this.#seeds[0]! ^ (to - from);
     let b = this.#seeds[1]!;
     let c = this.#seeds[2]!;
-    for (let at = from; at < to; at += 3) {
-      const word = bytes[at]! | (at + 1 < to ? bytes[at + 1]! << 8 : 0) | (at + 2 < to ? bytes[at + 2]! << 16 : 0);
+    for (let at = from; at < to; at += 4) {
+      let word = 0;
+      if (at + 4 <= to) word = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+      else for (let last = at; last < to; last++) word = (word << 8) | bytes[last]!;
       a = mix(a ^ word);
-      b = mix(b + word) ^ a;
-      c = mix(c - word) ^ b;
+      b = mix((b + word) | 0) ^ a;
+      c = mix((c - word) | 0) ^ b;
     }
-    this.lanes[0] = mix(a + c);
-    this.lanes[1] = mix(b);
-    this.lanes[2] = mix(c);
+    lanes[start] = mix((a + c) | 0);
+    lanes[start + 1] = mix(b);
+    lanes[start + 2] = mix(c);
   }
 }
 
@@ -42,84 +46,168 @@ function mix(number: number): number {
   return x ^ (x >>> 16);
 }
 
-/** The place of the newest record of each key, in a hash table outside the heap. Its methods throw TableFullError. */
-export class NewestByKey {
+/** Slots outside the heap. */
+class Slots {
+  readonly integers: Int32Array;
+  readonly doubles: Float64Array;
+  readonly length: number;
+
+  constructor(length: number) {
+    this.length = length;
+    this.integers = new Int32Array(length * INTEGERS);
+    this.doubles = new Float64Array(this.integers.buffer);
+  }
+
+  partitionAt(slot: number): number {
+    return Math.abs(this.integers[slot * INTEGERS + PARTITION]!) - 1;
+  }
+
+  /** Where the search for the key of another slot begins. The order is that of the hashes in a table of any size. */
+  homeOf({ integers }: Slots, slot: number): number {
+    return Math.floor((integers[slot * INTEGERS]! >>> 0) * 2 ** -32 * this.length);
+  }
+
+  /** The slot that has the same key as the other one, or a free one for it. */
+  find(other: Slots, from: number): number {
+    const { integers, length } = this;
+    const a = other.integers[from * INTEGERS]!;
+    const b = other.integers[from * INTEGERS + 1]!;
+    const c = other.integers[from * INTEGERS + 2]!;
+    for (let slot = this.homeOf(other, from); ; slot = slot + 1 === length ? 0 : slot + 1) {
+      const start = slot * INTEGERS;
+      if (integers[start + PARTITION] === 0) return slot;
+      if (integers[start] === a && integers[start + 1] === b && integers[start + 2] === c) return slot;
+    }
+  }
+
+  copy(slot: number, other: Slots, from: number): void {
+    for (let at = 0; at <= PARTITION; at++) this.integers[slot * INTEGERS + at] = other.integers[from * INTEGERS + at]!;
+    this.doubles[slot * DOUBLES + OFFSET] = other.doubles[from * DOUBLES + OFFSET]!;
+    this.doubles[slot * DOUBLES + TIMESTAMP] = other.doubles[from * DOUBLES + TIMESTAMP]!;
+  }
+}
+
+/** A hash table with the newest record of each key in the partition that had it first. */
+class Table {
+  slots: Slots;
   readonly #slotsMax: number;
-  #integers = new Int32Array(FIRST_SLOTS * INTEGERS);
-  #doubles = new Float64Array(this.#integers.buffer);
   #count = 0;
 
-  constructor(bytesMax: number) {
-    this.#slotsMax = bytesMax / SLOT_BYTES;
+  constructor(slotsMax: number) {
+    this.#slotsMax = slotsMax;
+    let length = slotsMax;
+    while (length > GROWTH * FIRST_SLOTS) length = Math.ceil(length / GROWTH);
+    this.slots = new Slots(length);
   }
 
-  /** Adds a record of the only partition so far, in any order. */
-  add(hash: Int32Array, partition: number, offset: number, timestamp: number, isTombstone: boolean): void {
-    const slot = this.#slotOf(hash, 0);
-    if (this.#integers[slot * INTEGERS + PARTITION] !== 0 && this.#doubles[slot * DOUBLES + OFFSET]! > offset) return;
-    this.#integers[slot * INTEGERS + PARTITION] = isTombstone ? -partition - 1 : partition + 1;
-    this.#doubles[slot * DOUBLES + OFFSET] = offset;
-    this.#doubles[slot * DOUBLES + TIMESTAMP] = timestamp;
-  }
-
-  /** Takes over the keys of a higher partition, unless a key has a later timestamp here. */
-  merge(other: NewestByKey): void {
-    // Slots are in the order of their hashes, and would form long runs in a smaller table.
-    while (this.#integers.length < other.#integers.length) this.#grow();
-    this.#take(other.#integers, other.#doubles);
-  }
-
-  /** Calls `visit` for each key whose newest record is no tombstone. */
-  eachLive(visit: (partition: number, offset: number) => void): void {
-    for (let slot = 0; slot * INTEGERS < this.#integers.length; slot++) {
-      const partition = this.#integers[slot * INTEGERS + PARTITION]! - 1;
-      if (partition >= 0) visit(partition, this.#doubles[slot * DOUBLES + OFFSET]!);
-    }
-  }
-
-  #take(integers: Int32Array, doubles: Float64Array): void {
-    for (let from = 0; from * INTEGERS < integers.length; from++) {
-      if (integers[from * INTEGERS + PARTITION] === 0) continue;
-      const slot = this.#slotOf(integers, from * INTEGERS);
-      const timestamp = doubles[from * DOUBLES + TIMESTAMP]!;
-      if (this.#integers[slot * INTEGERS + PARTITION] !== 0 && this.#doubles[slot * DOUBLES + TIMESTAMP]! > timestamp)
-        continue;
-      this.#integers[slot * INTEGERS + PARTITION] = integers[from * INTEGERS + PARTITION]!;
-      this.#doubles[slot * DOUBLES + OFFSET] = doubles[from * DOUBLES + OFFSET]!;
-      this.#doubles[slot * DOUBLES + TIMESTAMP] = timestamp;
-    }
-  }
-
-  /** Finds or claims the slot of the hash that begins at `at`. The caller must fill a new slot. */
-  #slotOf(hashes: Int32Array, at: number): number {
-    const integers = this.#integers;
-    const mask = integers.length / INTEGERS - 1;
-    const a = hashes[at]!;
-    const b = hashes[at + 1]!;
-    const c = hashes[at + 2]!;
-    for (let slot = a & mask; ; slot = (slot + 1) & mask) {
-      const start = slot * INTEGERS;
-      if (integers[start + PARTITION] !== 0) {
-        if (integers[start] === a && integers[start + 1] === b && integers[start + 2] === c) return slot;
-      } else if (this.#count >= mask * LOAD_MAX) {
-        this.#grow();
-        return this.#slotOf(hashes, at);
-      } else {
-        this.#count++;
-        integers[start] = a;
-        integers[start + 1] = b;
-        integers[start + 2] = c;
-        return slot;
-      }
-    }
+  /** False if the key is here with another partition. */
+  add(records: Slots, from: number): boolean {
+    const { slots } = this;
+    const slot = slots.find(records, from);
+    const partition = slots.partitionAt(slot);
+    if (partition >= 0 && partition !== records.partitionAt(from)) return false;
+    if (partition < 0 || slots.doubles[slot * DOUBLES + OFFSET]! < records.doubles[from * DOUBLES + OFFSET]!)
+      slots.copy(slot, records, from);
+    if (partition < 0 && ++this.#count > slots.length * LOAD_MAX) this.#grow();
+    return true;
   }
 
   #grow(): void {
-    const [integers, doubles] = [this.#integers, this.#doubles];
-    if ((2 * integers.length) / INTEGERS > this.#slotsMax) throw new TableFullError();
-    this.#integers = new Int32Array(2 * integers.length);
-    this.#doubles = new Float64Array(this.#integers.buffer);
-    this.#count = 0;
-    this.#take(integers, doubles);
+    const old = this.slots;
+    if (old.length >= this.#slotsMax) throw new TableFullError();
+    const slots = new Slots(Math.min(this.#slotsMax, GROWTH * old.length));
+    for (let from = 0; from < old.length; from++)
+      if (old.partitionAt(from) >= 0) slots.copy(slots.find(old, from), old, from);
+    this.slots = slots;
+  }
+}
+
+/** One of `count` equal shares of all keys. `count` is a power of two. */
+export interface Share {
+  readonly hash: KeyHash;
+  readonly index: number;
+  readonly count: number;
+}
+
+/** The place of the newest record of each key of a share. Its methods throw TableFullError. */
+export class NewestByKey {
+  readonly #share: Share;
+  readonly #slotsMax: number;
+  readonly #all: Table;
+  /** The records of the present partition whose keys are also in an earlier one. */
+  #disputed: Table | undefined;
+  readonly #waiting = new Slots(WAITING_MAX);
+  #waitingCount = 0;
+  /** Keeps the compiler from dropping the loads that only fill the processor's cache. */
+  touched = 0;
+
+  constructor(share: Share, recordsMax: number, bytesMax: number) {
+    this.#share = share;
+    this.#slotsMax = Math.min(Math.floor(bytesMax / SLOT_BYTES), FIRST_SLOTS + Math.ceil(recordsMax / LOAD_MAX));
+    this.#all = new Table(this.#slotsMax);
+  }
+
+  /** Adds a record of the present partition, in any order and possibly twice. */
+  add(
+    key: Uint8Array,
+    from: number,
+    to: number,
+    partition: number,
+    offset: number,
+    timestamp: number,
+    isTombstone: boolean,
+  ): void {
+    const { hash, index, count } = this.#share;
+    const { integers, doubles } = this.#waiting;
+    const slot = this.#waitingCount;
+    hash.write(key, from, to, integers, slot * INTEGERS);
+    if ((integers[slot * INTEGERS + 1]! & (count - 1)) !== index) return;
+    integers[slot * INTEGERS + PARTITION] = isTombstone ? -partition - 1 : partition + 1;
+    doubles[slot * DOUBLES + OFFSET] = offset;
+    doubles[slot * DOUBLES + TIMESTAMP] = timestamp;
+    if (++this.#waitingCount === WAITING_MAX) this.#addWaiting();
+  }
+
+  /** Partitions come in ascending order. This one takes over a key unless that has a later timestamp in an earlier one. */
+  endPartition(): void {
+    this.#addWaiting();
+    const { slots } = this.#all;
+    const own = this.#disputed?.slots ?? new Slots(0);
+    for (let from = 0; from < own.length; from++) {
+      if (own.partitionAt(from) < 0) continue;
+      const slot = slots.find(own, from);
+      if (slots.doubles[slot * DOUBLES + TIMESTAMP]! <= own.doubles[from * DOUBLES + TIMESTAMP]!)
+        slots.copy(slot, own, from);
+    }
+    this.#disputed = undefined;
+  }
+
+  /** By partition, the offsets of the keys whose newest record is no tombstone, in any order. */
+  liveOffsets(partitionCount: number): Float64Array[] {
+    const { integers, doubles, length } = this.#all.slots;
+    // Free slots and tombstones are counted at 0, because the processor cannot predict a branch for them.
+    const ends = new Int32Array(partitionCount + 1);
+    for (let slot = 0; slot < length; slot++) ends[Math.max(0, integers[slot * INTEGERS + PARTITION]!)]!++;
+    const lists = Array.from(ends, (count, at) => new Float64Array(at === 0 ? 0 : count));
+    for (let slot = 0; slot < length; slot++) {
+      const at = integers[slot * INTEGERS + PARTITION]!;
+      if (at > 0) lists[at]![--ends[at]!] = doubles[slot * DOUBLES + OFFSET]!;
+    }
+    return lists.slice(1);
+  }
+
+  #addWaiting(): void {
+    const waiting = this.#waiting;
+    const count = this.#waitingCount;
+    const { slots } = this.#all;
+    let touched = 0;
+    for (let at = 0; at < count; at++) touched |= slots.integers[slots.homeOf(waiting, at) * INTEGERS]!;
+    this.touched = touched & 1;
+    this.#waitingCount = 0;
+    for (let at = 0; at < count; at++) {
+      if (this.#all.add(waiting, at)) continue;
+      this.#disputed ??= new Table(this.#slotsMax);
+      this.#disputed.add(waiting, at);
+    }
   }
 }

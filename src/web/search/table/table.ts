@@ -12,7 +12,7 @@ import type { Document, FieldNames, Place, StoredLeaves } from '../document/docu
 import { coverTest, type Field, namesOf, OWN_EVENT_TIME } from '../document/field.ts';
 import { isExact, type Prefilter, UNKNOWN } from '../query/prefilter.ts';
 import { intervalsOf } from './narrowing.ts';
-import { firstFrom, intersection, NO_ROWS, type Rows, union, unionOf } from './rows.ts';
+import { firstFrom, NO_ROWS, type Rows, scratch, union, unionOf } from './rows.ts';
 import { type LeafTest, Vector, type VectorOwner } from './vector.ts';
 
 const ANY_VALUE: LeafTest = { matches: () => true, isAlwaysTrue: true };
@@ -45,6 +45,8 @@ export class Table implements StoredLeaves, VectorOwner {
   sizeBytes = VECTOR_BYTES;
   /** By full field name. */
   readonly #vectors = new Map<string, Vector[]>();
+  /** Undefined if each offset has a row. */
+  readonly #offsets: Vector | undefined;
   readonly #gaps: Gap[] = [];
   readonly #covered = new Map<FieldNames['covers'], readonly string[]>();
   /** The fields that lack nothing. */
@@ -72,6 +74,8 @@ export class Table implements StoredLeaves, VectorOwner {
       this.sizeBytes += own.length * VECTOR_BYTES;
       if (own.length > 0) this.#vectors.set(name, [...(this.#vectors.get(name) ?? []), ...own]);
     }
+    const { first, next } = source.description;
+    this.#offsets = this.rowCount === next - first ? undefined : this.#vectors.get('_offset')?.[0];
   }
 
   /** `check` is called now and then, and may throw to end the work. */
@@ -107,7 +111,7 @@ export class Table implements StoredLeaves, VectorOwner {
   }
 
   offsetOf(row: number): number {
-    return this.#isDense ? this.source.description.first + row : this.#own('_offset').numbers[row]!;
+    return this.#offsets === undefined ? this.source.description.first + row : this.#offsets.numbers[row]!;
   }
 
   place(row: number): Place {
@@ -233,31 +237,24 @@ export class Table implements StoredLeaves, VectorOwner {
   }
 
   /** Those of the rows that have one of these ascending offsets. */
-  rowsAmong(rows: Rows, offsets: readonly number[]): Rows {
-    return intersection(rows, this.#rowsAt(offsets));
-  }
-
-  /** An offset whose record is aborted or deleted has no row. */
-  #rowsAt(offsets: readonly number[]): Rows {
-    const rows = new Int32Array(offsets.length);
+  rowsAmong(rows: Rows, offsets: ArrayLike<number>): Rows {
+    if (rows.length === 0) return rows;
+    const kept = scratch(rows.length);
+    let at = firstFrom(offsets, this.offsetOf(rows[0]!));
     let count = 0;
-    for (const offset of offsets) {
-      const row = this.#rowFrom(offset);
-      if (row < this.rowCount && this.offsetOf(row) === offset) rows[count++] = row;
+    for (let index = 0; index < rows.length && at < offsets.length; index++) {
+      const offset = this.offsetOf(rows[index]!);
+      while (at < offsets.length && offsets[at]! < offset) at++;
+      if (offsets[at] === offset) kept[count++] = rows[index]!;
     }
-    return rows.subarray(0, count);
+    return kept.slice(0, count);
   }
 
   #rowFrom(offset: number): number {
     const { first, next, rowCount } = this.source.description;
     if (offset <= first || rowCount === 0) return 0;
     if (offset >= next) return rowCount;
-    return this.#isDense ? offset - first : firstFrom(this.#own('_offset').numbers, offset);
-  }
-
-  get #isDense(): boolean {
-    const { first, next, rowCount } = this.source.description;
-    return rowCount === next - first;
+    return this.#offsets === undefined ? offset - first : firstFrom(this.#offsets.numbers, offset);
   }
 
   #own(name: string): Vector {
