@@ -7,21 +7,16 @@
  * --scan: the topic is not searchable. --memory: the node runs in a cgroup of this size, which needs root.
  * `compat/web/with-opensearch.sh node bench/queries.ts` measures the searches in OpenSearch too.
  */
-import { appendFileSync, globSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { createTopics, KafkaClient, sendRecords } from '../src/client/index.ts';
-import { freePort } from '../test/support/free-port.ts';
-import { Cgroup } from '../test/support/system/cgroup.ts';
-import { describe } from '../test/support/system/describe.ts';
-import { equal, pause, until } from '../test/support/system/expect.ts';
-import { repositoryRoot } from '../test/support/system/paths.ts';
-import { ServerProcess } from '../test/support/system/server-process.ts';
-import { temporaryDirectory } from '../test/support/system/temporary.ts';
+import { equal, until } from '../test/support/system/expect.ts';
 import { median } from './metrics.ts';
 import { ask } from './queries/ask.ts';
 import { DATA_SETS, type DataSet, type Query } from './queries/data-sets.ts';
+import { type MeasuredNode, settled, withNode } from './queries/measured-node.ts';
 
 const [PARTITIONS, BATCH_RECORDS, ROUNDS] = [6, 500, 5];
 const OPENSEARCH = process.env['OPENSEARCH_URL'];
@@ -31,16 +26,6 @@ const { values: options, positionals } = parseArgs({
   allowPositionals: true,
 });
 const records = Number(options.records);
-
-/** CPU seconds of a process and all that it has started. */
-function cpuSeconds(pid: string): number {
-  const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    .replace(/^.*\) /s, '')
-    .split(' ')
-    .slice(11, 15);
-  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
-  return [...ticks.map((each) => Number(each) / 100), ...children.map(cpuSeconds)].reduce((sum, each) => sum + each);
-}
 
 /** Writes the records to the topic `t`, to a file of JSON lines, and to OpenSearch. */
 async function load({ record, schema, encode }: DataSet, port: number, file: string): Promise<void> {
@@ -105,8 +90,8 @@ async function timesOf(sides: readonly ((n: number) => Promise<unknown[][]>)[], 
   return times.map((each) => median(each.slice(warmUps)));
 }
 
-async function measure(name: string, set: DataSet, folder: string, port: number, pid: string): Promise<void> {
-  const url = `http://127.0.0.1:${port + 2_000}`;
+async function measure(name: string, set: DataSet, node: MeasuredNode): Promise<void> {
+  const { url, port, folder } = node;
   if (OPENSEARCH !== undefined)
     await ask(
       `${OPENSEARCH}/t`,
@@ -116,21 +101,10 @@ async function measure(name: string, set: DataSet, folder: string, port: number,
   await load(set, port, join(folder, 'rows.json'));
   if (OPENSEARCH !== undefined)
     for (const step of ['_refresh', '_forcemerge', '_flush']) await ask(`${OPENSEARCH}/t/${step}`);
-  if (options.scan !== true)
-    await until(
-      3_600_000,
-      'the store',
-      async () =>
-        (await pause(1_000).then(() => ask(`${url}/_cat/indices/t?format=json`, undefined, 'GET')))[0]['index.lag'] ===
-        '0',
-    );
-  for (let before = -1; cpuSeconds(pid) - before > 0.2; await pause(3_000)) before = cpuSeconds(pid);
-  const megabytes = (pattern: string): string =>
-    (globSync(join(folder, 'data', pattern)).reduce((sum, path) => sum + statSync(path).size, 0) / 2 ** 20).toFixed(0);
-  console.log(`\n${name}: ${records} records in ${cpuSeconds(pid).toFixed(0)} CPU seconds`);
-  console.log(
-    `MB: log ${megabytes('**/t-[0-9]*/*.log')}, words ${megabytes('search/*/*.{db,db-wal}')}, columns ${megabytes('search/*/*.parquet')}\n`,
-  );
+  if (options.scan !== true) await until(3_600_000, 'the index', async () => (await node.lag()) === 0);
+  console.log(`\n${name}: ${records} records in ${(await settled(node.cpuSeconds)).toFixed(0)} CPU seconds`);
+  const [log, index] = ['**/t-[0-9]*/*.log', 'search/*/*'].map((pattern) => node.megabytes(pattern).toFixed(0));
+  console.log(`MB: log ${log}, index ${index}\n`);
   const instance = await DuckDBInstance.create(':memory:', { autoinstall_known_extensions: 'false' });
   const duck = await instance.connect();
   await duck.run(`copy (from read_json('${folder}/rows.json')) to '${folder}/rows.parquet'`);
@@ -158,28 +132,5 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(DATA_SETS)
   const set = DATA_SETS[name];
   if (set === undefined)
     throw new Error(`there is no data set ${name}: choose from ${Object.keys(DATA_SETS).join(', ')}`);
-  const folder = temporaryDirectory('queries');
-  const cgroup = options.memory === undefined ? undefined : new Cgroup(basename(folder.path));
-  const server = new ServerProcess(join(folder.path, 'node.log'));
-  const port = await freePort();
-  try {
-    cgroup?.create(Number(options.memory) * 2 ** 20);
-    const place = ['--bind-addr', '127.0.0.1', '--kafka-port', `${port}`, '--data-dir', join(folder.path, 'data')];
-    const [program, ...parameters] = [
-      ...(cgroup?.enter ?? []),
-      join(repositoryRoot, 'bin', 'chronik-server'),
-      ...place,
-    ];
-    server.spawn({ program: program!, parameters, environment: {} });
-    await until(60_000, 'the start', async () => (await describe('127.0.0.1', port)) !== undefined);
-    await measure(name, set, folder.path, port, String(server.pid));
-    if (cgroup !== undefined) equal(cgroup.kills, 0, 'processes killed by the kernel');
-  } catch (error) {
-    console.error(server.logTail());
-    throw error;
-  } finally {
-    await server.kill();
-    await cgroup?.remove();
-    folder.remove();
-  }
+  await withNode(options.memory, (node) => measure(name, set, node));
 }

@@ -46,6 +46,7 @@ export const benchmarks = suite(
         'node bench/counts.ts --seconds 1',
         'node bench/search.ts 10',
         'node bench/queries.ts --records 20000',
+        'node bench/logs.ts --lines 20000',
         'node bench/relevance.ts',
         'node bench/keys.ts 20000',
         'node bench/vectors.ts 5000',
