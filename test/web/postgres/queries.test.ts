@@ -271,6 +271,20 @@ test('the catalogue has the topics with their columns, and follows them', async 
   assert.deepEqual(await columnsOf('pg_Map.v1'), [['b', 'bool']]);
 });
 
+test('every table and view of the catalogue can be read whole', async () => {
+  const names = await rowsOf(
+    client,
+    `select format('%I.%I', table_schema, table_name) from information_schema.tables
+      where table_schema in ('pg_catalog', 'information_schema')
+        and has_table_privilege(format('%I.%I', table_schema, table_name), 'select')`,
+  );
+  assert.ok(names.length > 150);
+  const failures: string[] = [];
+  for (const [name] of names)
+    await client.query(`select * from ${name}`).catch((error: Error) => failures.push(`${name}: ${error.message}`));
+  assert.deepEqual(failures, []);
+});
+
 test('the catalogue knows the session, and never passes a topic off as empty', async () => {
   assert.deepEqual(await rowsOf(client, 'select current_user, session_user, current_database(), current_schema()'), [
     ['ada', 'ada', 'any', 'public'],

@@ -17,6 +17,9 @@ grant usage on schema chronik to public;
 create role reader login;
 update pg_authid set oid = ${READER} where rolname = 'reader';
 delete from pg_database where datname <> current_database();
+-- The built-in forms open the query of a view, which ours lack. information_schema calls them.
+create or replace function pg_catalog.pg_relation_is_updatable(regclass, boolean) returns integer return 0;
+create or replace function pg_catalog.pg_column_is_updatable(regclass, smallint, boolean) returns boolean return false;
 alter function version() rename to engine_version;
 create function pg_catalog.version() returns text return 'PostgreSQL ${POSTGRES_VERSION} (Chronik ${version()})';`;
 
@@ -58,8 +61,10 @@ export class CatalogueDatabase {
       if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
       throw stateError('0A000', `the catalogue needs PGlite: run npm install ${PACKAGES} where Chronik is installed`);
     });
-    // The optimizing compiler would take more time and memory than it saves for such small tables.
-    setFlagsFromString('--liftoff-only');
+    // The optimizing compiler would take seconds and hundreds of MB, and save nothing for such small tables.
+    // `--liftoff-only` implies these flags only on the command line.
+    setFlagsFromString('--no-wasm-tier-up');
+    setFlagsFromString('--no-wasm-dynamic-tiering');
     const startParams = [
       ...PGlite.defaultStartParams,
       '-c',
