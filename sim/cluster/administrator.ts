@@ -1,5 +1,5 @@
 import { ResourceType } from '../../src/config/index.ts';
-import { ApiError, SCALE_LEVEL } from '../../src/metadata/index.ts';
+import { ApiError } from '../../src/metadata/index.ts';
 import { alterPartitionReassignmentsApi } from '../../src/protocol/generated/alter-partition-reassignments.ts';
 import { createPartitionsApi } from '../../src/protocol/generated/create-partitions.ts';
 import { deleteRecordsApi } from '../../src/protocol/generated/delete-records.ts';
@@ -74,8 +74,6 @@ export class Administrator {
       client.environment.clock.setTimer(0, () => {
         this.changes = this.changes.then(() => this.changeRetention(fault));
       });
-    } else if (fault.kind === 'finalize') {
-      this.command(({ parts }) => parts.controller.finalize(SCALE_LEVEL, { validateOnly: false }));
     } else if (fault.kind === 'transfer') {
       const { partition, node } = fault;
       const nodeId = idOfNode(this.plan.nodes, node);

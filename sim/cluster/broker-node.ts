@@ -53,8 +53,6 @@ export class BrokerNode {
   /** What the operator does if the cluster refuses the data folder of the node. */
   onRefusedFolder: (() => void) | undefined;
   isBooted = false;
-  /** Set while its next start is to be that of an older release. */
-  featureLevelMax: number | undefined;
   /** The node whose further event loop this is. */
   owner: number | undefined;
   /** Further event loops of this node: a fault of its machine is theirs too. */
@@ -225,7 +223,6 @@ export class BrokerNode {
         ...this.disk.mount(environment.disk, this.plan),
         hooks: { onReplicas: (replicas) => this.adopt(replicas, environment) },
         limits: { ...DEFAULT_LIMITS, ...this.plan.limits },
-        featureLevelMax: this.featureLevelMax,
         clock: environment.clock,
         random: environment.random,
         // Half of the nodes reuse buffers as usual; the others expose code that reads a released buffer.

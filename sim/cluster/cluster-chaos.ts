@@ -175,7 +175,6 @@ export class ClusterChaos {
         return;
       case 'elect':
       case 'retention':
-      case 'finalize':
       case 'delete-records':
       case 'transfer':
         this.options.administrator.administer(fault);

@@ -118,8 +118,6 @@ export type ClusterFault = {
   | { readonly kind: 'add-partition' }
   /** IncrementalAlterConfigs: the retention of the topic that expires, or the default of all brokers. Null: deletes it. */
   | { readonly kind: 'retention'; readonly scope: RetentionScope; readonly retentionMs: number | null }
-  /** `chronik cluster finalize`. */
-  | { readonly kind: 'finalize' }
   /**
    * DeleteRecords: deletes all but about the newest `keep` records, so that the log start offset passes replicas that
    * are behind.
@@ -298,8 +296,6 @@ export interface ClusterPlan {
   readonly pacesRemovals?: boolean;
   /** Whether `wal.dir` is on a disk of its own for the whole run. */
   readonly hasWalDisk?: boolean;
-  /** The cluster is created at this feature level, and stays there until it is finalized. */
-  readonly heldLevel?: number;
   /** A fault of one node that lasts when the others are healed, until the rest of the cluster has made progress. */
   readonly outage?: Extract<ClusterFault, { readonly node: ClusterTarget }>;
   /** At the end, the cluster is idle for this many days, and is then used again. */

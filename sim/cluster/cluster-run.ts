@@ -278,19 +278,13 @@ class ClusterRun {
   }
 
   private async boot(): Promise<void> {
-    const { nodes, heldLevel } = this.plan;
+    const { nodes } = this.plan;
     const first = this.nodes.slice(0, nodes.nodes);
-    for (const node of this.nodes) node.featureLevelMax = heldLevel;
     for (const node of first) node.boot();
-    if ((nodes.loops ?? 1) === 1 && heldLevel === undefined) return;
+    if ((nodes.loops ?? 1) === 1) return;
     await this.untilAllServe();
     for (const loop of first.flatMap(({ further }) => further)) loop.boot();
     await this.untilAllServe();
-    for (const node of this.nodes) node.featureLevelMax = undefined;
-    for (const node of heldLevel === undefined ? [] : first) {
-      node.kill('is upgraded');
-      node.up();
-    }
   }
 
   private untilAllServe(): Promise<void> {

@@ -53,7 +53,6 @@ export type ServerFaultKind = Exclude<
   | 'slow-links'
   | 'hang-data-disk'
   | 'retention'
-  | 'finalize'
 >;
 
 const NODE_FAULTS: readonly ServerFaultKind[] = [

@@ -33,7 +33,6 @@ export function combine(drawn: ClusterPlan): ClusterPlan {
     if (overloaded !== undefined) return overloaded;
     plan = withFileFaults(withStories(plan));
     if (random.permille(250)) plan = withClusterCaching(plan);
-    else if (random.permille(150)) plan = withHeldUpgrade(random, plan);
   }
   if (!isLight && plan.caching !== undefined) plan = withRoomInCommits(plan);
   return { ...plan, faults: plan.faults.toSorted((a, b) => a.atMs - b.atMs) };
@@ -112,9 +111,4 @@ function drawSome<T>(
 ): Record<string, T> {
   const some = Object.entries(choices).filter(() => random.permille(permille));
   return Object.fromEntries(some.map(([name, values]) => [name, random.pick(values)]));
-}
-
-function withHeldUpgrade(random: SeededRandom, plan: ClusterPlan): ClusterPlan {
-  const finalize: ClusterFault = { atMs: random.between(500, plan.chaosMs), kind: 'finalize' };
-  return { ...plan, heldLevel: random.pick([6, 7, 8]), faults: [...plan.faults, finalize] };
 }

@@ -1,4 +1,4 @@
-import { METADATA_TOPIC, SCALE_LEVEL } from '../../src/metadata/index.ts';
+import { METADATA_TOPIC } from '../../src/metadata/index.ts';
 import type { MembershipConfig } from '../../src/raft/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 import type { Excuse } from '../run/excuses.ts';
@@ -90,7 +90,6 @@ export class FaultTolerance {
   private admitsLossOfOneOfTwo(loss: Loss): boolean {
     const isFirst = this.losses.length === 0 && this.damages.length === 0 && !this.isPlacing;
     if (!isFirst || this.plan.nodes.nodes < 3 || this.leastFactor !== 2) return false;
-    if (this.watch.metadata!.state.featureLevel < SCALE_LEVEL) return false;
     this.losses.push(loss);
     return true;
   }

@@ -11,7 +11,6 @@ const STATES: Partial<Record<LogEvent, RareState>> = {
   'only replica continues': 'one of two voters continues alone',
   'former folder returned': 'a node returns with its former data folder',
   'wal moved': 'the write-ahead log is moved',
-  'upgrade finalized': 'an upgrade is finalized',
 };
 
 /** The rare state that a server's log line reports, if any. Many last too briefly to be seen otherwise. */

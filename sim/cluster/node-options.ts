@@ -86,7 +86,6 @@ function settingsOf(plan: ClusterPlan, nodeId: number): Record<string, string> {
     settings['offsets.retention.check.interval.ms'] = EXPIRY_CHECK_MS;
     settings['transaction.remove.expired.transaction.cleanup.interval.ms'] = EXPIRY_CHECK_MS;
   }
-  if (plan.heldLevel !== undefined) settings['auto.finalize.enable'] = false;
   if (nodes.racks > 0) settings['broker.rack'] = rackOf(nodeId, nodes.racks);
   if (nodes.nodes > 1) {
     settings['raft.heartbeat.interval.ms'] = nodes.heartbeatMs;

@@ -93,8 +93,8 @@ export class ProgressCheck {
 
   /** The balancer must restore the replication factor, unless an operator has changed it or holds an upgrade. */
   private findTooFewReplicas(): string | undefined {
-    const { settings, faults, heldLevel, nodes } = this.plan;
-    const isOverruled = heldLevel !== undefined || faults.some(({ kind }) => kind === 'reassign');
+    const { settings, faults, nodes } = this.plan;
+    const isOverruled = faults.some(({ kind }) => kind === 'reassign');
     if (settings?.['balancer.enable'] !== true || isOverruled) return undefined;
     const { state } = this.cluster.watch.metadata!;
     const factor = Math.min(

@@ -59,7 +59,6 @@ const CLUSTER = [
   'retention changes while a node is away',
   'compaction removes records of a transaction',
   'the write-ahead log is moved',
-  'an upgrade is finalized',
   'a majority loses cached records',
   'writes progress while a node stays away',
   'new replicas are opened at a pace',

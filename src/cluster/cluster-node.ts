@@ -1,5 +1,5 @@
 import type { Controller, Metadata } from '../metadata/index.ts';
-import { type ApiError, ClusterError, NODE_ZERO_LEVEL } from '../metadata/index.ts';
+import { type ApiError, ClusterError } from '../metadata/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { Partition } from '../replication/index.ts';
 import type { ClusterAdmin } from './admin/admin-types.ts';
@@ -197,10 +197,7 @@ function newCluster({ node, peers }: ClusterOptions): NewCluster {
     const { host, port } = peers.get(nodeId) ?? { host: '', port: 0 };
     return { nodeId, directoryId, raftHost: host, raftPort: port };
   });
-  // Other nodes may run an older release. The level is raised when the registrations show what all of them support.
-  const { min } = node.identity.featureLevel;
-  const hasNodeZero = members.some(({ nodeId }) => nodeId === 0);
-  return { members, featureLevel: hasNodeZero ? Math.max(min, NODE_ZERO_LEVEL) : min };
+  return { members, featureLevel: node.identity.featureLevel.max };
 }
 
 /**

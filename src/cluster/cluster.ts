@@ -3,11 +3,9 @@ import {
   ApiError,
   ClusterError,
   followDynamicConfigs,
-  HELD_LEVEL_MIN,
   METADATA_TOPIC,
   type Metadata,
   metadataTopicSettings,
-  NODE_ZERO_LEVEL,
   SAFETY_LEVEL,
   SCALE_LEVEL,
 } from '../metadata/index.ts';
@@ -193,6 +191,7 @@ export class Cluster {
       await components.settings.compareClocks();
     }
     await replicasOpen;
+    this.#checkLevel(metadata);
     if (node.record.wasCalledOld === true) await node.update({ wasCalledOld: false });
     await rejoinIfAwaited(this.#options, metadata);
     await reconciler.upToDate();
@@ -303,20 +302,26 @@ export class Cluster {
     }
   }
 
-  /** The feature level at which this node holds its cluster until the upgrade is finalized; undefined: none. */
-  #heldLevel({ state, featureLevel, featureLevelsKnown, nodeId }: Metadata): number | undefined {
-    const { config, logger } = this.#options;
-    // A new cluster begins at a low level, and has no previous release to return to.
-    const isNew = featureLevel <= NODE_ZERO_LEVEL && (state.members.get(nodeId)?.release ?? '') === '';
-    if (isNew || featureLevel >= featureLevelsKnown.max || config.boolean('auto.finalize.enable')) return undefined;
-    const held = Math.max(featureLevel, HELD_LEVEL_MIN);
-    if (held > featureLevel)
-      logger.warn({ featureLevel }, 'auto.finalize.enable=false keeps no way back to releases before 0.3');
-    logger.info(
-      { featureLevel: held },
-      `the cluster stays at feature level ${held} until you run: chronik cluster finalize`,
+  /** The first registration raises an older level for good. Throws ClusterError if the user wants to keep that level. */
+  #checkLevel({ featureLevel, featureLevelsKnown: { min }, controllerId }: Metadata): void {
+    const { config, transport, node } = this.#options;
+    const controller = controllerId === node.record.nodeId ? undefined : transport?.peer(controllerId).identity;
+    const isHeld = !config.boolean('auto.finalize.enable') || (controller?.featureLevel.min ?? min) < min;
+    if (featureLevel >= min || !isHeld) return;
+    throw new ClusterError(
+      `The cluster has feature level ${featureLevel}, and this release needs ${min}. Either finalize the upgrade with release 0.7.0, or stop all nodes and start this release without auto.finalize.enable=false, which leaves no way back.`,
     );
-    return held;
+  }
+
+  /** The feature level at which this node holds its cluster until the upgrade is finalized; undefined: none. */
+  #heldLevel({ featureLevel, featureLevelsKnown }: Metadata): number | undefined {
+    const { config, logger } = this.#options;
+    if (featureLevel >= featureLevelsKnown.max || config.boolean('auto.finalize.enable')) return undefined;
+    logger.info(
+      { featureLevel },
+      `the cluster stays at feature level ${featureLevel} until you run: chronik cluster finalize`,
+    );
+    return featureLevel;
   }
 
   #raftAddress(): { readonly host: string; readonly port: number } {

@@ -58,7 +58,7 @@ function describe(
   };
 }
 
-/** Tools send back what is described, and release 0.6 cannot change a topic that has stored one of these names. */
+/** Tools send back what is described, and some of these have no default that could be stored. */
 const LISTED_IF_SET = /^(columnar|search|vector)\./;
 
 /** Describes all settings of a topic, or those in `names`; unknown names are skipped. */

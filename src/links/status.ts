@@ -4,7 +4,7 @@ import type { LinkedTopic, LinkProblem, LinkServices, PartitionReport, SourceAdd
 
 const STATUS_TIMEOUT_MS = 3_000;
 
-/** What to change in a group. A call with `stale` has no `offsets`, so release 0.4.0 does nothing. */
+/** What to change in a group. */
 export interface OffsetsCall {
   readonly offsets: readonly LinkedOffset[];
   readonly stale?: readonly UnusedOffset[];

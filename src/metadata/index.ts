@@ -24,13 +24,9 @@ export { decodeEventBatches, encodeEventBatch } from './event-batch.ts';
 export { countNodes, loopId, loopOf, ownerOf, twinsOf } from './event-loops.ts';
 export { decodeEvent, encodeEvent, type LeaderTuple, type MetadataEvent, type NewMember } from './events.ts';
 export {
-  HELD_LEVEL_MIN,
-  NODE_ZERO_LEVEL,
-  OPERATIONS_LEVEL,
   SAFETY_LEVEL,
   SCALE_LEVEL,
   unsupportedLevel,
-  unsupportedSetting,
 } from './feature-level.ts';
 export { changeFolder, forgetFolder, isFolderAwaited } from './former-folders.ts';
 export {

@@ -90,7 +90,7 @@ export class Metadata implements MetadataView {
     await metadata.#log.catchUp();
     const { isLeader, replicas } = options.partition.status;
     if (metadata.#state.clusterId === '' && isLeader && replicas.length === 1) {
-      const featureLevel = options.featureLevels.min;
+      const featureLevel = options.featureLevels.max;
       const clusterId = newUuid(options.random);
       await metadata.propose([{ kind: 'cluster-created', clusterId, featureLevel, balances: true }]);
     }

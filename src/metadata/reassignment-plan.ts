@@ -1,9 +1,7 @@
-import { epochBefore } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
-import { FORCED_TERM_STEP, type NodeId } from '../raft/index.ts';
+import type { NodeId } from '../raft/index.ts';
 import { sameOrder } from './assignment.ts';
 import type { MetadataEvent } from './events.ts';
-import { SAFETY_LEVEL } from './feature-level.ts';
 import type { MetadataState } from './state.ts';
 import { ApiError, type PartitionMove } from './types.ts';
 
@@ -42,16 +40,6 @@ export function planReassignment(
     throw new ApiError(
       ErrorCode.INVALID_REPLICA_ASSIGNMENT,
       `The replica list names two event loops of one node, which fail together: ${replicas.join(',')}. Name one of each node.`,
-    );
-  }
-  // A node that is down may have the log from before the restart, which only a replica id tells from its successor.
-  const isRestarted =
-    state.featureLevel < SAFETY_LEVEL && epochBefore(state.firstHead(topic.id, partition)) >= FORCED_TERM_STEP;
-  const down = replicas.find((node) => state.members.get(node)!.fenced && !assignment.holders.includes(node));
-  if (isRestarted && down !== undefined) {
-    throw new ApiError(
-      ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-      `${name}-${partition} was restarted empty, and broker ${down} may have its old log: start that broker first.`,
     );
   }
   if (!allowReplicationFactorChange && replicas.length !== current.length) {

@@ -9,7 +9,6 @@ import {
   type LiveConfig,
   ResourceType,
 } from '../config/index.ts';
-import { unsupportedSetting } from './feature-level.ts';
 import { LINK_SOURCE } from './link-names.ts';
 
 /** Topic settings that say where the records come from. They take effect by being present, and clients cannot alter them. */
@@ -20,7 +19,6 @@ interface Resource {
   /** Its own settings; none for a new topic. */
   readonly present: ReadonlyMap<string, string>;
   readonly config: LiveConfig;
-  readonly featureLevel: number;
 }
 
 /**
@@ -50,8 +48,7 @@ function describe({ resourceType, present, config }: Resource, names: readonly s
 }
 
 /** An inherited value can be invalid, because some broker settings allow more than those of topics and groups. */
-function canStore({ resourceType, present, config, featureLevel }: Resource, name: string, value: string): boolean {
-  if (unsupportedSetting(name, featureLevel) !== undefined) return false;
+function canStore({ resourceType, present, config }: Resource, name: string, value: string): boolean {
   if (resourceType === ResourceType.Group) return invalidGroupConfigs(new Map([[name, value]]), config) === undefined;
   if (resourceType !== ResourceType.Topic) return true;
   const isCopied = present.has(LINK_SOURCE) && !isSettingOfCluster(name);

@@ -3,7 +3,6 @@ import { type LiveConfig, ResourceType } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
 import type { MetadataEvent } from './events.ts';
-import { checkSettingsSupported } from './feature-level.ts';
 import type { Metadata } from './metadata.ts';
 import { isPlacedByHand, placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
@@ -104,7 +103,6 @@ export class TopicController implements TopicChanges {
       }
       const start = state.partitionCount + this.#partitionsProposed;
       const plan = planTopic(topic, options.internal ?? false, state, this.#config, start);
-      checkSettingsSupported(Object.entries(plan.configs), this.#metadata.featureLevel);
       const { name, firstHeads } = topic;
       if (options.validateOnly) {
         const partitions = plan.replicas.map((replicas, partition) => ({
@@ -183,7 +181,6 @@ export class TopicController implements TopicChanges {
       const isOther = ([name, value]: readonly [string, string | null]): boolean => (known.get(name) ?? null) !== value;
       if ([...basis].some(isOther)) return false;
       const real = [...changes].filter(isOther);
-      checkSettingsSupported(real, this.#metadata.featureLevel);
       if (validateOnly || real.length === 0) return true;
       const event = { kind: 'configs-changed', resourceType, resourceName, changes: Object.fromEntries(real) } as const;
       await this.#metadata.propose([event]);

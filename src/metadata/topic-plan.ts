@@ -49,7 +49,7 @@ export function planTopic(
       `Topic '${topic.name}' is reserved for an unfinished cluster restore. If that is given up, run "chronik cluster free-names".`,
     );
   }
-  const configs = checkConfigs(topic, config, state.featureLevel);
+  const configs = checkConfigs(topic, config);
   const partitionsDefault = config.number(coordinatorTopic?.partitions ?? 'num.partitions');
   const defaults = { partitions: partitionsDefault, replicationFactor: defaultFactor(topic, config) };
   const replicas =
@@ -132,17 +132,12 @@ function checkNewName(name: string, mayBeReserved: boolean, state: MetadataState
   }
 }
 
-function checkConfigs(
-  { configs: given, isRestored }: NewTopic,
-  config: LiveConfig,
-  featureLevel: number,
-): Readonly<Record<string, string>> {
+function checkConfigs({ configs: given, isRestored }: NewTopic, config: LiveConfig): Readonly<Record<string, string>> {
   const configs = new Map<string, string>();
   for (const [name, value] of withoutRepeats(given, {
     resourceType: ResourceType.Topic,
     present: new Map(),
     config,
-    featureLevel,
   })) {
     if (value === null)
       throw new ApiError(ErrorCode.INVALID_CONFIG, `Null value not supported for topic configs: ${name}.`);

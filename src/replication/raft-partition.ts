@@ -431,7 +431,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
   }
 
   /**
-   * Resolves with false if records must be deleted without an entry: older releases are members, or disks are full.
+   * Resolves with false if records must be deleted without an entry: disks are full, or the data folder is not upgraded yet.
    * Rejects with LogError if this node has stopped leading for another reason.
    */
   async #commitStart(offset: Offset): Promise<boolean> {

@@ -46,8 +46,8 @@ interface Deletion {
 }
 
 /**
- * Sends DeleteRecords by calls to replicas that cannot get it as an entry: beside releases up to 0.4, and where a full
- * disk holds up the log. Members that are unreachable or join later are informed again by the leader of that time, and a
+ * Sends DeleteRecords by calls to replicas that cannot get it as an entry: where a full disk
+ * holds up the log. Members that are unreachable or join later are informed again by the leader of that time, and a
  * new leader is informed by the members that know. The leader commits the entry as soon as it can, which ends all that.
  */
 export class RecordDeletions {

@@ -224,7 +224,7 @@ export interface Partition {
   activeProducers(): Promise<readonly ActiveProducer[]>;
 
   /**
-   * DeleteRecords, on the leader: commits the new log start offset. Without room for that entry, or beside older releases,
+   * DeleteRecords, on the leader: commits the new log start offset. Without room for that entry,
    * it is raised durably on this node, and on the followers that can be reached (the others follow when they are back).
    * Deletes everything before `offset` or nothing. Returns the new log start offset. Rejects with LogError:
    * 'offset-out-of-range' above the high watermark.

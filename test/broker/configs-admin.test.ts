@@ -4,7 +4,6 @@ import { alterConfigsHandler } from '../../src/broker/handlers/alter-configs.ts'
 import { describeConfigsHandler } from '../../src/broker/handlers/describe-configs.ts';
 import { incrementalAlterConfigsHandler } from '../../src/broker/handlers/incremental-alter-configs.ts';
 import { listConfigResourcesHandler } from '../../src/broker/handlers/list-config-resources.ts';
-import { SCALE_LEVEL } from '../../src/metadata/index.ts';
 import { alterConfigsApi } from '../../src/protocol/generated/alter-configs.ts';
 import { describeConfigsApi } from '../../src/protocol/generated/describe-configs.ts';
 import { incrementalAlterConfigsApi } from '../../src/protocol/generated/incremental-alter-configs.ts';
@@ -291,26 +290,5 @@ describe('ListConfigResources', () => {
       ['g'],
     );
     assert.equal((await list(admin, 1, [77])).errorCode, ErrorCode.UNSUPPORTED_VERSION);
-  });
-});
-
-describe('an upgrade that is not finalized', () => {
-  it('lets resources repeat the described values of newer settings without storing them, and refuses others', async () => {
-    const admin = await AdminServices.start();
-    await admin.cluster.topic('t');
-    const { metadata } = admin.services;
-    assert.ok(metadata.featureLevel < SCALE_LEVEL);
-    for (const [type, name, newer, other] of [
-      [TOPIC, 't', 'max.decompressed.message.bytes', '1000000'],
-      [GROUP, 'g', 'share.assignor.offload.enable', 'false'],
-      [BROKER, '1', 'max.decompressed.message.bytes', '1000000'],
-    ] as const) {
-      const { configs } = await describeOne(admin, type, name, null);
-      const writable = configs.filter(({ readOnly, value }) => !readOnly && value !== null);
-      const changes = writable.map((config): Change => [SET, config.name, config.value]);
-      assert.deepEqual(await alter(admin, type, name, changes), [ErrorCode.NONE]);
-      assert.equal(metadata.dynamicConfigs(type, name).has(newer), false);
-      assert.deepEqual(await alter(admin, type, name, [[SET, newer, other]]), [ErrorCode.INVALID_CONFIG]);
-    }
   });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createHandlers } from '../../src/broker/handlers/index.ts';
 import type { HandlerServices } from '../../src/broker/types.ts';
-import { HELD_LEVEL_MIN } from '../../src/metadata/index.ts';
+import { SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import { addPartitionsToTxnApi } from '../../src/protocol/generated/add-partitions-to-txn.ts';
 import { apiVersionsApi } from '../../src/protocol/generated/api-versions.ts';
 import { apis } from '../../src/protocol/generated/index.ts';
@@ -35,9 +35,9 @@ class Cluster {
     this.admin = admin;
   }
 
-  static async start(level = HELD_LEVEL_MIN): Promise<Cluster> {
+  static async start(level = SAFETY_LEVEL): Promise<Cluster> {
     const admin = await AdminServices.start();
-    if (level > 1) await admin.cluster.metadata.propose([{ kind: 'feature-level', level }]);
+    await admin.cluster.metadata.propose([{ kind: 'feature-level', level }]);
     return new Cluster(admin);
   }
 
@@ -65,7 +65,7 @@ test('a feature is announced when its APIs are there', async () => {
   };
   const cluster = await Cluster.start();
   assert.deepEqual(await cluster.levels(), {
-    'chronik.version': HELD_LEVEL_MIN,
+    'chronik.version': SAFETY_LEVEL,
     'metadata.version': 33,
     'eligible.leader.replicas.version': 1,
     'kraft.version': 1,
@@ -124,8 +124,8 @@ test('an upgrade to the release of Apache Kafka whose APIs the cluster has succe
 
 test('an upgrade of chronik.version raises the feature level', async () => {
   const cluster = await Cluster.start(1);
-  assert.equal((await cluster.update('chronik.version', HELD_LEVEL_MIN, UPGRADE)).errorCode, NONE);
-  assert.equal((await cluster.levels())['chronik.version'], HELD_LEVEL_MIN);
+  assert.equal((await cluster.update('chronik.version', SAFETY_LEVEL, UPGRADE)).errorCode, NONE);
+  assert.equal((await cluster.levels())['chronik.version'], SAFETY_LEVEL);
 });
 
 test('an update that the cluster cannot follow is refused with the reason, and changes nothing', async () => {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, it } from 'node:test';
-import { OPERATIONS_LEVEL, SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { SCALE_LEVEL } from '../../src/metadata/index.ts';
 import { type NodeOptions, type TestNode, TestNodes } from './nodes.ts';
 
 const THREE = [1, 2, 3];
@@ -24,29 +24,28 @@ async function foundWithDeadNewcomer(options: NodeOptions): Promise<TestNode> {
   return one;
 }
 
-for (const max of [OPERATIONS_LEVEL, SAFETY_LEVEL]) {
-  const options = { members: THREE, featureLevel: { min: 1, max } };
+const max = SCALE_LEVEL;
+const options = { members: THREE, featureLevel: { min: 1, max } };
 
-  it(`a node with a new disk votes again although a newcomer has died, at level ${max}`, async () => {
-    const { running } = await foundWithDeadNewcomer(options);
-    await nodes.wipe(3);
-    const replaced = await nodes.open(3, options);
-    replaced.start().catch(() => {});
+it(`a node with a new disk votes again although a newcomer has died`, async () => {
+  const { running } = await foundWithDeadNewcomer(options);
+  await nodes.wipe(3);
+  const replaced = await nodes.open(3, options);
+  replaced.start().catch(() => {});
 
-    await nodes.until(() => replaced.featureLevel === max, 'node 3 has started');
-    await nodes.until(() => running.partition.status.membership.voters.includes(3), 'node 3 votes');
-  });
+  await nodes.until(() => replaced.featureLevel === max, 'node 3 has started');
+  await nodes.until(() => running.partition.status.membership.voters.includes(3), 'node 3 votes');
+});
 
-  it(`a voter of the metadata is removed although a newcomer has died, at level ${max}`, async () => {
-    const { metadata, running } = await foundWithDeadNewcomer(options);
+it(`a voter of the metadata is removed although a newcomer has died`, async () => {
+  const { metadata, running } = await foundWithDeadNewcomer(options);
 
-    await running.admin.removeNode(3, new AbortController().signal)[Symbol.asyncIterator]().next();
-    await nodes.until(() => !metadata.state.members.has(3), 'node 3 is removed');
-  });
-}
+  await running.admin.removeNode(3, new AbortController().signal)[Symbol.asyncIterator]().next();
+  await nodes.until(() => !metadata.state.members.has(3), 'node 3 is removed');
+});
 
 it('a node with a new disk votes again although a registered newcomer is fenced only after its return', async () => {
-  const options = { members: THREE, featureLevel: { min: 1, max: OPERATIONS_LEVEL } };
+  const options = { members: THREE, featureLevel: { min: 1, max: SCALE_LEVEL } };
   await nodes.found(THREE, options);
   await nodes.sleep(1_000);
   const { partition } = nodes.nodes.get(1)!.running;
@@ -63,7 +62,7 @@ it('a node with a new disk votes again although a registered newcomer is fenced 
 });
 
 it('a node with a new disk votes again while the disk of a registered newcomer hangs', async () => {
-  const options = { members: THREE, featureLevel: { min: 1, max: SAFETY_LEVEL } };
+  const options = { members: THREE, featureLevel: { min: 1, max: SCALE_LEVEL } };
   await nodes.found(THREE, options);
   await nodes.sleep(1_000);
   const { partition } = nodes.nodes.get(1)!.running;

@@ -13,6 +13,8 @@ test('a log that was used again after a confirmation was asked for needs another
   const cluster = await TestCluster.start();
   t.after(() => cluster.stop());
   const { metadata, config } = cluster;
+  // At this level, one event moves a replica, and it returns with the same id.
+  await metadata.propose([{ kind: 'feature-level', level: 1 }]);
   const id = await cluster.topic('t');
   const opener = new FakeOpener();
   const clock = new ManualClock();

@@ -132,30 +132,6 @@ it('a former folder that no partition waits for is taken back in one start, and 
   assert.deepEqual(nodes.leader('t')!.status.membership.replicaIds, { 3: 4 });
 });
 
-it('below feature level 8, a former folder that no partition waits for is refused before its replicas take part', async (t) => {
-  const options = { ...OPTIONS, featureLevel: { min: 1, max: 7 } };
-  const nodes = new TestNodes();
-  t.after(() => nodes.close());
-  await nodes.found(OPTIONS.members, options);
-  await nodes.createTopic('t', [1, 2, 3]);
-  await nodes.write('t', 20, 10);
-  const exchange = async (machine: number): Promise<void> => {
-    await nodes.sleep(1_000);
-    await nodes.nodes.get(3)!.kill();
-    await nodes.sleep(100);
-    nodes.lendFolder(machine, 3);
-  };
-  await exchange(4);
-  await nodes.restart(3, options);
-  await nodes.until(() => nodes.nodes.get(3)!.partition('t', 0)?.status.highWatermark === 20, 'node 3 is rebuilt');
-  await exchange(3);
-  const node = await nodes.open(3, options);
-  void node.start().catch((error: Error) => (node.fatal as Error[]).push(error));
-  await nodes.until(() => node.fatal.length > 0, 'node 3 is refused');
-  assert.match(node.fatal[0]!.message, /has another data folder than the member/);
-  assert.equal(node.partition('t', 0), undefined);
-});
-
 it('a former folder that starts before all other nodes elects no leader that lacks records', async (t) => {
   const all = [1, 2, 3, 4, 5];
   const options = { ...OPTIONS, members: all };

@@ -55,21 +55,17 @@ describe('a reassignment that is cancelled as it completes', () => {
 
   it('members from before the latest target complete nothing', async () => {
     commit();
-    await cluster.metadata.propose([
-      { kind: 'feature-level', level: 8 },
-      { kind: 'partition-reassigned', id, partition: 0, replicas: [2] },
-    ]);
     const settle = () => cluster.metadata.propose([{ kind: 'confirmed' }]);
     await settle();
-    await leaderSays([2], 0);
+    await leaderSays([2], assignment().epoch! - 1);
     await settle();
     assert.deepEqual(assignment().target, [2]);
-    await leaderSays([2], 1);
+    await leaderSays([2]);
     await settle();
     assert.equal(assignment().target, undefined);
   });
 
-  function leaderSays(voters: readonly number[], epoch = 0): Promise<void> {
+  function leaderSays(voters: readonly number[], epoch = assignment().epoch!): Promise<void> {
     const report: LeaderReport = [id, 0, 2, [2], voters, [], false, [2], epoch];
     return intake.handle(2, { reports: [report], appliedEnd: cluster.metadata.appliedEnd });
   }
@@ -115,12 +111,12 @@ it('a completion that was refused because of too many waiting changes is written
   const id = await cluster.topic('t');
   await metadata.propose([{ kind: 'broker-registered', nodeId: 2, host: 'h', port: 1, rack: null }]);
   await cluster.controller.reassign([{ topic: 't', partition: 0, replicas: [2] }]);
-  await intake.handle(2, { reports: [[id, 0, 2, [2], [1, 2], [], false, [2]]], appliedEnd: metadata.appliedEnd });
+  await intake.handle(2, { reports: [[id, 0, 2, [2], [1, 2], [], false, [2], 1]], appliedEnd: metadata.appliedEnd });
   log.holdCommits = true;
   // As many proposals as may wait, and one more, which is rejected.
   const others = Array.from({ length: 10_001 }, () => metadata.propose([{ kind: 'confirmed' }]));
   await assert.rejects(others.at(-1)!, { code: ErrorCode.REQUEST_TIMED_OUT });
-  await intake.handle(2, { reports: [[id, 0, 2, [2], [2], [], false, [2]]], appliedEnd: metadata.appliedEnd });
+  await intake.handle(2, { reports: [[id, 0, 2, [2], [2], [], false, [2], 1]], appliedEnd: metadata.appliedEnd });
   log.holdCommits = false;
   log.commit(log.logEndOffset);
   await Promise.allSettled(others);

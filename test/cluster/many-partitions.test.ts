@@ -4,7 +4,6 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { silentLogger } from '../../src/base/index.ts';
 import { describeLogDirsHandler } from '../../src/broker/handlers/describe-log-dirs.ts';
 import { NodeRemoval, type NodeRemovalOptions } from '../../src/cluster/controller/node-removal.ts';
-import type { MetadataEvent } from '../../src/metadata/events.ts';
 import { describeLogDirsApi } from '../../src/protocol/generated/describe-log-dirs.ts';
 import type { Partition } from '../../src/replication/index.ts';
 import { AdminServices } from '../broker/support/admin-services.ts';
@@ -21,18 +20,17 @@ async function assertConstant(size: number, workAt: (size: number) => Promise<nu
   assert.ok(small > 0 && large <= 1.1 * small, `the work is ${small} at size ${size}, and ${large} at ten times that`);
 }
 
-function moved(id: string, partition: number, replicas: readonly number[]): MetadataEvent {
-  return { kind: 'reassignment-completed', id, partition, replicas };
-}
-
 for (const areOpen of [true, false]) {
   test(`a move looks at no other partition of a topic whose replicas are ${areOpen ? 'open' : 'closed'}`, (t) =>
     assertConstant(10, async (partitions) => {
       const cluster = await TestCluster.start({}, undefined, undefined, new ManualClock());
       if (!areOpen) cluster.opener.failing = 't';
       const id = await cluster.topic('t', partitions);
+      const moves = [7, 5, 3].map((partition) => ({ id, partition, replicas: [2] }));
+      await cluster.metadata.propose(moves.map((move) => ({ kind: 'partition-reassigned', ...move })));
+      await turn();
       const reads = t.mock.method(cluster.metadata.state, 'assignment');
-      await cluster.metadata.propose([moved(id, 7, [2]), moved(id, 5, [2]), moved(id, 3, [2])]);
+      await cluster.metadata.propose(moves.map((move) => ({ kind: 'reassignment-completed', ...move })));
       await turn();
       cluster.stop();
       if (areOpen) assert.deepEqual(cluster.opener.retired.sort(), ['t-3', 't-5', 't-7']);

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { ClusterError } from '../../src/metadata/index.ts';
 import { TestNodes } from './nodes.ts';
 
-const FORMER_RELEASE = { min: 1, max: 3 };
 const THIS_RELEASE = { min: 1, max: 4 };
 
 describe('node id 0', () => {
@@ -37,23 +35,5 @@ describe('node id 0', () => {
     await Promise.all(started.map((node) => node.start()));
     for (const { metadata } of started) assert.equal(metadata.clusterId, clusterId);
     await nodes.until(() => nodes.controller().metadata.state.metadataMembers.voters.length === 3, 'all vote');
-  });
-
-  it('node 0 joins a cluster only when all members run a release that accepts this id', async () => {
-    const two = { members: [1, 2], featureLevel: THIS_RELEASE };
-    await nodes.found([1, 2], { ...two, featureLevel: FORMER_RELEASE });
-    await nodes.restart(1, two);
-    const three = { members: [0, 1, 2], featureLevel: THIS_RELEASE, raftPort: 9000 };
-    const early = await nodes.open(0, three);
-    await assert.rejects(early.start(), (error) => {
-      assert.ok(error instanceof ClusterError);
-      assert.match(error.message, /Node 0 supports feature levels 4 to 4, its cluster uses level 3: upgrade the other/);
-      return true;
-    });
-    await nodes.wipe(0);
-    await nodes.restart(2, two);
-    await nodes.until(() => nodes.controller().metadata.featureLevel === 4, 'the feature level is raised');
-    const joined = await (await nodes.open(0, three)).start();
-    assert.deepEqual([...joined.metadata.brokers.keys()].sort(), [0, 1, 2]);
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
-import { OPERATIONS_LEVEL, SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { SCALE_LEVEL } from '../../src/metadata/index.ts';
 import { type NodeOptions, TestNodes } from './nodes.ts';
 
 const members = [1, 2, 3];
@@ -40,7 +40,7 @@ async function beginMoveWithoutThree(...replicas: number[]): Promise<void> {
 }
 
 it('an old copy of one of two moving replicas does not lead as the only voter that it once was', async () => {
-  await found(SAFETY_LEVEL);
+  await found(SCALE_LEVEL);
   await nodes.createTopic('t', [1, 3]);
   await nodes.write('t', 1, 10);
   await nodes.sleep(500);
@@ -61,22 +61,22 @@ it('an old copy of one of two moving replicas does not lead as the only voter th
   assert.equal(status().isLeader, false, `node 3 leads with ${status().logEndOffset} of 21 records`);
 });
 
-for (const max of [OPERATIONS_LEVEL, SAFETY_LEVEL])
-  for (const copied of [[3, 2], [3]])
-    it(`a sole replica from a copy of ${copied} stays offline if its move's target does not answer, at level ${max}`, async () => {
-      await found(max);
-      await nodes.createTopic('t', copied);
-      await nodes.write('t', 5, 10);
-      const putBack = nodes.snapshot(3);
-      if (copied.length > 1) await moveTo(3);
-      await nodes.write('t', 1, 10);
-      await beginMoveWithoutThree(2);
+const max = SCALE_LEVEL;
+for (const copied of [[3, 2], [3]])
+  it(`a sole replica from a copy of ${copied} stays offline if its move's target does not answer`, async () => {
+    await found(max);
+    await nodes.createTopic('t', copied);
+    await nodes.write('t', 5, 10);
+    const putBack = nodes.snapshot(3);
+    if (copied.length > 1) await moveTo(3);
+    await nodes.write('t', 1, 10);
+    await beginMoveWithoutThree(2);
 
-      putBack();
-      nodes.network.lostMethods.add('cluster.is-empty');
-      await nodes.restart(3, options);
-      nodes.network.lostMethods.clear();
-      await nodes.until(() => nodes.said(3, /t-0 stays offline/), 'the node says so');
-      await nodes.sleep(3_000);
-      assert.equal(nodes.leader('t'), undefined);
-    });
+    putBack();
+    nodes.network.lostMethods.add('cluster.is-empty');
+    await nodes.restart(3, options);
+    nodes.network.lostMethods.clear();
+    await nodes.until(() => nodes.said(3, /t-0 stays offline/), 'the node says so');
+    await nodes.sleep(3_000);
+    assert.equal(nodes.leader('t'), undefined);
+  });

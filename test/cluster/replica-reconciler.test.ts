@@ -16,6 +16,8 @@ test('the log of a replica that moves away and back is not deleted', async () =>
   const cluster = await TestCluster.start();
   const { metadata, config } = cluster;
   const id = await cluster.topic('t', 2);
+  // At this level, one event moves a replica, and it returns with the same id.
+  await metadata.propose([{ kind: 'feature-level', level: 1 }]);
   const opener = new FakeOpener();
   const confirmed = Promise.withResolvers<void>();
   const confirm = (): Promise<void> => confirmed.promise;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, it } from 'node:test';
-import { OPERATIONS_LEVEL, SAFETY_LEVEL } from '../../src/metadata/index.ts';
+import { SCALE_LEVEL } from '../../src/metadata/index.ts';
 import { type TestNode, TestNodes } from './nodes.ts';
 
 const T0 = { topic: 't', partition: 0 };
@@ -23,24 +23,23 @@ async function loseReplicas(members: readonly number[], replicas: readonly numbe
   return one;
 }
 
-for (const max of [OPERATIONS_LEVEL, SAFETY_LEVEL]) {
-  it(`a lost partition is restarted although a move waits for it, at level ${max}`, async () => {
-    const { controller, running } = await loseReplicas([1, 2, 3], [3], max);
-    await controller.reassign([{ ...T0, replicas: [2] }]);
-    await nodes.sleep(1_000);
+const max = SCALE_LEVEL;
+it(`a lost partition is restarted although a move waits for it`, async () => {
+  const { controller, running } = await loseReplicas([1, 2, 3], [3], max);
+  await controller.reassign([{ ...T0, replicas: [2] }]);
+  await nodes.sleep(1_000);
 
-    await running.admin.restartPartition(T0, 50);
-    await nodes.write('t', 1, 10);
-    assert.equal(nodes.leader('t')!.status.highWatermark, 51);
-  });
+  await running.admin.restartPartition(T0, 50);
+  await nodes.write('t', 1, 10);
+  assert.equal(nodes.leader('t')!.status.highWatermark, 51);
+});
 
-  it(`a lost partition is restarted during the removal of its node, at level ${max}`, async () => {
-    const { metadata, running } = await loseReplicas([1, 2, 3, 4, 5], [4, 5], max);
-    await running.admin.removeNode(4, new AbortController().signal)[Symbol.asyncIterator]().next();
-    await nodes.until(() => [...metadata.state.unsettled()].length === 1, 'the move has begun');
-    await nodes.sleep(1_000);
+it(`a lost partition is restarted during the removal of its node`, async () => {
+  const { metadata, running } = await loseReplicas([1, 2, 3, 4, 5], [4, 5], max);
+  await running.admin.removeNode(4, new AbortController().signal)[Symbol.asyncIterator]().next();
+  await nodes.until(() => [...metadata.state.unsettled()].length === 1, 'the move has begun');
+  await nodes.sleep(1_000);
 
-    await running.admin.restartPartition(T0, 50);
-    await nodes.until(() => !metadata.state.members.has(4), 'node 4 is removed');
-  });
-}
+  await running.admin.restartPartition(T0, 50);
+  await nodes.until(() => !metadata.state.members.has(4), 'node 4 is removed');
+});

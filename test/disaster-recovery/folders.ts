@@ -1,6 +1,5 @@
 import { silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { OwnedStore } from '../../src/disaster-recovery/index.ts';
-import { SAFETY_LEVEL } from '../../src/metadata/index.ts';
 import type { ObjectStore } from '../../src/object-store/index.ts';
 
 export const INTERVAL_MS = 10;
@@ -10,22 +9,17 @@ export class Folders {
   readonly owned: OwnedStore;
   readonly settings: Map<string, string>;
   nowMs = 0;
-  featureLevel = SAFETY_LEVEL;
   catchUp = async (): Promise<void> => {};
   commit = async (): Promise<void> => {};
 
   /** `found`: the metadata at its start; a new cluster has none. */
   constructor(store: ObjectStore, found?: ReadonlyMap<string, string>, isNewFolder = found === undefined) {
     const settings = new Map(found);
-    const level = (): number => this.featureLevel;
     this.settings = settings;
     this.owned = new OwnedStore({
       store,
       metadata: {
         clusterId: 'old',
-        get featureLevel() {
-          return level();
-        },
         dynamicConfigs: () => settings,
       },
       controller: {

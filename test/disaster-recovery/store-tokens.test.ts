@@ -3,7 +3,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { tokensPrefix } from '../../src/disaster-recovery/format/keys.ts';
-import { ApiError, type MetadataState, OPERATIONS_LEVEL, overtakeStoreToken } from '../../src/metadata/index.ts';
+import { ApiError, type MetadataState, overtakeStoreToken } from '../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, ObjectStoreError } from '../../src/object-store/index.ts';
 import { ErrorCode } from '../../src/protocol/index.ts';
 import { eventually } from '../support/patience.ts';
@@ -158,15 +158,6 @@ test('a recovered copy changes nothing in the store of its running original', as
   await copy.run(5);
   await assert.rejects(copy.owned.remove(KEYS), COPY);
   await original.owned.remove(KEYS);
-});
-
-test('there are no tokens while the cluster may return to an older release', async () => {
-  const store = memoryStore();
-  const held = new Folders(store, new Map());
-  held.featureLevel = OPERATIONS_LEVEL;
-  await held.run(3);
-  await held.owned.remove(KEYS);
-  assert.deepEqual([await tokensIn(store), held.settings.size], [[], 0]);
 });
 
 test('a started copy of a data folder leaves the objects of its original alone', (t) =>

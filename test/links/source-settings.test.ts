@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import type { Setting } from '../../src/client/index.ts';
 import { ConfigSource } from '../../src/config/index.ts';
 import { copiedSettings, withTimestampLimits } from '../../src/links/source/source-settings.ts';
-import { SAFETY_LEVEL, SCALE_LEVEL } from '../../src/metadata/index.ts';
 
 test('validation is not copied without its subject name strategy', () => {
   const settings = Object.entries({
@@ -28,14 +27,4 @@ test('the limit for timestamps of Kafka before 3.6 becomes both present ones', (
   };
   assert.deepEqual(limits({ difference: unlimited }), [unlimited, unlimited]);
   assert.deepEqual(limits({ difference: '500', before: unlimited, after: '20' }), ['500', '20']);
-});
-
-test('a setting that older nodes ignore is reported, and copied once the upgrade is finalized', () => {
-  const settings = [
-    { name: 'max.decompressed.message.bytes', value: '9', configSource: ConfigSource.Topic } as Setting,
-  ];
-  const { configs, findings } = copiedSettings('orders', settings, new Map(), SAFETY_LEVEL);
-  assert.equal(configs.size, 0);
-  assert.match(findings[0]!.message, /is not copied.*finalize the upgrade/);
-  assert.equal(copiedSettings('orders', settings, new Map(), SCALE_LEVEL).configs.size, 1);
 });

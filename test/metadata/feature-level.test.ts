@@ -58,22 +58,25 @@ describe('the feature level of a cluster', () => {
     assert.equal(node.metadata.featureLevel, 7);
   });
 
-  it('data of release 0.2 is held at the level of 0.3, whose features are used without a check', async () => {
-    await nodes.restart(1, { alone: true, featureLevel: { min: 1, max: 5 } });
-    const node = await nodes.restart(1, { alone: true, settings: HOLD });
-    assert.equal(node.metadata.featureLevel, 6);
+  it('a level below the lowest one of a release rises at the first registration, also while a member is down', async () => {
+    await nodes.found(THREE, FORMER);
+    for (const id of THREE) await nodes.nodes.get(id)!.kill();
+    await Promise.all([1, 2].map((id) => nodes.restart(id, LAST)));
+    assert.deepEqual(levels().slice(0, 2), [7, 7]);
+    await nodes.restart(3, LAST);
+    await allAt(8);
   });
 
-  it('a new cluster is not held at its first level', async () => {
+  it('a release refuses to hold a level below its lowest one, and leaves the way back open', async () => {
+    const former = { alone: true, featureLevel: FORMER.featureLevel };
+    await (await nodes.restart(1, former)).kill();
+    const held = nodes.open(1, { alone: true, featureLevel: LAST.featureLevel, settings: HOLD });
+    await refused(held, /has feature level 6, and this release needs 7. Either finalize/);
+    assert.equal((await nodes.restart(1, former)).metadata.featureLevel, 6);
+  });
+
+  it('a new cluster begins at the highest level, also if upgrades are held', async () => {
     await nodes.found(THREE, { ...NEXT, settings: HOLD });
-    await allAt(7);
-  });
-
-  it('a new cluster uses the highest feature level that all founders support', async () => {
-    const founders = [await nodes.open(1, NEXT), await nodes.open(2, NEXT), await nodes.open(3, FORMER)];
-    await Promise.all(founders.map((node) => node.start()));
-    await allAt(6);
-    await nodes.restart(3, NEXT);
     await allAt(7);
   });
 

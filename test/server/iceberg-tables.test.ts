@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '../../src/base/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
-import { icebergSettings } from '../../src/config/schema/iceberg.ts';
 import { tableProblems } from '../../src/diagnosis/cluster-problems.ts';
-import { checkSettingsSupported, OPERATIONS_LEVEL } from '../../src/metadata/feature-level.ts';
 import { RESTORING } from '../../src/metadata/index.ts';
 import { IcebergTables } from '../../src/server/node/iceberg-tables.ts';
 import type { TableReport } from '../../src/web/api/index.ts';
@@ -35,14 +33,6 @@ function tablesOf(settings: Readonly<Record<string, Readonly<Record<string, stri
   tables.watch(() => {});
   return tables;
 }
-
-test('the settings of tables are refused until an upgrade is finalized', () => {
-  for (const { name } of icebergSettings) {
-    assert.throws(() => checkSettingsSupported([[name, '1']], OPERATIONS_LEVEL - 1), /finalize the upgrade/);
-    checkSettingsSupported([[name, '1']], OPERATIONS_LEVEL);
-    checkSettingsSupported([[name, null]], OPERATIONS_LEVEL - 1);
-  }
-});
 
 test('a table is not written while its topic is being restored', () => {
   const own = tablesOf({ a: {}, b: { 'remote.source': RESTORING } }).own();

@@ -189,9 +189,10 @@ const mixedReleases: Scenario = {
   run: async (stage) => {
     const older = unpackRelease(PREVIOUS, join(stage.directory, PREVIOUS));
     const cluster = await stage.plan();
-    for (const id of [2, 3]) cluster.node(id).program = older;
+    for (const node of cluster.nodes) node.program = older;
     cluster.node(1).settings = { 'log.retention.check.interval.ms': '500' };
     await cluster.launch();
+    await replace(cluster.node(1), cluster, undefined);
     const run = succeeding(cluster);
     await run('topic create moved --partitions 1 --replication-factor 1');
     const written: string[] = [];

@@ -131,10 +131,7 @@ async function alter<Resource extends AlteredResource>(
   const present = metadata.dynamicConfigs(resourceType, resourceName);
   const asked = target(resource, present);
   // The defaults of the cluster are described with their stored values only.
-  const wanted =
-    resourceName === ''
-      ? asked
-      : withoutRepeats(asked, { resourceType, present, config, featureLevel: metadata.featureLevel });
+  const wanted = resourceName === '' ? asked : withoutRepeats(asked, { resourceType, present, config });
   requireAllowed(services, resource, wanted);
   requireExistence(services, resource);
   if (resourceType === ResourceType.ClientMetrics) await compileMatch(wanted.get('match') ?? '');

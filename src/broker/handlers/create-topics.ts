@@ -88,7 +88,7 @@ async function attached(services: HandlerServices, context: RequestContext, topi
 }
 
 /** Throws ApiError if a partition is assigned twice. */
-function newTopic({ config, metadata }: HandlerServices, topic: CreateTopicsRequestCreatableTopic): NewTopic {
+function newTopic({ config }: HandlerServices, topic: CreateTopicsRequestCreatableTopic): NewTopic {
   const { name, numPartitions, replicationFactor } = topic;
   const [duplicate] = duplicatesOf(topic.assignments.map(({ partitionIndex }) => partitionIndex));
   if (duplicate !== undefined) {
@@ -101,7 +101,6 @@ function newTopic({ config, metadata }: HandlerServices, topic: CreateTopicsRequ
     resourceType: ResourceType.Topic,
     present: new Map(),
     config,
-    featureLevel: metadata.featureLevel,
   };
   return {
     name,

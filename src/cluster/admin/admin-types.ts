@@ -30,11 +30,11 @@ export interface MemberStatus {
   /** Lag of the replica that is furthest behind its leader. Undefined if no node reported lags. */
   readonly lagEntriesMax: number | undefined;
   readonly lagMsMax: number | undefined;
-  /** Null if the node did not respond, keeps its data in memory, or runs release 0.3 or older. */
+  /** Null if the node did not respond, or keeps its data in memory. */
   readonly disk: DiskStatus | null;
   /** Up to 100 damaged replicas of the node, the repaired ones last. */
   readonly damage: readonly DamageReport[];
-  /** Absent if there are none. Release 0.5 and older report none. */
+  /** Absent if there are none. */
   readonly symptoms?: readonly Symptom[];
 }
 

@@ -32,7 +32,6 @@ export interface ConfigsRequest {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly changes: readonly (readonly [string, string | null])[];
-  /** Ignored by controllers of older releases. */
   readonly basis: readonly (readonly [string, string | null])[];
   readonly validateOnly: boolean;
 }

@@ -34,7 +34,7 @@ interface KnownGroup {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly joint: boolean;
-  readonly target: readonly NodeId[] | undefined;
+  readonly target: readonly NodeId[];
   readonly epoch: number;
   /** End offset of the metadata that the leader had applied. */
   readonly appliedEnd: number;
@@ -100,7 +100,7 @@ export class LeaderReportHandler implements ControllerTask {
   }
 
   /** Handles the reports of a node. Resolves when all changes are in the metadata. */
-  async handle(from: NodeId, { reports, leaderless = [], appliedEnd = Infinity }: LeaderReports): Promise<void> {
+  async handle(from: NodeId, { reports, leaderless = [], appliedEnd }: LeaderReports): Promise<void> {
     const { state } = this.#metadata;
     const news = new Map<Uuid, LeaderTuple[]>();
     const add = (topicId: Uuid, leader: LeaderTuple): void => {
@@ -237,7 +237,7 @@ function nextStep(id: Uuid, partition: number, assignment: Assignment, group: Kn
   // An older membership proves nothing: a leader may still change it towards an earlier target.
   if (group.epoch < (assignment.epoch ?? 0)) return undefined;
   const wanted = wantedMembers(assignment);
-  if (wanted === undefined || !sameSet(wanted, group.target ?? wanted)) return undefined;
+  if (wanted === undefined || !sameSet(wanted, group.target)) return undefined;
   const standIns = without(standInsOf(assignment), wanted);
   if (!sameSet(wanted, without(group.voters, standIns))) return undefined;
   if (lost.length > 0) return { kind: 'lost-replicas-left', id, partition, nodes: lost };

@@ -113,6 +113,9 @@ export class MemberController {
       const { nodeId, directoryId } = request;
       const member = metadata.state.members.get(nodeId);
       this.#checkRegistration({ ...request, featureLevelMax: supportedLevelMax ?? request.featureLevelMax }, member);
+      // Members that are down do not count: they must return with this release or the previous one.
+      const { min } = metadata.featureLevelsKnown;
+      if (metadata.featureLevel < min && request.featureLevelMin >= min) await this.#useLevel(min);
       if (member === undefined || !isSame(member, request)) {
         const events: MetadataEvent[] = [{ kind: 'broker-registered', ...request, fenced: false }];
         if (member?.fenced !== false)
@@ -376,11 +379,11 @@ export class MemberController {
 
   #checkLevels({
     nodeId,
-    featureLevelMin: min = 1,
-    featureLevelMax: max = 1,
+    featureLevelMin: min,
+    featureLevelMax: max,
   }: Pick<JoinRequest, 'nodeId' | 'featureLevelMin' | 'featureLevelMax'>): void {
-    const { featureLevel } = this.#options.metadata;
-    if (min <= featureLevel && featureLevel <= max) return;
+    const { featureLevel, featureLevelsKnown } = this.#options.metadata;
+    if (min <= Math.max(featureLevel, featureLevelsKnown.min) && featureLevel <= max) return;
     throw new ApiError(ErrorCode.INVALID_REGISTRATION, unsupportedLevel(nodeId, { min, max }, featureLevel));
   }
 
@@ -411,15 +414,19 @@ export class MemberController {
    * used any more after that. For a member that is down, its last registration applies.
    */
   async #raiseFeatureLevel(): Promise<void> {
-    const { metadata, logger } = this.#options;
+    const { metadata } = this.#options;
     const members = [...metadata.state.members.values()];
     if (members.some(({ release }) => release === '')) return;
     // One that has just returned to an older release is connected before it registers.
     const highestOf = ({ nodeId, featureLevelMax }: Member): number =>
       Math.min(featureLevelMax, this.#runningLevels(nodeId)?.max ?? featureLevelMax);
     const level = Math.min(...members.map(highestOf));
-    if (level <= metadata.featureLevel) return;
-    logger.info({ featureLevel: level }, `all members support feature level ${level}, which is used from now on`);
+    if (level > metadata.featureLevel) await this.#useLevel(level);
+  }
+
+  async #useLevel(level: number): Promise<void> {
+    const { metadata, logger } = this.#options;
+    logger.info({ featureLevel: level }, `feature level ${level} is used from now on`);
     await metadata.propose([{ kind: 'feature-level', level }]);
   }
 }

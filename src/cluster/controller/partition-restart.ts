@@ -3,7 +3,6 @@ import {
   ApiError,
   type MetadataEvent,
   type MetadataState,
-  OPERATIONS_LEVEL,
   rememberFactors,
   type TopicPartition,
   without,
@@ -53,9 +52,6 @@ export function planRestart(
     throw new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `The partition ${name} does not exist.`);
   }
   if (!Number.isSafeInteger(offset) || offset < 0) throw refuse('The offset must be a whole number of at least 0.');
-  if (state.featureLevel < OPERATIONS_LEVEL) {
-    throw refuse(`Restarting a partition needs feature level ${OPERATIONS_LEVEL}: upgrade all nodes, and finalize.`);
-  }
   const { holders, lost } = state.assignment(found.id, partition)!;
   const running = without(holders, lost).find(mayHaveRecords);
   if (running !== undefined) {

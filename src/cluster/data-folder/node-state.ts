@@ -1,6 +1,6 @@
 import { assert, newUuid, type Random, type Uuid } from '../../base/index.ts';
 import { type Disk, isNoRoom, readText } from '../../log/index.ts';
-import { ClusterError, type FeatureLevels, NODE_ZERO_LEVEL, unsupportedLevel } from '../../metadata/index.ts';
+import { ClusterError, type FeatureLevels, unsupportedLevel } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import type { NodeIdentity, PeerStatus } from '../../transport/index.ts';
 
@@ -141,8 +141,6 @@ export interface NodeStateOptions {
 /** The identity of this node, for itself and for its peers. Must be open before the transport starts. */
 export class NodeState {
   readonly #options: NodeStateOptions;
-  /** The cluster feature levels at which this node can run. */
-  readonly #featureLevel: FeatureLevels;
   #record: NodeRecord;
   /** The last save; the next one waits for it. */
   #saving: Promise<void> = Promise.resolve();
@@ -152,9 +150,7 @@ export class NodeState {
   clusterLevel: () => number = () => 0;
 
   private constructor(options: NodeStateOptions, record: NodeRecord) {
-    const { nodeId, featureLevel } = options;
     this.#options = options;
-    this.#featureLevel = nodeId === 0 ? { min: NODE_ZERO_LEVEL, max: featureLevel.max } : featureLevel;
     this.#record = record;
     this.incarnation = newUuid(options.random);
   }
@@ -199,9 +195,9 @@ export class NodeState {
 
   /** For {@link TransportOptions.identity}. */
   get identity(): NodeIdentity {
-    const { members, release } = this.#options;
+    const { members, release, featureLevel } = this.#options;
     const { clusterId, nodeId, directoryId } = this.#record;
-    return { clusterId, nodeId, directoryId, founders: members, release, featureLevel: this.#featureLevel };
+    return { clusterId, nodeId, directoryId, founders: members, release, featureLevel };
   }
 
   /**
@@ -209,8 +205,7 @@ export class NodeState {
    * knows of the node with this id. The transport itself compares the cluster ids.
    */
   admit(peer: NodeIdentity, known: PeerStatus): string | undefined {
-    const { nodeId } = this.#options;
-    const featureLevel = this.#featureLevel;
+    const { nodeId, featureLevel } = this.#options;
     if (this.#record.revokedFolders?.includes(peer.directoryId) === true) return revocationOf(peer);
     if (peer.nodeId === nodeId) return `two nodes have the id ${nodeId}`;
     if (known.state === 'up' && known.identity !== undefined && known.identity.directoryId !== peer.directoryId) {

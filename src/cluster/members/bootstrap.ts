@@ -250,7 +250,7 @@ export class Bootstrap {
         const response = await calls.call<JoinRequest, JoinResponse>(peer, method, request, JOIN_TIMEOUT_MS);
         this.#isSettled = true;
         this.#hasMetadata = true;
-        return response?.replicaId ?? 0;
+        return response.replicaId;
       } catch (error) {
         if (error instanceof ApiError && isFinalRefusal(error)) throw new ClusterError(error.message);
         if (!(error instanceof RpcError || error instanceof ApiError)) throw error;

@@ -11,13 +11,11 @@ export interface JoinRequest {
   readonly raftPort: number;
   /** See EventLoop. */
   readonly owner?: NodeId;
-  /** Absent in requests of releases with feature level 1 only. */
-  readonly featureLevelMin?: number;
-  readonly featureLevelMax?: number;
+  readonly featureLevelMin: number;
+  readonly featureLevelMax: number;
 }
 
-/** The response to a JoinRequest; null from releases before 0.5. */
-export type JoinResponse = { readonly replicaId: ReplicaId } | null;
+export type JoinResponse = { readonly replicaId: ReplicaId };
 
 /** A member announces the address at which it serves clients. */
 export interface Registration {

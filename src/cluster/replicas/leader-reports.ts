@@ -12,9 +12,9 @@ export type LeaderReport = readonly [
   learners: readonly NodeId[],
   /** Also while the leader's disk lacks the membership. */
   joint: boolean,
-  /** The members that the leader is changing its group to. Missing in reports of release 0.1. */
-  target?: readonly NodeId[],
-  /** The epoch of the assignment that the group has committed. Missing in reports before release 0.5. */
+  /** The members that the leader is changing its group to. */
+  target: readonly NodeId[],
+  /** The epoch of the assignment that the group has committed. */
   epoch?: number,
 ];
 
@@ -22,8 +22,8 @@ export type LeaderReport = readonly [
 export interface LeaderReports {
   readonly reports: readonly LeaderReport[];
   readonly leaderless?: readonly LeaderlessReport[];
-  /** End offset of the metadata that the node had applied. Missing in reports of release 0.1. */
-  readonly appliedEnd?: number;
+  /** End offset of the metadata that the node had applied. */
+  readonly appliedEnd: number;
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { LiveConfig } from '../../config/index.ts';
-import { CONSUMER_OFFSETS, consumerOffsetsTopic, SAFETY_LEVEL } from '../../metadata/index.ts';
+import { CONSUMER_OFFSETS, consumerOffsetsTopic } from '../../metadata/index.ts';
 import type { CoordinatorDefinition, CoordinatorRuntime, RuntimeOptions } from '../runtime/index.ts';
 import { catchUpWithState } from './catch-up.ts';
 import {
@@ -32,7 +32,7 @@ export function groupDefinition(
     topic: CONSUMER_OFFSETS,
     contents: 'groups and offsets',
     codec: {
-      encode: (record, writer) => encodeRecord(record, writer, node.metadata.featureLevel >= SAFETY_LEVEL),
+      encode: encodeRecord,
       decode: decodeRecord,
     },
     subjectOf: ({ groupId }) => `the group ${groupId}`,

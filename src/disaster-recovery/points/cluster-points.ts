@@ -1,6 +1,6 @@
 import { Limiter, Steps } from '../../base/index.ts';
 import type { ControllerElection, NodeCalls } from '../../cluster/index.ts';
-import { type Controller, SCALE_LEVEL } from '../../metadata/index.ts';
+import type { Controller } from '../../metadata/index.ts';
 import type { RecoveryPoint } from '../../recovery-points/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import {
@@ -67,17 +67,11 @@ export class ClusterPoints implements PointServices {
     );
   }
 
-  /** Points need the feature level, because nodes of earlier releases would delete what a point names. */
-  get isEnabled(): boolean {
-    return this.#options.metadata.featureLevel >= SCALE_LEVEL;
-  }
-
-  clusterId(): string | undefined {
-    return this.isEnabled ? this.#options.metadata.clusterId : undefined;
+  clusterId(): string {
+    return this.#options.metadata.clusterId;
   }
 
   async release(objects: readonly Unneeded[]): Promise<readonly string[]> {
-    if (!this.isEnabled) return objects.map(({ key }) => key);
     const { calls, metadata } = this.#options;
     const { controllerId } = metadata;
     const released = calls.call<unknown, string[] | null>(controllerId, RELEASE, objects, this.#timeoutMs);
@@ -85,7 +79,6 @@ export class ClusterPoints implements PointServices {
   }
 
   async confirmStore(hasOwnObjects: boolean, signal: AbortSignal): Promise<void> {
-    if (!this.isEnabled) return;
     // Many partitions may begin their uploads together, and one id is enough.
     while (this.#claim !== undefined) await this.#claim;
     const confirmed = confirmStoreId(this.#options, hasOwnObjects, signal);
@@ -161,14 +154,14 @@ export class ClusterPoints implements PointServices {
     return released;
   }
 
-  /** Undefined unless this node is the controller of a cluster that writes points. */
+  /** Undefined unless this node is the controller. */
   async #asKeeper<Result>(
     work: (keeper: PointKeeper, reports: ChangeReports) => Promise<Result>,
   ): Promise<Result | undefined> {
     const { election, calls } = this.#options;
     await this.#turn.enter();
     try {
-      if (!election.isActive || !this.isEnabled) this.#keeper = undefined;
+      if (!election.isActive) this.#keeper = undefined;
       else if (this.#keeper?.term !== election.epoch)
         this.#keeper = {
           term: election.epoch,

@@ -46,7 +46,7 @@ export function reportStep(
     findings,
   };
   const verdict = verdictOf(findings);
-  // Commands of earlier releases know no findings, and exit with 1 if the last step leaves work undone.
+  // The command exits with 1 if the last step leaves work undone.
   return { message: MESSAGES[verdict], done: 1, total: verdict === 'complete' ? 1 : 2, report };
 }
 

@@ -141,7 +141,7 @@ export function planRestore(options: PlanOptions): RestorePlan {
     ({ topicId }) => topicId,
   );
   const committed = largestCommitted([...groups, ...shares], facts, source);
-  // Programs that restore the clusters of earlier releases rely on their end offsets.
+  // A store of data format 4 or earlier is restored with its end offsets, as those formats have promised.
   const keepsEnds = (source.metadata?.featureLevel ?? SAFETY_LEVEL) < SAFETY_LEVEL;
   const unknownOffsets = keepsEnds ? 0 : (1 + otherRestores) * UNKNOWN_OFFSETS;
   // At any level, new manifests must sort after those of the other restores.

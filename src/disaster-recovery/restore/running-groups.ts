@@ -52,7 +52,7 @@ export async function rebalance(options: RestoreOffsetsOptions, group: string): 
   await ask(options, REBALANCE, { group });
 }
 
-/** Undefined if the coordinator does not answer, or is of an earlier release. */
+/** Undefined if the coordinator does not answer. */
 async function ask<Answer>(
   { calls, groups }: RestoreOffsetsOptions,
   method: string,

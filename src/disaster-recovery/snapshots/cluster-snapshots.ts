@@ -120,7 +120,7 @@ export class ClusterSnapshots {
         await ofController?.write(signal, listed);
         await this.#offsets.write(signal, listed);
         await this.#schemas.write(signal, listed);
-        if (this.points.isEnabled) await this.#shares.write(signal, listed);
+        await this.#shares.write(signal, listed);
         if (ofController !== undefined) await this.points.write({ timeMs, topicIds }, signal);
         if (listed !== undefined) this.#rounds = 0;
       } finally {

@@ -61,7 +61,7 @@ export function serveRetentionDefaults(calls: NodeCalls, config: LiveConfig, met
 
 /**
  * Requests the defaults of a node; with `lost`, those that it has once the settings of that cluster are restored.
- * Undefined if the node is unreachable or runs an older release.
+ * Undefined if the node is unreachable.
  */
 export function askForRetentionDefaults(
   calls: NodeCalls,

@@ -5,7 +5,6 @@ import {
   GENERATIONS_SKIPPED,
   givenToken,
   type MetadataView,
-  SAFETY_LEVEL,
   STORE_TOKEN,
   type StoreToken,
   storeTokenOf,
@@ -20,7 +19,7 @@ const SILENT_INTERVALS = 2;
 
 export interface StoreTokensOptions {
   readonly store: ObjectStore;
-  readonly metadata: Pick<MetadataView, 'clusterId' | 'featureLevel' | 'dynamicConfigs'>;
+  readonly metadata: Pick<MetadataView, 'clusterId' | 'dynamicConfigs'>;
   readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
   /** This process has created its data folder. */
   readonly isNewFolder: boolean;
@@ -119,8 +118,7 @@ export class StoreTokens {
    */
   async renew(signal: AbortSignal): Promise<readonly string[]> {
     const { store, metadata, controller, clock, random } = this.#options;
-    // After a return to an older release, nobody would replace the token.
-    if (metadata.featureLevel < SAFETY_LEVEL || this.#first === undefined || this.#isTakingOver) return [];
+    if (this.#first === undefined || this.#isTakingOver) return [];
     const older = this.#keys;
     let token = storeTokenOf(metadata);
     const wasRefused = this.#foreignGeneration > 0;

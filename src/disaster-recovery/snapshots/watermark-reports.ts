@@ -44,7 +44,7 @@ export async function askForWatermarks(calls: NodeCalls, nodeId: NodeId, waterma
   for (const [topicId, numbers] of report) noteAll(watermarks, topicId, numbers);
 }
 
-/** Returns an `askForWatermarks` for one term of the controller, which transfers only changes. Needs feature level 9. */
+/** Returns an `askForWatermarks` for one term of the controller, which transfers only changes. */
 export function watermarkReports(calls: NodeCalls, term: number) {
   const reports = new ChangeReports(calls, CHANGES, term);
   return async (nodeId: NodeId, watermarks: Watermarks): Promise<void> => {

@@ -1,13 +1,13 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import type { NodeCalls } from '../../cluster/index.ts';
-import { type Metadata, SCALE_LEVEL } from '../../metadata/index.ts';
+import type { Metadata } from '../../metadata/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import type { NodeId } from '../../raft/index.ts';
 import { parseSnapshotKey, type SnapshotKind, snapshotPrefix } from '../format/keys.ts';
 import { SnapshotError } from '../format/packed-lines.ts';
 import { Watermarks } from '../format/watermarks-snapshot.ts';
 import { type ListedKeys, type SeriesStore, type SeriesWriter, SnapshotSeries } from './snapshot-series.ts';
-import { askForWatermarks, watermarkReports } from './watermark-reports.ts';
+import { watermarkReports } from './watermark-reports.ts';
 
 /** With fewer partitions, every snapshot has them all. */
 const ADVANCES_PARTITIONS_MIN = 256;
@@ -67,7 +67,7 @@ export class WatermarkSnapshots {
     if (this.#isCopied) return;
     watermarks.keep((topicId) => metadata.topicById(topicId)?.partitions.length ?? 0);
     const { size } = watermarks;
-    this.#hasAdvances ||= metadata.featureLevel >= SCALE_LEVEL && size >= ADVANCES_PARTITIONS_MIN;
+    this.#hasAdvances ||= size >= ADVANCES_PARTITIONS_MIN;
     this.#spent += this.#changed?.size ?? 0;
     if (this.#changed === undefined || !this.#hasAdvances || this.#spent >= size) {
       // A failed write may still be stored. A restore would then ignore all advances of the previous snapshot.
@@ -80,12 +80,11 @@ export class WatermarkSnapshots {
   }
 
   async #ask(nodeId: NodeId, latest: Watermarks): Promise<void> {
-    const { metadata, calls, logger } = this.#options;
+    const { logger } = this.#options;
     try {
-      if (metadata.featureLevel >= SCALE_LEVEL) await this.#askForChanges(nodeId, latest);
-      else await askForWatermarks(calls, nodeId, latest);
+      await this.#askForChanges(nodeId, latest);
     } catch (error) {
-      // The node may be stopping, or run an older release. Its partitions keep their last known watermarks.
+      // The node may be stopping. Its partitions keep their last known watermarks.
       logger.debug({ nodeId, err: error }, 'a node does not tell its high watermarks');
     }
   }

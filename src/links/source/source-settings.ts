@@ -7,7 +7,6 @@ import {
   ResourceType,
   schemaRulesOf,
 } from '../../config/index.ts';
-import { unsupportedSetting } from '../../metadata/index.ts';
 import { describeConfigsApi } from '../../protocol/generated/describe-configs.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Finding, Scope } from './scope.ts';
@@ -72,7 +71,6 @@ export function copiedSettings(
   topic: string,
   settings: readonly Setting[],
   defaults: ReadonlyMap<string, string | null>,
-  featureLevel = Number.POSITIVE_INFINITY,
 ): { readonly configs: ReadonlyMap<string, string>; readonly findings: readonly Finding[] } {
   const configs = new Map<string, string>();
   const findings: Finding[] = [];
@@ -80,9 +78,7 @@ export function copiedSettings(
   for (const { name, value, configSource } of settings) {
     if (value === null || name.startsWith('link.')) continue;
     if (configSource !== ConfigSource.Topic && !(ESSENTIAL.has(name) && !isSame(value, defaults.get(name)))) continue;
-    const refusal = isSettingOfCluster(name)
-      ? 'Each cluster has its own value.'
-      : (invalidTopicConfig(name, value) ?? unsupportedSetting(name, featureLevel));
+    const refusal = isSettingOfCluster(name) ? 'Each cluster has its own value.' : invalidTopicConfig(name, value);
     if (refusal === undefined) configs.set(name, value);
     else report(`${name}=${value} is not copied. ${refusal}`);
   }

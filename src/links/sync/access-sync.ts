@@ -1,6 +1,5 @@
 import { changeQuotas, changeSettings, createAcls, deleteAcls, KafkaError, listQuotas } from '../../client/index.ts';
 import { ConfigSource, describedValue, invalidGroupConfigs, ResourceType } from '../../config/index.ts';
-import { unsupportedSetting } from '../../metadata/index.ts';
 import { ErrorCode, errorInfo } from '../../protocol/index.ts';
 import { type AclRule, aclKey, type QuotaEntity } from '../../security/index.ts';
 import { chooseAcls, isDenial, revokedAcls } from '../source/acl-choice.ts';
@@ -151,12 +150,10 @@ export class ValueSync {
         subject: group,
         message: 'the settings of the group are not copied: the login at the source lacks DescribeConfigs on it',
       });
-    const { config, metadata } = this.#sides.services;
+    const { config } = this.#sides.services;
     for (const { group, own } of set) {
       // Values such as a heartbeat interval and a session timeout are only valid together.
-      const refusal =
-        invalidGroupConfigs(own, config) ??
-        [...own.keys()].map((name) => unsupportedSetting(name, metadata.featureLevel)).find(Boolean);
+      const refusal = invalidGroupConfigs(own, config);
       if (refusal !== undefined)
         findings.push({ kind: 'group', subject: group, message: `its settings are not copied: ${refusal}` });
       const lost = deadLettersWithoutTopic(this.#sides, group, own.get('errors.deadletterqueue.topic.name') ?? '');

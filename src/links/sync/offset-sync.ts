@@ -189,11 +189,10 @@ export async function writeOffsets<Change extends OffsetChange>(
     const answer = await sides.commit(name.group, { offsets: linked });
     const { errorCode } = answer;
     if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) throw new Error('a share group has its name here');
-    if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.NON_EMPTY_GROUP) throw new KafkaError(errorCode);
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
     return answer;
   });
-  const { own, hasMembers = result.errorCode === ErrorCode.NON_EMPTY_GROUP } = result;
-  if (own === undefined) return asFound(changes, await offsetsHere(sides, name), hasMembers);
+  const { own = [], hasMembers = false } = result;
   const offsets = changes.map((each, at) => written(each, own[at]!, hasMembers && each.isShort && own[at]! < 0));
   const committedHere = (result.committedHere ?? []).map(({ offset, ...at }) => ({ ...at, committed: offset }));
   return { hasMembers, offsets, committedHere };
@@ -240,10 +239,7 @@ async function startAddedPartitions(
     await writeShareOffsets(sides.here, group, topic, rows);
 }
 
-/**
- * Fallback if the coordinator does not report which offsets were mirrored: any that differ from the source's count as
- * the group's own.
- */
+/** A share group does not tell which offsets were mirrored: any that differ from the source's count as its own. */
 function asFound<Change extends OffsetChange>(
   changes: readonly Change[],
   present: ReadonlyMap<string, number>,

@@ -87,7 +87,7 @@ export class TopicSync {
     const { config, controller, logger } = services;
     const { name, topicId: sourceTopicId, partitions } = topic;
     const defaults = new Map(describeTopic(config, new Map(), null).map((each) => [each.name, each.value]));
-    const { configs, findings: uncopied } = copiedSettings(name, settings, defaults, services.metadata.featureLevel);
+    const { configs, findings: uncopied } = copiedSettings(name, settings, defaults);
     const findings = [...uncopied, ...schemasLeftOut(name, configs, this.#sides.scope)];
     this.#settingFindings.set(name, findings);
     if (copy === undefined) {

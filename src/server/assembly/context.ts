@@ -55,8 +55,6 @@ export interface ServerDependencies {
   readonly walFolders?: Required<Pick<LogManagerOptions, 'walDisk' | 'findFolder'>>;
   /** @internal Replaces DEFAULT_LIMITS. */
   readonly limits?: Limits;
-  /** @internal The node acts as one of an older release, which knows no higher feature level. */
-  readonly featureLevelMax?: number | undefined;
   /** See LogManagerOptions. */
   readonly defer?: (callback: () => void) => void;
   /** Accepts connections of Kafka clients instead of the TCP listener. */

@@ -1,5 +1,5 @@
 import type { Disk, LogManager } from '../../log/index.ts';
-import { type Metadata, SAFETY_LEVEL, SCALE_LEVEL } from '../../metadata/index.ts';
+import { type Metadata, SCALE_LEVEL } from '../../metadata/index.ts';
 import { withOwnerAdvice } from '../node/folder-owner.ts';
 import { openFilesMax } from '../node/open-files.ts';
 import { openDisk, openLogs } from '../node/storage.ts';
@@ -59,7 +59,7 @@ async function openFolders(context: NodeContext): Promise<StoragePart> {
     ...dependencies.walFolders,
     ...(dataDir === undefined ? {} : { openFilesMax: openFilesMax() }),
     openRemote: tiering?.openRemote,
-    commitsLogStart: () => features.featureLevel >= SAFETY_LEVEL,
+    commitsLogStart: () => features.featureLevel >= SCALE_LEVEL,
     ...(defer === undefined ? {} : { defer }),
   });
   disposers.defer(() => logs.close());
@@ -71,9 +71,8 @@ async function openFolders(context: NodeContext): Promise<StoragePart> {
     useFeaturesOf(metadata) {
       features = metadata;
       const follow = (): void => {
-        if (metadata.featureLevel < SAFETY_LEVEL) return;
-        const raising = metadata.featureLevel < SCALE_LEVEL ? logs.excludeRelease4() : logs.excludeRelease5();
-        raising.catch((err: unknown) => loggerOf('log').debug({ err }, 'cannot raise the format now'));
+        if (metadata.featureLevel < SCALE_LEVEL) return;
+        logs.excludeRelease5().catch((err: unknown) => loggerOf('log').debug({ err }, 'cannot raise the format now'));
       };
       disposers.defer(
         metadata.onChange(({ kind }) => {

@@ -26,10 +26,10 @@ import {
 import { addressError } from '../start-error.ts';
 
 /**
- * Feature levels that this release supports. `max` grows when a message between nodes, an event in `__meta` or a file
- * in the data folder changes so that an older release would fail.
+ * Feature levels at which this release serves; an older cluster rises to `min` when the first node registers. `max` grows
+ * when a message between nodes, an event in `__meta` or a file in the data folder changes so that an older release would fail.
  */
-const FEATURE_LEVEL = { min: 1, max: SCALE_LEVEL } as const;
+const FEATURE_LEVEL = { min: SCALE_LEVEL, max: SCALE_LEVEL } as const;
 
 interface NodeLinkEffects {
   readonly config: ServerConfig;
@@ -40,8 +40,6 @@ interface NodeLinkEffects {
   readonly hooks?: { readonly wrapNetwork?: (network: Network) => Network };
   readonly buffers: BufferPool;
   readonly limits: Limits;
-  /** See ServerDependencies. */
-  readonly featureLevelMax?: number | undefined;
 }
 
 /**
@@ -100,7 +98,7 @@ export class NodeLink {
       nodeId,
       members: peers.length === 0 ? [nodeId] : peers.map((peer) => peer.nodeId),
       release: version(),
-      featureLevel: { ...FEATURE_LEVEL, max: effects.featureLevelMax ?? FEATURE_LEVEL.max },
+      featureLevel: FEATURE_LEVEL,
       random: effects.random,
     });
     return new NodeLink(options, node, effects);

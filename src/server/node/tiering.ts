@@ -3,14 +3,7 @@ import type { BackgroundScheduler, Clock, Limits, Logger, MetricFamily, Random }
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
-import {
-  GENERATIONS_SKIPPED,
-  type Metadata,
-  NODE_ZERO_LEVEL,
-  SAFETY_LEVEL,
-  storeTokenOf,
-  tableNextOffset,
-} from '../../metadata/index.ts';
+import { GENERATIONS_SKIPPED, type Metadata, storeTokenOf, tableNextOffset } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
 import type { PointServices } from '../../tiering/index.ts';
@@ -90,9 +83,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     partitionMetrics: uploadPartitionMetrics(clock),
     copyStates: (topic) => copyStates(topic),
     copy({ nodeId, partitions, background, metadata, ownedStore, points, confirmSettings, confirmedMs }) {
-      // A new cluster keeps its first level until all founders have registered, and cannot claim its store before.
-      const mayCopy = (): boolean =>
-        metadata.featureLevel > NODE_ZERO_LEVEL && !ownedStore.isReplaced && !ownedStore.isTakingOver;
+      const mayCopy = (): boolean => !ownedStore.isReplaced && !ownedStore.isTakingOver;
       const copier = new NodeUploader({
         store: ownedStore,
         background,
@@ -111,11 +102,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         confirmedMs,
         neededFrom: ({ topicId, partition, settings }) =>
           settings.iceberg === undefined ? Number.POSITIVE_INFINITY : tableNextOffset(metadata, topicId, partition),
-        detectsCopies: () => metadata.featureLevel >= SAFETY_LEVEL,
-        hasTakenOver: () =>
-          metadata.featureLevel >= SAFETY_LEVEL &&
-          storeTokenOf(metadata).generation >= GENERATIONS_SKIPPED &&
-          !ownedStore.isStarting,
+        hasTakenOver: () => storeTokenOf(metadata).generation >= GENERATIONS_SKIPPED && !ownedStore.isStarting,
         mayDelete: () => !ownedStore.isStarting,
         isReplaced: () => ownedStore.isReplaced,
         configsOf: ({ topicId }) => Object.fromEntries(metadata.topicById(topicId)?.configs ?? []),

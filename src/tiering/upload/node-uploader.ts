@@ -30,7 +30,6 @@ export interface NodeUploaderOptions
     | 'neededFrom'
     | 'confirmSettings'
     | 'confirmedMs'
-    | 'detectsCopies'
     | 'hasTakenOver'
     | 'points'
     | 'limits'

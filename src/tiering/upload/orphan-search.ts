@@ -43,7 +43,7 @@ export class OrphanSearch {
   /** Commits the current head again first, so that a pending head that names an orphan can no longer be committed. */
   async run(signal: AbortSignal, onMissingManifest: () => void): Promise<void> {
     const [partition, heads] = [this.#partition, this.#heads];
-    const { store, clock, logger, removals, settings, detectsCopies } = this.#services;
+    const { store, clock, logger, removals, settings } = this.#services;
     const basis = partition.remoteHead;
     const head = basis ?? (await headForOrphans(store, partition, signal));
     if (head !== undefined) {
@@ -74,7 +74,7 @@ export class OrphanSearch {
       const isFree = ({ key }: UnneededObject): boolean => !marks.some((mark) => isLeftOutBy(mark.key, key));
       removals.add(isUnwanted ? [...orphans, ...marks] : orphans.filter(isFree), 0, heads.versionOf(head));
       // Without a successor, these manifests are of a history that was given up. A restore would prefer them.
-      if (later.length > 0 && detectsCopies() && (await heads.isLatestLeader())) removals.add(later, 0);
+      if (later.length > 0 && (await heads.isLatestLeader())) removals.add(later, 0);
     }
     this.#searchMs = clock.monotonicMs() + settings().orphanSearchMs;
   }

@@ -109,8 +109,6 @@ export interface UploadServices {
   readonly confirmedMs: () => number;
   /** See ExpiryLimits. */
   readonly neededFrom: (partition: UploadedPartition) => Offset;
-  /** Whether the store refuses deletions by a copy of another cluster's data folders. */
-  readonly detectsCopies: () => boolean;
   /** Whether the cluster was given the store, as by a recovery, and no other one has objected since this node started. */
   readonly hasTakenOver: () => boolean;
   readonly points: PointServices;

@@ -8,7 +8,6 @@ import { listGroupsHandler } from '../../../src/coordinator/group/handlers/list-
 import { offsetCommitHandler } from '../../../src/coordinator/group/handlers/offset-commit.ts';
 import { offsetFetchHandler } from '../../../src/coordinator/group/handlers/offset-fetch.ts';
 import { syncGroupHandler } from '../../../src/coordinator/group/handlers/sync-group.ts';
-import { SAFETY_LEVEL } from '../../../src/metadata/index.ts';
 import { coordinatorPartition, ErrorCode, readRecords } from '../../../src/protocol/index.ts';
 import { subscription } from '../support/classic-client.ts';
 import { FakeCluster } from '../support/fake-cluster.ts';
@@ -352,29 +351,25 @@ describe('Offsets that were committed with a retention time', () => {
     });
   }
 
-  for (const featureLevel of [SAFETY_LEVEL - 1, SAFETY_LEVEL]) {
-    it(`stay that long after a failover if their topic was created again, at feature level ${featureLevel}`, async () => {
-      const cluster = await started();
-      cluster.featureLevel = featureLevel;
-      cluster.deleteTopic('t');
-      cluster.topic('t', 2);
-      await retain(cluster);
-      const [record] = readRecords(home(cluster).batches.at(-1)!, 0, { uncompressedBytesMax: 1 << 20 });
-      assert.equal(record!.value!.readInt16BE(), featureLevel < SAFETY_LEVEL ? 1 : 4);
-      failOver(cluster);
-      await committed(cluster);
-      await cluster.advance(999);
-      await cluster.groups.runtime.runPeriodicTasks();
-      assert.equal(await committed(cluster), 42);
-      await cluster.advance(1);
-      await cluster.groups.runtime.runPeriodicTasks();
-      assert.equal(await committed(cluster), -1);
-    });
-  }
+  it(`stay that long after a failover if their topic was created again`, async () => {
+    const cluster = await started();
+    cluster.deleteTopic('t');
+    cluster.topic('t', 2);
+    await retain(cluster);
+    const [record] = readRecords(home(cluster).batches.at(-1)!, 0, { uncompressedBytesMax: 1 << 20 });
+    assert.equal(record!.value!.readInt16BE(), 4);
+    failOver(cluster);
+    await committed(cluster);
+    await cluster.advance(999);
+    await cluster.groups.runtime.runPeriodicTasks();
+    assert.equal(await committed(cluster), 42);
+    await cluster.advance(1);
+    await cluster.groups.runtime.runPeriodicTasks();
+    assert.equal(await committed(cluster), -1);
+  });
 
   it('are not returned for a new topic if no coordinator saw the deletion', async () => {
     const cluster = await started();
-    cluster.featureLevel = SAFETY_LEVEL;
     await retain(cluster);
     cluster.topic('t', 2);
     cluster.restart();

@@ -214,15 +214,18 @@ describe('Records of __consumer_offsets', () => {
         leaderEpoch: 1,
         metadata: 'm',
         commitTimestampMs: 9,
-        expireTimestampMs: 10,
+        expireTimestampMs: -1,
         topicId: 'AAAAAAAAAAAAAAAAAAAAAA',
       },
     });
     assert.equal(commit.key.toString('hex'), '0001' + '000167' + '000174' + '00000002');
     assert.equal(
       commit.value!.toString('hex'),
-      '0001' + '0000000000000007' + '00016d' + '0000000000000009' + '000000000000000a',
+      '0004' + '0000000000000007' + '00000001' + '026d' + '0000000000000009' + '00',
     );
+    // Stored records of version 1 have the client's retention time.
+    const value = Buffer.from('0001' + '0000000000000007' + '00016d' + '0000000000000009' + '000000000000000a', 'hex');
+    assert.partialDeepStrictEqual(decodeRecord(commit.key, value), { value: { offset: 7, expireTimestampMs: 10 } });
     const group = encodeRecord({ kind: 'group-metadata', groupId: 'g', value: null });
     assert.equal(group.key.toString('hex'), '0002' + '000167');
     assert.equal(group.value, null);

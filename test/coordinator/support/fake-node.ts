@@ -2,10 +2,10 @@ import { DEFAULT_LIMITS, silentLogger } from '../../../src/base/index.ts';
 import type { RuntimeOptions } from '../../../src/coordinator/runtime/index.ts';
 import {
   type Controller,
-  HELD_LEVEL_MIN,
   type MetadataChange,
   type MetadataView,
   type NewTopic,
+  SCALE_LEVEL,
   type TopicImage,
 } from '../../../src/metadata/index.ts';
 import type { Partition } from '../../../src/replication/index.ts';
@@ -21,7 +21,7 @@ export class FakeNode {
   readonly #partitionCount: number;
   readonly #topics = new Map<string, TopicImage>();
   readonly #listeners = new Set<(change: MetadataChange) => void>();
-  featureLevel: number = HELD_LEVEL_MIN;
+  featureLevel: number = SCALE_LEVEL;
   /** Can refuse a new topic by throwing. */
   onCreateTopic: (topic: NewTopic) => void = () => {};
   /** Runs when the node catches up with the controller. */
@@ -110,7 +110,7 @@ export class FakeNode {
       get featureLevel() {
         return node.featureLevel;
       },
-      featureLevelsKnown: { min: 1, max: HELD_LEVEL_MIN },
+      featureLevelsKnown: { min: 1, max: SCALE_LEVEL },
       controllerId: 1,
       brokers: this.brokers,
       fencedBrokers: new Map(),

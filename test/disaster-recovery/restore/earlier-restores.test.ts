@@ -7,7 +7,7 @@ import {
   encodeMetadataSnapshot,
 } from '../../../src/disaster-recovery/format/metadata-snapshot.ts';
 import { markSuccessor } from '../../../src/disaster-recovery/restore/restore-marker.ts';
-import { OPERATIONS_LEVEL } from '../../../src/metadata/index.ts';
+import { SAFETY_LEVEL } from '../../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../../src/object-store/index.ts';
 import { eventually } from '../../support/patience.ts';
 import { withFolder } from '../../support/process.ts';
@@ -150,7 +150,7 @@ test('below feature level 8, the manifests of a restore sort after those of the 
     for (const key of await keysOf(source, /^clusters\/.*\/metadata\//)) {
       const { state, retentionDefaults } = decodeMetadataSnapshot(await source.get(key));
       const events = [...state.snapshot()].map((event) =>
-        event.kind === 'feature-level' ? { ...event, level: OPERATIONS_LEVEL } : event,
+        event.kind === 'feature-level' ? { ...event, level: SAFETY_LEVEL - 1 } : event,
       );
       await source.put(key, await encodeMetadataSnapshot(events, systemClock, retentionDefaults));
     }

@@ -13,7 +13,7 @@ import {
   encodeMetadataSnapshot,
 } from '../../../src/disaster-recovery/format/metadata-snapshot.ts';
 import { deleteReplaced, serveLogEnds, topicsToReplace } from '../../../src/disaster-recovery/restore/target-check.ts';
-import { MetadataState, OPERATIONS_LEVEL } from '../../../src/metadata/index.ts';
+import { MetadataState, SAFETY_LEVEL } from '../../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore, openObjectStore } from '../../../src/object-store/index.ts';
 import { batchHeader, buildBatch, buildEmptyBatch, ErrorCode } from '../../../src/protocol/index.ts';
 import { eventually } from '../../support/patience.ts';
@@ -312,7 +312,7 @@ async function asBeforeRecords(store: ObjectStore): Promise<void> {
     if (!key.includes('/metadata/')) continue;
     const { state, retentionDefaults } = decodeMetadataSnapshot(await store.get(key));
     const events = [...state.snapshot()].map((event) =>
-      event.kind === 'feature-level' ? { ...event, level: OPERATIONS_LEVEL } : event,
+      event.kind === 'feature-level' ? { ...event, level: SAFETY_LEVEL - 1 } : event,
     );
     await store.put(key, await encodeMetadataSnapshot(events, systemClock, retentionDefaults));
   }

@@ -5,7 +5,7 @@ import {
   decodeMetadataSnapshot,
   encodeMetadataSnapshot,
 } from '../../../src/disaster-recovery/format/metadata-snapshot.ts';
-import { OPERATIONS_LEVEL } from '../../../src/metadata/index.ts';
+import { SAFETY_LEVEL } from '../../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore } from '../../../src/object-store/index.ts';
 import { batchHeader } from '../../../src/protocol/index.ts';
 import { eventually } from '../../support/patience.ts';
@@ -41,7 +41,7 @@ test('chronik restore fails for a topic that has skipped exactly its saved recor
     const lost = await startCluster(t, store);
     await done(lost, 'topic create orders --partitions 1');
     await saveAndLose(lost, store, folder);
-    await setFeatureLevel(store, OPERATIONS_LEVEL);
+    await setFeatureLevel(store, SAFETY_LEVEL - 1);
 
     const cluster = await startCluster(t, store);
     await done(cluster, 'cluster restore');

@@ -24,10 +24,10 @@ import { serveWatermarks } from '../../../src/disaster-recovery/snapshots/waterm
 import { WatermarkSnapshots } from '../../../src/disaster-recovery/snapshots/watermark-snapshots.ts';
 import { listClusters } from '../../../src/disaster-recovery/source/cluster-listing.ts';
 import { readClusterSource } from '../../../src/disaster-recovery/source/cluster-source.ts';
-import { type Metadata, type MetadataEvent, SCALE_LEVEL } from '../../../src/metadata/index.ts';
+import type { Metadata, MetadataEvent } from '../../../src/metadata/index.ts';
 import { memoryStore, type ObjectStore } from '../../../src/object-store/index.ts';
 import type { PartitionDirectory } from '../../../src/replication/index.ts';
-import { keysOf, keysUnder, refuse } from '../disasters.ts';
+import { keysUnder, refuse } from '../disasters.ts';
 
 const FORMAT = { name: 'test', version: 3 };
 const never = new AbortController().signal;
@@ -223,7 +223,7 @@ const { signal } = new AbortController();
 const idOf = (at: number): string => String(Math.floor(at / 10)).padStart(22, 'A');
 
 /** A controller that leads 10,000 partitions of 1,000 topics. */
-function largeNode(featureLevel = SCALE_LEVEL) {
+function largeNode() {
   const [store, calls] = [memoryStore(), new NodeCalls(1, undefined)];
   const partitions = Array.from({ length: 10_000 }, (_, at) => {
     const status = { isLeader: true, leaderEpoch: 1, logStartOffset: 0, highWatermark: at * 7_919 };
@@ -231,7 +231,7 @@ function largeNode(featureLevel = SCALE_LEVEL) {
   });
   serveWatermarks(calls, { all: () => partitions } as unknown as PartitionDirectory);
   const topicById = () => ({ partitions: { length: 10 } });
-  const metadata = { clusterId: 'c', featureLevel, brokers: new Map([[1, {}]]), topicById } as unknown as Metadata;
+  const metadata = { clusterId: 'c', brokers: new Map([[1, {}]]), topicById } as unknown as Metadata;
   const options = { store, calls, metadata, clock: systemClock, logger: silentLogger };
   return {
     store,
@@ -275,15 +275,6 @@ test('a new controller keeps the advances of a partition without a leader, and o
   refuse(store, 'put', /advances/);
   await assert.rejects(roundsOf(2)());
   assert.deepEqual([(await stored(0))?.highWatermark, (await stored(1))?.startOffset], [5, 2]);
-});
-
-test('below feature level 9, every snapshot has all watermarks', async () => {
-  const { store, statusOf, roundsOf, stored } = largeNode(SCALE_LEVEL - 1);
-  const round = roundsOf(1);
-  await round();
-  statusOf(0).highWatermark++;
-  await round();
-  assert.deepEqual([await keysOf(store, /advances/), (await stored(0))?.highWatermark], [[], 1]);
 });
 
 test('a report is complete after a removal, and after another controller has asked', async () => {

@@ -100,14 +100,14 @@ test('a leader that is replaced during an upload stops, and its successor remove
   assert.deepEqual(await checkCopies(working, partition), ['0-9', '10-19', '20-29']);
 });
 
-test('objects of later leaders, and those of others, are left alone', async () => {
+test('objects of others are left alone', async () => {
   const clock = new ManualClock(NOW_MS);
   const partition = new FakePartition(clock, SEPARATE);
   partition.fill(1);
   const { store, run } = newCopier(clock, [partition]);
   await run();
   const folder = partition.remoteHead!.manifest.replace(/manifests.*/, '');
-  const kept = [`${folder}manifests/0000000006-0000000000001`, `${folder}notes`, folder.replace('/0/', '/1/x')];
+  const kept = [`${folder}notes`, folder.replace('/0/', '/1/x')];
   const orphan = `${folder}segments/00000000000000000000-5-17`;
   for (const key of [...kept, orphan]) await store.put(key, Buffer.from('x'));
   clock.advance(SEARCHED_MS);
@@ -122,7 +122,7 @@ test('manifests of later terms are deleted only by a leader without a successor'
     const clock = new ManualClock(NOW_MS);
     const partition = new FakePartition(clock, SEPARATE);
     partition.fill(1);
-    const { store, run } = newCopier(clock, [partition], { detectsCopies: () => true });
+    const { store, run } = newCopier(clock, [partition]);
     await run();
     const later = `${partitionPrefix(partition.log.id)}manifests/0000000006-0000000000001`;
     await store.put(later, Buffer.from('x'));

@@ -139,7 +139,6 @@ async function twoClusters() {
   const state = { isReplaced: false };
   const copier = newCopier(clock, [], {
     store,
-    detectsCopies: () => true,
     hasTakenOver: () => true,
     isReplaced: () => state.isReplaced,
     partitions: () => (state.isReplaced ? [] : [own]),
@@ -157,7 +156,7 @@ async function twoClusters() {
   /** The copy owns the store for a while, and hands it back. */
   const handOver = async (): Promise<void> => {
     state.isReplaced = true;
-    const owner = newCopier(clock, [other], { store, detectsCopies: () => true });
+    const owner = newCopier(clock, [other], { store });
     await pass(25, [copier, owner]);
     await owner.copier.close();
     state.isReplaced = false;

@@ -221,7 +221,6 @@ export function newCopier(
     configsOf: () => ({ 'remote.storage.enable': 'true' }),
     confirmSettings: async () => true,
     confirmedMs: () => clock.wallMs(),
-    detectsCopies: () => false,
     hasTakenOver: () => false,
     points: NO_POINTS,
     mayDelete: () => true,

@@ -76,7 +76,7 @@ test('a cursor of a deleted topic continues at the start of the new one', async 
   await send('again', 10, 4);
   const countAfter = async (cursor: string): Promise<number> =>
     (await web.request(`/_api/topics/again/records?cursor=${cursor}`)).body.records.length;
-  assert.deepEqual([await countAfter(newer), await countAfter('n.3')], [4, 1]);
+  assert.equal(await countAfter(newer), 4);
   for await (const { data } of follow('/_api/topics/again/tail', { 'last-event-id': newer })) {
     if (data === undefined) continue;
     assert.equal(data.value.n, 10);

@@ -1,7 +1,6 @@
 import type { AdminClient } from '../../../admin/index.ts';
 import { formatAddress } from '../../../base/index.ts';
 import { type ClusterOptions, withCluster } from '../../connection/cluster-session.ts';
-import { CommandError } from '../../failure.ts';
 import { report } from '../../output/output.ts';
 import { followRestore, printClusterReport } from './restore-report.ts';
 
@@ -17,12 +16,6 @@ export async function restoreCluster(options: ClusterRestoreOptions): Promise<vo
   const { from = '', cluster: clusterId = '', point = '', dryRun = false } = options;
   await withCluster(options, async (client) => {
     await preferController(client);
-    // A node of release 0.5 ignores the point, and would restore the newest state.
-    const trial =
-      point === '' ? [] : client.restoreCluster({ from, clusterId, point, dryRun: true }, new AbortController().signal);
-    for await (const { report } of trial)
-      if (report !== undefined && report.point !== point)
-        throw new CommandError('--point needs nodes of release 0.6 or later');
     const begin = (signal: AbortSignal) => client.restoreCluster({ from, clusterId, point, dryRun }, signal);
     await followRestore(
       begin,

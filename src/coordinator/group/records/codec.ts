@@ -27,22 +27,20 @@ export interface KeyValue {
   readonly value: Buffer | null;
 }
 
-/** Kafka's format for a retention time from the client. It has no topic id. */
-const OFFSET_VERSION_WITH_EXPIRY = 1;
 const OFFSET_VERSION = 4;
 
 /**
  * Encodes a record for `__consumer_offsets` in Kafka's format. Key and value are views of the writer's memory; reusing
- * a writer avoids an allocation for each record. `tagsExpiry` stores a client's retention time in a tagged field of
- * our own, beside the topic id; release 0.4.0 would ignore it.
+ * a writer avoids an allocation for each record. A client's retention time is in a tagged field of our own, because
+ * Kafka's format for it has no topic id.
  */
-export function encodeRecord(record: GroupRecord, writer: Writer = smallWriter(), tagsExpiry = false): KeyValue {
+export function encodeRecord(record: GroupRecord, writer: Writer = smallWriter()): KeyValue {
   const { groupId } = record;
   switch (record.kind) {
     case 'offset-commit':
       return {
         key: encodeKey(writer, offsetCodec, { group: groupId, topic: record.topic, partition: record.partition }),
-        value: record.value && encodeOffset(writer, record.value, tagsExpiry),
+        value: record.value && encodeOffset(writer, record.value),
       };
     case 'group-metadata':
       return {
@@ -138,7 +136,7 @@ export function decodeRecord(key: Buffer, value: Buffer | null): GroupRecord | u
   }
 }
 
-function encodeOffset(writer: Writer, value: CommittedOffset, tagsExpiry: boolean): Buffer {
+function encodeOffset(writer: Writer, value: CommittedOffset): Buffer {
   const {
     offset,
     leaderEpoch,
@@ -151,7 +149,7 @@ function encodeOffset(writer: Writer, value: CommittedOffset, tagsExpiry: boolea
     writer,
     offsetCodec,
     { offset, leaderEpoch, metadata, commitTimestamp, topicId, expireTimestamp: expiry, taggedExpireTimestamp: expiry },
-    expiry === -1 || tagsExpiry ? OFFSET_VERSION : OFFSET_VERSION_WITH_EXPIRY,
+    OFFSET_VERSION,
   );
 }
 

@@ -30,8 +30,7 @@ export function formatCursor(order: Order, topicId: string, offsets: ReadonlyMap
 /** A cursor of a deleted topic stands before all records of the present one. Throws HttpError. */
 export function parseCursor(text: string, topicId: string): Cursor {
   const [head = '', ...parts] = text.split('.');
-  // Release 0.2 wrote no id.
-  const [, direction = '', id = ''] = /^([on])([\w-]{8})?$/.exec(head) ?? [];
+  const [, direction = '', id = ''] = /^([on])([\w-]{8})$/.exec(head) ?? [];
   const order = DIRECTIONS[direction];
   const offsets = new Map<number, number>();
   let last = -1;

@@ -31,19 +31,19 @@ export interface LinkedOffset {
 export type UnusedOffset = Pick<LinkedOffset, 'topic' | 'topicId' | 'partition' | 'offset'>;
 
 export interface LinkedResult {
-  /** GROUP_ID_NOT_FOUND if it is a share group. Release 0.3.0 answers NON_EMPTY_GROUP if the group has members. */
+  /** GROUP_ID_NOT_FOUND if it is a share group. */
   readonly errorCode: number;
   /** Indexes of offsets skipped because the group has committed a lower one here. */
   readonly kept: readonly number[];
   /**
    * For each offset, the one that was committed here, or a higher one that an open transaction may commit; -1 if there
-   * is none. Release 0.3.0 does not tell.
+   * is none.
    */
   readonly own?: readonly number[];
   readonly hasMembers?: boolean;
-  /** All offsets that were committed here, also in other partitions. Release 0.5.0 does not tell. */
+  /** All offsets that were committed here, also in other partitions. */
   readonly committedHere?: readonly Pick<LinkedOffset, 'topic' | 'partition' | 'offset'>[];
-  /** Set by `dropLinkedOffsets`. Release 0.4.0 does not tell. */
+  /** Set by `dropLinkedOffsets`. */
   readonly unused?: readonly UnusedOffset[];
 }
 
