@@ -34,8 +34,6 @@ export const THRESHOLDS: Readonly<Record<Exclude<keyof Limits, ScriptedLimit>, r
   heldMessagesMax: [1],
   entryLoadsAtOnce: [1],
   firstOpeningsPerTurn: [1],
-  openedTopicsAtOnce: [1],
-  openedReplicasAtOnce: [1],
   leadersPerEvent: [1],
   metadataSnapshotBatchEvents: [1, 4],
   metadataReadBytes: [256],

@@ -81,10 +81,6 @@ export const DEFAULT_LIMITS = {
   peerCallsMax: 64,
 
   // Cluster and metadata
-  /** Topics whose replicas are opened at the same time at startup. */
-  openedTopicsAtOnce: 64,
-  /** Number of a topic's replicas that are opened together. A batch of 1,000 would block the event loop for 30 ms. */
-  openedReplicasAtOnce: 128,
   /** Fewer new partitions are opened without a pace, since they delay other clients for only a moment. */
   pacedReplicasMin: 64,
   /** Partitions in one `leaders-changed` event of a snapshot. */

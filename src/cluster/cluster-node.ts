@@ -79,6 +79,7 @@ export function createComponents(
     opener: replicas,
     nodeId,
     limits: options.limits,
+    defer: options.defer,
     clock,
     logger,
     ...(transport === undefined

@@ -94,14 +94,11 @@ export class ReplicaManager implements PartitionDirectory {
     const random = options.random ?? systemRandom;
     const defer = options.defer ?? ((callback: () => void) => void setImmediate(callback));
     const settings = this.#replication();
-    // Followers on a node that ticks at the usual rate must get two heartbeats within their election timeout.
-    const tickMsMax = settings.electionTimeoutMs / 2;
-    const pace = new HeartbeatPace(nodeId, clock, transport, limits);
+    const pace = new HeartbeatPace({ nodeId, clock, transport, limits, electionTimeoutMs: settings.electionTimeoutMs });
     const scheduler = new NodeScheduler({
       clock,
       random,
       tickMs: settings.heartbeatIntervalMs,
-      tickMsMax,
       pace,
       defer,
       limits,
@@ -206,7 +203,6 @@ export class ReplicaManager implements PartitionDirectory {
       snapshots: this.#snapshots,
       deletions: this.#deletions,
       replication: () => this.#replication(),
-      defer,
     });
     transport?.onMessage((group, message, release) => this.#receive(group, message, release));
     this.#stopPeerEvents = transport?.onPeer((event) => this.#peerChanged(event));

@@ -22,7 +22,6 @@ import type { GroupContext } from './group/group-types.ts';
 import type { HeldMessages } from './group/held-messages.ts';
 import { type Losses, lostVoterOf, removalEntry } from './members/lost-voter.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
-import { OpeningTurns } from './opening-turns.ts';
 import type { PeriodicTasks } from './periodic-tasks.ts';
 import { RaftPartition } from './raft-partition.ts';
 import type { RecordDeletions } from './record-deletions.ts';
@@ -42,8 +41,6 @@ export interface ReplicaOpenerOptions {
   readonly snapshots: SnapshotSource | undefined;
   readonly deletions: RecordDeletions | undefined;
   readonly replication: () => ReplicationSettings;
-  /** Runs a callback at the end of the current turn of the event loop. */
-  readonly defer: (callback: () => void) => void;
 }
 
 /** What the metadata knows of a partition besides its replicas. */
@@ -68,12 +65,10 @@ export interface OpenDetails extends Pick<MembershipTarget, 'standIns' | 'holder
 /** Opens the replicas of a node: their logs, and their Raft groups. */
 export class ReplicaOpener {
   readonly #options: ReplicaOpenerOptions;
-  readonly #turns: OpeningTurns;
   #closed = false;
 
   constructor(options: ReplicaOpenerOptions) {
     this.#options = options;
-    this.#turns = new OpeningTurns(options.defer, options.context.limits);
   }
 
   /** See ReplicaManager.open. */
@@ -85,7 +80,6 @@ export class ReplicaOpener {
     { firstHead, leaderEpoch = 0, mayBeOutdated = false, founders = initialVoters, losses }: OpenDetails,
   ): Promise<RaftPartition> {
     const { logs, directory, context, held, activeTasks, snapshots, deletions, replication } = this.#options;
-    await this.#turns.take();
     const replicaId = replicaIdOf(target, context.nodeId);
     let log = await logs.open(id, settings, replicaId);
     if (isSucceeded(log, mayBeOutdated ? 0 : replicaId, firstHead)) {

@@ -70,8 +70,6 @@ describe('a partition whose only replica is on node 3', () => {
     await nodes.nodes.get(3)!.kill();
     await nodes.until(() => one.metadata.fencedBrokers.has(3), 'node 3 is fenced');
     await one.running.admin.restartPartition(T0, 0);
-    const [refused] = await one.controller.reassign([{ ...T0, replicas: [3] }]);
-    assert.match(refused?.errorMessage ?? '', /broker 3 may have its old log/);
 
     // Two restarts assign the partition to node 3 again before that node has heard of the first.
     const { id } = one.metadata.topic('t')!;

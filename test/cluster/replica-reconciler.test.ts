@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { DEFAULT_LIMITS, silentLogger, systemClock } from '../../src/base/index.ts';
-import { mayBePaced } from '../../src/cluster/replicas/opening-pace.ts';
+import { mayBeSpread } from '../../src/cluster/replicas/opening-pace.ts';
 import { ReplicaReconciler } from '../../src/cluster/replicas/replica-reconciler.ts';
 import { ResourceType } from '../../src/config/index.ts';
 import { MetadataState } from '../../src/metadata/state.ts';
@@ -9,7 +9,7 @@ import { ManualClock } from '../log/manual-clock.ts';
 import { FakeOpener, TestCluster } from './support.ts';
 
 async function settled(): Promise<void> {
-  for (let hops = 0; hops < 20; hops++) await new Promise((resolve) => setImmediate(resolve));
+  for (let hops = 0; hops < 300; hops++) await new Promise((resolve) => setImmediate(resolve));
 }
 
 test('the log of a replica that moves away and back is not deleted', async () => {
@@ -152,9 +152,9 @@ test('a node that stops opens none of the partitions that wait for their turn', 
 
 test('replicas of partitions that have had a leader never wait for their turn', () => {
   const replicas = (first: object) => [first, ...Array(500).fill({ mayStartGroup: true, leaderEpoch: 0 })];
-  assert.equal(mayBePaced(replicas({ mayStartGroup: true, leaderEpoch: 0 }), DEFAULT_LIMITS), true);
-  assert.equal(mayBePaced(replicas({ mayStartGroup: false, leaderEpoch: 0 }), DEFAULT_LIMITS), false);
-  assert.equal(mayBePaced(replicas({ mayStartGroup: true, leaderEpoch: 1 }), DEFAULT_LIMITS), false);
+  assert.equal(mayBeSpread(replicas({ mayStartGroup: true, leaderEpoch: 0 }), DEFAULT_LIMITS), true);
+  assert.equal(mayBeSpread(replicas({ mayStartGroup: false, leaderEpoch: 0 }), DEFAULT_LIMITS), false);
+  assert.equal(mayBeSpread(replicas({ mayStartGroup: true, leaderEpoch: 1 }), DEFAULT_LIMITS), false);
 });
 
 /** A busy node that has opened the first of 500 partitions that were added to the topic `t`. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_LIMITS } from '../../src/base/index.ts';
+import { HeartbeatPace } from '../../src/replication/group/heartbeat-pace.ts';
 import { NodeScheduler, type ScheduledGroup } from '../../src/replication/group/node-scheduler.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
@@ -153,18 +154,36 @@ test('a suspended process reads its sockets before the next tick, and the missed
 test('ticks are further apart while thousands of groups are active, up to a limit', () => {
   const ticksIn = (groups: number, ms: number): number => {
     const clock = new ManualClock();
+    const pace = new HeartbeatPace({
+      nodeId: 1,
+      clock,
+      transport: undefined,
+      limits: DEFAULT_LIMITS,
+      electionTimeoutMs: 600,
+    });
     const scheduler = new NodeScheduler({
       limits: DEFAULT_LIMITS,
       clock,
       random,
       tickMs: 100,
-      tickMsMax: 300,
+      pace,
       defer: queueMicrotask,
     });
     let ticks = 0;
     const tick = (): void => void ticks++;
     for (let id = 0; id < groups; id++)
-      scheduler.setQuiesced({ ...follower, term: 1, campaign: () => {}, tick }, false);
+      scheduler.setQuiesced(
+        {
+          ...follower,
+          term: 1,
+          campaign: () => {},
+          tick,
+          get paceMs() {
+            return pace.ofFollower(2);
+          },
+        },
+        false,
+      );
     for (let passedMs = 0; passedMs < ms; passedMs += 10) clock.advance(10);
     scheduler.close();
     return ticks / groups;
@@ -245,7 +264,7 @@ function overloaded(count: number) {
   };
   const clock = { wallMs: () => node.nowMs, monotonicMs: () => node.nowMs, setTimer };
   const defer = (callback: () => void): void => void node.deferred.push(callback);
-  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, tickMsMax: 300, defer });
+  const scheduler = new NodeScheduler({ limits: DEFAULT_LIMITS, clock, random, tickMs: 100, defer });
   const newGroup = (): ScheduledGroup => ({
     ...follower,
     term: 1,

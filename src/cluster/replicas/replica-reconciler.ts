@@ -14,7 +14,7 @@ import {
 import { type NodeId, type ReplicaId, replicaIdOf } from '../../raft/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import { LocalReplica, type LocalReplicaEvents, leaderStateOf, targetOf } from './local-replica.ts';
-import { mayBePaced, OpeningPace } from './opening-pace.ts';
+import { mayBeSpread, OpeningPace } from './opening-pace.ts';
 import type { ReplicaOpener } from './replica-opener.ts';
 import { ReplicaOpenings, type ReplicaToOpen } from './replica-openings.ts';
 import { StrayLogs } from './stray-logs.ts';
@@ -37,6 +37,8 @@ export interface ReplicaReconcilerOptions {
   readonly onLed?: NonNullable<LocalReplicaEvents['onLed']>;
   readonly onDamaged?: NonNullable<LocalReplicaEvents['onDamaged']>;
   readonly limits: Limits;
+  /** Runs a callback at the end of the current turn of the event loop. */
+  readonly defer?: ((callback: () => void) => void) | undefined;
 }
 
 /**
@@ -52,6 +54,7 @@ export class ReplicaReconciler {
   /** By topic id and partition. */
   readonly #replicas = new Map<Uuid, Map<number, LocalReplica>>();
   readonly #openings: ReplicaOpenings;
+  readonly #pace: OpeningPace;
   readonly #strayLogs: StrayLogs;
   readonly #events: LocalReplicaEvents;
   /** Logs found on disk at startup, by logKey. */
@@ -62,6 +65,7 @@ export class ReplicaReconciler {
   #isUpToDate = false;
   /** Whether every open replica has been compared with such metadata, so that a later restart is newer than its log. */
   #isReconciled = false;
+  #settingsChanges = 0;
   #closed = false;
   readonly #listeners: readonly (() => void)[];
 
@@ -69,6 +73,7 @@ export class ReplicaReconciler {
     const { metadata, config, opener, clock, logger, confirm } = options;
     this.#options = options;
     this.#openings = new ReplicaOpenings({ opener, retry: (topic) => void this.#schedule(topic), clock, logger });
+    this.#pace = new OpeningPace(clock, options.limits, options.defer);
     this.#strayLogs = new StrayLogs({
       metadata,
       replicas: opener,
@@ -151,15 +156,9 @@ export class ReplicaReconciler {
     this.#replicas.clear();
   }
 
-  async #reconcileAll(): Promise<void> {
+  #reconcileAll(): Promise<void> {
     const topics = [...this.#options.metadata.topics()];
-    const workers = Array.from(
-      { length: Math.min(this.#options.limits.openedTopicsAtOnce, topics.length) },
-      async () => {
-        for (let topic = topics.pop(); topic !== undefined; topic = topics.pop()) await this.#schedule(topic);
-      },
-    );
-    await Promise.all(workers);
+    return this.#pace.run(topics, (part) => Promise.all(part.map((topic) => this.#schedule(topic))));
   }
 
   #onChange(change: MetadataChange): void {
@@ -250,7 +249,7 @@ export class ReplicaReconciler {
    * `planned`.
    */
   async #reconcile(planned: TopicImage, scope: Scope): Promise<void> {
-    const { metadata, nodeId, opener, clock, limits } = this.#options;
+    const { metadata, nodeId, opener, limits } = this.#options;
     const topic = metadata.state.topicById(planned.id);
     if (topic === undefined || this.#closed) return;
     const replicas = this.#replicas.get(topic.id) ?? new Map<number, LocalReplica>();
@@ -269,17 +268,17 @@ export class ReplicaReconciler {
         toOpen.push(this.#toOpen(topic.id, partition, assignment));
       }
     }
+    if (toOpen.length === 0) return;
+    // These logs belong to a deleted topic with the same name, so nothing has to be confirmed.
+    await this.#strayLogs.deleteAll((id) => id.topic === topic.name && id.topicId !== topic.id);
     // A starting node does not wait, since it accepts clients only when its replicas are open.
-    const isPaced = this.#isReconciled && mayBePaced(toOpen, limits) && opener.hasClientWrites();
-    const pace = isPaced ? new OpeningPace(toOpen.length, clock) : undefined;
-    for (let from = 0; from < toOpen.length; ) {
-      const due = pace === undefined ? toOpen.length : await pace.dueAfter(from);
+    const isSpread = this.#isReconciled && mayBeSpread(toOpen, limits) && opener.hasClientWrites();
+    const open = (part: readonly ReplicaToOpen[]): Promise<void> | undefined => {
+      // A snapshot of the metadata may have deleted the topic, and no event follows that would close its replicas.
       const current = metadata.state.topicById(topic.id);
-      if (current === undefined || this.#closed) return;
-      const to = Math.min(due, from + limits.openedReplicasAtOnce);
-      await this.#open(current, toOpen.slice(from, to), replicas);
-      from = to;
-    }
+      return current === undefined || this.#closed ? undefined : this.#open(current, part, replicas);
+    };
+    await this.#pace.run(toOpen, open, isSpread);
   }
 
   /** Empty until the metadata is current: before, a new replica cannot be distinguished from one that lost its data. */
@@ -377,10 +376,7 @@ export class ReplicaReconciler {
 
   async #open(topic: TopicImage, toOpen: readonly ReplicaToOpen[], replicas: Map<number, LocalReplica>): Promise<void> {
     const { metadata, config, onLed } = this.#options;
-    // These logs belong to a deleted topic with the same name, so nothing has to be confirmed.
-    await this.#strayLogs.deleteAll((id) => id.topic === topic.name && id.topicId !== topic.id);
-    // A snapshot of the metadata may have deleted this one too, and no event follows that would close its replicas.
-    if (metadata.topicById(topic.id) === undefined) return;
+    const settingsChanges = this.#settingsChanges;
     for (const { partition } of toOpen) {
       const id = { topic: topic.name, topicId: topic.id, partition };
       this.#strayLogs.remove(id);
@@ -389,7 +385,7 @@ export class ReplicaReconciler {
     const opened = await this.#openings.open(topic, toOpen, config.topicSettings(topic.configs));
     if (this.#closed) return;
     // A change of the topic's or the brokers' settings has not reached replicas that were being opened.
-    this.#updateSettings(topic.name);
+    if (settingsChanges !== this.#settingsChanges) this.#applySettings(topic.name);
     for (const [partition, target] of opened) {
       this.#unopened.delete(logKey(idOf(partition)));
       replicas.set(partition.partition, new LocalReplica(partition, target, this.#events));
@@ -453,6 +449,11 @@ export class ReplicaReconciler {
   }
 
   #updateSettings(name: string): void {
+    this.#settingsChanges++;
+    this.#applySettings(name);
+  }
+
+  #applySettings(name: string): void {
     const { metadata, config, opener } = this.#options;
     const topic = metadata.topic(name);
     if (topic !== undefined) opener.updateSettings(name, config.topicSettings(topic.configs));

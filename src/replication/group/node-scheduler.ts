@@ -20,19 +20,11 @@ export interface SchedulerOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly tickMs: number;
-  /** Ticks are up to this far apart while thousands of groups are active. Default: `tickMs`. */
-  readonly tickMsMax?: number;
-  readonly pace?: Pick<HeartbeatPace, 'noteActiveLeaders'>;
+  readonly pace?: Pick<HeartbeatPace, 'noteActive'>;
   /** Runs a callback at the end of the current turn of the event loop. */
   readonly defer: (callback: () => void) => void;
   readonly limits: Limits;
 }
-
-/**
- * Time between two ticks for each active group, in milliseconds: about three times what its heartbeats cost. Otherwise
- * they would leave no time for the work after which the groups can quiesce.
- */
-const TICK_MS_PER_GROUP = 0.1;
 
 /**
  * Schedules the work of a node's groups. One timer ticks all groups that are not quiesced, and all work that becomes
@@ -46,8 +38,6 @@ export class NodeScheduler {
   readonly #campaigns: CampaignQueue;
   #tickTimer: Timer | undefined;
   #tickedMs = 0;
-  /** Time from the last tick to the next. */
-  #tickMs = 0;
   /** The sockets have been read since the tick was found to be late. */
   #hasReadSockets = false;
   readonly #timers = new Set<Timer>();
@@ -126,17 +116,12 @@ export class NodeScheduler {
   }
 
   #startTicking(): void {
-    const { clock, tickMs, tickMsMax = tickMs } = this.#options;
-    const groupsMs = this.#active.size * TICK_MS_PER_GROUP;
-    this.#tickMs = Math.max(tickMs, Math.min(tickMsMax, groupsMs));
-    this.#tickTimer = clock.setTimer(Math.max(0, this.#tickedMs + this.#tickMs - clock.monotonicMs()), () =>
-      this.#tick(),
-    );
+    const { clock, tickMs } = this.#options;
+    this.#tickTimer = clock.setTimer(Math.max(0, this.#tickedMs + tickMs - clock.monotonicMs()), () => this.#tick());
   }
 
   #tick(): void {
-    const { clock } = this.#options;
-    const tickMs = this.#tickMs;
+    const { clock, tickMs } = this.#options;
     const nowMs = clock.monotonicMs();
     assert(nowMs >= this.#tickedMs, 'time does not go back');
     // Compares sums, as the timer does. The difference may be rounded down, and the timer would fire without end.
@@ -165,10 +150,10 @@ export class NodeScheduler {
     const { isBehind } = this.#scheduled;
     let leaders = 0;
     for (const group of this.#active) if (group.isLeading) leaders++;
-    this.#options.pace?.noteActiveLeaders(leaders);
+    this.#options.pace?.noteActive(this.#active.size, leaders);
     for (const group of this.#active) {
       group.restMs -= elapsedMs;
-      if (group.restMs > this.#tickMs / 2 || (isBehind && group.isScheduled)) continue;
+      if (group.restMs > this.#options.tickMs / 2 || (isBehind && group.isScheduled)) continue;
       group.tick();
       group.restMs = group.paceMs;
     }

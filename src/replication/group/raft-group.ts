@@ -286,9 +286,7 @@ export class RaftGroup {
   get paceMs(): number {
     const { pace } = this.#context;
     const node = this.#node;
-    if (node.role !== 'leader') return pace.ofFollower(node.leader);
-    // Producers are refused until a transfer has succeeded or timed out.
-    return node.isTransferring ? 0 : pace.ofLeader(node.peers);
+    return node.role === 'leader' ? pace.ofLeader(node.peers, node.isTransferring) : pace.ofFollower(node.leader);
   }
 
   tick(): void {
