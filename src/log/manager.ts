@@ -4,14 +4,14 @@ import type { FormatVersion } from './checkpoint/format-file.ts';
 import { Compactor } from './compaction/compactor.ts';
 import type { LogContext } from './context.ts';
 import { DamageReports } from './damage-reports.ts';
-import { type DiskLock, type DiskSize, isNoRoom, LOCK_FILE } from './disk/disk.ts';
+import { type DiskLock, type DiskSize, LOCK_FILE } from './disk/disk.ts';
 import { FileCache } from './disk/file-cache.ts';
 import { PendingOperations } from './disk/pending-operations.ts';
 import { READ_BYTES_MAX, ReadBuffers } from './disk/read-buffers.ts';
 import { DiskSpace } from './disk-space.ts';
-import { NoteItem } from './entries/log-items.ts';
 import { unlessFull } from './errors.ts';
 import { KeptFolders } from './kept-folders.ts';
+import { LogDeletions } from './log-deletions.ts';
 import { LogFolders } from './log-folders.ts';
 import { LogRegistry } from './log-registry.ts';
 import { CHECKPOINTS_PER_WAL } from './maintenance/checkpointer.ts';
@@ -37,7 +37,7 @@ import { LogError, type LogId, type LogSettings, logKey } from './types.ts';
 import { UnifiedLog } from './unified-log.ts';
 import { VolatileQueue } from './wal/volatile-queue.ts';
 import { type FrameQueue, WriteAheadLog } from './wal/wal.ts';
-import { FLAG_KEPT, SALT_BYTES } from './wal/wal-format.ts';
+import { SALT_BYTES } from './wal/wal-format.ts';
 import type { ReplayEnd } from './wal/wal-replay.ts';
 import { WalSlots } from './wal/wal-slots.ts';
 import { WriteCache } from './wal/write-cache.ts';
@@ -78,10 +78,7 @@ class NodeLogManager implements LogManager {
   readonly #removals: DelayedRemovals;
   readonly #logs: LogRegistry;
   readonly #opened = new Map<string, UnifiedLog>();
-  /** Running deletions, by the key of the folder. */
-  readonly #deleting = new Map<string, Promise<void>>();
-  /** By folder: renames the folder of a log that was given up, after that has failed. */
-  readonly #unkept = new Map<string, () => Promise<void>>();
+  readonly #deletions: LogDeletions;
   readonly #flushLogBytes: number;
   #found: readonly LogId[] = [];
   #lock: DiskLock | undefined;
@@ -193,6 +190,13 @@ class NodeLogManager implements LogManager {
       writer,
       slots: this.#slots,
     });
+    this.#deletions = new LogDeletions({
+      logs: this.#logs,
+      folders: this.#folders,
+      maintain: this.#context.maintain,
+      onRemoved: (log) => this.#opened.delete(logKey(log.id)),
+      leavePeriodicTasks: (log) => this.#periodicTasks?.leave(log),
+    });
   }
 
   get found(): readonly LogId[] {
@@ -263,8 +267,8 @@ class NodeLogManager implements LogManager {
     if (this.#closed) throw new LogError('closed', 'the node is stopping');
     if (replicaId > 0 && this.#logs.find(id) === undefined) await this.excludeRelease4();
     let log = this.#logs.find(id);
-    if (log === undefined || this.#deleting.size > 0 || this.#logs.inFolder(log.segments.folder) !== log) {
-      await this.#untilFolderIsFree(id);
+    if (log === undefined || this.#deletions.isRunning || this.#logs.inFolder(log.segments.folder) !== log) {
+      await this.#deletions.untilFolderIsFree(id);
       log = this.#logs.find(id);
     }
     if (log === undefined) {
@@ -283,71 +287,11 @@ class NodeLogManager implements LogManager {
   }
 
   delete(id: LogId): Promise<void> {
-    return this.#remove(id, undefined);
+    return this.#deletions.remove(id, undefined);
   }
 
   giveUp(id: LogId, reason: string): Promise<void> {
-    return this.#remove(id, this.#options.disk.persistent ? reason : undefined);
-  }
-
-  async #remove(id: LogId, reason: string | undefined): Promise<void> {
-    const log = this.#logs.find(id);
-    if (log === undefined) return;
-    const folder = this.#logs.folderKey(log.segments.folder);
-    await this.#freeFolder(folder, async () => (log.entryLog.removed ? undefined : await this.#delete(log, reason)));
-  }
-
-  /** `open` waits for this. One at a time: a second removal would take the folder of the log that follows the first. */
-  async #freeFolder(folder: string, remove: () => Promise<void>): Promise<void> {
-    const deleting = this.#deleting.get(folder)?.then(remove) ?? remove();
-    const end = (): void => {
-      if (this.#deleting.get(folder) === settled) this.#deleting.delete(folder);
-    };
-    const settled = deleting.then(end, end);
-    this.#deleting.set(folder, settled);
-    await deleting;
-  }
-
-  async #delete(log: UnifiedLog, reason: string | undefined): Promise<void> {
-    const { entryLog, snapshots } = log;
-    if (reason !== undefined) await this.#folders.saveUnflushed(log);
-    await entryLog.pushNote(
-      (callbacks) => NoteItem.delete(entryLog, entryLog.number, reason === undefined ? 0 : FLAG_KEPT, callbacks),
-      () => {
-        this.#logs.remove(log);
-        this.#opened.delete(logKey(log.id));
-      },
-    );
-    await snapshots.abort();
-    await this.#periodicTasks?.leave(log);
-    await log.owner.leave();
-    const folder = this.#logs.folderKey(log.segments.folder);
-    const setAside = async (): Promise<void> => {
-      this.#unkept.delete(folder);
-      try {
-        await this.#flusher.maintain(log, () => this.#folders.setAside(log, reason));
-      } catch (error) {
-        // The next log of this name would overwrite records that an operator may want to save. A full disk keeps none.
-        if (reason !== undefined && !isNoRoom(error)) this.#unkept.set(folder, setAside);
-        throw error;
-      }
-    };
-    await setAside();
-  }
-
-  /**
-   * Waits while another log with the same folder is being deleted, since two logs never share one. Throws
-   * LogError('busy') if the folder belongs to another topic of that name that is not being deleted.
-   */
-  async #untilFolderIsFree(id: LogId): Promise<void> {
-    const folder = `${id.topic}-${id.partition}`;
-    const key = this.#logs.folderKey(folder);
-    while (this.#deleting.has(key) || this.#unkept.has(key)) {
-      await (this.#deleting.get(key) ?? this.#freeFolder(key, this.#unkept.get(key)!));
-    }
-    const log = this.#logs.inFolder(folder);
-    if (log === undefined || log.id.topic !== id.topic || logKey(log.id) === logKey(id)) return;
-    throw new LogError('busy', `${folder} belongs to the topic with id ${log.id.topicId}: delete that log first`);
+    return this.#deletions.remove(id, this.#options.disk.persistent ? reason : undefined);
   }
 
   waitForRoom(): Promise<void> | undefined {
