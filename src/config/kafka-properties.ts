@@ -10,7 +10,7 @@ import { type Assignment, assign, plainValue } from './sources.ts';
  */
 export function readKafkaProperties(text: string, file: string): KafkaSettings {
   const warnings: string[] = [];
-  const properties = readProperties(text.replace(/^\ufeff/, '')).flatMap(({ name, value, line }) => {
+  const properties = readProperties(text).flatMap(({ name, value, line }) => {
     const label = `${name} in ${file}, line ${line}`;
     if (!/^[A-Za-z0-9+/]{24,}$/.test(name)) return [{ name, value: plainValue(value, label), label }];
     warnings.push(

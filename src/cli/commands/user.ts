@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
-import { text as readText } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import type { Command } from 'commander';
+import { strictText } from '../../base/index.ts';
 import { changePasswords, listUsers } from '../../client/index.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
@@ -62,9 +63,17 @@ async function readPassword(input: Readable): Promise<string> {
   const variable = terminal().environment['CHRONIK_PASSWORD']?.replace(/\r?\n$/, '');
   if (variable !== undefined && variable !== '') return variable;
   if ((input as { isTTY?: boolean }).isTTY === true) note('password, then Enter and Ctrl-D (it is visible):');
-  const [line = ''] = (await readText(input)).replace(/^\ufeff/, '').split(/\r?\n/);
+  const [line = ''] = passwordText(await buffer(input)).split(/\r?\n/);
   if (line === '') throw new UsageError('there is no password: set CHRONIK_PASSWORD, or write it to standard input');
   return line;
+}
+
+function passwordText(bytes: Buffer): string {
+  try {
+    return strictText(bytes);
+  } catch (error) {
+    throw new UsageError(`cannot read the password: ${(error as Error).message}`);
+  }
 }
 
 async function deleteUser(name: string, options: ChangeOptions): Promise<void> {

@@ -52,6 +52,9 @@ test('commands work on a server with --secure, for the administrator and for a u
       alice,
       Buffer.from(`\ufeff${[...lines, login('SCRAM-SHA-512', 'alice', 'grün²')].join('\r\n')}`, 'utf16le'),
     );
+    const latin1 = { input: Buffer.from('grün\n', 'latin1') };
+    const misread = await runInProcess(['--command-config', admin, 'user', 'set', 'alice'], latin1);
+    assert.match(misread.stderr, /cannot read the password: line 1 is not UTF-8/);
     await succeeding(admin, 'user set alice', 'grün²\n');
     for (const topic of ['orders', 'secret']) await succeeding(admin, `topic create ${topic}`);
     await succeeding(admin, 'acl add --principal User:alice --operation Read Write DescribeConfigs --topic orders');
