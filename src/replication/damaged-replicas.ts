@@ -183,7 +183,7 @@ export class DamagedReplicas {
         return await this.#options.transport?.call(peer, READ_METHOD, payload, { timeoutMs: PIECE_TIMEOUT_MS });
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        // Release 0.4 refuses the method.
+        // A call that a full queue has refused does not show that the peer is gone.
         if (error.code !== 'refused') answering.delete(peer);
         return undefined;
       }

@@ -16,8 +16,8 @@ const REPEAT_MS = 50;
 interface DeletionRequest extends GroupId {
   readonly offset: Offset;
   readonly leaderEpoch: number;
-  /** See Deletion. Absent from release 0.4. */
-  readonly neededEnd?: Offset;
+  /** See Deletion. */
+  readonly neededEnd: Offset;
 }
 
 export interface RecordDeletionsOptions {
@@ -167,7 +167,7 @@ export class RecordDeletions {
    * deletes as much as it has, since it needs room for the rest. Internal topics never count as full.
    */
   async #apply(from: NodeId, request: DeletionRequest): Promise<Buffer> {
-    const { topicId, partition, offset, leaderEpoch, neededEnd = offset } = request;
+    const { topicId, partition, offset, leaderEpoch, neededEnd } = request;
     await this.#awaitCommit({ topicId, partition }, neededEnd);
     const mine = this.#options.directory.find({ topicId, partition });
     if (mine === undefined || mine.leaderEpoch > leaderEpoch) return answer(-1);

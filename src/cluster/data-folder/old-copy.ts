@@ -123,7 +123,6 @@ function isOutgrown(log: PartitionLog, assignment: Assignment): boolean {
  */
 export async function rejoinIfAwaited(options: ClusterOptions, metadata: Metadata): Promise<void> {
   const { nodeId, directoryId } = options.node.record;
-  // A controller of release 0.4 accepts the folder without its replicas. Joining again would change nothing.
   if (metadata.state.members.get(nodeId)?.directoryId === directoryId) return;
   if (isFolderAwaited(metadata.state, nodeId, directoryId))
     await rejoinAtNextStart(options, ranWithOtherFolder(nodeId));

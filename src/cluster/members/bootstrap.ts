@@ -25,8 +25,8 @@ export interface Hello {
   readonly settled: boolean;
   /** The initial members of its cluster, if it is one of them. */
   readonly founders: readonly InitialMember[];
-  /** Whether its data folder contains the metadata log. Missing in release 0.1. */
-  readonly hasMetadata?: boolean;
+  /** Whether its data folder contains the metadata log. */
+  readonly hasMetadata: boolean;
 }
 
 type Hellos = ReadonlyMap<NodeId, Hello>;

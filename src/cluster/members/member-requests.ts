@@ -37,10 +37,7 @@ export interface Registration {
 }
 
 export interface RegistrationRequest extends Registration {
-  /**
-   * The highest level that the node supports, if it holds the cluster at a lower `featureLevelMax`. Holding works
-   * through that field so that controllers of older releases respect it too.
-   */
+  /** The highest level that the node supports, if it holds the cluster at a lower `featureLevelMax`. */
   readonly supportedLevelMax?: number;
 }
 

@@ -83,7 +83,7 @@ export class Execution {
       this.#hasSettings = true;
       await this.#save();
     }
-    // Moves the counter away from the lost cluster's ids now, since a controller of an older release would not.
+    // Moves the counter away from the lost cluster's ids.
     await controller.allocateProducerIds(1);
     // Delete before groups are restored, since deleting a topic also deletes the committed offsets for its name.
     const replaced = await topicsToReplace(this.#options, this.#plan, this.#continues);

@@ -22,7 +22,7 @@ export function serveUploadedEnds(calls: NodeCalls, partitions: Pick<PartitionDi
   );
 }
 
-/** By partition. Lacks the answers of unreachable nodes, and of release 0.4. */
+/** By partition. Lacks the answers of unreachable nodes. */
 export async function uploadedEnds(calls: NodeCalls, nodes: readonly NodeId[], topicId: Uuid): Promise<Ends> {
   const asked = nodes.map((nodeId) =>
     calls.call<Uuid, Ends>(nodeId, METHOD, topicId, TIMEOUT_MS).catch((): Ends => []),
