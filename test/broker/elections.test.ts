@@ -5,11 +5,18 @@ import { waitForElections } from '../../src/broker/partitions/elections.ts';
 import { LeaderContact } from '../../src/broker/partitions/leader-contact.ts';
 import type { HandlerServices } from '../../src/broker/types.ts';
 import type { TopicImage } from '../../src/metadata/index.ts';
-import type { PeerState } from '../../src/transport/index.ts';
+import { type PeerState, RpcError, type RpcErrorCode } from '../../src/transport/index.ts';
 import { ManualClock } from '../log/manual-clock.ts';
 
 /** Node 1 of three. Its metadata names node 2 as leader of a partition, of which node 1 may have a replica. */
-function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, findsOut = 'up' as PeerState } = {}) {
+function node({
+  replica = false,
+  peer = 'up' as PeerState,
+  heardAgoMs = 1,
+  findsOut = 'up' as PeerState,
+  failure = undefined as RpcErrorCode | undefined,
+  replicas = [1, 2, 3],
+} = {}) {
   const listeners = new Set<() => void>();
   const own = {
     get leadership() {
@@ -37,6 +44,7 @@ function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, finds
       onPeer: listen,
       call: async (leader: number) => {
         asked.push(leader);
+        if (failure !== undefined) throw new RpcError(failure, 'no answer');
         if (findsOut === 'up') return Buffer.alloc(0);
         state.peer = findsOut;
         throw new Error('unreachable');
@@ -46,7 +54,7 @@ function node({ replica = false, peer = 'up' as PeerState, heardAgoMs = 1, finds
   const topic = (): TopicImage => {
     const image = {
       partition: 0,
-      replicas: [1, 2, 3],
+      replicas,
       isr: [1, 2, 3],
       leaderId: state.leaderId,
       leaderEpoch: state.leaderEpoch,
@@ -142,16 +150,40 @@ describe('A Metadata response', () => {
     const stuck = node({ peer: 'dead' });
     const waiting = stuck.over();
     assert.ok(await isPending(waiting));
-    stuck.clock.advance(299);
+    stuck.clock.advance(899);
     assert.ok(await isPending(waiting));
     stuck.clock.advance(1);
     assert.ok(!(await isPending(waiting)));
     assert.equal(stuck.state.leaderId, 2);
   });
 
-  it('Metadata does not wait for leaders that were lost long ago or are fenced', async () => {
+  it('Metadata waits when the check finds a broken connection to a leader that is up, but not for a slow one', async () => {
+    const dying = node({ failure: 'unreachable' });
+    const waiting = dying.over();
+    assert.ok(await isPending(waiting));
+    dying.state.leaderId = 3;
+    dying.change();
+    assert.ok(!(await isPending(waiting)));
+    assert.ok(!(await isPending(node({ failure: 'timeout' }).over())));
+  });
+
+  it('Metadata waits for the successor of a leader that has just died and is fenced already', async () => {
+    const there = node({ peer: 'dead' });
+    there.state.brokers.delete(2);
+    const waiting = there.over();
+    assert.ok(await isPending(waiting));
+    there.state.leaderId = 1;
+    there.change();
+    assert.ok(!(await isPending(waiting)));
+  });
+
+  it('Metadata does not wait for an election that too few replicas are left for', async () => {
+    assert.ok(!(await isPending(node({ peer: 'dead', replicas: [2, 3] }).over())));
+  });
+
+  it('Metadata does not wait for leaders that were lost long ago, fenced or not', async () => {
     assert.ok(!(await isPending(node({ peer: 'dead', heardAgoMs: 2_000 }).over())));
-    const fenced = node({ peer: 'dead' });
+    const fenced = node({ peer: 'dead', heardAgoMs: 2_000 });
     fenced.state.brokers.delete(2);
     assert.ok(!(await isPending(fenced.over())));
     assert.deepEqual(fenced.asked, []);

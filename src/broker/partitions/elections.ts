@@ -1,7 +1,7 @@
 import { FairSteps, holdsWithin } from '../../base/index.ts';
 import type { PartitionImage, TopicImage } from '../../metadata/index.ts';
 import type { NodeId } from '../../raft/index.ts';
-import type { Transport } from '../../transport/index.ts';
+import { RpcError, type Transport } from '../../transport/index.ts';
 import type { HandlerServices } from '../types.ts';
 import { ELECTION_MS_MAX, PARTITIONS_PER_LOOK, partitionState } from './partition-state.ts';
 
@@ -9,8 +9,10 @@ const ALIVE_METHOD = 'broker.alive';
 const NOTHING = Buffer.alloc(0);
 /** Timeout for the leaders' responses to a liveness check. */
 const LIVENESS_TIMEOUT_MS = 50;
-/** How long a response waits for elections to end. */
-const ELECTION_WAIT_MS = 300;
+/** How long a response waits for elections to end: just less than librdkafka would lose with a dead leader's name. */
+const ELECTION_WAIT_MS = 900;
+/** Fewer replicas cannot elect a leader when one of them is gone. */
+const ELECTING_REPLICAS_MIN = 3;
 /**
  * How long a response waits for the first leaders of new partitions. A node that is named before it leads rejects
  * requests.
@@ -29,15 +31,19 @@ export function serveLivenessChecks(transport: Transport | undefined): void {
  * Clients that lose a leader ask for the metadata within a millisecond. The kernel closes the youngest connections of a
  * dead process first, so they ask before other nodes can have noticed its death. Therefore this node first asks the
  * leaders that it would name whether they are alive. A client that receives the old leader retries after a second
- * (librdkafka), and one that receives none after 100 ms; the election itself takes a few dozen milliseconds.
+ * (librdkafka), and one that receives none after 100 to 250 ms; the election itself takes a few dozen milliseconds.
  */
 export async function waitForElections(services: HandlerServices, topics: readonly TopicImage[]): Promise<void> {
   const { metadata, clock, transport } = services;
   if (transport === undefined) return;
-  const checks = otherLeaders(services, topics).map((leader) =>
-    transport.call(leader, ALIVE_METHOD, NOTHING, { timeoutMs: LIVENESS_TIMEOUT_MS }),
-  );
-  await Promise.allSettled(checks);
+  const unreachable = await unreachableOf(otherLeaders(services, topics), transport);
+  const isJustLost = (node: NodeId): boolean => {
+    if (node === services.nodeId) return false;
+    const { state, lastHeardMs } = transport.peer(node);
+    // A dying process closes its connection for calls first, while it still counts as up.
+    const isInDoubt = unreachable.has(node) || (state === 'connecting' && lastHeardMs > 0) || state === 'dead';
+    return isInDoubt && clock.monotonicMs() - lastHeardMs < ELECTION_MS_MAX;
+  };
   const beganMs = clock.monotonicMs();
   const steps = new FairSteps(clock);
   let isLate = false;
@@ -49,7 +55,7 @@ export async function waitForElections(services: HandlerServices, topics: readon
       const isElecting = (): boolean => {
         const topic = metadata.topicById(id);
         const image = topic?.partitions[first.partition];
-        return topic !== undefined && image !== undefined && namesLastLeader(services, transport, topic, image);
+        return topic !== undefined && image !== undefined && awaitsLeader(services, topic, image, isJustLost);
       };
       if (!isElecting()) continue;
       const leftMs = beganMs + (isNew(first) ? FIRST_LEADER_WAIT_MS : ELECTION_WAIT_MS) - clock.monotonicMs();
@@ -87,25 +93,36 @@ function otherLeaders({ nodeId, metadata }: HandlerServices, topics: readonly To
   return [...leaders].filter((leader) => leader !== nodeId && metadata.brokers.has(leader));
 }
 
+/** The nodes whose connection is broken. One that is only slow does not count: its partitions hold no election. */
+async function unreachableOf(nodes: readonly NodeId[], transport: Transport): Promise<ReadonlySet<NodeId>> {
+  const unreachable = new Set<NodeId>();
+  const check = (node: NodeId) =>
+    transport.call(node, ALIVE_METHOD, NOTHING, { timeoutMs: LIVENESS_TIMEOUT_MS }).catch((error: unknown) => {
+      if (error instanceof RpcError && error.code === 'unreachable') unreachable.add(node);
+    });
+  await Promise.all(nodes.map(check));
+  return unreachable;
+}
+
 /**
- * Whether the response would name a node that does not lead, or may not: the partition is new, this node's replica has
- * no leader, or the leader has just disconnected or is about to be detected as dead.
+ * Whether the response would name no leader or a wrong one, although the partition is about to get one: it is new, this
+ * node's replica has no leader, or the leader has just been lost.
  */
-function namesLastLeader(
+function awaitsLeader(
   services: HandlerServices,
-  transport: Transport,
   topic: TopicImage,
   image: PartitionImage,
+  isJustLost: (node: NodeId) => boolean,
 ): boolean {
   const { leaderId } = partitionState(services, topic, image);
-  const { nodeId, partitions, clock } = services;
-  if (leaderId === -1) return false;
+  const { nodeId, partitions } = services;
+  const canElect = image.replicas.length >= ELECTING_REPLICAS_MIN;
+  // The controller can fence a dead leader before its successor is elected.
+  if (leaderId === -1) return canElect && image.replicas.some(isJustLost);
   const own = partitions.get(topic.name, image.partition);
   const status = own?.leadership;
   if (isNew(image) && status?.isLeader !== true) return true;
   if (leaderId === nodeId) return false;
-  if (own?.topicId === topic.id && status?.leaderId === -1 && status.failure === undefined) return true;
-  const { state, lastHeardMs } = transport.peer(leaderId);
-  const isInDoubt = (state === 'connecting' && lastHeardMs > 0) || state === 'dead';
-  return isInDoubt && clock.monotonicMs() - lastHeardMs < ELECTION_MS_MAX;
+  if (isJustLost(leaderId)) return canElect;
+  return own?.topicId === topic.id && status?.leaderId === -1 && status.failure === undefined;
 }
