@@ -31,6 +31,10 @@ export const ALLOWED: readonly Allowance[] = [
     remark: 'joins again',
   },
   {
+    row: 'A member of a consumer group that does not exist sends a heartbeat, as after a restore',
+    kinds: ['ConsumerGroupHeartbeat.errorCode: GROUP_ID_NOT_FOUND, here UNKNOWN_MEMBER_ID'],
+  },
+  {
     row: 'A member of a streams group joins before its internal topics exist',
     kinds: ['StreamsGroupHeartbeat.status'],
     when: ({ path, chronik }) => path.endsWith('[3]') && chronik === undefined,

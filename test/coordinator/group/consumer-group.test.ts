@@ -60,7 +60,8 @@ describe('Consumer group: join', () => {
   it('a heartbeat for an unknown group does not create it', () => {
     const harness = new CoreHarness();
     const { errorCode, memberEpoch, memberId } = new ConsumerClient(harness, 'a').send({ memberEpoch: 5 });
-    assert.deepEqual([errorCode, memberEpoch, memberId], [ErrorCode.GROUP_ID_NOT_FOUND, 0, null]);
+    assert.deepEqual([errorCode, memberEpoch, memberId], [ErrorCode.UNKNOWN_MEMBER_ID, 0, null]);
+    assert.equal(new ConsumerClient(harness, 'a').send({ memberEpoch: -1 }).errorCode, ErrorCode.GROUP_ID_NOT_FOUND);
     assert.equal(harness.core.groups.size, 0);
   });
 });

@@ -54,6 +54,15 @@ function committed(harness: CoreHarness, partition = 0, topicId: string = ZERO_U
 }
 
 describe('Offset commit', () => {
+  it('a member whose group has only offsets, as after a restore, is told to join again', () => {
+    const harness = new CoreHarness();
+    harness.topic('t', 1);
+    assert.deepEqual(commit(harness, {}), [ErrorCode.NONE]);
+    const member = new ConsumerClient(harness, 'a');
+    assert.equal(member.send({ memberEpoch: 5 }).errorCode, ErrorCode.UNKNOWN_MEMBER_ID);
+    assert.equal(member.heartbeat().errorCode, ErrorCode.NONE);
+  });
+
   it('a commit of a consumer without membership creates a group', () => {
     const harness = new CoreHarness();
     assert.deepEqual(commit(harness, {}), [ErrorCode.NONE]);

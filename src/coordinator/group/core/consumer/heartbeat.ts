@@ -105,12 +105,14 @@ function refusalOf(
   const { groupId, memberId, instanceId } = command;
   const found = core.groups.get(groupId);
   const isOther = found !== undefined && found.kind !== 'consumer';
-  if (isOther && !(found.kind === 'classic' && isJoining && canUpgrade(core, found))) {
+  if (isOther && !(found.kind === 'classic' && canUpgrade(core, found))) {
     return refused(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${groupId} is not a consumer group.`);
   }
   const group = core.consumerGroup(groupId);
   if (group === undefined && !isJoining) {
-    return refused(ErrorCode.GROUP_ID_NOT_FOUND, `Consumer group ${groupId} not found.`);
+    // Kafka answers GROUP_ID_NOT_FOUND, which ends a Java consumer. After a restore, a running one must join again.
+    const errorCode = command.memberEpoch > 0 ? ErrorCode.UNKNOWN_MEMBER_ID : ErrorCode.GROUP_ID_NOT_FOUND;
+    return refused(errorCode, `Consumer group ${groupId} not found.`);
   }
   if (command.subscribedTopicRegex && core.env.compileRegex(command.subscribedTopicRegex) === undefined) {
     return refused(
