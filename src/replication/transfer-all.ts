@@ -14,10 +14,11 @@ const TRANSFERS_AT_ONCE = 384;
 /** See ReplicaManager.transferAllLeaderships. `isClosed`: the node does not wait any longer. */
 export async function transferAllLeaderships(
   partitions: () => Iterable<RaftPartition>,
-  { nodeId, logger, scheduler, stopping }: GroupContext,
+  { nodeId, clock, logger, scheduler, stopping }: GroupContext,
   timeoutMs: number,
   isClosed: () => boolean,
 ): Promise<void> {
+  const beganMs = clock.monotonicMs();
   let isOverdue = timeoutMs === 0;
   const overdue = new Promise<void>((resolve) => scheduler.after(timeoutMs, resolve)).then(() => {
     isOverdue = true;
@@ -45,7 +46,14 @@ export async function transferAllLeaderships(
     led.sort((a, b) => Number(a.group.isQuiesced) - Number(b.group.isQuiesced));
     await Promise.race([Promise.all(led.map((partition) => turns.run(() => transfer(partition)))), overdue]);
   }
-  warnOfKept([...attempts.keys()].filter(({ isLeader }) => isLeader).length, timeoutMs, logger);
+  const kept = [...attempts.keys()].filter(({ isLeader }) => isLeader).length;
+  const [handedOver, tookMs] = [attempts.size - kept, Math.round(clock.monotonicMs() - beganMs)];
+  if (peers.size > 0)
+    logger.info(
+      { partitions: handedOver, tookMs },
+      `handed over the leadership of ${handedOver} partitions in ${tookMs} ms`,
+    );
+  warnOfKept(kept, timeoutMs, logger);
 }
 
 function warnOfKept(partitions: number, timeoutMs: number, logger: Logger): void {
