@@ -35,7 +35,7 @@ test('a follower with room deletes all requested records or none', async () => {
     isInternal: () => false,
   });
   const tell = async (offset: number, leaderEpoch = 3): Promise<number> => {
-    const start = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, offset, leaderEpoch };
+    const start = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0, offset, neededEnd: offset, leaderEpoch };
     const { reached } = JSON.parse(`${await handler!(1, Buffer.from(JSON.stringify(start)))}`) as { reached: number };
     return reached;
   };

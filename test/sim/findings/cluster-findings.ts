@@ -26,8 +26,7 @@ export const clusterFindings: readonly Finding[] = [
     edits: [
       edit(
         'cluster/replicas/replica-reconciler.ts',
-        'this.#updateSettings(topic.name);\n    for (const [partition,',
-        'for (const [partition,',
+        'if (settingsChanges !== this.#settingsChanges) this.#applySettings(topic.name);',
       ),
       edit('log/periodic-tasks.ts', 'if (settings !== undefined) log.updateSettings(settings);'),
     ],
