@@ -59,6 +59,8 @@ export class KafkaClient {
   readonly clock: Clock;
   /** Sent with its look-ups of offsets, and the fetches of a RawPartition. -1: a consumer. */
   replicaId = -1;
+  /** Those of the latest metadata. */
+  knownBrokers: MetadataResponse['brokers'] = [];
   readonly #connect: NonNullable<ClientEffects['open']>;
   readonly #bootstrap: readonly BrokerAddress[];
   readonly #connections = new Map<string, KafkaConnection>();
@@ -102,13 +104,18 @@ export class KafkaClient {
   }
 
   /** Requests brokers and the named topics; null means all topics. Errors of topics and partitions are not thrown. */
-  metadata(topics: readonly string[] | null, includeTopicAuthorizedOperations = false): Promise<MetadataResponse> {
+  async metadata(
+    topics: readonly string[] | null,
+    includeTopicAuthorizedOperations = false,
+  ): Promise<MetadataResponse> {
     const body = {
       topics: topics?.map((name) => ({ name })) ?? null,
       allowAutoTopicCreation: false,
       includeTopicAuthorizedOperations,
     };
-    return this.ask(metadataApi, body);
+    const response = await this.ask(metadataApi, body);
+    this.knownBrokers = response.brokers;
+    return response;
   }
 
   /** A connection to the broker at this address. */

@@ -43,6 +43,8 @@ export function partitionKey({ topic, partition }: TopicPartition): string {
 }
 
 interface OffsetsOptions {
+  /** The topics as this client has just described them. The first attempt then needs no metadata. */
+  readonly described?: readonly MetadataResponseTopic[] | undefined;
   readonly patienceMs?: number;
   /** Uses read_committed, so that the end is the last stable offset. */
   readonly isStable?: boolean;
@@ -86,7 +88,7 @@ async function listOffsets(
   client: KafkaClient,
   partitions: readonly TopicPartition[],
   timestamp: number,
-  { patienceMs = REPORT_TIMEOUT_MS, isStable = false }: OffsetsOptions,
+  { patienceMs = REPORT_TIMEOUT_MS, isStable = false, described }: OffsetsOptions,
 ): Promise<Map<string, FoundOffset | KafkaError>> {
   const found = new Map<string, FoundOffset | KafkaError>();
   if (partitions.length === 0) return found;
@@ -96,7 +98,8 @@ async function listOffsets(
   };
   const ask = async (): Promise<void> => {
     const open = partitions.filter(isOpen);
-    for (const [key, answer] of await askLeaders(client, open, timestamp, isStable)) found.set(key, answer);
+    const known = found.size === 0 ? described : undefined;
+    for (const [key, answer] of await askLeaders(client, open, timestamp, isStable, known)) found.set(key, answer);
     const unanswered = open.find(isOpen);
     if (unanswered !== undefined) throw found.get(partitionKey(unanswered));
   };
@@ -111,11 +114,12 @@ async function askLeaders(
   partitions: readonly TopicPartition[],
   timestamp: number,
   isStable: boolean,
+  described: OffsetsOptions['described'],
 ): Promise<Map<string, FoundOffset | KafkaError>> {
   const found = new Map<string, FoundOffset | KafkaError>();
   const answer = (each: TopicPartition, result: FoundOffset | KafkaError): void =>
     void found.set(partitionKey(each), result);
-  const byLeader = await groupByLeader(client, partitions, answer);
+  const byLeader = await groupByLeader(client, partitions, answer, described);
   await Promise.all(
     [...byLeader].map(async ([leader, led]) => {
       const topics = [...groupByTopic(led)].map(([name, indexes]) => ({
@@ -148,8 +152,12 @@ export async function groupByLeader<Partition extends TopicPartition>(
   client: KafkaClient,
   partitions: readonly Partition[],
   refuse: (partition: Partition, error: KafkaError) => void,
+  described?: OffsetsOptions['described'],
 ): Promise<Map<{ readonly host: string; readonly port: number }, Partition[]>> {
-  const { topics, brokers } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))]);
+  const { topics, brokers } =
+    described === undefined
+      ? await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
+      : { topics: described, brokers: client.knownBrokers };
   const topicErrors = new Map(topics.map(({ name, errorCode }) => [name, errorCode]));
   const leaderIds = new Map(
     topics.flatMap(({ name, partitions }) =>

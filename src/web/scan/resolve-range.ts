@@ -44,7 +44,7 @@ export interface RangeOptions {
   readonly onGap?: ((gap: Gap) => void) | undefined;
   /** How long to wait for a partition that may elect a leader. Default: 5 s. */
   readonly patienceMs?: number | undefined;
-  /** The topic's metadata, if the caller has just requested it. */
+  /** The topic's metadata, if the caller has just requested it with the same client. */
   readonly description?: MetadataResponseTopic | undefined;
 }
 
@@ -67,7 +67,7 @@ export async function resolveRange(kafka: KafkaClient, topic: string, options: R
   const passesOpen = options.passesOpen === true && !readUncommitted;
   const find = async (timestamp: number, isStable = !readUncommitted && !passesOpen): Promise<Map<number, number>> => {
     const asked = open().map((state) => ({ topic, partition: state.partitionIndex, state }));
-    const found = await offsetsAt(kafka, asked, timestamp, { patienceMs, isStable });
+    const found = await offsetsAt(kafka, asked, timestamp, { patienceMs, isStable, described: [description!] });
     const offsets = new Map<number, number>();
     for (const each of asked) {
       const answer = found.get(partitionKey(each)) ?? new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE);

@@ -17,10 +17,16 @@ interface Stats {
 
 type Metric = (options: Options, source: ValueSource) => Aggregation;
 
+/** The rounding error of a sum, by Knuth's method. */
+function lostIn(a: number, b: number): number {
+  const sum = a + b;
+  const ofB = sum - a;
+  return a - (sum - ofB) + (b - ofB);
+}
+
 function addToSum(stats: Stats, value: number): void {
-  const sum = stats.sum + value;
-  stats.lost += Math.abs(stats.sum) >= Math.abs(value) ? stats.sum - sum + value : value - sum + stats.sum;
-  stats.sum = sum;
+  stats.lost += lostIn(stats.sum, value);
+  stats.sum += value;
 }
 
 function addNumber(stats: Stats, value: number): void {
@@ -31,11 +37,20 @@ function addNumber(stats: Stats, value: number): void {
   if (value > stats.max) stats.max = value;
 }
 
+/** As `addNumber` for each. Variables stay in the processor's registers, and fields do not. */
 function addNumbers(stats: Stats, numbers: Int32Array | Float64Array, positions: Int32Array): void {
+  let { count, sum, lost, squares, min, max } = stats;
   for (let index = 0; index < positions.length; index++) {
     const value = numbers[positions[index]!]!;
-    if (Number.isFinite(value)) addNumber(stats, value);
+    if (!Number.isFinite(value)) continue;
+    count++;
+    lost += lostIn(sum, value);
+    sum += value;
+    squares += value * value;
+    if (value < min) min = value;
+    if (value > max) max = value;
   }
+  Object.assign(stats, { count, sum, lost, squares, min, max });
 }
 
 /** A metric over numbers. For dates, results that are times are also formatted. Other text is ignored. */

@@ -1,7 +1,9 @@
+import type { Texts } from '../../store/index.ts';
 import { type Leaf, type Scalar, scalarOf } from '../../values/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { groupRows } from '../table/groups.ts';
 import type { Rows } from '../table/rows.ts';
+import type { Table } from '../table/table.ts';
 import type { Vector } from '../table/vector.ts';
 import { type Aggregation, type AllValues, aggregation, type Bucket, type Buckets } from './aggregation.ts';
 import type { Entries } from './entries.ts';
@@ -43,20 +45,16 @@ export function terms(
     const isDate = typeof key === 'number' && (hasDates || source.isTime);
     return isDate ? { key, key_as_string: source.dates.print(key) } : { key };
   };
-  const countTexts = (state: State, vector: Vector, rows: Rows): void => {
+  const countTexts = (state: State, table: Table, vector: Vector, rows: Rows): void => {
     state.counted[0] ??= new TextCounts();
-    const own = state.counted[0] as TextCounts;
-    const before = own.bytes;
-    own.addRows(vector, rows);
-    entries.takeBytes(own.bytes - before);
+    entries.takeBytes((state.counted[0] as TextCounts).addRows(table, source.field.name, vector, rows));
   };
   const eachEntry = (state: State, visit: (entry: Entry) => void): void => {
     const all = new TextCounts();
-    for (const each of state.counted) all.merge(each);
     for (const [key, bucket] of state.buckets)
       if (state.counted.length > 0 && typeof key === 'string' && key.isWellFormed()) all.addString(key, bucket.count);
       else visit(entryOf(key, bucket, buckets));
-    for (let at = 0; at < all.texts.length; at++) visit(new TextEntry(all, at));
+    all.visitWith(state.counted, (texts, at, count) => visit(new TextEntry(texts, at, count)));
   };
   return aggregation<State>({
     start: () => ({ buckets: new Map(), counted: [], hasDates: false }),
@@ -75,7 +73,7 @@ export function terms(
         vector!.hasPlainTexts &&
         (source.field.isKeyword || !vector!.hasDates)
       ) {
-        countTexts(state, vector!, rows);
+        countTexts(state, table, vector!, rows);
         return true;
       }
       for (const [key, own] of groupRows(vectors, rows, { ofLeaf: (leaf) => keyIn(state, leaf) }))
@@ -113,18 +111,18 @@ export function terms(
 /** Most entries lose by their count, so that their text is never decoded. */
 class TextEntry implements Entry {
   readonly count: number;
-  readonly #all: TextCounts;
+  readonly #texts: Texts;
   readonly #at: number;
   #key: string | undefined;
 
-  constructor(all: TextCounts, at: number) {
-    this.count = all.counts[at]!;
-    this.#all = all;
+  constructor(texts: Texts, at: number, count: number) {
+    this.count = count;
+    this.#texts = texts;
     this.#at = at;
   }
 
   get key(): string {
-    this.#key ??= this.#all.texts.at(this.#at);
+    this.#key ??= this.#texts.at(this.#at);
     return this.#key;
   }
 

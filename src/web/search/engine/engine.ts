@@ -66,6 +66,7 @@ export class SearchEngine {
       index: this.index,
       topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
       partitionCounts: new Map(chosen.map(({ name, partitions }) => [name!, partitions.length])),
+      described: topics,
       request,
       pit,
       task: { body: toJson(body ?? {}), nowMs, aggregationBytesMax, collectsPlaces },

@@ -3,6 +3,7 @@ import { workerFile } from '../../../base/index.ts';
 import { type KafkaClient, KafkaError, partitionKey } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
 import { unresolvedWarning } from '../../../decoding/index.ts';
+import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import type { WebServices } from '../../api/index.ts';
 import {
   type Gap,
@@ -91,6 +92,7 @@ export class RunningSearch {
   /** Topic ids by name. */
   readonly #topics: ReadonlyMap<string, string>;
   readonly #partitionCounts: ReadonlyMap<string, number>;
+  readonly #described: ReadonlyMap<string | null, MetadataResponseTopic>;
   readonly #failures = new Map<string, Failure>();
   readonly #task: SharedTask;
   readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
@@ -109,6 +111,8 @@ export class RunningSearch {
     readonly topics: ReadonlyMap<string, string>;
     /** The number of partitions of each requested topic. */
     readonly partitionCounts: ReadonlyMap<string, number>;
+    /** Saves requests for metadata. */
+    readonly described?: readonly MetadataResponseTopic[];
     readonly request: SearchRequest;
     readonly task: SharedTask;
     /** By topic: what to search, instead of all current records. */
@@ -128,6 +132,8 @@ export class RunningSearch {
     this.#topics = options.topics;
     this.#task = options.task;
     this.#ranges = options.ranges;
+    this.#described = new Map(options.described?.map((each) => [each.name, each]));
+    this.#requests.set('standard', options.request);
     this.#partitionCounts = options.partitionCounts;
     this.partitions = [...options.partitionCounts.values()].reduce((sum, count) => sum + count, 0);
   }
@@ -318,6 +324,7 @@ export class RunningSearch {
   #gapOptions(topic: string): RangeOptions {
     return {
       onGap: (gap) => this.#fail({ topic, partition: gap.partition, error: gapError(topic, [gap]), gap }),
+      description: this.#described.get(topic),
       // Wait once for elections, not again for each topic.
       patienceMs: this.#failures.size > 0 ? 0 : undefined,
     };
@@ -392,7 +399,7 @@ export async function possibleRanges(
   kafka: KafkaClient,
   request: SearchRequest,
   topic: string,
-  options: Pick<RangeOptions, 'onGap' | 'patienceMs' | 'readUncommitted'> = {},
+  options: Pick<RangeOptions, 'onGap' | 'patienceMs' | 'readUncommitted' | 'description'> = {},
 ): Promise<readonly ScanRange[]> {
   const { prefilter } = request.clause;
   const time = boundsOf(prefilter, 'timestamp');

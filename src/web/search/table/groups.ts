@@ -1,15 +1,21 @@
 import type { Leaf } from '../../values/index.ts';
-import { type Rows, union } from './rows.ts';
+import { extremesOf, type Numbers } from './numbers.ts';
+import { type Rows, sortedByGroup, union } from './rows.ts';
 import type { Vector } from './vector.ts';
 
 /** The group of values without a key. The others are numbered from 1. */
 const NO_GROUP = 0;
 const UNKNOWN = -1;
+/** Times mostly ascend, so this many neighbors are often in one group. */
+const BLOCK = 128;
 
 /** Gives the key of a value; undefined if it belongs to no group. */
 export interface Grouping<Key> {
   readonly ofLeaf: (leaf: Leaf) => Key | undefined;
-  /** The same for the milliseconds of a date. Without it, dates are passed to `ofLeaf`. */
+  /**
+   * The same for the milliseconds of a date. Without it, dates are passed to `ofLeaf`. With it, all numbers between two
+   * of a group are in that group.
+   */
   readonly ofTime?: (ms: number) => Key;
 }
 
@@ -31,11 +37,11 @@ export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping:
       numberOf(own.hasNumbers ? ofNumber(own.leaf(at) as number) : grouping.ofLeaf(own.leaf(at)));
     let groups: Int32Array;
     if (codes !== undefined) groups = groupsByCode(positions, codes, values.length, groupAt);
-    else if (own.hasNumbers) groups = groupsByNumber(positions, own.numbers, ofNumber, numberOf);
+    else if (own.hasNumbers)
+      groups = groupsByNumber(positions, own.numbers, ofNumber, numberOf, grouping.ofTime !== undefined);
     else groups = positions.map(groupAt);
     if (owners !== rows) dropRepeats(owners, groups, numbers.size);
-    const ends = startsOf(groups, numbers.size);
-    const sorted = scatter(owners, groups, ends);
+    const { sorted, ends } = sortedByGroup(owners, groups, numbers.size + 1);
     for (const [key, group] of numbers) {
       const found = sorted.subarray(ends[group - 1], ends[group]);
       all.set(key, all.has(key) ? union(all.get(key)!, found) : found);
@@ -65,18 +71,18 @@ function groupsByCode(
 
 function groupsByNumber<Key>(
   positions: Int32Array,
-  numbers: Int32Array | Float64Array,
+  numbers: Numbers,
   keyOf: (value: number) => Key | undefined,
   numberOf: (key: Key | undefined) => number,
+  areIntervals: boolean,
 ): Int32Array {
   const groups = new Int32Array(positions.length);
-  let lastKey: Key | undefined;
-  let lastGroup = NO_GROUP;
-  for (let index = 0; index < positions.length; index++) {
-    const key = keyOf(numbers[positions[index]!]!);
-    if (key !== lastKey) lastGroup = numberOf(key);
-    lastKey = key;
-    groups[index] = lastGroup;
+  for (let from = 0; from < positions.length; from += BLOCK) {
+    const to = Math.min(positions.length, from + BLOCK);
+    const [min, max] = areIntervals ? extremesOf(numbers, positions, from, to) : [];
+    const key = min === undefined ? undefined : keyOf(min);
+    if (key !== undefined && key === keyOf(max!)) groups.fill(numberOf(key), from, to);
+    else for (let index = from; index < to; index++) groups[index] = numberOf(keyOf(numbers[positions[index]!]!));
   }
   return groups;
 }
@@ -88,19 +94,4 @@ function dropRepeats(owners: Int32Array, groups: Int32Array, groupCount: number)
     if (lastRows[group] === owners[index]) groups[index] = NO_GROUP;
     lastRows[group] = owners[index]!;
   }
-}
-
-/** Where each group begins among the sorted rows. */
-function startsOf(groups: Int32Array, groupCount: number): Int32Array {
-  const starts = new Int32Array(groupCount + 2);
-  for (let index = 0; index < groups.length; index++) starts[groups[index]! + 1]!++;
-  for (let group = 1; group < starts.length; group++) starts[group]! += starts[group - 1]!;
-  return starts;
-}
-
-/** Sorts rows by their groups, and moves each start to the end of its group. */
-function scatter(owners: Int32Array, groups: Int32Array, starts: Int32Array): Int32Array {
-  const sorted = new Int32Array(groups.length);
-  for (let index = 0; index < groups.length; index++) sorted[starts[groups[index]!]!++] = owners[index]!;
-  return sorted;
 }

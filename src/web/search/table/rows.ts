@@ -54,8 +54,11 @@ function sieve(a: Rows, b: Rows, keepsCommon: boolean): Rows {
   const kept = scratch(a.length);
   let other = 0;
   let count = 0;
+  const missing = b[b.length - 1]! - (b.length - 1);
   for (let at = 0; at < a.length; at++) {
     const row = a[at]!;
+    // No row stands further back than all missing rows can move it.
+    other = Math.max(other, Math.min(b.length, row - missing));
     while (other < b.length && b[other]! < row) other++;
     if ((other < b.length && b[other] === row) === keepsCommon) kept[count++] = row;
   }
@@ -72,4 +75,18 @@ export function firstFrom(numbers: ArrayLike<number>, min: number): number {
     else high = middle;
   }
   return low;
+}
+
+/** A counting sort. The rows of a group stay in their order, and end at its number in `ends`. */
+export function sortedByGroup(
+  rows: Int32Array,
+  groups: Int32Array | Uint16Array | Uint8Array,
+  groupCount: number,
+): { readonly sorted: Int32Array; readonly ends: Int32Array } {
+  const ends = new Int32Array(groupCount + 1);
+  for (let index = 0; index < groups.length; index++) ends[groups[index]! + 1]!++;
+  for (let group = 1; group < ends.length; group++) ends[group]! += ends[group - 1]!;
+  const sorted = new Int32Array(groups.length);
+  for (let index = 0; index < groups.length; index++) sorted[ends[groups[index]!]!++] = rows[index]!;
+  return { sorted, ends };
 }

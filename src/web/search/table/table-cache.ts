@@ -1,22 +1,27 @@
 import { LRUCache } from 'lru-cache';
 import type { UsablePart } from '../../store/index.ts';
+import { FieldTexts, type TextCache } from './field-texts.ts';
 import { Table } from './table.ts';
 
 /** A table that no search has used for this long is forgotten, since its part may be deleted. */
 const KEPT_MS = 600_000;
 
 /** The tables of one thread, with the columns and words that searches have read. */
-export class TableCache {
+export class TableCache implements TextCache {
   readonly #tables: LRUCache<string, { readonly table: Table }>;
+  /** By topic and field. */
+  readonly #texts: LRUCache<string, { readonly texts: FieldTexts }>;
 
   constructor(bytesMax: number) {
     this.#tables = new LRUCache({ maxSize: bytesMax, ttl: KEPT_MS });
+    // The strings of deleted parts stay in an entry, so its use does not prolong it.
+    this.#texts = new LRUCache({ maxSize: Math.ceil(bytesMax / 4), ttl: KEPT_MS, noUpdateTTL: true });
   }
 
   /** `check` is called now and then, and may throw to end the work. */
   use<Result>(topic: string, part: UsablePart, check: () => void, work: (table: Table) => Result): Result {
     const { partition, path, description } = part;
-    const table = this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description });
+    const table = this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description }, this);
     table.open(check);
     try {
       return work(table);
@@ -27,7 +32,17 @@ export class TableCache {
     }
   }
 
+  textsOf(name: string): FieldTexts {
+    return this.#texts.get(name)?.texts ?? new FieldTexts();
+  }
+
+  /** Keeps the texts, unless they have grown too large. */
+  keepTexts(name: string, texts: FieldTexts): void {
+    this.#texts.set(name, { texts }, { size: 1 + texts.table.bytes });
+  }
+
   forgetUnused(): void {
+    this.#texts.purgeStale();
     this.#tables.purgeStale();
   }
 }

@@ -11,6 +11,7 @@ import { type Leaf, NO_HEADERS } from '../../values/index.ts';
 import type { Document, FieldNames, Place, StoredLeaves } from '../document/document.ts';
 import { coverTest, type Field, namesOf, OWN_EVENT_TIME } from '../document/field.ts';
 import { isExact, type Prefilter, UNKNOWN } from '../query/prefilter.ts';
+import type { TextCache } from './field-texts.ts';
 import { intervalsOf } from './narrowing.ts';
 import { firstFrom, NO_ROWS, type Rows, scratch, union, unionOf } from './rows.ts';
 import { type LeafTest, Vector, type VectorOwner } from './vector.ts';
@@ -41,6 +42,7 @@ interface Gap {
 export class Table implements StoredLeaves, VectorOwner {
   readonly source: TableSource;
   readonly rowCount: number;
+  readonly texts: TextCache;
   /** Estimated memory. */
   sizeBytes = VECTOR_BYTES;
   /** By full field name. */
@@ -56,7 +58,8 @@ export class Table implements StoredLeaves, VectorOwner {
   #check = (): void => {};
   #ticks = 0;
 
-  constructor(source: TableSource) {
+  constructor(source: TableSource, texts: TextCache) {
+    this.texts = texts;
     this.source = source;
     this.rowCount = source.description.rowCount;
     for (const [path, { columns, fields = [], gap, isAltered, hasDots }] of eachShape(source.description.shape)) {

@@ -3,6 +3,7 @@ import {
   type Chunk,
   type Column,
   type Found,
+  firstNumbers,
   type Kind,
   lookedUp,
   type PartFile,
@@ -13,7 +14,18 @@ import {
 import { DATE_MARK, type Leaf } from '../../values/index.ts';
 import { type Prefilter, UNKNOWN } from '../query/prefilter.ts';
 import { type Interval, intervalsOf, isAlways, textsOf } from './narrowing.ts';
-import { firstFrom, intersection, NO_ROWS, type Rows, scratch, union, unionOf, without } from './rows.ts';
+import { between, type Numbers, zonesOf } from './numbers.ts';
+import {
+  firstFrom,
+  intersection,
+  NO_ROWS,
+  type Rows,
+  scratch,
+  sortedByGroup,
+  union,
+  unionOf,
+  without,
+} from './rows.ts';
 
 /** A condition on the values of a field. Only `matches` decides; the rest saves calling it for most values. */
 export interface LeafTest {
@@ -25,7 +37,7 @@ export interface LeafTest {
   readonly isAlwaysTrue?: boolean;
 }
 
-/** Up to this many intervals are each looked for in a pass of their own. */
+/** Up to this many intervals or codes are each looked for in a pass of their own. */
 const PASSES_MAX = 4;
 const UNTESTED = 2;
 
@@ -49,7 +61,10 @@ export class Vector {
   readonly #chunk: Chunk;
   #column: Column | undefined;
   #words: Words | undefined;
-  #numbers: Int32Array | Float64Array | undefined;
+  #numbers: Numbers | undefined;
+  #zones: Float64Array | undefined;
+  #byCode: ReturnType<typeof sortedByGroup> | undefined;
+  #passes = 0;
   #known: Leaf[] | undefined;
 
   constructor(owner: VectorOwner, path: Path, kind: Kind, chunk: Chunk, times?: Vector) {
@@ -106,12 +121,15 @@ export class Vector {
   }
 
   /** All values, if it `hasNumbers`. */
-  get numbers(): Int32Array | Float64Array {
+  get numbers(): Numbers {
     if (this.#numbers !== undefined) return this.#numbers;
     const { codes } = this.column;
-    let values = this.column.values as Int32Array | Float64Array;
+    let values = this.column.values as Numbers;
     if (this.kind === 'micros') values = inMilliseconds(values as Float64Array);
-    this.#numbers = codes === undefined ? values : lookedUp(values, codes);
+    this.#numbers =
+      codes === undefined
+        ? values
+        : lookedUp<Numbers>(values, codes, values instanceof Int32Array ? Int32Array : Float64Array);
     // Times are needed only in this form.
     if (this.kind === 'micros' && this.#isOneForEachRow) {
       this.#owner.reserve(-this.#chunk.uncompressedLength);
@@ -196,6 +214,12 @@ export class Vector {
     if (texts.length === 0) return NO_ROWS;
     const unsure = sure === texts || test.isAlwaysTrue === true ? NO_ROWS : without(texts, sure);
     const size = this.#chunk.dictionary?.[0];
+    if (size !== undefined && texts.length <= PASSES_MAX && this.#isSortedByCode(rows)) {
+      const { sorted, ends } = this.#byCode!;
+      const codes = texts.filter((code) => !unsure.includes(code) || test.matches(this.#leafOf(code)));
+      const lists = Array.from(codes, (code) => sorted.subarray(ends[code - 1] ?? 0, ends[code]));
+      return intersection(rows, unionOf(lists));
+    }
     if (size !== undefined) {
       const verdicts = new Uint8Array(size);
       for (const code of texts) verdicts[code] = 1;
@@ -205,6 +229,18 @@ export class Vector {
     const rowsOf = (positions: Int32Array): Rows =>
       intersection(rows, this.#isOneForEachRow ? positions : distinct(lookedUpRows(this.column.owners, positions)));
     return unsure.length === 0 ? rowsOf(texts) : union(rowsOf(sure), this.#testEach(test, rowsOf(unsure)));
+  }
+
+  /** Sorting the rows by their codes costs about three passes over the column, so it waits until these were made. */
+  #isSortedByCode(rows: Rows): boolean {
+    if (this.#path.includes(null)) return false;
+    this.#passes += rows.length / this.#owner.rowCount;
+    if (this.#byCode === undefined && this.#passes > 2) {
+      const owners = this.#isOneForEachRow ? firstNumbers(this.count) : this.column.owners;
+      this.#byCode = sortedByGroup(owners, this.column.codes!, this.column.values.length);
+      this.#owner.reserve(this.#byCode.sorted.byteLength + this.#byCode.ends.byteLength);
+    }
+    return this.#byCode !== undefined;
   }
 
   #testEach(test: LeafTest, rows: Rows): Rows {
@@ -253,29 +289,14 @@ export class Vector {
     /** The end itself if it matches; otherwise NaN, which equals nothing. */
     const included = (end: number): number => (end >= least && end <= most && matches(end) ? end : Number.NaN);
     const { positions, owners } = this.valuesIn(rows);
-    return distinct(between(positions, owners, this.numbers, [min, max, included(min), included(max)]), rows, owners);
+    this.#zones ??= zonesOf(this.numbers);
+    const limits = [min, max, included(min), included(max)] as const;
+    return distinct(between(positions, owners, this.numbers, this.#zones, limits), rows, owners);
   }
 }
 
 // Each loop is a function of its own, which the compiler optimizes for just that loop. Conditions are added instead of
 // branched on, because the processor cannot predict them.
-
-function between(
-  positions: Int32Array,
-  owners: Int32Array,
-  numbers: Int32Array | Float64Array,
-  limits: readonly number[],
-): Int32Array {
-  const [min, max, first, last] = limits as [number, number, number, number];
-  const found = scratch(positions.length);
-  let count = 0;
-  for (let index = 0; index < positions.length; index++) {
-    const value = numbers[positions[index]!]!;
-    found[count] = owners[index]!;
-    count += (Number(value > min) & Number(value < max)) | Number(value === first) | Number(value === last);
-  }
-  return found.slice(0, count);
-}
 
 /** Tests equal values only once. */
 function withCodes(

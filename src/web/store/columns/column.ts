@@ -90,7 +90,8 @@ export class Column {
   /** Each value by itself, without codes. */
   all(): ColumnData['values'] {
     const { codes, values } = this;
-    if (!(values instanceof Texts)) return codes === undefined ? new Float64Array(values) : lookedUp(values, codes);
+    if (!(values instanceof Texts))
+      return codes === undefined ? new Float64Array(values) : lookedUp(values, codes, Float64Array);
     if (codes === undefined) return values;
     const all = new Texts();
     for (let at = 0; at < codes.length; at++)
@@ -99,8 +100,12 @@ export class Column {
   }
 }
 
-export function lookedUp(values: Exclude<Values, Texts>, codes: Uint8Array | Uint16Array): Float64Array {
-  const numbers = new Float64Array(codes.length);
+export function lookedUp<Numbers extends Int32Array | Float64Array>(
+  values: Exclude<Values, Texts>,
+  codes: Uint8Array | Uint16Array,
+  Type: new (length: number) => Numbers,
+): Numbers {
+  const numbers = new Type(codes.length);
   for (let at = 0; at < codes.length; at++) numbers[at] = values[codes[at]!]!;
   return numbers;
 }

@@ -10,8 +10,13 @@ export class TextTable {
   /** Pairs of a hash and a number plus 1. At most half of them are in use. */
   #slots = new Int32Array(2 * 64);
 
-  /** The number of a text, which is added if it is new. */
-  numberOf(source: Uint8Array, from: number, to: number): number {
+  /** Estimated memory, with the room that arrays have for growth. */
+  get bytes(): number {
+    return 2 * this.texts.encoded.length + 32 * this.texts.length;
+  }
+
+  /** The number of a text, which is added if it is new; -1 if it may not be. */
+  numberOf(source: Uint8Array, from: number, to: number, mayAdd = true): number {
     let hash = SEED;
     let at = from;
     for (; at + 3 < to; at += 4) {
@@ -27,6 +32,7 @@ export class TextTable {
     let slot = (hash << 1) & mask;
     for (; slots[slot + 1] !== 0; slot = (slot + 2) & mask)
       if (slots[slot] === hash && this.#isAt(slots[slot + 1]! - 1, source, from, to)) return slots[slot + 1]! - 1;
+    if (!mayAdd) return -1;
     const { texts } = this;
     texts.add(source, from, to);
     slots[slot] = hash;
