@@ -12,6 +12,8 @@ const BYTES_PER_ROW = 16 * 1024;
 
 /** Rows are sent in pieces of about this many characters. */
 const PIECE_LENGTH = 128 * 1024;
+/** PostgreSQL's clients get no row early, so fewer messages between the processes only save time. */
+const POSTGRES_PIECE_LENGTH = 512 * 1024;
 /** Maximum number of pieces in flight. */
 const PIECES_MAX = 4;
 const PLAN = /^\s*explain\b/i;
@@ -112,7 +114,7 @@ export class DuckRows {
         unsent += to;
       }
       position += rowCount;
-      if (writer.length < PIECE_LENGTH) continue;
+      if (writer.length < (format === 'postgres' ? POSTGRES_PIECE_LENGTH : PIECE_LENGTH)) continue;
       await this.#send(writer.take(), unsent);
       unsent = 0;
     }

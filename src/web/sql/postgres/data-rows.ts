@@ -127,9 +127,9 @@ class Column {
     if (Math.abs(high) >= HIGH_MAX) this.#writeObject(row);
     else if (this.#way === Way.Int64) this.#out.decimal(value, 0);
     else {
-      const micros = ((value % 1e6) + 1e6) % 1e6;
-      const seconds = (value - micros) / 1e6;
-      this.#out.timestamp(this.#timestamps.dayOf(seconds), seconds, micros);
+      // Below 2^53 the quotient is never rounded up to a whole number. `%` on doubles is several times slower.
+      const seconds = Math.floor(value / 1e6);
+      this.#out.timestamp(this.#timestamps.dayOf(seconds), seconds, (value - seconds * 1e6) | 0);
     }
   }
 

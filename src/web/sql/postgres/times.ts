@@ -66,6 +66,7 @@ export class Timestamps {
   #offsets: Intl.DateTimeFormat | undefined;
   /** By the day in UTC. */
   readonly #days = new Map<number, LocalDay[]>();
+  #last: LocalDay | undefined;
 
   constructor(zone: string | undefined) {
     this.#zone = zone;
@@ -80,6 +81,13 @@ export class Timestamps {
   }
 
   dayOf(seconds: number): LocalDay {
+    const last = this.#last;
+    if (last !== undefined && last.from <= seconds && seconds < last.to) return last;
+    this.#last = this.#find(seconds);
+    return this.#last;
+  }
+
+  #find(seconds: number): LocalDay {
     const key = Math.floor(seconds / DAY_SECONDS);
     const known = this.#days.get(key) ?? [];
     for (const day of known) if (day.from <= seconds && seconds < day.to) return day;
