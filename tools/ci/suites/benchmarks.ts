@@ -39,7 +39,7 @@ export const benchmarks = suite(
       name: 'others',
       shows: 'the other benchmarks, with a small load',
       when: 'all',
-      needs: [...S3, 'embedded-kafka'],
+      needs: [...S3, 'embedded-kafka', 'postgres'],
       commands: [
         'node bench/first-record.ts 1',
         'node bench/protocol.ts',
@@ -49,6 +49,7 @@ export const benchmarks = suite(
         'node bench/logs.ts --lines 20000',
         'node bench/relevance.ts',
         'node bench/keys.ts 20000',
+        'node bench/postgres.ts --records 20000',
         'node bench/vectors.ts 5000',
         'node bench/schemas.ts 0.2',
         'node bench/indexing.ts 1',
