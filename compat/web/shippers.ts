@@ -25,20 +25,21 @@ const url = urlOf(cluster.nodes[0]!);
 /** What a Kafka consumer reads. */
 async function consume(topic: string): Promise<string> {
   const bootstrap = cluster.nodes.find(({ running }) => running)!.bootstrap;
-  const parameters = ['-b', bootstrap, 'consume', topic, '--from', 'earliest', '--exit'];
+  const parameters = ['-b', bootstrap, 'consume', topic];
   return (await runProgram(join(repositoryRoot, 'bin/chronik'), parameters)).output;
 }
 
 /** Waits until the topic has the lines with these numbers. Returns how many it has more than once. */
 async function arrived(topic: string, numbers: readonly number[]): Promise<number> {
-  let [found, missing] = [[] as number[], numbers];
+  let [output, found, missing] = ['', [] as number[], numbers];
   await until(60_000, topic, async () => {
-    found = Array.from((await consume(topic)).matchAll(/line (\d+) ä/g), ([, number]) => Number(number));
+    output = await consume(topic);
+    found = Array.from(output.matchAll(/line (\d+) ä/g), ([, number]) => Number(number));
     const all = new Set(found);
     missing = numbers.filter((number) => !all.has(number));
     return missing.length === 0;
   }).catch(() => {
-    const logs = daemons.map((daemon) => daemon.logTail(5)).join('\n');
+    const logs = [output.slice(-500), ...daemons.map((daemon) => daemon.logTail(5))].join('\n');
     throw new Error(`${topic} lacks ${missing.length} of ${numbers.length} lines, first ${missing[0]}\n${logs}`);
   });
   return found.length - new Set(found).size;
