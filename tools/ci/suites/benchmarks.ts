@@ -53,6 +53,7 @@ export const benchmarks = suite(
         'node bench/vectors.ts 5000',
         'node bench/schemas.ts 0.2',
         'node bench/indexing.ts 1',
+        'node bench/ingest.ts --records 20000',
         'node bench/scan.ts --mb 32 --rounds 1 --seconds 1',
         'node bench/iceberg.ts --mb 20 --seconds 1',
         'node bench/cold-reads.ts --mb 300 --rounds 1',
