@@ -5,6 +5,8 @@ import { modules, WebServer } from '../../src/web/host/index.ts';
 import { freePort } from '../support/free-port.ts';
 import { lonelyServices } from '../web/host/support/web.ts';
 
+/** Their answers repeat the name in the request, which is no topic's. */
+const SETUPS = / \/_(index_template|template|component_template|ingest\/pipeline|ilm\/policy)\/:name$/;
 /** What everybody may see who has logged in: facts about the software, and lists of what the user may see, which are empty here. */
 const OPEN = [
   /^GET \/(health|openapi\.json|metrics|_session|_api\/access|_cluster\/health|_cat\/health|_license)?$/,
@@ -25,7 +27,7 @@ const OPEN = [
   // Refuses everybody, with Iceberg's status for unsupported operations.
   / \/iceberg\/v1\/\*$/,
   // They store nothing.
-  / \/_(index_template|template|component_template|ingest\/pipeline|ilm\/policy)\/:name$/,
+  SETUPS,
   // There are no partitions that the user may see.
   /^POST \/_api\/cluster\/preferred-leaders$/,
   /^GET \/(_vector\/topics|_mapping|_cat\/indices|_sql\/tables)$/,
@@ -154,7 +156,7 @@ describe('every route of the console, search, SQL and schema registry', () => {
     const name = `${method} ${context === '' ? url : url.slice('/contexts/:context'.length)}`;
     const usual = name
       .split(' ')[1]!
-      .replaceAll(/:\w+(\([^)]*\))?/g, 'secret')
+      .replaceAll(/:\w+(\([^)]*\))?/g, SETUPS.test(name) ? 'own' : 'secret')
       .replace('*', 'x');
     const { path = usual, body = method === 'POST' || method === 'PUT' ? {} : undefined } = REQUESTS[name] ?? {};
     return { name, path: context + path, body };
