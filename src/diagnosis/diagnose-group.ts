@@ -75,6 +75,7 @@ export async function diagnoseGroup<Delivered extends Deliveries>(
     group: description,
     partitions,
     rates,
+    skipped: history.skipped(group, nowMs),
     joins,
     emptySinceMs,
     delayedRecords: delayedRecords(ofShare?.share?.deliveries ?? []),

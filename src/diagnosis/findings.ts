@@ -12,6 +12,7 @@ import {
   tooSlow,
 } from './progress-findings.ts';
 import {
+  deletedOf,
   type Finding,
   type GroupPartition,
   isSilent,
@@ -40,7 +41,7 @@ export function findingsOf(situation: Situation): Finding[] {
   return worstFirst([
     ...withoutLeader(partitions),
     ...ofConsumers(situation, behind),
-    ...(group.type === 'share' ? [] : deleted(partitions)),
+    ...(group.type === 'share' ? [] : deleted(situation)),
     ...idleMembers(situation),
   ]);
 }
@@ -109,7 +110,7 @@ function withoutLeader(partitions: readonly GroupPartition[]): Finding[] {
 
 function withoutMembers(situation: Situation, behind: readonly GroupPartition[]): Finding[] {
   const { nowMs, partitions, rates, emptySinceMs } = situation;
-  if (behind.length === 0) return [];
+  if (behind.every((each) => each.lag! <= deletedOf(each))) return [];
   const commitMs = partitions.reduce((last, { committedMs }) => Math.max(last, committedMs ?? last), -Infinity);
   // Release 0.6 reports only joins. The group had a member until the last one, and probably until the last commit.
   const joinMs = lastJoinMs(situation);
@@ -212,19 +213,21 @@ function heldBack({ nowMs, transactionWrites }: Situation, held: readonly GroupP
   ];
 }
 
-/** Reports records that retention deleted unread, and offsets beyond the end of a recreated topic. */
-function deleted(partitions: readonly GroupPartition[]): Finding[] {
-  const lost = partitions.filter(({ committed, logStartOffset }) => (committed ?? Infinity) < (logStartOffset ?? 0));
+/** Reports records that were deleted unread, and offsets beyond the end of a recreated topic. */
+function deleted({ partitions, skipped = [] }: Situation): Finding[] {
+  const lost = [...partitions.map((each) => ({ ...each, records: deletedOf(each) })), ...skipped].filter(
+    ({ records }) => records > 0,
+  );
   const beyond = partitions.filter(({ committed, endOffset }) => (committed ?? 0) > (endOffset ?? Infinity));
   const findings: Finding[] = [];
   if (lost.length > 0) {
-    const records = lost.reduce((sum, { logStartOffset, committed }) => sum + logStartOffset! - committed!, 0);
+    const records = lost.reduce((sum, each) => sum + each.records, 0);
     findings.push({
       kind: 'deleted-records',
       tone: 'warn',
-      text: `Retention has deleted ${counted(records, 'record')} of ${listed(lost.map(nameOf))} that the group had not read`,
-      summary: 'retention deleted unread records',
-      advice: 'Its consumers continue where auto.offset.reset says.',
+      text: `${counted(records, 'record')} of ${listed([...new Set(lost.map(nameOf))])} ${records === 1 ? 'was' : 'were'} deleted before the group had read ${records === 1 ? 'it' : 'them'}`,
+      summary: 'unread records were deleted',
+      advice: 'Retention or a user has deleted them. Consumers continue where auto.offset.reset says.',
       ...pointAt(lost[0]!),
     });
   }

@@ -1,4 +1,4 @@
-import { type PartitionLag, partitionKey } from '../client/index.ts';
+import { type PartitionLag, partitionKey, type TopicPartition } from '../client/index.ts';
 
 const HOUR_MS = 3_600_000;
 /** Interval between retained samples. */
@@ -43,6 +43,14 @@ export interface LagSums {
   readonly lag: number;
   readonly committed: number;
   readonly end: number;
+  /** How much of the growth of `committed` has passed over deleted records. */
+  readonly skipped?: number;
+}
+
+/** Records that were deleted before a group read them, and that it has passed over since. */
+export interface Skipped extends TopicPartition {
+  readonly records: number;
+  readonly atMs: number;
 }
 
 interface Sample extends LagSums {
@@ -58,6 +66,10 @@ interface History {
   readonly still: Map<string, Bounds & { readonly committed: number | null; readonly sinceMs: number }>;
   /** When each partition was last seen without lag. */
   readonly caughtUp: Map<string, number>;
+  /** The start of each partition in which it was last seen beyond the committed offset. */
+  readonly overtaken: Map<string, number>;
+  readonly skipped: Map<string, Skipped>;
+  skippedTotal: number;
 }
 
 export interface LagRates {
@@ -115,6 +127,7 @@ export class LagHistory {
         lag: sum('lag'),
         committed: sum('committed'),
         end: sum('end'),
+        skipped: history.skippedTotal,
         lags: Float64Array.of(-1),
       });
       this.#numbers++;
@@ -139,6 +152,7 @@ export class LagHistory {
     if (isLook) history.lookedMs = ms;
     const last = history.samples.at(-1);
     if (last !== undefined && ms <= last.ms) return;
+    watchDeletions(history, ms, partitions);
     watchOffsets(history, ms, partitions);
     const [beforeLast, sample] = [history.samples.at(-2), sampleOf(history, ms, partitions)];
     // Replace the newest sample until it is far enough from the previous one.
@@ -176,6 +190,11 @@ export class LagHistory {
     return this.#groups.get(group)?.caughtUp.get(partitionKey(partition)) ?? 0;
   }
 
+  /** What the group has passed over in the last hour, as far as a sample has shown it. */
+  skipped(group: string, nowMs: number): readonly Skipped[] {
+    return [...(this.#groups.get(group)?.skipped.values() ?? [])].filter(({ atMs }) => nowMs - atMs < HOUR_MS);
+  }
+
   rates(group: string, hasMembers = true): LagRates {
     return ratesOf(this.#groups.get(group)?.samples ?? [], hasMembers);
   }
@@ -209,6 +228,9 @@ export class LagHistory {
       lookedMs: nowMs,
       still: new Map(),
       caughtUp: new Map(),
+      overtaken: new Map(),
+      skipped: new Map(),
+      skippedTotal: 0,
     };
     this.#groups.set(group, history);
     return history;
@@ -223,7 +245,7 @@ export class LagHistory {
   }
 }
 
-function sampleOf({ places, still }: History, ms: number, partitions: readonly PartitionLag[]): Sample {
+function sampleOf({ places, still, skippedTotal }: History, ms: number, partitions: readonly PartitionLag[]): Sample {
   for (const each of partitions) {
     const key = partitionKey(each);
     if (!places.has(key) && places.size < PARTITIONS_MAX) places.set(key, places.size);
@@ -238,7 +260,7 @@ function sampleOf({ places, still }: History, ms: number, partitions: readonly P
     end += each.endOffset;
     committed += still.get(partitionKey(each))!.max;
   }
-  return { ms, lag, committed, end, lags };
+  return { ms, lag, committed, end, skipped: skippedTotal, lags };
 }
 
 /** Before the first commit nothing has been read, so reading begins at the start of the log. */
@@ -249,6 +271,24 @@ function positionOf({ progress, committed, logStartOffset, endOffset }: WatchedP
 
 function overlap(a: Bounds, b: Bounds): boolean {
   return a.min <= b.max && b.min <= a.max;
+}
+
+/** Compares with the previous sample, so it must precede `watchOffsets`. */
+function watchDeletions(history: History, ms: number, partitions: readonly WatchedPartition[]): void {
+  const { still, overtaken, skipped } = history;
+  for (const { topic, partition, committed, logStartOffset, progress } of partitions) {
+    if (committed === null || logStartOffset === null || progress !== undefined) continue;
+    const key = partitionKey({ topic, partition });
+    const [start, before] = [overtaken.get(key), still.get(key)?.committed ?? null];
+    if (start !== undefined && before !== null && committed >= start) {
+      const earlier = skipped.get(key);
+      const records = start - before + (earlier !== undefined && ms - earlier.atMs < HOUR_MS ? earlier.records : 0);
+      skipped.set(key, { topic, partition, records, atMs: ms });
+      history.skippedTotal += start - before;
+    }
+    if (committed < logStartOffset) overtaken.set(key, logStartOffset);
+    else overtaken.delete(key);
+  }
 }
 
 function watchOffsets({ still, caughtUp }: History, ms: number, partitions: readonly WatchedPartition[]): void {
@@ -283,12 +323,13 @@ export function ratesOf(samples: readonly LagSums[], hasMembers: boolean): LagRa
 
 function ratesBetween(first: LagSums, last: LagSums): LagRates {
   const seconds = (last.ms - first.ms) / 1_000;
-  const [read, written] = [last.committed - first.committed, last.end - first.end];
+  const skipped = (last.skipped ?? 0) - (first.skipped ?? 0);
+  const [read, written] = [last.committed - first.committed - skipped, last.end - first.end];
   return {
     // Rewound offsets give no read rate.
     readPerSecond: read < 0 ? null : read / seconds,
     writtenPerSecond: written < 0 ? null : written / seconds,
-    lagPerSecond: (last.lag - first.lag) / seconds,
+    lagPerSecond: (last.lag - first.lag + skipped) / seconds,
   };
 }
 

@@ -2,6 +2,7 @@
 import { counted, listed, maxOf, roughly } from '../base/index.ts';
 import { type GroupMember, partitionKey } from '../client/index.ts';
 import {
+  deletedOf,
   type Finding,
   type GroupPartition,
   hostOf,
@@ -230,5 +231,6 @@ function briefly(partitions: readonly GroupPartition[]): string {
 }
 
 export function recordsWait(partitions: readonly GroupPartition[]): string {
-  return counted(sumOfLags(partitions), 'record waits', 'records wait');
+  const deleted = partitions.reduce((sum, each) => sum + deletedOf(each), 0);
+  return counted(Math.max(0, sumOfLags(partitions) - deleted), 'record waits', 'records wait');
 }

@@ -1,6 +1,6 @@
 import type { GroupMember, GroupState, PartitionLag, TopicPartition } from '../client/index.ts';
 import { totalLagOf } from '../protocol/index.ts';
-import type { LagRates } from './lag-history.ts';
+import type { LagRates, Skipped } from './lag-history.ts';
 
 /** Consumers commit every 5 s by default, Kafka Streams every 30 s. No conclusion is drawn from a shorter silence. */
 export const SILENT_MS = 60_000;
@@ -27,6 +27,7 @@ export interface Situation {
   readonly group: GroupState;
   readonly partitions: readonly GroupPartition[];
   readonly rates: LagRates;
+  readonly skipped?: readonly Skipped[];
   readonly joins?: readonly Join[];
   /** When the last member left, as the coordinator has stored it. */
   readonly emptySinceMs?: number | undefined;
@@ -121,4 +122,9 @@ export function mostBehind<Partition extends PartitionLag>(partitions: readonly 
 /** Counts unknown lags as 0, which can only suppress a finding. */
 export function sumOfLags(partitions: readonly PartitionLag[]): number {
   return totalLagOf(partitions) ?? 0;
+}
+
+/** The part of the lag whose records no longer exist. */
+export function deletedOf({ committed, logStartOffset }: PartitionLag): number {
+  return Math.max(0, (logStartOffset ?? 0) - (committed ?? Number.POSITIVE_INFINITY));
 }

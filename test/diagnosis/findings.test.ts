@@ -193,7 +193,7 @@ test('partitions without a consumer, a leader or their records are named, the wo
   assert.deepEqual(textsOf(group([member('a', [0, 2, 3])]), partitions), [
     'bad: orders-1 has no consumer',
     'bad: orders-2 cannot be read: no leader, or the topic is gone',
-    'warn: Retention has deleted 40 records of orders-0 that the group had not read',
+    'warn: 40 records of orders-0 were deleted before the group had read them',
     'warn: The committed offset of orders-3 lies beyond the end: the topic was created again, or the partition has lost records',
   ]);
 });
@@ -242,4 +242,13 @@ test('members without partitions are no problem, but worth knowing', () => {
   assert.deepEqual(textsOf(group(members), [partition(0)]), [
     'plain: 1 member has nothing to read: there is 1 partition for 2 members',
   ]);
+});
+
+test('deleted records do not wait, and are still reported when the group has passed over them', () => {
+  const overtaken = partition(0, { committed: 20, logStartOffset: 60, endOffset: 82, lag: 62, member: null });
+  const [stopped, lost] = textsOf(group([], 'EMPTY'), [overtaken]);
+  assert.match(stopped!, /and 22 records wait/);
+  assert.match(lost!, /40 records of orders-0 were deleted/);
+  const skipped = [{ topic: 'orders', partition: 0, records: 40, atMs: NOW_MS }];
+  assert.deepEqual(kindsOf([partition(0, { lag: 0 })], { skipped }), ['deleted-records']);
 });

@@ -107,3 +107,18 @@ test('partitions and times are told in few words', () => {
   assert.equal(partitionRanges([7, 0, 2, 5, 6]), '0,2,5-7');
   assert.deepEqual([1_400, 119_000, 245_000, 10_000_000].map(roughly), ['1 s', '1 min 59 s', '4 min', '3 h']);
 });
+
+test('records that a group passes over after their deletion do not count as read, and are remembered for an hour', () => {
+  const history = new LagHistory();
+  const note = (ms: number, committed: number, logStartOffset: number): void =>
+    history.note('g', ms, [{ ...lags(committed, 5_000)[0]!, logStartOffset }], true);
+  note(0, 0, 0);
+  // Records that were read before their deletion.
+  note(10_000, 10, 5);
+  note(20_000, 20, 3_000);
+  assert.deepEqual(history.skipped('g', 20_000), []);
+  note(30_000, 3_010, 3_000);
+  assert.deepEqual(history.rates('g'), { readPerSecond: 1, writtenPerSecond: 0, lagPerSecond: -1 });
+  assert.deepEqual(history.skipped('g', 30_000), [{ topic: 'orders', partition: 0, records: 2_980, atMs: 30_000 }]);
+  assert.deepEqual(history.skipped('g', 61 * MINUTE_MS), []);
+});
