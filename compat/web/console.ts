@@ -11,9 +11,12 @@ import { acls } from './console/checks/acls.ts';
 import { audit } from './console/checks/audit.ts';
 import { beginner } from './console/checks/beginner.ts';
 import { connect } from './console/checks/connect.ts';
+import { current } from './console/checks/current.ts';
 import { deadLetters } from './console/checks/dead-letters.ts';
+import { details } from './console/checks/details.ts';
 import { failover } from './console/checks/failover.ts';
 import { fewRights } from './console/checks/few-rights.ts';
+import { findable } from './console/checks/findable.ts';
 import { firstView } from './console/checks/first-view.ts';
 import { harm } from './console/checks/harm.ts';
 import { hitTable } from './console/checks/hit-table.ts';
@@ -32,6 +35,8 @@ import { schemas } from './console/checks/schemas.ts';
 import { search } from './console/checks/search.ts';
 import { signOnCheck } from './console/checks/sign-on.ts';
 import { size } from './console/checks/size.ts';
+import { sqlFiles } from './console/checks/sql-files.ts';
+import { steps } from './console/checks/steps.ts';
 import { tail } from './console/checks/tail.ts';
 import { tiering } from './console/checks/tiering.ts';
 import { units } from './console/checks/units.ts';
@@ -69,6 +74,11 @@ const checks: Readonly<Record<string, Check>> = {
   units,
   harm,
   imports,
+  steps,
+  'sql-files': sqlFiles,
+  current,
+  findable,
+  details,
   audit,
   pages,
   'sign-on': signOnCheck,

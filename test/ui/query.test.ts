@@ -181,4 +181,8 @@ it('narrows the filter with a click on a value', () => {
     ['filter', 'value.a || value.b', '(value.a || value.b) && value.id == 1'],
   ] as const)
     assert.deepEqual(narrowed({ text, kind }, 'value.id == 1', 'id == 1'), { text: expected, kind });
+  assert.deepEqual(narrowed({ text: 'a "b"', kind: 'search' }, '', 'id == 1'), {
+    text: '"a \\"b\\"" id == 1',
+    kind: 'q',
+  });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withSimilar } from '../../ui/src/pages/search/similar.ts';
+import { withinWords, withSimilar } from '../../ui/src/pages/search/similar.ts';
 
 test('a search can be widened to similar words', () => {
   for (const [query, expected] of [
@@ -11,4 +11,11 @@ test('a search can be widened to similar words', () => {
   ] as const) {
     assert.equal(withSimilar(query), expected);
   }
+});
+
+test('a search can be widened to parts of words', () => {
+  assert.equal(
+    withinWords('(error:timeout OR exception*) "a phrase" -test'),
+    '(error:*timeout* OR *exception*) "a phrase" -test',
+  );
 });

@@ -3,12 +3,14 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
 import { access, lacking, needsOfPage, resourcesOf, useAccess } from './access.ts';
 import { Account } from './account.tsx';
-import { ErrorNotice } from './components/notice.tsx';
+import { ErrorNotice, Notice } from './components/notice.tsx';
 import { Page } from './components/page.tsx';
 import { Refusal } from './components/refusal.tsx';
+import { Timestamp } from './components/timestamp.tsx';
 import { Toasts } from './components/toast.tsx';
 import { Icon } from './icons.tsx';
 import { lazy } from './lazy.tsx';
+import { outdatedMs } from './load.ts';
 import { href, place } from './navigation.ts';
 import { offeredPages, pages } from './pages/index.ts';
 import { Palette } from './palette.tsx';
@@ -69,9 +71,16 @@ export function App() {
         </button>
         <Navigation current={current} />
       </header>
-      <main id="main" tabIndex={-1}>
+      <main id="main" tabIndex={-1} class={outdatedMs.value === undefined ? '' : 'outdated'}>
         {pending.value > 0 && <div class="loading" aria-hidden="true" />}
         <ReadOnlyNote />
+        {outdatedMs.value !== undefined && (
+          <Notice tone="warn">
+            <span>
+              This page is not current: it shows an answer from <Timestamp ms={outdatedMs.value} />.
+            </span>
+          </Notice>
+        )}
         {View === undefined ? (
           <p class="empty">
             There is no page with this address. <a href={href([])}>Go to the first page</a>
@@ -80,7 +89,7 @@ export function App() {
           isKnown && (
             <Guarded key={current}>
               <Permitted page={current}>
-                <View key={current} />
+                <View key={JSON.stringify(place.value.path)} />
               </Permitted>
             </Guarded>
           )

@@ -4,13 +4,20 @@ import { signal } from '@preact/signals';
 export interface Place {
   readonly path: readonly string[];
   readonly query: URLSearchParams;
+  /** Identifies the entry in the browser's history. */
+  readonly entry: number;
 }
 
-type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
+export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
 function read(): Place {
   const [path = '', query = ''] = location.hash.replace(/^#\/?/, '').split('?', 2);
-  return { path: path.split('/').filter(Boolean).map(decoded), query: new URLSearchParams(query) };
+  if (typeof history.state !== 'number') history.replaceState(Math.random(), '');
+  return {
+    path: path.split('/').filter(Boolean).map(decoded),
+    query: new URLSearchParams(query),
+    entry: history.state,
+  };
 }
 
 function decoded(text: string): string {
@@ -23,7 +30,7 @@ function decoded(text: string): string {
 
 /** The current location. It determines everything that a view shows, so that URLs can be shared. */
 export const place = signal<Place>(read());
-addEventListener('hashchange', () => {
+addEventListener('popstate', () => {
   place.value = read();
 });
 
@@ -38,18 +45,21 @@ export function href(path: readonly (string | number)[], query: Query = {}): str
 }
 
 export function go(path: readonly (string | number)[], query: Query = {}): void {
-  location.hash = href(path, query);
+  push(href(path, query));
 }
 
-/** Changes parts of the query, without a new entry in the browser's history. */
+/** Changes parts of the query without a step for Back: for typing, columns, the sort, and what is open. */
 export function setQuery(changes: Query): void {
-  history.replaceState(null, '', hrefWith(changes));
+  history.replaceState(history.state, '', hrefWith(changes));
   place.value = read();
 }
 
-/** Changes parts of the query, so that the browser's Back returns to the former ones. */
+/** Changes parts of the query as a step that Back undoes: for a tab, and for whatever chooses the rows. */
 export function pushQuery(changes: Query): void {
-  const address = hrefWith(changes);
+  push(hrefWith(changes));
+}
+
+function push(address: string): void {
   if (address !== hrefWith({})) history.pushState(null, '', address);
   place.value = read();
 }

@@ -52,7 +52,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
   const content = body === undefined ? options.content : { type: 'application/json', data: JSON.stringify(body) };
   let response: Response;
   try {
-    response = await fetch(path, {
+    response = await fetch(withEscapedDots(path), {
       method,
       headers: {
         // Shows the server that no other site has sent this.
@@ -75,6 +75,11 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
     response.status,
     typeof reason === 'string' ? reason : `The server responded with status ${response.status}.`,
   );
+}
+
+/** A browser takes the names `.` and `..` for folders. The server removes the `~` again. */
+function withEscapedDots(path: string): string {
+  return path.replace(/^[^?]*/, (start) => start.replace(/(?<=\/)~*\.\.?(?=\/|$)/g, '~$&'));
 }
 
 /** Calls `onLine` for each line of a streamed NDJSON response. Resolves at its end. */

@@ -144,7 +144,7 @@ async function fill(kafka: KafkaClient, example: Example, random: SeededRandom):
   );
 }
 
-function commit(
+export function commit(
   kafka: KafkaClient,
   groupId: string,
   topic: string,

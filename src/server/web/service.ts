@@ -69,7 +69,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     ...webAnswers({ ...parts, nodes, searchable, history: () => history }),
     ...sessionAnswers(parts, () => parts.address().login!.listener),
   };
-  const endpoint = new WebEndpoint(
+  const endpoint: WebEndpoint = new WebEndpoint(
     () => ({
       nodeId,
       clusterId: metadata.clusterId,
@@ -77,6 +77,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       advertisedHost: parts.advertisedHost,
       dataDir,
       metricsPort: parts.metricsPort ?? null,
+      postgresPort: endpoint.postgresPort,
       settings: [...withListenerSettings(options.settings, config.dynamicListenerSettings())],
       alerts: parts.alerts,
     }),

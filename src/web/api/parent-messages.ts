@@ -25,6 +25,8 @@ export interface NodeFacts {
   readonly dataDir: string | null;
   /** Port of /metrics; null if it is off. */
   readonly metricsPort: number | null;
+  /** Port for PostgreSQL's clients, if there is one. */
+  readonly postgresPort?: number | undefined;
   /** Warnings about security settings that admit more clients than they appear to. */
   readonly alerts?: readonly string[];
   /** The static broker settings, by name. */

@@ -20,6 +20,7 @@ import { refusalOf } from './access.ts';
 import { addAccessRoute } from './access-route.ts';
 import { Assets } from './assets.ts';
 import { answerClientError } from './client-error.ts';
+import { readDotNames } from './dot-names.ts';
 import { forwardVisitors } from './forwarding.ts';
 import { httpsOptions, renewCertificate } from './login/certificate.ts';
 import { requireLogins } from './login/logins.ts';
@@ -94,6 +95,7 @@ export class WebServer {
       },
       clientErrorHandler: answerClientError,
     });
+    readDotNames(app);
     const users = identifyUsers(app, anonymous);
     const refusalOfChange = guard(app, host);
     limitRequests(app, { scale: memoryPlan(host.config).scale });

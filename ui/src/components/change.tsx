@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { useSettled } from '../load.ts';
+import { formMessage } from '../form-message.ts';
+import { refresh, useSettled } from '../load.ts';
 import { isUnanswered, request, withQuery } from '../request.ts';
 import { Button } from './button.tsx';
 import { Command } from './copy.tsx';
@@ -106,6 +107,7 @@ export function ChangeDialog<Answer = unknown>(props: ChangeDialogProps<Answer>)
       setFailure(isUnsure ? new Error(UNSURE) : (error as Error));
       setBusy(false);
     }
+    if (isSent) refresh();
   };
 
   return (
@@ -134,7 +136,7 @@ export function ChangeDialog<Answer = unknown>(props: ChangeDialogProps<Answer>)
 }
 
 function Effects({ preview, error }: { preview: ChangePreview | undefined; error: Error | undefined }) {
-  if (error !== undefined) return <ErrorNotice error={error} />;
+  if (error !== undefined) return <ErrorNotice error={new Error(formMessage(error.message))} />;
   if (preview === undefined) return <div class="effects" aria-hidden="true" />;
   const { effects, warnings = [], refusal, command } = preview;
   return (

@@ -110,6 +110,7 @@ export function Chart({ label, times, series, format, height = 160, spanMs = SPA
       </figcaption>
       <div ref={box} aria-hidden="true" />
       <ul class="legend" aria-label={label}>
+        <li class="muted">{at === undefined ? 'Latest:' : 'Then:'}</li>
         {series.map(({ name, values }, index) => (
           <li key={name}>
             <i style={{ background: `var(${COLOURS[index % COLOURS.length]})` }} />

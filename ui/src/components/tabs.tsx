@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { lacking, may, type Needs } from '../access.ts';
-import { place, setQuery } from '../navigation.ts';
+import { place, pushQuery } from '../navigation.ts';
 import { Refusal } from './refusal.tsx';
 
 /** A tab is hidden from users who lack the permissions in `needs`. */
@@ -26,7 +26,7 @@ export function Tabs({ tabs, children }: { tabs: readonly Tab[]; children?: Comp
             role="tab"
             aria-selected={key === current}
             tabIndex={key === current || (lacks !== undefined && index === 0) ? 0 : -1}
-            onClick={() => setQuery({ tab: index === 0 ? null : key })}
+            onClick={() => pushQuery({ tab: index === 0 ? null : key })}
             onKeyDown={moveWithArrows}
           >
             {title}

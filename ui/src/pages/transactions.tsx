@@ -15,7 +15,7 @@ import {
 import { formatCount, formatCounted, formatDuration } from '../format.ts';
 import { useFilter, useList } from '../list.ts';
 import { useLoad } from '../load.ts';
-import { href, place, setQuery } from '../navigation.ts';
+import { href, place, pushQuery } from '../navigation.ts';
 
 const EVERY_MS = 5_000;
 /** The check for hanging transactions is infrequent, because it covers every partition of the cluster. */
@@ -76,7 +76,7 @@ export default function Transactions() {
         <Checkbox
           label={`Ids without an open transaction${data === undefined ? '' : ` (${formatCount(data.idleCount)})`}`}
           checked={idle}
-          onChange={(isIdle) => setQuery({ idle: isIdle, sort: null })}
+          onChange={(isIdle) => pushQuery({ idle: isIdle, sort: null })}
         />
       </div>
       {error !== undefined && <ErrorNotice error={error} onRetry={reload} />}

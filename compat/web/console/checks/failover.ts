@@ -1,3 +1,4 @@
+import { until } from '../../../../test/support/system/expect.ts';
 import { type Check, visit } from '../check.ts';
 
 /** For a process to start, join and catch up, also on a busy machine. */
@@ -10,6 +11,10 @@ export const failover: Check = {
     await visit(stage, '/', async ({ page }) => {
       await victim.kill();
       await page.getByText(`Node ${victim.id} does not respond`).first().waitFor();
+      const settings = `${stage.url}/_api/settings?type=broker&name=${victim.id}`;
+      const isDown = async (): Promise<boolean> =>
+        (await (await fetch(settings)).text()).includes(`Node ${victim.id} is down`);
+      await until(RECOVERY_MS, 'the settings say that the node is down', isDown);
       victim.launch();
       await page.getByText('The cluster is healthy').waitFor({ timeout: RECOVERY_MS });
     });

@@ -66,7 +66,7 @@ async function spreadsheet(stage: Stage): Promise<void> {
     await dialog.getByLabel('Numbers').selectOption(',');
     await dialog.getByRole('button', { name: 'Send 1 record' }).click();
     await dialog.waitFor({ state: 'hidden' });
-    assert.deepEqual(await recordsIn(stage, 'import.sheet'), [['007', { id: '007', price: 12.5 }]]);
+    assert.deepEqual(await recordsIn(stage, 'import.sheet'), [['007', '{"id":"007","price":12.5}']]);
   });
 }
 

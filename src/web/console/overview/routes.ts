@@ -62,6 +62,7 @@ export function overviewRoutes(app: FastifyInstance): void {
         bootstrap: snapshot.brokers
           .map(({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`)
           .slice(0, 3),
+        postgresPort: services.node.facts.postgresPort ?? null,
         problems: verdictOn(evidence, visibleTo(services, snapshot)).problems,
         /** The checks that failed or took too long. The cluster is healthy only without these and without problems. */
         unchecked: [

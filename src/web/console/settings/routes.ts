@@ -1,4 +1,8 @@
 import type { FastifyInstance } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
+import { KafkaError } from '../../../client/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import type { WebServices } from '../../api/index.ts';
 import { type DryRunQuery, dryRunQuery } from '../preview.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { applySettings, previewSettings, type SettingChanges } from './change-settings.ts';
@@ -16,7 +20,9 @@ export function settingRoutes(app: FastifyInstance): void {
         querystring: { type: 'object', properties: resourceQuery, required: ['type'] },
       },
     },
-    async ({ query, services }) => ({ settings: await listSettings(services.kafka, query) }),
+    async ({ query, services }) => ({
+      settings: await listSettings(services.kafka, query).catch((error: unknown) => failAsDown(services, query, error)),
+    }),
   );
 
   app.get(
@@ -51,4 +57,14 @@ export function settingRoutes(app: FastifyInstance): void {
       return preview;
     },
   );
+}
+
+/** Kafka's metadata leaves out the nodes that are down, as if they did not exist. */
+async function failAsDown({ node }: WebServices, { type, name }: ResourceQuery, error: unknown): Promise<never> {
+  const isOfNode = type === 'broker' || type === 'logger';
+  if (!isOfNode || !(error instanceof KafkaError && error.is(ErrorCode.RESOURCE_NOT_FOUND))) throw error;
+  // The user may lack Describe on the cluster.
+  const { members } = await node.ask('clusterStatus', null).catch(() => Promise.reject(error));
+  if (!members.some(({ nodeId }) => String(nodeId) === name)) throw error;
+  throw new HttpError(503, `Node ${name} is down, and only the node itself knows its settings.`);
 }

@@ -1,4 +1,5 @@
 import { type KafkaClient, planRecordDeletion } from '../../../client/index.ts';
+import { isTrue } from '../../../config/index.ts';
 import { counted, period, sized } from '../preview.ts';
 import type { TopicSnapshot } from '../snapshot/index.ts';
 
@@ -55,12 +56,30 @@ export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, val
     effects.push('Of records with the same key, only the newest will stay.');
     warnings.push('Records without a key are refused from then on.');
   }
+  warnings.push(...idleRetentions(policy, [...after.keys()].filter(changes)));
+  if (changes('searchable'))
+    effects.push(
+      isTrue(after.get('searchable') ?? undefined)
+        ? 'An index is built in the background, which needs disk space and makes searches and SQL fast.'
+        : 'The index is deleted. Searches and SQL still work, but read the whole topic.',
+    );
   const needed = numberOf(after, 'min.insync.replicas');
   const short = topic.partitions.filter(({ isr }) => isr.length < needed).length;
   if (changes('min.insync.replicas') && short > 0) {
     warnings.push(`${counted(short, 'partition')} will refuse writes with acks=all: fewer replicas are in sync.`);
   }
   return { effects, warnings, losesRecords };
+}
+
+/** Warns of those of the `given` settings that a topic with this policy ignores. */
+export function idleRetentions(policy: string, given: readonly string[]): string[] {
+  if (policy.includes('delete')) return [];
+  return given
+    .filter((name) => name === 'retention.ms' || name === 'retention.bytes')
+    .map(
+      (name) =>
+        `${name} has no effect on a topic that is only compacted. To delete old records too, set cleanup.policy to compact,delete.`,
+    );
 }
 
 /** -1 where there is no limit; Kafka's largest numbers mean the same. */

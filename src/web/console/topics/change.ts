@@ -12,6 +12,7 @@ import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
 import { type ClusterSnapshot, contentsOf, type TopicSnapshot } from '../snapshot/index.ts';
 import { type FoundTopic, linksOfTopics } from './find-topic.ts';
+import { Retentions } from './retention.ts';
 
 /** Deletes a topic, or previews what would be deleted with it. */
 export async function deleteTopic(services: WebServices, found: FoundTopic, isDryRun: boolean): Promise<Preview> {
@@ -113,6 +114,12 @@ export async function deleteRecords(
   body: DeleteRecordsBody,
   isDryRun: boolean,
 ): Promise<Preview> {
+  const kept = isDryRun ? (await new Retentions(kafka, () => 0).of([topic.name])).get(topic.name) : undefined;
+  if (kept?.cleanupPolicy.includes('delete') === false)
+    throw new HttpError(
+      409,
+      `${topic.name} is only compacted, so it keeps the newest record of each key. Delete a key with a tombstone, or add delete to its cleanup.policy.`,
+    );
   const partitions = await chosenPartitions(kafka, topic.name, body.partitions);
   const plan = await planRecordDeletion(kafka, partitions, limitOf(body));
   const effective = plan.filter(({ records }) => records > 0);
@@ -130,6 +137,7 @@ export async function deleteRecords(
   return {
     effects: [
       `Deletes ${counted(records, 'record')} in ${counted(effective.length, 'partition')} of ${topic.name}, for good. ${counted(Math.max(0, topic.records - records), 'record stays', 'records stay')}.`,
+      'The size shrinks a whole segment at a time, so it may stay the same for now.',
     ],
     warnings:
       unread.length === 0

@@ -1,6 +1,7 @@
 import { createTopics, type NewTopic, topicRefusal } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
+import { idleRetentions } from '../settings/topic-impact.ts';
 
 export interface CreateBody {
   readonly name: string;
@@ -27,6 +28,10 @@ export async function createTopic(services: WebServices, body: CreateBody, isDry
   const [result] = await createTopics(services.kafka, [topic], isDryRun);
   if (result!.errorCode !== 0) throw topicRefusal(result!);
   const { numPartitions, replicationFactor } = result!;
+  const policy =
+    result!.configs?.find(({ name }) => name === 'cleanup.policy')?.value ??
+    body.settings['cleanup.policy'] ??
+    'delete';
   const { brokers } = await services.kafka.metadata([]);
   const warnings =
     replicationFactor === 1 && brokers.length > 1
@@ -36,7 +41,7 @@ export async function createTopic(services: WebServices, body: CreateBody, isDry
     effects: [
       `Creates the topic ${body.name} with ${counted(numPartitions, 'partition')} and ${counted(replicationFactor, 'replica')} of each.`,
     ],
-    warnings,
+    warnings: [...warnings, ...idleRetentions(policy, Object.keys(body.settings))],
     command: chronikCommand(
       services.node.facts,
       'topic',

@@ -16,12 +16,14 @@ export interface TopicSources {
   readonly lastWrites: LastWrites;
   /** The link of each mirror topic. */
   readonly linksOf: (topics: readonly string[]) => Promise<ReadonlyMap<string, string>>;
+  /** Those of the topics that have no search index. */
+  readonly unsearchable: (topics: readonly string[]) => Promise<ReadonlySet<string>>;
 }
 
 /** A page of the list of topics. */
 export async function listTopics(
   snapshot: ClusterSnapshot,
-  { retentions, lastWrites, linksOf }: TopicSources,
+  { retentions, lastWrites, linksOf, unsearchable }: TopicSources,
   query: TopicsQuery,
 ) {
   const chosen = [...snapshot.topics.values()].filter(
@@ -34,10 +36,11 @@ export async function listTopics(
   const columns = { ...columnsOf(snapshot), lastWriteMs: ({ name }: TopicSnapshot) => allWrites?.get(name) };
   const { total, offset, items } = cutList(chosen, query, ({ name }) => name, columns);
   const names = items.map(({ name }) => name);
-  const [kept, writes, links] = await Promise.all([
+  const [kept, writes, links, unindexed] = await Promise.all([
     retentions.of(names),
     allWrites ?? lastWrites.of(items, snapshot),
     linksOf(names),
+    unsearchable(names),
   ]);
   return {
     total,
@@ -49,6 +52,7 @@ export async function listTopics(
       lastWriteMs: writes.get(topic.name) ?? null,
       /** Null unless the topic is a mirror. */
       link: links.get(topic.name) ?? null,
+      isSearchable: !topic.isInternal && !unindexed.has(topic.name),
       ...(kept.get(topic.name) ?? UNKNOWN_RETENTION),
     })),
   };

@@ -31,7 +31,9 @@ function createCaches(services: WebServices) {
   const { kafka } = services;
   const retentions = new Retentions(kafka, () => snapshotsOf(services).changes);
   const linksOf = (topics: readonly string[]) => linksOfTopics(services, topics);
-  return { retentions, linksOf, lastWrites: new LastWrites(kafka), activities: new Activities(kafka) };
+  const unsearchable = async (topics: readonly string[]): Promise<ReadonlySet<string>> =>
+    new Set(await services.host.ownNode.ask('unsearchableTopics', topics));
+  return { retentions, linksOf, unsearchable, lastWrites: new LastWrites(kafka), activities: new Activities(kafka) };
 }
 
 const cachesOf = (services: WebServices) => services.own.get(createCaches);
@@ -63,12 +65,12 @@ export function topicRoutes(app: FastifyInstance): void {
     { schema: schemaOf('Summary of a topic') },
     async ({ params, services }) => {
       const { topic, snapshot } = await find(services, params.topic);
-      const { retentions, lastWrites, linksOf } = cachesOf(services);
-      const [kept, writes, links, unsearchable] = await Promise.all([
+      const { retentions, lastWrites, linksOf, unsearchable } = cachesOf(services);
+      const [kept, writes, links, unindexed] = await Promise.all([
         retentions.of([topic.name]),
         lastWrites.of([topic], snapshot),
         linksOf([topic.name]),
-        services.host.ownNode.ask('unsearchableTopics', [topic.name]),
+        unsearchable([topic.name]),
       ]);
       const lastWriteMs = writes.get(topic.name) ?? null;
       return {
@@ -76,7 +78,7 @@ export function topicRoutes(app: FastifyInstance): void {
         id: topic.id,
         lastWriteMs,
         link: links.get(topic.name) ?? null,
-        isSearchable: !topic.isInternal && unsearchable.length === 0,
+        isSearchable: !topic.isInternal && unindexed.size === 0,
         ...(kept.get(topic.name) ?? UNKNOWN_RETENTION),
       };
     },

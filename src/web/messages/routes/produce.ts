@@ -60,6 +60,7 @@ const schema = {
           'values: each line, or each item of an array, is only a value. The default is csv for text/csv, and else records',
       },
       ...csvParameters,
+      repartition: { type: 'boolean', default: false, description: 'ignores the partitions that the records name' },
       dryRun: { type: 'boolean', default: false, description: 'only checks the records' },
       check: { type: 'boolean', default: false, description: 'the same as dryRun' },
       id: {
@@ -75,7 +76,7 @@ const schema = {
 interface Send {
   Params: { topic: string };
   Body: SendBody | null | undefined;
-  Querystring: CsvOptions & { format?: string; dryRun: boolean; check: boolean; id?: string };
+  Querystring: CsvOptions & { format?: string; repartition: boolean; dryRun: boolean; check: boolean; id?: string };
 }
 
 /** Sends records. */
@@ -175,8 +176,10 @@ async function jsonInput(
   const areValues = query.format === 'values';
   const [, second] = inputsOf(body, areValues);
   const records = async function* () {
-    for (const { json, place } of inputsOf(body, areValues))
-      yield { record: await readInputRecord(json, topic, sides.forTopic(topic), place), place };
+    for (const { json, place } of inputsOf(body, areValues)) {
+      const record = await readInputRecord(json, topic, sides.forTopic(topic), place);
+      yield { record: query.repartition ? { ...record, partition: undefined } : record, place };
+    }
   };
   return { partitions: found!.partitions.length, hasSeveral: second !== undefined, records: records() };
 }

@@ -93,8 +93,11 @@ export function consoleRoutes(app: FastifyInstance): void {
 
 async function subjectsAnswer(request: FastifyRequest) {
   const state = await registryOf(request).store.read();
+  const list = listSubjects(registryOf(request), state, request.query as ListQuery);
+  const topics = new Set((await request.services.kafka.metadata(null)).topics.map(({ name }) => name));
   return {
-    ...listSubjects(registryOf(request), state, request.query as ListQuery),
+    ...list,
+    subjects: list.subjects.map((row) => ({ ...row, topic: topics.has(row.topic) ? row.topic : null })),
     compatibility: effectiveConfig(state, null, registryOf(request).store.defaultLevel).config.compatibilityLevel,
     mode: effectiveMode(state, null).mode,
   };

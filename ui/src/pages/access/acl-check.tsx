@@ -14,7 +14,13 @@ export function CheckAccess({ onClose }: { onClose: () => void }) {
   const [host, setHost] = useState('');
   const hasName = resourceType !== 'Cluster';
   const isComplete = principal !== '' && (!hasName || resourceName !== '');
-  const path = withQuery('_api/access/acls/check', { principal, operation, resourceType, resourceName, host });
+  const path = withQuery('_api/access/acls/check', {
+    principal: principal.trim(),
+    operation,
+    resourceType,
+    resourceName: resourceName.trim(),
+    host: host.trim(),
+  });
   const settled = useSettled(path);
   const operations: readonly string[] = OPERATIONS[resourceType];
   const choose = (kind: Kind): void => {

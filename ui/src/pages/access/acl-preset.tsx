@@ -20,7 +20,7 @@ export function GrantPreset({ onClose, onDone }: { onClose: () => void; onDone: 
   const [hasCluster, setCluster] = useState(false);
   const isProducer = preset === 'producer';
   const body = {
-    principal,
+    principal: principal.trim(),
     preset,
     topics: namesIn(topics),
     groups: isProducer ? [] : namesIn(groups),
@@ -35,7 +35,7 @@ export function GrantPreset({ onClose, onDone }: { onClose: () => void; onDone: 
       method="POST"
       path="_api/access/acls/presets"
       body={body}
-      isComplete={principal !== '' && body.topics.length > 0 && (preset !== 'consumer' || body.groups.length > 0)}
+      isComplete={body.principal !== '' && body.topics.length > 0 && (preset !== 'consumer' || body.groups.length > 0)}
       action="Create ACLs"
       done="Created the ACLs"
       onClose={onClose}

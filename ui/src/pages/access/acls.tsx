@@ -154,14 +154,14 @@ function CreateAcl({ onClose, onDone }: { onClose: () => void; onDone: () => voi
       method="POST"
       path="_api/access/acls"
       body={{
-        principal,
+        principal: principal.trim(),
         operation,
         resourceType,
         permission: isDenied ? 'Deny' : 'Allow',
-        ...(hasName ? { resourceName, patternType: isPrefix ? 'Prefixed' : 'Literal' } : {}),
-        ...(host === '' ? {} : { host }),
+        ...(hasName ? { resourceName: resourceName.trim(), patternType: isPrefix ? 'Prefixed' : 'Literal' } : {}),
+        ...(host.trim() === '' ? {} : { host: host.trim() }),
       }}
-      isComplete={principal !== '' && (!hasName || resourceName !== '')}
+      isComplete={principal.trim() !== '' && (!hasName || resourceName.trim() !== '')}
       action="Create ACL"
       done="Created the ACL"
       onClose={onClose}

@@ -83,7 +83,7 @@ function EditQuota({ quota, onClose, onDone }: { quota: Quota | undefined; onClo
   const [values, setValues] = useState<Readonly<Record<string, string>>>(() =>
     Object.fromEntries(Object.entries(quota?.values ?? {}).map(([key, value]) => [key, String(value)])),
   );
-  const entity = quota?.entity ?? entityOf(kind, name, clientId);
+  const entity = quota?.entity ?? entityOf(kind, name.trim(), clientId.trim());
   const limits = entity.ip === undefined ? LIMITS : ADDRESS_LIMITS;
   // An empty field removes the quota that there was.
   const wanted = limits.flatMap(([key]) => {
@@ -101,7 +101,7 @@ function EditQuota({ quota, onClose, onDone }: { quota: Quota | undefined; onClo
       body={{ entity, values: Object.fromEntries(wanted) }}
       isComplete={wanted.length > 0 && wanted.every(([, value]) => !Number.isNaN(value))}
       action={quota === undefined ? 'Create quota' : 'Change quota'}
-      done="The quota is in effect"
+      done={wanted.every(([, value]) => value === null) ? 'The quota is removed' : 'The quota is in effect'}
       onClose={onClose}
       onDone={onDone}
     >

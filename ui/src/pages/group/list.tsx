@@ -11,7 +11,7 @@ import {
 } from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
-import { href, place, setQuery } from '../../navigation.ts';
+import { href, place, pushQuery } from '../../navigation.ts';
 import { Trend } from './trend.tsx';
 import type { GroupRow, GroupsAnswer } from './types.ts';
 import { lagText, ProblemBadge, StateBadge, stateText } from './words.tsx';
@@ -102,14 +102,14 @@ export function GroupList() {
           label="State"
           value={state ?? ''}
           options={[['', 'All states'], ...states.map((each) => [each, stateText(each)] as const)]}
-          onChange={(value) => setQuery({ state: value })}
+          onChange={(value) => pushQuery({ state: value })}
         />
-        <Choice label="Type" value={type ?? ''} options={TYPES} onChange={(value) => setQuery({ type: value })} />
-        {topic && <Button onClick={() => setQuery({ topic: null })}>Topic {topic} ✕</Button>}
+        <Choice label="Type" value={type ?? ''} options={TYPES} onChange={(value) => pushQuery({ type: value })} />
+        {topic && <Button onClick={() => pushQuery({ topic: null })}>Topic {topic} ✕</Button>}
         <Checkbox
           label={`Only problems${!isComplete ? '' : ` (${formatCount(data.problems)})`}`}
           checked={problems === 'true'}
-          onChange={(value) => setQuery({ problems: value })}
+          onChange={(value) => pushQuery({ problems: value })}
         />
         <output>
           {data === undefined || (!isComplete && data.total === 0)

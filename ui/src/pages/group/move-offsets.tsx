@@ -1,13 +1,22 @@
-import { useState } from 'preact/hooks';
-import { ChangeDialog, type ChangePreview, type Column, Field, Select, Table } from '../../components/index.ts';
+import { useMemo, useState } from 'preact/hooks';
+import {
+  AmountField,
+  ChangeDialog,
+  type ChangePreview,
+  type Column,
+  Field,
+  Select,
+  Table,
+} from '../../components/index.ts';
 import { formatCount } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
 import { timeZone } from '../../preferences.ts';
 import { withQuery } from '../../request.ts';
+import { readAmount } from '../../units.ts';
 import type { GroupDetails, GroupsAnswer, Place } from './types.ts';
 
-type Target = 'earliest' | 'latest' | 'offset' | 'time' | 'shift' | 'group';
+type Target = 'earliest' | 'latest' | 'offset' | 'time' | 'ago' | 'shift' | 'group';
 
 /** The form's initial values. */
 export interface Move {
@@ -39,6 +48,7 @@ const TARGETS: readonly (readonly [Target, string])[] = [
   ['latest', 'The end'],
   ['offset', 'An offset'],
   ['time', 'A time'],
+  ['ago', 'Some time ago'],
   ['shift', 'A relative offset'],
   ['group', "Another group's offsets"],
 ];
@@ -87,28 +97,11 @@ interface MoveProps {
 
 /** Dialog that resets a group's offsets, with a preview of the records at the new offsets. */
 export function MoveOffsets({ group, start, onClose, onDone }: MoveProps) {
-  const [to, setTo] = useState<Target>(start.to);
   const [topic, setTopic] = useState(start.topic ?? '');
   const [partitions, setPartitions] = useState(start.partition === undefined ? '' : String(start.partition));
-  const [offset, setOffset] = useState(String(start.offset ?? ''));
-  const [by, setBy] = useState(String(start.by ?? '-1'));
-  const [time, setTime] = useState('');
-  const [source, setSource] = useState('');
-  const readers = withQuery('_api/groups', { topic, sort: 'group', limit: 1_000 });
-  const { data } = useLoad<GroupsAnswer>(to === 'group' ? readers : undefined);
-  const others = data?.groups.map((each) => each.group).filter((each) => each !== group.group) ?? [];
   const known = [...new Set([...group.partitions.map((each) => each.topic), ...(start.topic ? [start.topic] : [])])];
   const chosen = topic === '' ? undefined : partitionList(partitions);
-  const timestampMs = Date.parse(timeZone.value === 'utc' ? `${time}Z` : time);
-  const values: Readonly<Record<Target, object | undefined>> = {
-    earliest: {},
-    latest: {},
-    offset: /^\d+$/.test(offset.trim()) ? { offset: Number(offset) } : undefined,
-    time: Number.isNaN(timestampMs) ? undefined : { timestampMs },
-    shift: /^[+-]?\d+$/.test(by.trim()) ? { by: Number(by) } : undefined,
-    group: source === '' ? undefined : { group: source },
-  };
-  const value = values[to];
+  const { to, value, fields } = useTarget(group, topic, start);
   const body = {
     to,
     ...value,
@@ -145,28 +138,88 @@ export function MoveOffsets({ group, start, onClose, onDone }: MoveProps) {
             error={chosen === 'bad' ? 'Numbers such as 0,2,5-7' : undefined}
           />
         )}
-        <Select label="Continue at" value={to} options={TARGETS} onChange={setTo} />
-        {to === 'offset' && <Field label="Offset" value={offset} onInput={setOffset} />}
-        {to === 'time' && (
-          <Field
-            label={`First record at or after (${timeZone.value === 'utc' ? 'UTC' : 'local time'})`}
-            type="datetime-local"
-            value={time}
-            onInput={setTime}
-          />
-        )}
-        {to === 'shift' && <Field label="Shift by (negative: back)" value={by} onInput={setBy} />}
-        {to === 'group' && (
-          <Select
-            label="Group"
-            value={source}
-            options={[['', 'Choose one'], ...others.map((each) => [each, each] as const)]}
-            onChange={setSource}
-          />
-        )}
+        {fields}
       </div>
     </ChangeDialog>
   );
+}
+
+/** Where the group is to continue. `value` is its part of the request, and undefined while the fields are incomplete. */
+function useTarget(group: GroupDetails, topic: string, start: Move) {
+  const [to, setTo] = useState<Target>(start.to);
+  const [offset, setOffset] = useState(String(start.offset ?? ''));
+  const [by, setBy] = useState(String(start.by ?? '-1'));
+  const [time, setTime] = useState('');
+  const [ago, setAgo] = useState('10 min');
+  // Fixed when it is typed, so that the change is the one that the preview shows.
+  const agoMs = useMemo(() => Date.now() - Number(readAmount(ago, 'ms').value), [ago, to]);
+  const hasUnit = /[a-z]/i.test(ago);
+  const [source, setSource] = useState('');
+  const readers = withQuery('_api/groups', { topic, sort: 'group', limit: 1_000 });
+  const { data } = useLoad<GroupsAnswer>(to === 'group' ? readers : undefined);
+  const others = data?.groups.map((each) => each.group).filter((each) => each !== group.group) ?? [];
+  const timestampMs = Date.parse(timeZone.value === 'utc' ? `${time}Z` : time);
+  const values: Readonly<Record<Target, object | undefined>> = {
+    earliest: {},
+    latest: {},
+    offset: /^\d+$/.test(offset.trim()) ? { offset: Number(offset) } : undefined,
+    time: Number.isNaN(timestampMs) ? undefined : { timestampMs },
+    ago: hasUnit && agoMs >= 0 ? { to: 'time', timestampMs: agoMs } : undefined,
+    shift: /^[+-]?\d+$/.test(by.trim()) ? { by: Number(by) } : undefined,
+    group: source === '' ? undefined : { group: source },
+  };
+  const value = values[to];
+  const fields = (
+    <>
+      <Select label="Continue at" value={to} options={TARGETS} onChange={setTo} />
+      {to === 'offset' && (
+        <Field
+          label="Offset"
+          value={offset}
+          onInput={setOffset}
+          error={offset !== '' && value === undefined ? 'Enter a whole number from 0 on.' : undefined}
+        />
+      )}
+      {to === 'ago' && (
+        <AmountField
+          label="How long ago"
+          unit="ms"
+          value={ago}
+          onInput={setAgo}
+          error={hasUnit ? undefined : 'Add a unit, as in 10 min or 2 h.'}
+        />
+      )}
+      {to === 'time' && (
+        <Field
+          label={`First record at or after (${timeZone.value === 'utc' ? 'UTC' : 'local time'})`}
+          type="datetime-local"
+          value={time}
+          onInput={setTime}
+        />
+      )}
+      {to === 'shift' && (
+        <Field
+          label="Shift by (negative: back)"
+          value={by}
+          onInput={setBy}
+          error={
+            value === undefined
+              ? 'Enter a number of records, such as -100. For a duration, choose "Some time ago".'
+              : undefined
+          }
+        />
+      )}
+      {to === 'group' && (
+        <Select
+          label="Group"
+          value={source}
+          options={[['', 'Choose one'], ...others.map((each) => [each, each] as const)]}
+          onChange={setSource}
+        />
+      )}
+    </>
+  );
+  return { to, value, fields };
 }
 
 function Changes({ preview: { changes, changeCount } }: { preview: OffsetsPreview }) {

@@ -2,8 +2,9 @@ import { may } from '../../access.ts';
 import { Badge, ErrorNotice, Notice, Page, PageLink, Section, Stats } from '../../components/index.ts';
 import { formatBytes, formatCount, formatCounted, formatTotal } from '../../format.ts';
 import { lazy } from '../../lazy.tsx';
-import { useLoad } from '../../load.ts';
+import { outdatedMs, useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
+import { Addresses } from './addresses.tsx';
 import { BusyTopics, WaitingGroups } from './busiest.tsx';
 import { FirstSteps } from './first-steps.tsx';
 import { type Problem, Problems } from './problems.tsx';
@@ -22,6 +23,7 @@ export interface Overview {
   readonly groups: number | null;
   readonly incomplete: readonly string[];
   readonly bootstrap: readonly string[];
+  readonly postgresPort: number | null;
   readonly problems: readonly Problem[];
   readonly unchecked: readonly string[];
 }
@@ -72,9 +74,10 @@ export default function OverviewPage() {
       <Section title="Last hour">
         <History />
       </Section>
+      {data !== undefined && <Addresses bootstrap={data.bootstrap} postgresPort={data.postgresPort} />}
       {data !== undefined && (
         <p class="hint">
-          Clients connect to <code>{data.bootstrap.join(',')}</code>. Node {data.nodeId}
+          Node {data.nodeId}
           {data.release !== null && `, Chronik ${data.release}`}, cluster {data.clusterId}.
         </p>
       )}
@@ -83,6 +86,7 @@ export default function OverviewPage() {
 }
 
 function State({ overview: { problems, unchecked } }: { overview: Overview }) {
+  if (outdatedMs.value !== undefined) return <Badge tone="warn">The state is unknown</Badge>;
   if (problems.length === 0 && unchecked.length > 0) return <Badge tone="warn">Checks are incomplete</Badge>;
   if (problems.length === 0) return <Badge tone="good">The cluster is healthy</Badge>;
   const isBad = problems.some(({ tone }) => tone === 'bad');

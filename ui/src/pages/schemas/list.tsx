@@ -12,7 +12,7 @@ import {
 } from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
-import { go, href, place, setQuery } from '../../navigation.ts';
+import { go, href, place, pushQuery } from '../../navigation.ts';
 import { RegisterDialog } from './register.tsx';
 import { SettingsDialog } from './settings.tsx';
 import { SOURCES, type SubjectRow, type SubjectsAnswer, TYPE_NAMES } from './types.ts';
@@ -98,7 +98,7 @@ export function SubjectList() {
           class="choice"
           aria-label="Type"
           value={type}
-          onChange={(event) => setQuery({ type: event.currentTarget.value })}
+          onChange={(event) => pushQuery({ type: event.currentTarget.value })}
         >
           <option value="">All types</option>
           {Object.entries(TYPE_NAMES).map(([value, name]) => (
@@ -110,7 +110,7 @@ export function SubjectList() {
         <Checkbox
           label={`Deleted${data === undefined ? '' : ` (${formatCount(data.deletedCount)})`}`}
           checked={isDeleted}
-          onChange={(value) => setQuery({ deleted: value })}
+          onChange={(value) => pushQuery({ deleted: value })}
         />
         <output>{data === undefined ? '' : formatCounted(data.total, 'subject')}</output>
       </div>

@@ -12,7 +12,7 @@ import {
   Stats,
 } from '../../components/index.ts';
 import { useLoad } from '../../load.ts';
-import { go, href, place, setQuery } from '../../navigation.ts';
+import { go, href, place, pushQuery, setQuery } from '../../navigation.ts';
 import { withQuery } from '../../request.ts';
 import { Difference } from './difference.tsx';
 import { RegisterDialog } from './register.tsx';
@@ -37,6 +37,7 @@ export function SubjectView({ subject }: { subject: string }) {
   const { query } = place.value;
   const shown = data.versions.find(({ version }) => version === Number(query.get('version'))) ?? data.versions[0]!;
   const other = data.versions.find(({ version }) => version === Number(query.get('compare')));
+  const basis = [shown, ...data.versions].find(({ isDeleted }) => !isDeleted) ?? shown;
   const close = (): void => setDialog(undefined);
   return (
     <Page
@@ -83,9 +84,9 @@ export function SubjectView({ subject }: { subject: string }) {
       {dialog === 'register' && (
         <RegisterDialog
           subject={subject}
-          type={shown.type}
-          schema={readable(shown.schema, shown.type)}
-          references={shown.references}
+          type={basis.type}
+          schema={readable(basis.schema, basis.type)}
+          references={basis.references}
           onDone={() => {
             setQuery({ version: null, compare: null });
             reload();
@@ -175,7 +176,7 @@ function VersionDetail({ version, other, versions }: VersionDetailProps) {
           <select
             class="choice"
             value={other?.version ?? ''}
-            onChange={(event) => setQuery({ compare: event.currentTarget.value })}
+            onChange={(event) => pushQuery({ compare: event.currentTarget.value })}
           >
             <option value="">nothing</option>
             {versions

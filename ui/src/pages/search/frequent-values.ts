@@ -26,7 +26,10 @@ export function valuesIn(response: string): FrequentValue[] {
     else if (path[4] === 'key_as_string') values.at(-1)!.text = text;
     else if (path[4] === 'doc_count') values.at(-1)!.count = Number(text);
   }
-  return values;
+  // A click finds both the number 7 and the text "7".
+  return [...Map.groupBy(values, ({ text }) => text)]
+    .map(([text, same]) => ({ text, count: same.reduce((sum, { count }) => sum + count, 0) }))
+    .sort((a, b) => b.count - a.count);
 }
 
 /** Narrows a query to the records that have this value, or to the others. */

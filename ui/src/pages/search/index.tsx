@@ -11,10 +11,12 @@ import {
   Timestamp,
 } from '../../components/index.ts';
 import { formatCount, formatCounted } from '../../format.ts';
-import { useLoad } from '../../load.ts';
-import { place, pushQuery } from '../../navigation.ts';
+import { generation, refresh, useLoad } from '../../load.ts';
+import { place, pushQuery, type Query } from '../../navigation.ts';
 import { zoneName } from '../../preferences.ts';
 import { FixButton } from '../../query/fix-button.tsx';
+import { RequestError } from '../../request.ts';
+import { submitQuery, typedText } from '../../typed-text.ts';
 import { useColumns } from '../topic/messages/use-columns.ts';
 import { FieldList } from './field-list.tsx';
 import { knownFields, learnFields } from './fields.ts';
@@ -22,10 +24,10 @@ import { namesIn, usualColumns } from './hit-fields.ts';
 import { HitTable } from './hit-table.tsx';
 import { MARK } from './marked-text.ts';
 import { QueryField } from './query-field.tsx';
-import { withSimilar } from './similar.ts';
+import { withinWords, withSimilar } from './similar.ts';
 import { TimeHistogram } from './time-histogram.tsx';
 import { includesAny } from './topic-list.ts';
-import { type Answer, type Hit, runSearch, useSearch } from './use-search.ts';
+import { type Answer, type Hit, runSearch, type Search, useSearch } from './use-search.ts';
 
 const PAGE_HITS = 30;
 /** A search by meaning shows all its hits at once, since each page would ask the embedding service again. */
@@ -92,13 +94,10 @@ function withTopics(topics: string): Record<string, string | null> {
 export default function SearchPage() {
   const { query } = place.value;
   const topics = query.get('topics') ?? '';
-  const [text, setText] = useState(query.get('q') ?? '');
+  const [text, setText] = typedText('q', query.get('q') ?? '');
   const isByMeaning = query.has('meaning');
-  const [meaning, setMeaning] = useState(query.get('meaning') ?? '');
-  const [chosenTopics, setChosenTopics] = useState(topics);
-  useEffect(() => setText(query.get('q') ?? ''), [query.get('q')]);
-  useEffect(() => setMeaning(query.get('meaning') ?? ''), [query.get('meaning')]);
-  useEffect(() => setChosenTopics(topics), [topics]);
+  const [meaning, setMeaning] = typedText('meaning', query.get('meaning') ?? '');
+  const [chosenTopics, setChosenTopics] = typedText('topics', topics);
   const textTopics = useLoad<{ readonly text_topics: readonly string[] }>('_vector/topics').data?.text_topics ?? [];
   const offersMeaning = isByMeaning || includesAny(chosenTopics, textTopics);
 
@@ -106,12 +105,19 @@ export default function SearchPage() {
   const body = useMemo(() => bodyOf(query, zone), [query.toString(), zone]);
   const search = useSearch(topics, body === undefined ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }));
   const { answer, error, isRunning, stop } = search;
-  const submit = (): void =>
-    pushQuery({
+  // Each control also applies the typed texts, so that the results are what the whole form says.
+  const submit = (changes: Query = {}): void =>
+    submitQuery({
       q: text.trim(),
       meaning: offersMeaning && meaning.trim(),
       ...withTopics(chosenTopics.replace(/\s/g, '')),
+      ...changes,
     });
+  const isEdited =
+    text.trim() !== (query.get('q') ?? '').trim() ||
+    (offersMeaning && meaning.trim() !== (query.get('meaning') ?? '').trim()) ||
+    chosenTopics.replace(/\s/g, '') !== topics.replace(/\s/g, '');
+  const isRefused = error instanceof RequestError && error.status === 400;
   const from = query.get('from') ?? '';
   const isZoomed = /^\d+$/.test(from);
 
@@ -125,7 +131,7 @@ export default function SearchPage() {
         }}
       >
         <div class="search-line">
-          <QueryField value={text} onInput={setText} onSubmit={submit} fields={knownFields.value} />
+          <QueryField value={text} onInput={setText} onSubmit={() => submit()} fields={knownFields.value} />
           <Button type="submit" kind="primary">
             Search
           </Button>
@@ -139,24 +145,24 @@ export default function SearchPage() {
             label="Period"
             value={isZoomed ? 'chosen' : from}
             options={isZoomed ? [...PERIODS, ['chosen', 'Chosen below']] : PERIODS}
-            onChange={(value) => pushQuery({ from: value, to: null })}
+            onChange={(value) => submit({ from: value, to: null })}
           />
           <Select
             label="Order"
             value={isByMeaning ? 'nearest' : (query.get('order') ?? '')}
             options={isByMeaning ? [['nearest', 'Nearest first']] : ORDERS}
-            onChange={(order) => pushQuery({ order })}
+            onChange={(order) => submit({ order })}
           />
           <Checkbox
             label="Only the current record of each key"
             checked={query.has('current')}
-            onChange={(current) => pushQuery({ current })}
+            onChange={(current) => submit({ current })}
           />
         </div>
       </form>
       <Caveats of={answer} onFix={({ text: q }) => pushQuery({ q })} />
       {error !== undefined && (
-        <ErrorNotice error={error}>
+        <ErrorNotice error={error} {...(isRefused ? {} : { onRetry: refresh })}>
           <FixButton text={query.get('q') ?? ''} onFix={(q) => pushQuery({ q })} />
         </ErrorNotice>
       )}
@@ -165,7 +171,7 @@ export default function SearchPage() {
       ) : (
         error === undefined && (
           <>
-            <Status answer={answer} isRunning={isRunning} stop={stop} />
+            <Status answer={answer} isRunning={isRunning} isEdited={isEdited} stop={stop} />
             {isZoomed && (
               <p class="zoomed">
                 <Timestamp ms={Number(from)} /> to <Timestamp ms={Number(query.get('to'))} />{' '}
@@ -174,7 +180,15 @@ export default function SearchPage() {
                 </Button>
               </p>
             )}
-            {answer !== undefined && <Results answer={answer} topics={topics} body={body} isRunning={isRunning} />}
+            {answer !== undefined && (
+              <Results
+                key={JSON.stringify([topics, body, generation.value])}
+                answer={answer}
+                topics={topics}
+                body={body}
+                isRunning={isRunning}
+              />
+            )}
           </>
         )
       )}
@@ -210,19 +224,29 @@ function Hints() {
 function NothingFound() {
   const query = place.value.query.get('q') ?? '';
   if (place.value.query.has('meaning')) return <Empty>Nothing found among the records that have a vector.</Empty>;
-  const similar = withSimilar(query);
+  const offers = [
+    ['Look within words too', withinWords(query)],
+    ['Look for similar words too', withSimilar(query)],
+  ].filter(([, q]) => q !== query);
   return (
     <Empty>
       <p>
-        Nothing found. Words must match completely: <span class="code">refund*</span> also finds refunded.
+        Nothing found. Words must match completely: <span class="code">*timeout*</span> also finds
+        SocketTimeoutException.
       </p>
-      {similar !== query && <Button onClick={() => pushQuery({ q: similar })}>Look for similar words too</Button>}
+      <p>
+        {offers.map(([title, q]) => (
+          <span key={title}>
+            <Button onClick={() => pushQuery({ q })}>{title}</Button>{' '}
+          </span>
+        ))}
+      </p>
     </Empty>
   );
 }
 
 /** Shows the number of matches, the progress, and whether an index was used. */
-function Status({ answer, isRunning, stop }: { answer: Answer | undefined; isRunning: boolean; stop: () => void }) {
+function Status({ answer, isRunning, isEdited, stop }: Omit<Search, 'error'> & { readonly isEdited: boolean }) {
   const {
     scanned_records: scanned,
     indexed_records: indexed,
@@ -244,7 +268,11 @@ function Status({ answer, isRunning, stop }: { answer: Answer | undefined; isRun
     <div class="search-status">
       <p role="status">
         <strong>
-          {total === undefined ? 'Searching' : `${formatCount(total.value)} ${total.value === 1 ? one : several}`}
+          {total === undefined
+            ? isRunning
+              ? 'Searching'
+              : 'Stopped'
+            : `${formatCount(total.value)} ${total.value === 1 ? one : several}`}
           {isPartial && (isRunning ? ' so far' : ' in the part that was searched')}
         </strong>
         {all > 0 && (
@@ -256,6 +284,7 @@ function Status({ answer, isRunning, stop }: { answer: Answer | undefined; isRun
           </span>
         )}
         {answer !== undefined && <span class="muted"> · times in {zoneName.value}</span>}
+        {isEdited && ' · for the search before your changes'}
       </p>
       <progress max={Math.max(1, all)} value={scanned + indexed} aria-label="Searched records" hidden={!isRunning} />
       {isRunning && <Button onClick={stop}>Stop</Button>}
@@ -274,11 +303,7 @@ function Results({ answer, topics, body, isRunning }: ResultsProps) {
   const [more, setMore] = useState<readonly Hit[]>([]);
   const [isLoading, setLoading] = useState(false);
   const [isAtEnd, setAtEnd] = useState(false);
-  const bodyText = JSON.stringify(body);
-  useEffect(() => {
-    setMore([]);
-    setAtEnd(false);
-  }, [bodyText, topics]);
+  const [failure, setFailure] = useState<Error>();
   const { hits, aggregations } = { hits: answer.hits.hits, aggregations: answer.aggregations };
   const all = useMemo(() => [...hits, ...more], [hits, more]);
   const fields = useMemo(() => namesIn(all), [all]);
@@ -291,11 +316,17 @@ function Results({ answer, topics, body, isRunning }: ResultsProps) {
     setLoading(true);
     let next: readonly Hit[] = [];
     const further = { ...body, search_after: last!.sort, track_total_hits: false };
-    await runSearch(topics, further, new AbortController().signal, (found) => {
-      next = found.hits.hits;
-    }).finally(() => setLoading(false));
-    setMore((before) => [...before, ...next]);
-    setAtEnd(next.length < PAGE_HITS);
+    setFailure(undefined);
+    try {
+      await runSearch(topics, further, new AbortController().signal, (found) => {
+        next = found.hits.hits;
+      });
+      setMore((before) => [...before, ...next]);
+      setAtEnd(next.length < PAGE_HITS);
+    } catch (error) {
+      setFailure(error as Error);
+    }
+    setLoading(false);
   };
 
   if (hits.length === 0 && isRunning) return null;
@@ -335,6 +366,7 @@ function Results({ answer, topics, body, isRunning }: ResultsProps) {
         />
         <div>
           <HitTable hits={all} columns={columns.names} showsAll={columns.names.every((name) => name === 'key')} />
+          {failure !== undefined && <ErrorNotice error={failure} />}
           {hits.length >= PAGE_HITS && !place.value.query.has('meaning') && !isRunning && !isAtEnd && (
             <Button onClick={loadMore} isBusy={isLoading}>
               Show more

@@ -1,5 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import type { AnswerNotes } from '../../components/index.ts';
+import { generation } from '../../load.ts';
 import { requestLines, withQuery } from '../../request.ts';
 
 export interface Hit {
@@ -70,7 +71,7 @@ export async function runSearch(
 export function useSearch(topics: string, body: string | undefined): Search {
   const [answer, setAnswer] = useState<Answer>();
   const [error, setError] = useState<Error>();
-  const [isRunning, setRunning] = useState(false);
+  const [isRunning, setRunning] = useState(body !== undefined);
   const running = useRef<AbortController>(undefined);
   useEffect(() => {
     setError(undefined);
@@ -90,7 +91,7 @@ export function useSearch(topics: string, body: string | undefined): Search {
       },
     );
     return () => controller.abort();
-  }, [topics, body]);
+  }, [topics, body, generation.value]);
   const stop = useCallback(() => {
     running.current?.abort();
     setRunning(false);

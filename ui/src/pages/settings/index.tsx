@@ -11,7 +11,7 @@ interface Choices {
 }
 
 interface Cluster {
-  readonly members: readonly { readonly nodeId: number }[];
+  readonly members: readonly { readonly nodeId: number; readonly state: string }[];
 }
 
 /** Settings of all resource types. Topics and groups also show theirs on their own pages. */
@@ -19,7 +19,7 @@ export default function Settings() {
   const { query } = place.value;
   const { data: cluster } = useLoad<Cluster>('_api/cluster');
   const { data: known } = useLoad<Choices>('_api/settings/resources');
-  const first = cluster?.members[0]?.nodeId;
+  const first = cluster?.members.find(({ state }) => state === 'up')?.nodeId ?? cluster?.members[0]?.nodeId;
   const type = (query.get('type') ?? 'broker') as Resource['type'];
   const name = query.get('name') ?? (query.has('type') || first === undefined ? '' : String(first));
   const chosen = `${type}:${name}`;

@@ -4,7 +4,7 @@ import { Badge, Button, Checkbox, ErrorNotice, SearchBox } from '../../component
 import { formatCounted } from '../../format.ts';
 import { useFilter } from '../../list.ts';
 import { useLoad } from '../../load.ts';
-import { place, setQuery } from '../../navigation.ts';
+import { place, pushQuery } from '../../navigation.ts';
 import { withQuery } from '../../request.ts';
 import { EditSetting } from './edit-setting.tsx';
 import type { Resource, Setting } from './types.ts';
@@ -34,9 +34,9 @@ export function SettingList({ type, name, prefixes }: Resource & { readonly pref
     <>
       <div class="bar">
         <SearchBox label="Filter by name or meaning" {...filter} />
-        <Checkbox label="Only changed" checked={changed} onChange={(value) => setQuery({ changed: value })} />
+        <Checkbox label="Only changed" checked={changed} onChange={(value) => pushQuery({ changed: value })} />
         {hasIdle && (
-          <Checkbox label="Also those without effect" checked={idle} onChange={(value) => setQuery({ idle: value })} />
+          <Checkbox label="Also those without effect" checked={idle} onChange={(value) => pushQuery({ idle: value })} />
         )}
         <output>{data === undefined ? '' : formatCounted(shown.length, 'setting')}</output>
       </div>

@@ -1,5 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import { Chart } from '../../components/chart.tsx';
+import { formatCounted } from '../../format.ts';
 import { axisText, barText } from './numbers.ts';
 import type { Run } from './run.ts';
 import { categories, type Series, timeCharts } from './series.ts';
@@ -15,13 +16,15 @@ export function ResultCharts({ run }: { run: Run }) {
         return <Chart key={label} label={label} times={lines.times} series={series} format={axisText} spanMs={0} />;
       })}
       {bars?.series.map((series) => (
-        <Bars key={series.name} by={bars.by} labels={bars.labels} series={series} />
+        <Bars key={series.name} by={bars.by} labels={bars.labels} series={series} total={run.rows.length} />
       ))}
     </div>
   );
 }
 
-function Bars({ by, labels, series: { name, values } }: { by: string; labels: readonly string[]; series: Series }) {
+function Bars(props: { by: string; labels: readonly string[]; series: Series; total: number }) {
+  const { by, labels, total } = props;
+  const { name, values } = props.series;
   const known = values.map((value) => value ?? 0);
   const [low, high] = [Math.min(0, ...known), Math.max(0, ...known)];
   const percent = (value: number): string => `${(100 * value) / (high - low || 1)}%`;
@@ -29,6 +32,7 @@ function Bars({ by, labels, series: { name, values } }: { by: string; labels: re
     <figure class="chart">
       <figcaption>
         {name} by {by}
+        {total > labels.length && `, the first ${labels.length} of ${formatCounted(total, 'row')}`}
       </figcaption>
       <ul class="bars">
         {values.map((value, index) => (

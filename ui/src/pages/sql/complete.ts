@@ -8,6 +8,11 @@ const FUNCTIONS =
   );
 const SHOWN_MAX = 8;
 
+export interface TableColumn {
+  readonly name: string;
+  readonly data_type: string;
+}
+
 export interface Completion {
   readonly text: string;
   readonly kind: 'column' | 'table' | 'function' | 'keyword';
@@ -18,27 +23,65 @@ export function wordBefore(text: string, cursor: number): string {
   return /[\w."]*$/.exec(text.slice(0, cursor))![0];
 }
 
-/** Completions for the word at the cursor, most likely first. */
+/** The columns of the tables that a query names. */
+export type UsedTables = ReadonlyMap<string, readonly TableColumn[]>;
+
+/** A name as a query needs it: in quotes unless it is a plain word. */
+export function asName(name: string): string {
+  return /^[a-z_]\w*$/i.test(name) ? name : `"${name.replaceAll('"', '""')}"`;
+}
+
+const plain = (name: string): string => name.toLowerCase().replaceAll('"', '');
+
+/** Completions for the word at the cursor, most likely first. Each replaces the whole word. */
 export function completions(
   word: string,
+  query: string,
   tables: readonly string[],
-  columns: readonly string[],
+  used: UsedTables,
 ): readonly Completion[] {
-  const typed = word
-    .toLowerCase()
-    .replace(/^.*\.(?!$)/, (prefix) => (tables.some((each) => each.startsWith(prefix)) ? prefix : ''));
-  if (typed.replaceAll('"', '').length < 1) return [];
+  const typed = plain(word);
+  if (typed === '') return [];
   const isUpper = word.length > 1 && word === word.toUpperCase() && /[A-Z]/.test(word);
+  const prefix = /^(?:(?:\w+|"[^"]*")\.)*/.exec(word)![0];
+  // Every topic has the table of its current records, whether it is listed or not.
+  const current = typed.includes('__') ? tables.flatMap((name) => (/^\w+$/.test(name) ? `${name}__current` : [])) : [];
   const all: Completion[] = [
-    ...columns.map((text) => ({ text, kind: 'column' as const })),
-    ...tables.map((text) => ({ text, kind: 'table' as const })),
+    ...columnsAfter(prefix, query, used).map(({ name }) => ({ text: prefix + asName(name), kind: 'column' as const })),
+    ...[...tables, ...current.filter((name) => !name.endsWith('__current__current'))].map((text) => ({
+      text,
+      kind: 'table' as const,
+    })),
     ...KEYWORDS.map((text) => ({ text: isUpper ? text : text.toLowerCase(), kind: 'keyword' as const })),
     ...FUNCTIONS.map((text) => ({ text, kind: 'function' as const })),
   ];
-  const plain = typed.replaceAll('"', '');
-  const found = all.filter(({ text }) => {
-    const candidate = text.toLowerCase().replaceAll('"', '');
-    return candidate.startsWith(plain) && candidate !== plain;
-  });
+  const found = all.filter(({ text }) => plain(text).startsWith(typed) && plain(text) !== typed);
   return [...new Map(found.map((each) => [each.text, each])).values()].slice(0, SHOWN_MAX);
+}
+
+/** What may follow a prefix such as `o.customer.`: the columns of a table or its alias, or the fields of a struct. */
+function columnsAfter(prefix: string, query: string, used: UsedTables): readonly TableColumn[] {
+  const path = (prefix.match(/\w+|"[^"]*"/g) ?? []).map(plain);
+  const words = (query.match(/"[^"]*"|[\w.]+|\S/g) ?? []).map(plain).filter((each) => each !== 'as');
+  const aliased = words.filter((_, at) => words[at + 1] === path[0]);
+  const table = [...used.keys()].find((name) => path.length > 0 && [path[0], ...aliased].includes(plain(name)));
+  let columns = table === undefined ? [...used.values()].flat() : used.get(table)!;
+  for (const part of path.slice(table === undefined ? 0 : 1))
+    columns = fieldsOf(columns.find(({ name }) => plain(name) === part)?.data_type ?? '');
+  return columns;
+}
+
+/** The fields of a type such as `STRUCT(id BIGINT, "name" VARCHAR)`; none for other types. */
+function fieldsOf(type: string): TableColumn[] {
+  const parts = [''];
+  let depth = 0;
+  for (const [token] of (/^STRUCT\((.*)\)$/s.exec(type)?.[1] ?? '').matchAll(/"[^"]*"|[^"(),]+|./g)) {
+    depth += token === '(' ? 1 : token === ')' ? -1 : 0;
+    if (token === ',' && depth === 0) parts.push('');
+    else parts[parts.length - 1] += token;
+  }
+  return parts.flatMap((part) => {
+    const [, quoted, bare, data_type] = /^ *(?:"((?:[^"]|"")*)"|(\S+)) (.+)$/s.exec(part) ?? [];
+    return data_type === undefined ? [] : { name: bare ?? quoted!.replaceAll('""', '"'), data_type };
+  });
 }

@@ -1,6 +1,6 @@
 import type { RefObject } from 'preact';
 import { useId, useState } from 'preact/hooks';
-import { completions, wordBefore } from './complete.ts';
+import { completions, type UsedTables, wordBefore } from './complete.ts';
 
 interface EditorProps {
   readonly field: RefObject<HTMLTextAreaElement | null>;
@@ -8,7 +8,7 @@ interface EditorProps {
   readonly onInput: (value: string) => void;
   readonly onRun: () => void;
   readonly tables: readonly string[];
-  readonly columns: readonly string[];
+  readonly columns: UsedTables;
 }
 
 /** Writes text at the cursor so that it can be undone. */
@@ -31,7 +31,7 @@ export function Editor({ field, value, onInput, onRun, tables, columns }: Editor
   const [cursor, setCursor] = useState(-1);
   const [chosen, setChosen] = useState(-1);
   const word = cursor < 0 ? '' : wordBefore(value, cursor);
-  const found = word === '' ? [] : completions(word, tables, columns);
+  const found = word === '' ? [] : completions(word, value, tables, columns);
 
   const close = (): void => {
     setCursor(-1);

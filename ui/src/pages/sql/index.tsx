@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Button, Notice, Page } from '../../components/index.ts';
 import { formatBytes, formatCount } from '../../format.ts';
-import { useLoad, useSettled } from '../../load.ts';
-import { place, setQuery } from '../../navigation.ts';
-import { zoneName } from '../../preferences.ts';
+import { useSettled } from '../../load.ts';
+import { place, pushQuery } from '../../navigation.ts';
+import { submitQuery, typedText } from '../../typed-text.ts';
 import { Editor, insertText } from './editor.tsx';
 import { ExampleList } from './example-list.tsx';
 import { remember } from './queries.ts';
@@ -11,41 +11,31 @@ import { QueriesDialog, SaveDialog } from './query-dialogs.tsx';
 import { Results } from './results.tsx';
 import { type Problem, type Progress, useRun } from './run.ts';
 import { TableList } from './table-list.tsx';
-import { asName, columnsOf, loadColumns, type TableEntry, tablesPath } from './tables.ts';
+import { columnsOf, forgetColumns, loadColumns, useTables } from './tables.ts';
 
-/** The SQL page. The URL parameter `q` holds the last query that ran. */
+/** The SQL page. The URL parameter `q` holds the query whose result is shown. */
 export default function Sql() {
   const asked = place.value.query.get('q') ?? '';
-  const [text, setText] = useState(asked);
+  const [text, setText] = typedText('q', asked);
+  const allowsPartial = place.value.query.has('partial');
   const [dialog, setDialog] = useState<'save' | 'queries'>();
   const field = useRef<HTMLTextAreaElement>(null);
-  const { run, isRunning, start, stop } = useRun();
-  const { data } = useLoad<{ tables: readonly TableEntry[] }>(tablesPath(''));
-  const tables = useMemo(() => data?.tables.map(({ name }) => name) ?? [], [data]);
+  const { run, isRunning, stop } = useRun(asked, allowsPartial);
+  const listed = useTables('').tables;
+  const tables = useMemo(() => listed?.map(({ name }) => name) ?? [], [listed]);
+  useEffect(forgetColumns, []);
   const used = useUsedTables(text, tables, isRunning);
-  const columns = used.flatMap((name) => columnsOf.value.get(name)?.map((column) => asName(column.name)) ?? []);
+  const columns = new Map(used.map((name) => [name, columnsOf.value.get(name) ?? []]));
 
   const ask = (query = text): void => {
     if (query.trim() === '') return;
     remember(query.trim());
-    setQuery({ q: query, sort: null });
-    start(query);
+    submitQuery({ q: query, ...(query !== asked && { sort: null, partial: null }) });
   };
   const choose = (query: string): void => {
     setDialog(undefined);
-    setText(query);
     ask(query);
   };
-  // Opening a URL with a query runs it.
-  useEffect(() => {
-    if (asked === '' || asked === run?.query) return;
-    setText(asked);
-    start(asked);
-  }, [asked]);
-  // The times in the query, and its days, depend on the zone.
-  useEffect(() => {
-    if (run !== undefined && run.options.time_zone !== zoneName.value) start(run.query, run.options.allow_partial);
-  }, [zoneName.value]);
 
   const actions = (
     <>
@@ -71,14 +61,17 @@ export default function Sql() {
               </Button>
             )}
             {isRunning ? <Reading progress={run?.progress} /> : <span class="hint">Ctrl + Enter</span>}
+            {run !== undefined && text.trim() !== run.query.trim() && (
+              <span class="hint">The result is that of the query before your changes.</span>
+            )}
           </div>
-          {run === undefined && <ExampleList onChoose={choose} />}
+          {asked.trim() === '' && <ExampleList onChoose={choose} />}
           {run?.isStopped === true && <Notice>Stopped. These are the rows until then.</Notice>}
           {run?.problem !== undefined && (
             <Mistake
               problem={run.problem}
               query={run.query}
-              onAllowPartial={() => start(run.query, true)}
+              onAllowPartial={() => pushQuery({ partial: true })}
               onShow={(position) => {
                 field.current!.focus();
                 field.current!.setSelectionRange(position, position);

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { Button, Dialog, Empty, Field, Timestamp } from '../../components/index.ts';
+import { Button, CopyButton, Dialog, Empty, Field, Timestamp } from '../../components/index.ts';
+import { href } from '../../navigation.ts';
 import { forget, history, type KnownQuery, save, saved } from './queries.ts';
 
 export function SaveDialog({ query, onClose }: { query: string; onClose: () => void }) {
@@ -22,13 +23,14 @@ export function SaveDialog({ query, onClose }: { query: string; onClose: () => v
           hint={
             isKnown
               ? 'It replaces the saved query of this name.'
-              : 'It is kept in this browser. To share it, copy the URL of this page.'
+              : 'It is kept in this browser. To share it, copy its link.'
           }
         />
         <div class="row">
           <Button type="submit" kind="primary" disabled={name.trim() === ''}>
             Save
           </Button>
+          <CopyButton text={new URL(href(['sql'], { q: query }), location.href).href}>Copy the link</CopyButton>
         </div>
       </form>
     </Dialog>

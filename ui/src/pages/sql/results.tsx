@@ -1,36 +1,21 @@
 import { useMemo, useState } from 'preact/hooks';
-import {
-  Caveats,
-  type Column,
-  CopyButton,
-  Dialog,
-  LinkButton,
-  Notice,
-  Table,
-  Timestamp,
-} from '../../components/index.ts';
+import { Caveats, type Column, CopyButton, Dialog, Notice, Table, Timestamp } from '../../components/index.ts';
 import { formatCount, formatCounted, formatDuration } from '../../format.ts';
 import { href, place } from '../../navigation.ts';
-import { withQuery } from '../../request.ts';
 import { ResultCharts } from './charts.tsx';
+import { Downloads, type Order } from './downloads.tsx';
 import { withoutNoise } from './numbers.ts';
 import type { ResultRow, Run } from './run.ts';
 import { isNumberType, isTimeType } from './series.ts';
 
-const FORMATS = [
-  ['csv', 'CSV'],
-  ['ndjson', 'JSON lines'],
-  ['parquet', 'Parquet'],
-] as const;
-/** The server refuses longer URLs. */
-const ADDRESS_LENGTH_MAX = 12_000;
-
-/** The rows of a query: charts that suit them, a table, and downloads of everything. */
+/** The rows of a query: charts that suit them, a table, and files. */
 export function Results({ run }: { run: Run }) {
   const { columns, end } = run;
   const [opened, setOpened] = useState<ResultRow>();
   const sort = place.value.query.get('sort') ?? '';
-  const rows = useMemo(() => sorted(run, sort), [run.rows, sort]);
+  const order = orderOf(run, sort);
+  const rows = useMemo(() => sorted(run, order), [run.rows, sort]);
+  const shown = { ...run, rows };
   if (columns[0]?.name === 'explain_key') return <Plan run={run} />;
   const recordAt = recordLink(run);
   const tableColumns = columns.map(({ name, type }, index): Column<ResultRow> => {
@@ -56,15 +41,16 @@ export function Results({ run }: { run: Run }) {
   return (
     <>
       <Caveats of={run} />
-      {end !== undefined && <ResultCharts run={run} />}
+      {end !== undefined && <ResultCharts run={shown} />}
       <div class="sql-outcome">
         <p class="hint" role="status">
           {formatCounted(run.rows.length, 'row')}
           {end !== undefined && ` in ${formatDuration(end.execution_time_ms)}`}
-          {end?.truncated === true && '; there are more: give the query a LIMIT, or download all'}
+          {end?.truncated === true &&
+            `; there are more${order === undefined ? '' : ', which the sort does not see'}: give the query a LIMIT, or run it for a file`}
           {columns.some(({ type }) => isTimeType(type)) && ` · times in ${run.options.time_zone}`}
         </p>
-        {end !== undefined && <Downloads run={run} />}
+        {end !== undefined && <Downloads shown={shown} order={order} />}
       </div>
       <Table
         label="Result"
@@ -82,22 +68,6 @@ export function Results({ run }: { run: Run }) {
       />
       {opened !== undefined && <RowDialog run={run} row={opened} onClose={() => setOpened(undefined)} />}
     </>
-  );
-}
-
-function Downloads({ run: { query, options } }: { run: Run }) {
-  const links = FORMATS.map(
-    ([format, title]) => [title, withQuery('_sql', { query, ...options, format, timeout_secs: 3600 })] as const,
-  );
-  if (links.some(([, address]) => address.length > ADDRESS_LENGTH_MAX)) return null;
-  return (
-    <nav class="actions" aria-label="Download all rows">
-      {links.map(([title, address]) => (
-        <LinkButton key={title} to={address} kind="quiet">
-          {title}
-        </LinkButton>
-      ))}
-    </nav>
   );
 }
 
@@ -147,12 +117,18 @@ function recordLink({ columns }: Run): ((row: ResultRow) => string) | undefined 
   return ({ cells }) => href(['topics', cells[topic] ?? ''], { partition: cells[partition], offset: cells[offset] });
 }
 
-/** `-name` is descending. Rows without a value come last. */
-function sorted({ columns, rows }: Run, sort: string): readonly ResultRow[] {
+/** `-name` is descending. */
+function orderOf({ columns }: Run, sort: string): Order | undefined {
   const isDescending = sort.startsWith('-') && !columns.some(({ name }) => name === sort);
   const name = isDescending ? sort.slice(1) : sort;
   const index = columns.findIndex((column) => column.name === name);
-  if (index < 0) return rows;
+  return index < 0 ? undefined : { index, isDescending };
+}
+
+/** Rows without a value come last. */
+function sorted({ columns, rows }: Run, order: Order | undefined): readonly ResultRow[] {
+  if (order === undefined) return rows;
+  const { index, isDescending } = order;
   const compare = isNumberType(columns[index]!.type) ? compareNumbers : compareTexts;
   return [...rows].sort((a, b) => {
     const [left, right] = [a.cells[index] ?? null, b.cells[index] ?? null];

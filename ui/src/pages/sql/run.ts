@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { generation } from '../../load.ts';
 import { zoneName } from '../../preferences.ts';
 import { requestLines } from '../../request.ts';
 
@@ -51,21 +52,17 @@ interface Line {
   readonly error?: Problem;
 }
 
-/** The last query, its result so far, and how to start and stop one. */
-export function useRun(): {
-  run: Run | undefined;
-  isRunning: boolean;
-  start: (query: string, allowsPartial?: boolean) => void;
-  stop: () => void;
-} {
+/** Runs the query whenever it, the time zone or the page's generation changes. Returns its result so far. */
+export function useRun(
+  query: string,
+  allowsPartial: boolean,
+): { run: Run | undefined; isRunning: boolean; stop: () => void } {
   const [run, setRun] = useState<Run>();
   const [isRunning, setRunning] = useState(false);
   const controller = useRef<AbortController>(undefined);
   const stop = useCallback(() => controller.current?.abort(), []);
-  useEffect(() => stop, []);
 
-  const start = useCallback(async (query: string, allowsPartial = false) => {
-    controller.current?.abort();
+  const start = async (): Promise<void> => {
     const own = new AbortController();
     controller.current = own;
     const options = { time_zone: zoneName.value, allow_partial: allowsPartial };
@@ -95,7 +92,12 @@ export function useRun(): {
       else change({ problem: { error: (error as Error).message } });
     }
     if (controller.current === own) setRunning(false);
-  }, []);
+  };
+  useEffect(() => {
+    if (query.trim() !== '') void start();
+    return stop;
+  }, [query, allowsPartial, zoneName.value, generation.value]);
 
-  return { run, isRunning, start, stop };
+  const isAsked = run?.query === query;
+  return { run: isAsked ? run : undefined, isRunning: isAsked && isRunning, stop };
 }

@@ -104,10 +104,10 @@ interface Categories {
   readonly series: readonly Series[];
 }
 
-/** Bars for a few rows, each with its own label and with numbers. Undefined for other results. */
+/** Bars for the first rows, if each has its own label and numbers. Undefined for other results. */
 export function categories(result: Result): Categories | undefined {
   const { columns, rows } = result;
-  if (rows.length < 2 || rows.length > BARS_MAX || columns.some(({ type }) => isTimeType(type))) return undefined;
+  if (rows.length < 2 || columns.some(({ type }) => isTimeType(type))) return undefined;
   const numbers = measuresOf(result);
   const texts = columns.flatMap((_, index) => (numbers.includes(index) ? [] : index));
   if (numbers.length === 0 || numbers.length > SERIES_MAX || texts.length === 0 || texts.length > LABEL_COLUMNS_MAX)
@@ -116,10 +116,10 @@ export function categories(result: Result): Categories | undefined {
   if (new Set(labels).size < labels.length) return undefined;
   return {
     by: texts.map((index) => columns[index]!.name).join(', '),
-    labels,
+    labels: labels.slice(0, BARS_MAX),
     series: numbers.map((index) => ({
       name: columns[index]!.name,
-      values: rows.map(({ cells }) => numberOf(cells[index])),
+      values: rows.slice(0, BARS_MAX).map(({ cells }) => numberOf(cells[index])),
     })),
   };
 }

@@ -1,25 +1,23 @@
 import { useState } from 'preact/hooks';
 import { Button, ErrorNotice, Name, SearchBox } from '../../components/index.ts';
-import { useLoad, useSettled } from '../../load.ts';
-import { asName, columnsOf, loadColumns, type TableEntry, tablesPath } from './tables.ts';
+import { useSettled } from '../../load.ts';
+import { asName } from './complete.ts';
+import { columnsOf, loadColumns, useTables } from './tables.ts';
 
 /** The tables beside the editor. What is clicked is written into the query. */
 export function TableList({ onInsert }: { onInsert: (text: string) => void }) {
   const [filter, setFilter] = useState('');
-  const path = tablesPath(useSettled(filter));
-  const { data, error, reload } = useLoad<{ total: number; tables: readonly TableEntry[] }>(path);
+  const { tables, moreCount, error, reload } = useTables(useSettled(filter));
   return (
     <aside class="sql-tables" aria-label="Tables">
       <SearchBox label="Filter tables" value={filter} onInput={setFilter} />
-      {error !== undefined && data === undefined && <ErrorNotice error={error} onRetry={reload} />}
+      {error !== undefined && tables === undefined && <ErrorNotice error={error} onRetry={reload} />}
       <div class="list">
-        {data?.tables.map(({ name }) => (
+        {tables?.map(({ name }) => (
           <TableItem key={name} name={name} onInsert={onInsert} />
         ))}
-        {data !== undefined && data.total > data.tables.length && (
-          <p class="hint">and {data.total - data.tables.length} more: filter them</p>
-        )}
-        {data?.total === 0 && <p class="hint">No table has this in its name.</p>}
+        {moreCount > 0 && <p class="hint">and {moreCount} more: filter them</p>}
+        {tables?.length === 0 && <p class="hint">No table has this in its name.</p>}
       </div>
     </aside>
   );
@@ -37,6 +35,7 @@ function TableItem({ name, onInsert }: { name: string; onInsert: (text: string) 
         <Name text={name} />
       </summary>
       <ul>
+        {/__current"?$/.test(name) && <li class="hint">Only the current record of each key</li>}
         <li>
           <Button kind="quiet" onClick={() => onInsert(name)}>
             insert the name

@@ -7,8 +7,9 @@ import { withQuery } from '../../request.ts';
 import type { Setting } from '../settings/types.ts';
 import { CreateTopic } from '../topics/create-topic.tsx';
 import type { TopicRow } from '../topics/types.ts';
+import { ChangeSearchable } from './search-index.tsx';
 
-type Action = 'grow' | 'copy' | 'empty' | 'delete';
+type Action = 'grow' | 'index' | 'copy' | 'empty' | 'delete';
 
 interface ActionProps {
   readonly name: string;
@@ -17,6 +18,8 @@ interface ActionProps {
 }
 
 const pathOf = (name: string): string => `_api/topics/${encodeURIComponent(name)}`;
+const notWhole = (text: string): string | undefined =>
+  /^\d*$/.test(text) ? undefined : 'Enter a whole number from 0 on.';
 
 /** What can be done to a topic as a whole. */
 export function TopicActions({ topic, onDone }: { topic: TopicRow; onDone: () => void }) {
@@ -33,6 +36,15 @@ export function TopicActions({ topic, onDone }: { topic: TopicRow; onDone: () =>
           ...(isCopy
             ? []
             : [{ title: 'Add partitions…', onClick: () => setAction('grow'), needs: 'Alter topic' } as const]),
+          ...(topic.isInternal
+            ? []
+            : [
+                {
+                  title: topic.isSearchable ? 'Remove the search index…' : 'Make it searchable…',
+                  onClick: () => setAction('index'),
+                  needs: 'AlterConfigs topic',
+                } as const,
+              ]),
           {
             title: 'Create one like it…',
             onClick: () => setAction('copy'),
@@ -43,6 +55,7 @@ export function TopicActions({ topic, onDone }: { topic: TopicRow; onDone: () =>
         ]}
       />
       {action === 'grow' && <AddPartitions {...shared} partitions={partitions} />}
+      {action === 'index' && <ChangeSearchable topic={topic} onClose={shared.onClose} />}
       {action === 'copy' && <CopyTopic topic={topic} onClose={shared.onClose} />}
       {action === 'empty' && <DeleteRecords {...shared} />}
       {action === 'delete' && (
@@ -90,6 +103,7 @@ function AddPartitions({ name, partitions, ...events }: ActionProps & { partitio
         value={count}
         onInput={setCount}
         hint={`There are ${partitions}.`}
+        error={notWhole(count)}
       />
     </ChangeDialog>
   );
@@ -129,7 +143,9 @@ function DeleteRecords({ name, ...events }: ActionProps) {
       {limit === 'time' && (
         <Field label={isUtc ? 'Older than (UTC)' : 'Older than'} type="datetime-local" value={time} onInput={setTime} />
       )}
-      {limit === 'offset' && <Field label="Before offset" type="number" value={offset} onInput={setOffset} />}
+      {limit === 'offset' && (
+        <Field label="Before offset" type="number" value={offset} onInput={setOffset} error={notWhole(offset)} />
+      )}
       <Field
         label="Only in partition"
         type="number"

@@ -30,7 +30,7 @@ const EVERY_MS = 4_000;
 export default function Topic() {
   const name = place.value.path[1]!;
   const tab = chosenTab(TABS);
-  const topic = useLoad<TopicRow & { readonly isSearchable: boolean }>(`_api/topics/${encodeURIComponent(name)}`, {
+  const topic = useLoad<TopicRow>(`_api/topics/${encodeURIComponent(name)}`, {
     everyMs: EVERY_MS,
   });
   const { data, error, reload } = topic;

@@ -1,8 +1,8 @@
-import { useEffect, useState } from 'preact/hooks';
 import { type AnswerNotes, Button, Caveats, Empty, ErrorNotice, Field, Notice } from '../../components/index.ts';
 import { useLoad } from '../../load.ts';
 import { place, setQuery } from '../../navigation.ts';
 import { withQuery } from '../../request.ts';
+import { submitQuery, typedText } from '../../typed-text.ts';
 import { RecordDetail } from './messages/record-detail.tsx';
 import { RecordTable } from './messages/record-table.tsx';
 import { keyOf, PREVIEW_LENGTH, type RecordRow, topicPath } from './messages/types.ts';
@@ -19,15 +19,14 @@ interface History extends AnswerNotes {
 /** The current value of one key, beside its history. */
 export function Keys({ topic }: { topic: string }) {
   const key = place.value.query.get('key');
-  const [text, setText] = useState(key ?? '');
-  useEffect(() => setText(key ?? ''), [key]);
+  const [text, setText] = typedText('key', key ?? '');
   return (
     <>
       <form
         class="messages-bar key-form"
         onSubmit={(event) => {
           event.preventDefault();
-          setQuery({ key: text, partition: null, offset: null });
+          submitQuery({ key: text, partition: null, offset: null });
         }}
       >
         <Field label="Key" value={text} placeholder='42, ada or {"shop":7,"item":"tea"}' onInput={setText} />
@@ -68,7 +67,7 @@ function KeyHistory({ topic, asked }: { topic: string; asked: string }) {
       {newest === undefined ? (
         <Empty>No record has this key.</Empty>
       ) : (
-        <div class={open === undefined ? 'messages' : 'messages open'}>
+        <div class={open === undefined ? 'messages of-key' : 'messages of-key open'}>
           <RecordTable
             records={data.records}
             open={open && keyOf(open)}
@@ -76,7 +75,7 @@ function KeyHistory({ topic, asked }: { topic: string; asked: string }) {
             onEnd={nothing}
             onTop={nothing}
             earlierCount={0}
-            isStale={false}
+            isStale={isLoading}
             searched=""
             columns={columns.names}
             held={[]}

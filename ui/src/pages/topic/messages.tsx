@@ -1,5 +1,6 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
 import { Button, Caveats, Empty, ErrorNotice, Notice } from '../../components/index.ts';
+import { refresh } from '../../load.ts';
 import { setQuery } from '../../navigation.ts';
 import { FixButton } from '../../query/fix-button.tsx';
 import { isLikelyText, kindOf } from '../../query/syntax.ts';
@@ -37,27 +38,25 @@ export function Messages({
   const isLive = startKind(view.start) === 'live';
   const isSearch = isFiltered(view);
   const open = readOpen();
-  const [round, setRound] = useState(0);
   const [dialog, setDialog] = useState<Open>();
   const [isPaused, setPaused] = useState(false);
   const [isTop, setTop] = useState(true);
   const columns = useColumns(topic);
   const needsFields = columns.names.length > 0 || dialog === 'columns';
   const previewLength = PREVIEW_LENGTH[needsFields ? 'fields' : 'line'];
-  const { loaded, isStale, more, before, stop } = useRecords(topic, isLive ? null : view, round, previewLength);
+  const { loaded, isStale, more, before, stop } = useRecords(topic, isLive ? null : view, previewLength);
   const tailed = useTail(topic, isLive ? view : null, isPaused || !isTop, previewLength);
-  const held = useHeld(topic, round);
+  const held = useHeld(topic);
   const hasUncommitted = view.isolation === 'read_uncommitted';
   const records = isLive ? tailed.records : loaded.records;
   const error = isLive ? tailed.error : loaded.error;
   const caveats = isLive ? tailed.caveats : loaded.caveats;
   const hasGaps = caveats?.gaps !== undefined;
-  const reload = useCallback(() => setRound((each) => each + 1), []);
   const openRecord = useCallback(({ partition, offset }: RecordRow) => setQuery({ partition, offset }), []);
   useKeys(records, open && keyOf(open));
   useEffect(() => {
     const mayBeCut = loaded.isLoading || records.some((record) => record.valueTruncated || record.keyTruncated);
-    if (needsFields && !isLive && records.length > 0 && mayBeCut) reload();
+    if (needsFields && !isLive && records.length > 0 && mayBeCut) refresh();
   }, [needsFields]);
 
   const goOn = (paused: boolean): void => {
@@ -75,7 +74,7 @@ export function Messages({
           <SearchState loaded={loaded} onStop={stop} onMore={more} />
         ) : (
           <div class="message-state">
-            <Button onClick={reload} isBusy={loaded.isLoading && loaded.records.length === 0}>
+            <Button onClick={refresh} isBusy={loaded.isLoading && loaded.records.length === 0}>
               Refresh
             </Button>
             {/^(time|offset)$/.test(startKind(view.start)) && <Button onClick={before}>Show earlier ones</Button>}
@@ -105,7 +104,7 @@ export function Messages({
           <Button onClick={() => find(view.q, 'search')}>Find it as text</Button>
         </Notice>
       ) : (
-        error !== undefined && <ErrorNotice error={error} onRetry={reload} />
+        error !== undefined && <ErrorNotice error={error} onRetry={refresh} />
       )}
       <div class={open === undefined ? 'messages' : 'messages open'}>
         {records.length > 0 ? (
@@ -143,11 +142,11 @@ export function Messages({
       {dialog === 'columns' && (
         <ColumnsDialog records={records} columns={columns} onClose={() => setDialog(undefined)} />
       )}
-      {dialog === 'import' && <ImportDialog topic={topic} onSent={reload} onClose={() => setDialog(undefined)} />}
+      {dialog === 'import' && <ImportDialog topic={topic} onSent={refresh} onClose={() => setDialog(undefined)} />}
       {dialog === 'export' && (
         <ExportDialog topic={topic} view={view} hasGaps={hasGaps} onClose={() => setDialog(undefined)} />
       )}
-      {dialog === 'redrive' && <RedriveDialog topic={topic} onDone={reload} onClose={() => setDialog(undefined)} />}
+      {dialog === 'redrive' && <RedriveDialog topic={topic} onClose={() => setDialog(undefined)} />}
       {typeof dialog === 'object' && (
         <SendDialog
           topic={topic}
@@ -155,7 +154,7 @@ export function Messages({
           onClose={() => setDialog(undefined)}
           onSent={(place) => {
             if (place !== undefined) setQuery(place);
-            reload();
+            refresh();
           }}
         />
       )}

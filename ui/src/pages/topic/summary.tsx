@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import { may } from '../../access.ts';
 import { Age, Badge, Notice, Sparkline, Stats } from '../../components/index.ts';
 import { formatBytes, formatCount, formatRate, formatTotal } from '../../format.ts';
@@ -7,6 +8,7 @@ import { lagText } from '../group/words.tsx';
 import { retentionText } from '../topics/retention.ts';
 import { sizeText } from '../topics/size.ts';
 import type { TopicRow } from '../topics/types.ts';
+import { ChangeSearchable, SearchIndex } from './search-index.tsx';
 
 interface Activity {
   readonly times: readonly number[];
@@ -20,6 +22,7 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
   const activity = useLoad<Activity>(`_api/topics/${encodeURIComponent(name)}/activity`, {
     everyMs: ACTIVITY_EVERY_MS,
   });
+  const [isIndexing, setIndexing] = useState(false);
   const hasActivity = activity.data?.messages.some((value) => value > 0) === true;
   return (
     <div class="topic-summary">
@@ -36,8 +39,17 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
           ['Replicas', formatCount(data?.replicas)],
           ['Retention', data === undefined ? '–' : retentionText(data)],
           ['Largest lag', data === undefined ? '–' : <LargestLag topic={data} />],
+          ...(data?.isInternal === true
+            ? []
+            : [
+                [
+                  'Search index',
+                  data === undefined ? '–' : <SearchIndex topic={data} onCreate={() => setIndexing(true)} />,
+                ] as const,
+              ]),
         ]}
       />
+      {isIndexing && data !== undefined && <ChangeSearchable topic={data} onClose={() => setIndexing(false)} />}
       {hasActivity && (
         <Sparkline
           label="Records in the last hour"

@@ -16,7 +16,7 @@ import {
 } from '../../components/index.ts';
 import { formatBytes, formatCount, formatCounted, formatRate, formatTotal } from '../../format.ts';
 import { useFilter, useList } from '../../list.ts';
-import { href, place, setQuery } from '../../navigation.ts';
+import { href, place, pushQuery, setQuery } from '../../navigation.ts';
 import { lagText } from '../group/words.tsx';
 import { CreateTopic } from './create-topic.tsx';
 import { retentionText } from './retention.ts';
@@ -92,6 +92,7 @@ function NameAndState({ topic }: { topic: TopicRow }) {
   return (
     <>
       <Name text={topic.name} href={href(['topics', topic.name])} />
+      {topic.isSearchable && <Badge>searchable</Badge>}
       {topic.isTiered === true && <Badge>tiered</Badge>}
       {topic.leaderless > 0 && <Badge tone="bad">{topic.leaderless} without leader</Badge>}
       {topic.underReplicated > 0 && <Badge tone="warn">{topic.underReplicated} under-replicated</Badge>}
@@ -138,9 +139,9 @@ export function TopicList() {
             <Checkbox
               label="Only with problems"
               checked={problems}
-              onChange={(value) => setQuery({ problems: value })}
+              onChange={(value) => pushQuery({ problems: value })}
             />
-            <Checkbox label="Internal topics" checked={internal} onChange={(value) => setQuery({ internal: value })} />
+            <Checkbox label="Internal topics" checked={internal} onChange={(value) => pushQuery({ internal: value })} />
             <output>{data === undefined ? '' : formatCounted(data.total, 'topic')}</output>
           </div>
           {error !== undefined && <ErrorNotice error={error} onRetry={reload} />}

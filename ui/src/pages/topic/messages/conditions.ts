@@ -37,10 +37,15 @@ interface Filter {
 }
 
 /**
- * Adds a condition to a query or simple JavaScript, and replaces any other filter with it. `script` and `query` are the
+ * Adds a condition to a text, a query or simple JavaScript, and replaces any other filter with it. `script` and `query` are the
  * same condition in both syntaxes.
  */
 export function narrowed({ text, kind }: Filter, script: string, query: string): Filter {
+  if (kind === 'search' && text !== '') {
+    // A text is also found within a word.
+    const asQuery = /^[\p{L}\p{N}]+$/u.test(text) ? `*${text}*` : JSON.stringify(text);
+    return { text: `${asQuery} ${query}`, kind: 'q' };
+  }
   const code = withoutStrings(text);
   if (kind === 'q') {
     const hasAlternatives = /\bOR\b|\|\|/.test(code);

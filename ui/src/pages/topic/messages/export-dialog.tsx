@@ -1,6 +1,7 @@
-import { useState } from 'preact/hooks';
-import { Button, Dialog, Field, Notice, Select } from '../../../components/index.ts';
-import { withQuery } from '../../../request.ts';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { Button, Dialog, ErrorNotice, Field, Notice, Select } from '../../../components/index.ts';
+import { send, withQuery } from '../../../request.ts';
+import { saveFile } from '../../../save-file.ts';
 import { topicPath } from './types.ts';
 import { isFiltered, type View, viewQuery } from './view.ts';
 
@@ -26,7 +27,21 @@ export function ExportDialog({
   const [limit, setLimit] = useState('');
   const isValid = /^([1-9]\d*)?$/.test(limit);
   const which = ['newest', 'live'].includes(view.start) ? 'newest' : 'first';
-  const path = withQuery(`${topicPath(topic)}/records/export`, { ...viewQuery(view), format, limit });
+  const path = withQuery(`${topicPath(topic)}/records/export`, { ...viewQuery(view), format });
+  const [outcome, setOutcome] = useState<Error | 'asking'>();
+  const closed = useMemo(() => new AbortController(), []);
+  useEffect(() => () => closed.abort(), []);
+  const download = async (): Promise<void> => {
+    setOutcome('asking');
+    try {
+      // The browser saves a file of any size by itself, but would not show why the server refuses it.
+      await (await send(withQuery(path, { limit: 1 }), { signal: closed.signal })).blob();
+      saveFile(withQuery(path, { limit }));
+      onClose();
+    } catch (error) {
+      setOutcome(error as Error);
+    }
+  };
   return (
     <Dialog title={`Export records of ${topic}`} onClose={onClose}>
       <div class="form">
@@ -45,13 +60,12 @@ export function ExportDialog({
             A file would lack the partitions that cannot be read. To export the others, name them under Partitions.
           </Notice>
         )}
+        {outcome instanceof Error && <ErrorNotice error={outcome} />}
         <footer>
           <Button onClick={onClose}>Cancel</Button>
-          {!hasGaps && isValid && (
-            <a class="button primary" href={path} download="" onClick={onClose}>
-              Download
-            </a>
-          )}
+          <Button kind="primary" disabled={hasGaps || !isValid} isBusy={outcome === 'asking'} onClick={download}>
+            Download
+          </Button>
         </footer>
       </div>
     </Dialog>

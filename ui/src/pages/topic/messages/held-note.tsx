@@ -1,4 +1,3 @@
-import { useEffect } from 'preact/hooks';
 import { Button, Notice, PageLink } from '../../../components/index.ts';
 import { formatCounted } from '../../../format.ts';
 import { useLoad } from '../../../load.ts';
@@ -18,12 +17,8 @@ export interface Held {
 
 const NONE: readonly Held[] = [];
 
-/** Asks again when `round` changes. */
-export function useHeld(topic: string, round: number): readonly Held[] {
-  const { data, reload } = useLoad<{ partitions: readonly Held[] }>(`${topicPath(topic)}/held`, { everyMs: EVERY_MS });
-  useEffect(() => {
-    if (round > 0) reload();
-  }, [round]);
+export function useHeld(topic: string): readonly Held[] {
+  const { data } = useLoad<{ partitions: readonly Held[] }>(`${topicPath(topic)}/held`, { everyMs: EVERY_MS });
   return data?.partitions ?? NONE;
 }
 

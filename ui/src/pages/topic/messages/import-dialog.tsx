@@ -1,5 +1,5 @@
 import { useRef, useState } from 'preact/hooks';
-import { Button, Dialog, Field, Notice, Select, toast } from '../../../components/index.ts';
+import { Button, Checkbox, Dialog, Field, Notice, Select, toast } from '../../../components/index.ts';
 import { formatBytes, formatCounted } from '../../../format.ts';
 import { isUnanswered, newRequestId, request, send, withQuery } from '../../../request.ts';
 import { topicPath } from './types.ts';
@@ -28,9 +28,10 @@ interface Reading {
   readonly decimal: string;
   readonly heading: string;
   readonly encoding: string;
+  readonly repartition: boolean;
 }
 
-const USUAL: Reading = { format: 'records', key: '', decimal: '', heading: '', encoding: 'utf-8' };
+const USUAL: Reading = { format: 'records', key: '', decimal: '', heading: '', encoding: 'utf-8', repartition: false };
 
 interface Checked {
   readonly count?: number;
@@ -57,9 +58,13 @@ export function ImportDialog({ topic, onSent, onClose }: { topic: string; onSent
   /** Counts the checks, so that only the newest one is shown. */
   const checks = useRef(0);
 
-  const post = async <Answer,>(data: File, { encoding, format, ...csv }: Reading, more: object): Promise<Answer> => {
+  const post = async <Answer,>(
+    data: File,
+    { encoding, format, repartition, ...csv }: Reading,
+    more: object,
+  ): Promise<Answer> => {
     const content = { type: `text/plain; charset=${encoding}`, data };
-    const query = { format, ...(format === 'csv' && csv), ...more };
+    const query = { format, ...(format === 'csv' && csv), ...(format === 'records' && { repartition }), ...more };
     return (await send(withQuery(path, query), { method: 'POST', content })).json();
   };
   const check = async (chosen: File | undefined, how: Reading): Promise<void> => {
@@ -164,6 +169,13 @@ function ReadingFields({
   return (
     <>
       <Select label="Content" value={reading.format} options={FORMATS} onChange={setter('format')} />
+      {reading.format === 'records' && (
+        <Checkbox
+          label="Repartition: choose the partitions by key, instead of those in the file"
+          checked={reading.repartition}
+          onChange={(repartition) => onChange({ ...reading, repartition })}
+        />
+      )}
       {reading.format === 'csv' && (
         <>
           <Select label="Key column" value={reading.key} options={keys} onChange={setter('key')} />

@@ -12,7 +12,7 @@ import {
 } from '../../../components/index.ts';
 import { formatBytes, formatCount, formatCounted } from '../../../format.ts';
 import { useLoad } from '../../../load.ts';
-import { href, setQuery } from '../../../navigation.ts';
+import { href, pushQuery, setQuery } from '../../../navigation.ts';
 import { withQuery } from '../../../request.ts';
 import { chronikProduce, hasCommands, kcat } from './commands.ts';
 import { headerCondition, queryCondition } from './conditions.ts';
@@ -163,7 +163,7 @@ function actionsOf(record: RecordRow, onSendAgain: RecordDetailProps['onSendAgai
     ...(timestamp < 0 ? [] : [{ title: 'List from this time', onClick: listFromHere }]),
     ...(record.key === null
       ? []
-      : [{ title: 'History of this key', onClick: () => setQuery({ tab: 'keys', key: record.key }) }]),
+      : [{ title: 'History of this key', onClick: () => pushQuery({ tab: 'keys', key: record.key }) }]),
     ...(onSendAgain === undefined || isConverted
       ? []
       : [{ title: 'Edit and send…', onClick: () => onSendAgain(record) }]),

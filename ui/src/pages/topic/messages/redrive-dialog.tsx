@@ -9,7 +9,7 @@ export function isDeadLetter({ headers }: RecordRow): boolean {
 }
 
 /** Sends dead letters back to where they come from. */
-export function RedriveDialog({ topic, onDone, onClose }: { topic: string; onDone: () => void; onClose: () => void }) {
+export function RedriveDialog({ topic, onClose }: { topic: string; onClose: () => void }) {
   return (
     <ChangeDialog
       title={`Send dead letters of ${topic} back`}
@@ -17,7 +17,6 @@ export function RedriveDialog({ topic, onDone, onClose }: { topic: string; onDon
       path={`${topicPath(topic)}/redrive`}
       action="Send back"
       done="The dead letters are back in their topics"
-      onDone={onDone}
       onClose={onClose}
     >
       <p>

@@ -21,8 +21,10 @@ export function useColumns(topic: string, usual?: readonly string[]): Columns {
   }, [inAddress, text]);
   const names = useMemo(() => (text === '' ? (usual ?? []) : parseColumns(text)), [text, usual]);
   const choose = (chosen: readonly string[]): void => {
-    store(key, formatColumns(chosen));
-    setQuery({ columns: formatColumns(chosen) });
+    // An empty text would stand for the usual columns.
+    const columns = formatColumns(chosen) || (usual === undefined ? '' : ',');
+    store(key, columns);
+    setQuery({ columns });
   };
   const toggle = (name: string): void => {
     if (names.includes(name)) choose(names.filter((each) => each !== name));

@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
+import { generation } from '../../../load.ts';
 import { type Loaded, Loader } from './loader.ts';
 import { Tail, type Tailed } from './tail.ts';
 import { isFiltered, type View } from './view.ts';
@@ -19,8 +20,8 @@ interface Records {
  * The records of a view; null loads nothing. Except in a search, the previous view's records stay until the first new
  * ones arrive.
  */
-export function useRecords(topic: string, view: View | null, round: number, previewLength: number): Records {
-  const key = JSON.stringify([topic, view, round]);
+export function useRecords(topic: string, view: View | null, previewLength: number): Records {
+  const key = JSON.stringify([topic, view, generation.value]);
   const [state, setState] = useState({ key, loaded: NOTHING, isStale: false });
   const loader = useRef<Loader>(undefined);
   useEffect(() => {
@@ -57,13 +58,18 @@ const SILENT: Tailed = { records: [], heldCount: 0, perSecond: 0, skipped: 0, is
 export function useTail(topic: string, view: View | null, isHeld: boolean, previewLength: number): Tailed {
   const [tailed, setTailed] = useState(SILENT);
   const tail = useRef<Tail>(undefined);
+  // A tail that works is current, and would lose its records.
+  const [retries, setRetries] = useState(0);
+  useEffect(() => {
+    if (tailed.error !== undefined) setRetries(retries + 1);
+  }, [generation.value]);
   useEffect(() => {
     if (view === null) return;
     setTailed(SILENT);
     const mine = new Tail(topic, view, previewLength, setTailed);
     tail.current = mine;
     return () => mine.close();
-  }, [topic, JSON.stringify(view)]);
+  }, [topic, JSON.stringify(view), retries]);
   useEffect(() => tail.current?.hold(isHeld), [isHeld, tailed.isConnected]);
   useEffect(() => tail.current?.setPreviewLength(previewLength), [previewLength]);
   return tailed;

@@ -1,6 +1,7 @@
-import { place, setQuery } from '../../../navigation.ts';
+import { place, type Query, setQuery } from '../../../navigation.ts';
 import { zoneName } from '../../../preferences.ts';
 import type { FindKind } from '../../../query/syntax.ts';
+import { submitQuery } from '../../../typed-text.ts';
 import { narrowed } from './conditions.ts';
 
 /** The state of the Messages tab, which is entirely in the URL. */
@@ -47,9 +48,17 @@ export function readOpen(): { readonly partition: number; readonly offset: numbe
 }
 
 /** Also opens the Messages tab, since the Keys tab shows records too. */
+function queryOf({ start, ...others }: Partial<View>): Query {
+  return { tab: null, ...others, ...(start === undefined ? {} : { start: start === 'newest' ? null : start }) };
+}
+
 export function changeView(changes: Partial<View>): void {
-  const { start, ...others } = changes;
-  setQuery({ tab: null, ...others, ...(start === undefined ? {} : { start: start === 'newest' ? null : start }) });
+  submitQuery(queryOf(changes));
+}
+
+/** For a field that applies each keystroke. */
+export function adjustView(changes: Partial<View>): void {
+  setQuery(queryOf(changes));
 }
 
 /** Converts a view to the server's query parameters. */
@@ -76,8 +85,12 @@ export function findOf(view: View): { readonly text: string; readonly kind: Find
   return { text: view[kind], kind };
 }
 
+export function withFind(text: string, kind: FindKind): Partial<View> {
+  return { search: '', q: '', filter: '', [kind]: text };
+}
+
 export function find(text: string, kind: FindKind = 'search'): void {
-  changeView({ search: '', q: '', filter: '', [kind]: text });
+  changeView(withFind(text, kind));
 }
 
 /** Narrows the list. `script` and `query` are the same condition. */
