@@ -41,6 +41,10 @@ interface Side {
   finish(topic: string): Promise<unknown>;
 }
 
+async function stateOf(url: string, topic: string): Promise<Record<string, string>> {
+  return (await ask(`${url}/_cat/indices/${topic}?format=json`, undefined, 'GET'))[0];
+}
+
 async function send({ url }: Side, way: Way, topic: string, bodies: readonly Uint8Array[]): Promise<void> {
   const [path, headers] = way.target(topic);
   for (const body of bodies) {
@@ -63,7 +67,7 @@ async function measure(title: string, side: Side, way: Way, bodies: readonly Uin
   const perSecond = (1_000 * lines.length) / (performance.now() - startMs);
   await side.finish(topic);
   const seconds = (await settled(side.cpuSeconds)) - before;
-  equal((await ask(`${side.url}/${topic}/_count`, undefined, 'GET')).count, lines.length, `the lines in ${topic}`);
+  equal((await stateOf(side.url, topic))['docs.count'], String(lines.length), `the lines in ${topic}`);
   const micros = ((1e6 * seconds) / lines.length).toFixed(1);
   console.log(`| ${title} | ${micros} | ${Math.round(perSecond).toLocaleString('en-US')} |`);
   return seconds;
@@ -72,8 +76,7 @@ async function measure(title: string, side: Side, way: Way, bodies: readonly Uin
 function chronik({ port, pid }: Broker, isSearchable: boolean): Side {
   const url = `http://127.0.0.1:${port + 2_000}`;
   const settings = { searchable: String(isSearchable), 'search.analyzer': 'logs' };
-  const isIndexed = async (topic: string): Promise<boolean> =>
-    (await ask(`${url}/_cat/indices/${topic}?format=json`, undefined, 'GET'))[0]['index.lag'] === '0';
+  const isIndexed = async (topic: string): Promise<boolean> => (await stateOf(url, topic))['index.lag'] === '0';
   return {
     url,
     cpuSeconds: async () => cpuSeconds(pid),
