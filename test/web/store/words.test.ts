@@ -74,11 +74,11 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
     const strings = Array.from({ length: 3_000 }, (_, at) => dice.list(at % 200 === 0 ? 600 : 6, word).join(' '));
     const texts = new Texts();
     for (const each of strings) texts.addString(each);
-    const { index, blocks, blockCount } = encodeWords(texts, analyzer);
+    const { index, blocks, blockCount, filterCells } = encodeWords(texts, analyzer);
     const bytes = Buffer.concat([index, blocks]);
     const chunk = {
       values: strings.length,
-      words: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount },
+      words: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells },
     };
     const words = new Words(chunk as Chunk, ({ at, length, crc }) => {
       assert.equal(crc32c(bytes.subarray(at, at + length)), crc);

@@ -25,7 +25,7 @@ import { sharedLookUps } from '../index/look-ups.ts';
 import { boundsOf, mayMatchIn, rangesWithin } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
-import type { CurrentOffsets, SearchTask } from '../request/task.ts';
+import type { CurrentOffsets } from '../request/task.ts';
 import { offsetWindows } from './offset-windows.ts';
 import type { PointInTime } from './paging-ids.ts';
 import { rangesAt } from './point-in-time.ts';
@@ -133,7 +133,6 @@ export class RunningSearch {
     this.#task = options.task;
     this.#ranges = options.ranges;
     this.#described = new Map(options.described?.map((each) => [each.name, each]));
-    this.#requests.set('standard', options.request);
     this.#partitionCounts = options.partitionCounts;
     this.partitions = [...options.partitionCounts.values()].reduce((sum, count) => sum + count, 0);
   }
@@ -230,12 +229,17 @@ export class RunningSearch {
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
     // First, so that the ranges include all of these offsets.
     const current = this.request.isCurrent ? { current: await this.#currentOffsets(topic, signal) } : {};
-    const own = { ...(await topicTask(this.#services, this.#task, topic)), ...current };
+    const [task, stored = []] = await Promise.all([
+      topicTask(this.#services, this.#task, topic),
+      this.#index?.partitionsOf(topic, this.#topics.get(topic)!),
+    ]);
+    const own = { ...task, ...current };
     const request = this.#requests.get(own.analyzer) ?? compileTask(own);
     this.#requests.set(own.analyzer, request);
     const ranges = this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request));
+    const query = { task: own, stored, address: this.#services.node.facts.kafka };
     for (const window of offsetWindows(request, ranges)) {
-      await this.#searchRanges(own, request, window, signal);
+      await this.#searchRanges(query, request, window, signal);
       const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
       const count = [...indexed, ...scanned].reduce((sum, { hits }) => sum + hits.length, 0);
       if (signal.aborted || count >= request.from + request.size) return;
@@ -244,17 +248,17 @@ export class RunningSearch {
 
   /** Replaces what was found in the topic before. */
   async #searchRanges(
-    own: SearchTask,
+    query: IndexQuery,
     request: SearchRequest,
     ranges: readonly ScanRange[],
     signal: AbortSignal,
   ): Promise<void> {
-    const { topic } = own;
+    const { topic } = query.task;
     const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
     if (progress.totalRecords === 0) return;
     let state: TopicState = { indexed: [], scanned: [], progress };
     this.#keep(topic, state);
-    const search = await this.#queryOf(own, request, signal);
+    const search = await this.#withStatistics(query, request, signal);
     const { task } = search;
     if (signal.aborted) return;
     const stored = await this.#index?.lookUp(search, ranges, signal);
@@ -357,10 +361,9 @@ export class RunningSearch {
     this.#fail({ topic, partition, error: new Error(message) });
   }
 
-  async #queryOf(task: SearchTask, { wanted }: SearchRequest, signal: AbortSignal): Promise<IndexQuery> {
-    const { kafka, node } = this.#services;
-    const query = { task, topicId: this.#topics.get(task.topic)!, address: node.facts.kafka };
+  async #withStatistics(query: IndexQuery, { wanted }: SearchRequest, signal: AbortSignal): Promise<IndexQuery> {
     if (wanted.isEmpty) return query;
+    const [{ kafka }, { task }] = [this.#services, query];
     const ranges = rangesAt(this.pit, task.topic, await resolveRange(kafka, task.topic, READABLE_ONLY));
     const statistics = await topicStatistics(ranges, this.#scanner, this.#index, query, signal);
     return { ...query, task: { ...task, statistics } };

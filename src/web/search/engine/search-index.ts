@@ -1,17 +1,19 @@
 import type { ClusterAddress } from '../../../client/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import type { StoredPartition } from '../../store/index.ts';
 import type { SearchResult, StatisticsResult } from '../index/messages.ts';
 import type { SearchTask } from '../request/task.ts';
 
 /** A search in one topic, by a user who may read it. */
 export interface IndexQuery {
   readonly task: SearchTask;
-  readonly topicId: string;
+  readonly stored: readonly StoredPartition[];
   readonly address: ClusterAddress;
 }
 
-/** Each method returns undefined if there is no index of the topic here. */
+/** A question gets undefined if there is no index of the topic here. */
 export interface SearchIndex {
+  partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]>;
   lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<SearchResult | undefined>;
   count(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<StatisticsResult | undefined>;
 }

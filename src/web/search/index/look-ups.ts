@@ -37,12 +37,16 @@ export class LookUps implements SearchIndex {
     this.#lanes = Array.from({ length }, () => ({ questions: 0 }));
   }
 
-  lookUp({ task, topicId, address }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
-    return this.#ask('search', { topic: task.topic, analyzer: task.analyzer, ranges, task, address }, topicId, signal);
+  partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]> {
+    return this.#store.partitionsOf(topic, topicId).catch((error: unknown) => this.#noAnswer(topic, error) ?? []);
   }
 
-  count({ task, topicId }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
-    return this.#ask('count', { topic: task.topic, analyzer: task.analyzer, ranges, task }, topicId, signal);
+  lookUp({ task, stored, address }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('search', { topic: task.topic, analyzer: task.analyzer, ranges, task, address }, stored, signal);
+  }
+
+  count({ task, stored }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('count', { topic: task.topic, analyzer: task.analyzer, ranges, task }, stored, signal);
   }
 
   /** Offsets without a match, which a scan for the query's first hits can skip. */
@@ -56,7 +60,8 @@ export class LookUps implements SearchIndex {
     if (keyFormat !== undefined || valueFormat !== undefined || !this.#store.topics().includes(topic)) return [];
     const [description] = await existingTopics(kafka, [topic], true);
     if (!mayRead(description!)) return [];
-    return (await this.#ask('find', { ...task, topic, analyzer, ranges }, description!.topicId, signal)) ?? [];
+    const stored = await this.partitionsOf(topic, description!.topicId);
+    return (await this.#ask('find', { ...task, topic, analyzer, ranges }, stored, signal)) ?? [];
   }
 
   /** For the methods that also read the log, and so work for any topic. The caller checks that its user may read it. */
@@ -74,17 +79,15 @@ export class LookUps implements SearchIndex {
   async #ask<Name extends keyof LookUpMethods>(
     name: Name,
     question: Question<Name>,
-    topicId: string,
+    stored: readonly StoredPartition[],
     signal: AbortSignal,
   ): Promise<Answer<Name> | undefined> {
-    const { topic } = question;
-    try {
-      const partitions = await this.#store.partitionsOf(topic, topicId);
-      return partitions.length === 0 ? undefined : await this.#call(name, question, partitions, signal);
-    } catch (error) {
-      this.#host.logger.warn({ err: error, topic }, 'the search index gives no answer; the topic is scanned');
-      return undefined;
-    }
+    if (stored.length === 0) return undefined;
+    return this.#call(name, question, stored, signal).catch((error: unknown) => this.#noAnswer(question.topic, error));
+  }
+
+  #noAnswer(topic: string, error: unknown): undefined {
+    this.#host.logger.warn({ err: error, topic }, 'the search index gives no answer; the topic is scanned');
   }
 
   async #call<Name extends keyof LookUpMethods>(

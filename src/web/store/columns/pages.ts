@@ -33,7 +33,7 @@ export interface Chunk extends Section, Digits {
   readonly min?: number;
   readonly max?: number;
   /** The index of its words, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
-  readonly words?: Section & { readonly blocks: number };
+  readonly words?: Section & { readonly blocks: number; readonly filterCells: number };
 }
 
 const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };

@@ -139,8 +139,8 @@ class Layout {
     this.pieces.push(...pieces);
     this.#bytes += chunk.length;
     if (!hasWords) return chunk;
-    const { index, blocks, blockCount } = encodeWords(values as Texts, this.#analyzer);
-    const words = { at: this.#bytes, length: index.length, crc: crc32c(index), blocks: blockCount };
+    const { index, blocks, blockCount, filterCells } = encodeWords(values as Texts, this.#analyzer);
+    const words = { at: this.#bytes, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells };
     this.pieces.push(index, blocks);
     this.#bytes += index.length + blocks.length;
     return { ...chunk, words };

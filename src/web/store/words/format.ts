@@ -1,6 +1,7 @@
 // The words of a column say which of its values have each word: positions in `Column.values`, here called texts.
 //
-// index   for each block its end and its checksum in four bytes each, and then its first word as in `Texts`
+// index   for each block its end and its checksum in four bytes each; a Bloom filter of all words, if there are
+//         several blocks; and the first word of each block as in `Texts`
 // block   words in the order of their bytes, each with:
 //           varint  the number of bytes that it shares with the word before it in the block
 //           varint  the number of its other bytes, and these
@@ -18,4 +19,26 @@ export function isBitmap(count: number, textCount: number): boolean {
 
 export function bitmapBytes(textCount: number): number {
   return (textCount + 7) >> 3;
+}
+
+/** The cells of four bytes in a filter. With 12 bits for each word, about 2 % of the missing words pass it. */
+export function filterCells(wordCount: number): number {
+  return Math.ceil((12 * wordCount) / 32);
+}
+
+export function filterHash(bytes: Uint8Array, from: number, to: number): number {
+  let hash = 0x811c9dc5;
+  for (let at = from; at < to; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
+  hash = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);
+  return hash ^ (hash >>> 15);
+}
+
+export function filterCell(hash: number, cells: number): number {
+  return Math.floor((hash >>> 0) * 2 ** -32 * cells);
+}
+
+/** The four bits that a word sets in its cell. A shift takes only the lowest five bits of its count. */
+export function filterBits(hash: number): number {
+  const bits = Math.imul(hash, 0x846ca68b);
+  return (1 << (bits >>> 27)) | (1 << (bits >>> 22)) | (1 << (bits >>> 17)) | (1 << (bits >>> 12));
 }

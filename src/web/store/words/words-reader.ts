@@ -1,6 +1,6 @@
 import type { Chunk, Section } from '../columns/pages.ts';
 import { Texts } from '../columns/texts.ts';
-import { bitmapBytes, isBitmap, NO_POSITION } from './format.ts';
+import { bitmapBytes, filterBits, filterCell, filterHash, isBitmap, NO_POSITION } from './format.ts';
 import { compareBytes } from './sorting.ts';
 
 /** More than the bytes of any word. */
@@ -27,6 +27,7 @@ interface List {
 export class Words {
   readonly #read: (section: Section) => Buffer;
   readonly #index: Buffer;
+  readonly #filter: Buffer;
   readonly #firstWords: Texts;
   readonly #blocksAt: number;
   readonly #textCount: number;
@@ -35,14 +36,20 @@ export class Words {
   constructor({ words, dictionary, values }: Chunk, read: (section: Section) => Buffer) {
     this.#read = read;
     this.#index = read(words!);
-    this.#firstWords = new Texts(this.#index.subarray(8 * words!.blocks), words!.blocks);
+    const wordsAt = 8 * words!.blocks + 4 * words!.filterCells;
+    this.#filter = this.#index.subarray(8 * words!.blocks, wordsAt);
+    this.#firstWords = new Texts(this.#index.subarray(wordsAt), words!.blocks);
     this.#blocksAt = words!.at + words!.length;
     this.#textCount = dictionary?.[0] ?? values;
   }
 
   /** The memory that it keeps, at most. */
   get sizeBytes(): number {
-    return 2 * this.#index.length + (this.#firstWords.length === 1 ? this.#index.readUInt32LE() : 0);
+    return (
+      this.#index.length +
+      4 * this.#firstWords.length +
+      (this.#firstWords.length === 1 ? this.#index.readUInt32LE() : 0)
+    );
   }
 
   /** The texts that have these words one after the other. With `isPrefix`, the last one may go on. */
@@ -101,7 +108,8 @@ export class Words {
   }
 
   #visit(text: string, isPrefix: boolean, visit: (list: List) => void): void {
-    const wanted = Buffer.from(text);
+    const wanted = bytesOf(text);
+    if (!isPrefix && this.#lacks(wanted)) return;
     const firsts = this.#firstWords;
     let low = 0;
     for (let high = firsts.length; low < high; ) {
@@ -115,6 +123,14 @@ export class Words {
       if (!visitBlock(this.#block(block), wanted, true, visit)) return;
   }
 
+  /** Most parts lack a rare word, and need not be read for it. */
+  #lacks(wanted: Buffer): boolean {
+    if (this.#filter.length === 0) return false;
+    const hash = filterHash(wanted, 0, wanted.length);
+    const bits = filterBits(hash);
+    return (this.#filter.readInt32LE(4 * filterCell(hash, this.#filter.length / 4)) & bits) !== bits;
+  }
+
   #block(number: number): Buffer {
     if (this.#onlyBlock !== undefined) return this.#onlyBlock;
     const index = this.#index;
@@ -124,6 +140,14 @@ export class Words {
     if (this.#firstWords.length === 1) this.#onlyBlock = block;
     return block;
   }
+}
+
+let lastWord = { text: '', bytes: Buffer.alloc(0) };
+
+/** A search looks up the same word in one column after another. */
+function bytesOf(text: string): Buffer {
+  if (text !== lastWord.text) lastWord = { text, bytes: Buffer.from(text) };
+  return lastWord.bytes;
 }
 
 /** Where the varint ended that `numberAt` has read last. */

@@ -2,7 +2,7 @@ import { crc32c } from '@node-rs/crc32';
 import { type Analyzer, stemOf } from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
 import { grown, Texts } from '../columns/texts.ts';
-import { bitmapBytes, isBitmap, NO_POSITION } from './format.ts';
+import { bitmapBytes, filterBits, filterCell, filterCells, filterHash, isBitmap, NO_POSITION } from './format.ts';
 import { sortedTexts } from './sorting.ts';
 import { Splitter } from './splitter.ts';
 
@@ -13,6 +13,7 @@ export interface EncodedWords {
   readonly index: Buffer;
   readonly blocks: Buffer;
   readonly blockCount: number;
+  readonly filterCells: number;
 }
 
 /** Where words occur. An occurrence is 256 times its text plus its position; a part has fewer than 2^24 texts. */
@@ -72,6 +73,15 @@ function byWord(pairs: Int32Array, starts: Int32Array): Int32Array {
   return sorted;
 }
 
+function filterOf(words: Texts): Int32Array<ArrayBuffer> {
+  const filter = new Int32Array(filterCells(words.length));
+  for (let word = 0; word < words.length; word++) {
+    const hash = filterHash(words.bytes, words.startOf(word), words.endOf(word));
+    filter[filterCell(hash, filter.length)]! |= filterBits(hash);
+  }
+  return filter;
+}
+
 class BlockWriter {
   readonly #words: Texts;
   readonly #occurrences: Int32Array;
@@ -111,8 +121,11 @@ class BlockWriter {
 
   finish(): EncodedWords {
     this.#endBlock();
-    const index = Buffer.concat([Buffer.from(new Uint32Array(this.#blocks).buffer), this.#firstWords.encoded]);
-    return { index, blocks: this.#bytes.subarray(0, this.#at), blockCount: this.#firstWords.length };
+    const blockCount = this.#firstWords.length;
+    const filter = blockCount > 1 ? filterOf(this.#words) : new Int32Array(0);
+    const numbers = [new Uint32Array(this.#blocks), filter].map(({ buffer }) => Buffer.from(buffer));
+    const index = Buffer.concat([...numbers, this.#firstWords.encoded]);
+    return { index, blocks: this.#bytes.subarray(0, this.#at), blockCount, filterCells: filter.length };
   }
 
   #addWord(word: number): void {
