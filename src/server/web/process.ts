@@ -59,7 +59,12 @@ export class WebProcess {
     this.#options = options;
     const child = forkProgram(['web'], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      execArgv: ['--disable-warning=ExperimentalWarning', `--max-old-space-size=${options.heapMegabytes}`],
+      execArgv: [
+        '--disable-warning=ExperimentalWarning',
+        `--max-old-space-size=${options.heapMegabytes}`,
+        // Otherwise the arrays of columns, which are outside the small heap, cause a full collection every few searches.
+        `--initial-old-space-size=${Math.floor(options.heapMegabytes / 4)}`,
+      ],
     });
     this.#child = child;
     const late = setTimeout(() => child.kill('SIGKILL'), READY_MS_MAX);
