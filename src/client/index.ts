@@ -138,6 +138,7 @@ export {
   eachRecord,
   type Fetched,
   type ReadPosition,
+  recordsAt,
   visibleBatches,
   visibleRecords,
 } from './reading/fetched.ts';

@@ -52,6 +52,21 @@ export function* visibleRecords(
     for (const at of iterateBatches(batches)) yield* batchRecords(batches, at, fetched.offset, to);
 }
 
+/** The records that a consumer gets at these ascending offsets. Other batches are not decompressed. */
+export function* recordsAt(
+  fetched: Pick<Fetched, 'bytes' | 'aborted' | 'offset'>,
+  wanted: readonly number[],
+): Generator<KafkaRecord, void> {
+  const options = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX, offsets: new Set(wanted) };
+  let next = 0;
+  for (const batches of visibleBatches(fetched))
+    for (const at of iterateBatches(batches)) {
+      while (wanted[next]! < batchHeader.baseOffset(batches, at)) next++;
+      if (wanted[next]! <= batchHeader.lastOffset(batches, at))
+        yield* eachRecord(readRecordChunks(batches, at, options, CHUNK_RECORDS));
+    }
+}
+
 /** The records of one batch with offsets in [from, to), in parts of a limited size. */
 export function* batchRecords(
   batches: Buffer,

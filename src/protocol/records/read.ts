@@ -20,6 +20,8 @@ export interface KafkaRecord {
 }
 
 export interface ReadRecordsOptions {
+  /** Leaves out the records at other offsets. */
+  readonly offsets?: ReadonlySet<number>;
   /** Limit for the decompressed records, bytes. */
   readonly uncompressedBytesMax: number;
   /** Returns the timestamps of the records themselves, even if the batch has LogAppendTime. */
@@ -61,6 +63,10 @@ export function* readRecordChunks(
     cursor.position += 1;
     const timestamp = baseTimestamp + cursor.varlong();
     const offset = baseOffset + cursor.varint();
+    if (options.offsets?.has(offset) === false) {
+      cursor.position = recordEnd;
+      continue;
+    }
     const key = readBytes(cursor, index);
     const value = readBytes(cursor, index);
     const headers = readHeaders(cursor, index);

@@ -5,7 +5,7 @@ import type { Table } from '../table/table.ts';
 import type { Entries } from './entries.ts';
 
 /** Fewer rows are added as documents, because work on a column has a fixed cost. */
-const BULK_ROWS = 32;
+const BULK_ROWS = 12;
 
 /**
  * Aggregates documents. Each thread of a search has its own state, which is plain data, so that the states can be sent

@@ -1,3 +1,4 @@
+import { firstNumbers } from '../columns/column.ts';
 import type { Chunk, Section } from '../columns/pages.ts';
 import { Texts } from '../columns/texts.ts';
 import { bitmapBytes, filterBits, filterCell, filterHash, isBitmap, NO_POSITION } from './format.ts';
@@ -7,6 +8,9 @@ import { compareBytes } from './sorting.ts';
 const word = new Uint8Array(4_096);
 const NONE = new Int32Array(0);
 const ANYWHERE = 0x7fff;
+const NO_PLACE = -1;
+/** The number of bits that are set in each byte. */
+const BITS = new Uint8Array(256).map((_, byte) => byte.toString(2).replaceAll('0', '').length);
 
 /** Positions in `Column.values`, in ascending order. */
 export interface Found {
@@ -88,13 +92,18 @@ export class Words {
   /** Each list comes with the position of its word in the phrase. */
   #phrase(lists: [List, number][]): Found {
     lists.sort(([a], [b]) => a.count - b.count);
-    const texts = this.#textsOf(lists[0]![0]);
+    const [first] = lists[0]!;
+    const texts = this.#textsOf(first);
     const starts = new Int16Array(texts.length).fill(ANYWHERE);
     const doubts = new Uint8Array(texts.length);
     let count = texts.length;
     for (const [list, at] of lists) {
-      const own = list === lists[0]![0] ? texts : this.#textsOf(list);
-      count = keepAligned({ texts, starts, doubts }, count, own, list.positions, at);
+      // The words of a log's templates are in the same texts, and their lists need not be decoded again.
+      const isSame = count === first.count && list.count === count && Buffer.compare(list.bytes, first.bytes) === 0;
+      let places = firstNumbers(count);
+      if (!isSame && isBitmap(list.count, this.#textCount)) places = placesInBitmap(texts, count, list.bytes);
+      else if (!isSame) places = placesInGaps(texts, count, list);
+      count = keepAligned({ texts, starts, doubts }, count, places, list.positions, at);
     }
     const found = texts.subarray(0, count);
     return {
@@ -184,9 +193,12 @@ function visitBlock(block: Uint8Array, wanted: Uint8Array, isPrefix: boolean, vi
 
 function fromGaps(bytes: Uint8Array, count: number): Int32Array {
   const texts = new Int32Array(count);
-  end = 0;
-  for (let index = 0, text = 0; index < count; index++) {
-    text += numberAt(bytes, end);
+  for (let index = 0, at = 0, text = 0; index < count; index++) {
+    if (bytes[at]! < 128) text += bytes[at++]!;
+    else {
+      text += numberAt(bytes, at);
+      at = end;
+    }
     texts[index] = text;
   }
   return texts;
@@ -204,6 +216,27 @@ function hasBit(bitmap: Uint8Array, at: number): boolean {
   return (bitmap[at >> 3]! & (1 << (at & 7))) !== 0;
 }
 
+/** Where each of the first `count` texts stands in a list, or NO_PLACE. */
+function placesInBitmap(texts: Int32Array, count: number, bitmap: Uint8Array): Int32Array {
+  const places = new Int32Array(count);
+  for (let at = 0, byte = 0, before = 0; at < count; at++) {
+    const text = texts[at]!;
+    for (; byte < text >> 3; byte++) before += BITS[bitmap[byte]!]!;
+    places[at] = hasBit(bitmap, text) ? before + BITS[bitmap[byte]! & ((1 << (text & 7)) - 1)]! : NO_PLACE;
+  }
+  return places;
+}
+
+function placesInGaps(texts: Int32Array, count: number, list: List): Int32Array {
+  const own = fromGaps(list.bytes, list.count);
+  const places = new Int32Array(count);
+  for (let at = 0, place = 0; at < count; at++) {
+    while (place < own.length - 1 && own[place]! < texts[at]!) place++;
+    places[at] = own[place] === texts[at] ? place : NO_PLACE;
+  }
+  return places;
+}
+
 /** The texts that can have a phrase, where it begins in each, and whether one of its words has no position there. */
 interface Phrases {
   readonly texts: Int32Array;
@@ -211,24 +244,21 @@ interface Phrases {
   readonly doubts: Uint8Array;
 }
 
-/** Keeps those of the first `count` texts that have one more word, at `place` in the phrase. Returns their number. */
+/** Keeps those of the first `count` texts that have one more word, at `distance` from the phrase's beginning. Returns their number. */
 function keepAligned(
   { texts, starts, doubts }: Phrases,
   count: number,
-  own: Int32Array,
+  places: Int32Array,
   positions: Uint8Array,
-  place: number,
+  distance: number,
 ): number {
   let kept = 0;
-  for (let at = 0, other = 0; at < count; at++) {
-    const text = texts[at]!;
-    while (other < own.length && own[other]! < text) other++;
-    if (other === own.length) break;
-    if (own[other] !== text) continue;
-    const position = positions[positions.length === 1 ? 0 : other]!;
-    const start = position === NO_POSITION ? starts[at]! : position - place;
+  for (let at = 0; at < count; at++) {
+    if (places[at] === NO_PLACE) continue;
+    const position = positions[positions.length === 1 ? 0 : places[at]!]!;
+    const start = position === NO_POSITION ? starts[at]! : position - distance;
     if (start < 0 || (starts[at] !== ANYWHERE && starts[at] !== start)) continue;
-    texts[kept] = text;
+    texts[kept] = texts[at]!;
     doubts[kept] = doubts[at]! | Number(position === NO_POSITION);
     starts[kept++] = start;
   }
