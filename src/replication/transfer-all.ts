@@ -1,4 +1,4 @@
-import { Limiter, type Logger } from '../base/index.ts';
+import { Limiter, type Logger, sleep } from '../base/index.ts';
 import type { NodeId } from '../raft/index.ts';
 import type { GroupContext } from './group/group-types.ts';
 import type { RaftPartition } from './raft-partition.ts';
@@ -9,7 +9,13 @@ import type { RaftPartition } from './raft-partition.ts';
  */
 const ATTEMPTS_MAX = 2;
 /** A partition takes no records during its transfer, and many concurrent transfers make each one slower. */
-const TRANSFERS_AT_ONCE = 384;
+const TRANSFERS_AT_ONCE = 128;
+/**
+ * A transfer costs every replica's node about 1 ms. Begun all at once, thousands would keep the records of all partitions
+ * waiting, while a partition that waits for its transfer loses nothing. The pause grows when this node's turns do.
+ */
+const TRANSFERS_PER_STEP = 8;
+const STEP_MS = 4;
 
 /** See ReplicaManager.transferAllLeaderships. `isClosed`: the node does not wait any longer. */
 export async function transferAllLeaderships(
@@ -38,13 +44,23 @@ export async function transferAllLeaderships(
     attempts.set(partition, attempts.get(partition)! + 1);
     await partition.transferLeadership(successor);
   };
+  const transferInSteps = async (led: readonly RaftPartition[]): Promise<void> => {
+    const begun: Promise<void>[] = [];
+    for (const partition of led) {
+      await turns.enter();
+      begun.push(transfer(partition).finally(() => turns.leave()));
+      if (begun.length % TRANSFERS_PER_STEP === 0) await sleep(clock, STEP_MS);
+      if (isOverdue || isClosed()) break;
+    }
+    await Promise.all(begun);
+  };
   for (;;) {
     const led = [...partitions()].filter((partition) => successorOf(partition) !== undefined);
     if (led.length === 0) break;
     for (const partition of led) attempts.set(partition, attempts.get(partition) ?? 0);
     // Partitions in use go first, in case the time does not suffice for all.
     led.sort((a, b) => Number(a.group.isQuiesced) - Number(b.group.isQuiesced));
-    await Promise.race([Promise.all(led.map((partition) => turns.run(() => transfer(partition)))), overdue]);
+    await Promise.race([transferInSteps(led), overdue]);
   }
   const kept = [...attempts.keys()].filter(({ isLeader }) => isLeader).length;
   const [handedOver, tookMs] = [attempts.size - kept, Math.round(clock.monotonicMs() - beganMs)];

@@ -76,6 +76,25 @@ test('a node that stops transfers all its leaderships without an election timeou
   for (const id of ids) assert.equal(cluster.leader(id), 2);
 });
 
+test('a node that stops begins a few transfers at a time, serves the other partitions meanwhile, and logs the total', async () => {
+  const lines: string[] = [];
+  const logger = { ...silentLogger, info: (_: unknown, message: string) => void lines.push(message) };
+  const cluster = new TestCluster(23, { nodes: [1, 2, 3], partitions: partitionsOf(100), logger });
+  await cluster.until(() => cluster.partitions.every((id) => cluster.leader(id) === 1));
+  const { replicas } = cluster.nodes.get(1)!;
+  const before = replicas.metrics.leadershipTransfers;
+  const begun = (): number => replicas.metrics.leadershipTransfers - before;
+  let isDrained = false;
+  void replicas.transferAllLeaderships(5_000).then(() => {
+    isDrained = true;
+  });
+  await cluster.until(() => begun() > 0);
+  assert.ok(begun() < 50, `${begun()} transfers began at once`);
+  assert.equal(cluster.leader(cluster.partitions.at(-1)), 1);
+  await cluster.until(() => isDrained, 1_000, 'the drain');
+  assert.ok(lines.some((line) => /^handed over the leadership of 100 partitions in \d+ ms$/.test(line)));
+});
+
 test('nodes that stop together transfer leadership to the one that stays, and keep it when all stop', async () => {
   const cluster = new TestCluster(30, { nodes: [1, 2, 3], partitions: partitionsOf(10) });
   const ids = cluster.partitions;
