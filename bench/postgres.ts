@@ -43,6 +43,16 @@ function serverCpuMs(pid: string): number {
   return children.reduce((sum, child) => sum + 10 * own(child).reduce((a, b) => a + b) + serverCpuMs(child), 0);
 }
 
+/** Counts again if a process has just ended, since its time has then moved to its parent. */
+function allCpuMs(): number {
+  try {
+    return serverCpuMs('self');
+  } catch (error) {
+    if (!['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code!)) throw error;
+    return allCpuMs();
+  }
+}
+
 /** The time is psql's own, until it has all rows. The digest does not depend on their order. */
 async function fetchAll(
   port: number,
@@ -50,7 +60,7 @@ async function fetchAll(
   isChecked: boolean,
 ): Promise<{ ms: number; cpuMs: number; digest: string }> {
   const commands = ['\\timing', `select ${COLUMNS} from ${table} \\g ${isChecked ? '' : '/dev/null'}`].join('\n');
-  const beforeMs = serverCpuMs('self');
+  const beforeMs = allCpuMs();
   const psql = spawn('psql', ['-XAt', '-h', '127.0.0.1', '-p', `${port}`, '-U', 'postgres'], {
     env: { ...process.env, PGTZ: 'UTC', LC_ALL: 'C' },
   });
@@ -61,7 +71,7 @@ async function fetchAll(
   const ms = Number(/^Time: ([\d.]+)/.exec(lines.pop()!)![1]);
   return {
     ms,
-    cpuMs: serverCpuMs('self') - beforeMs,
+    cpuMs: allCpuMs() - beforeMs,
     digest: createHash('sha256').update(lines.sort().join()).digest('hex'),
   };
 }
