@@ -5,6 +5,9 @@ import { Decoder } from '../../../src/decoding/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { resolveRange } from '../../../src/web/scan/index.ts';
 import { CurrentFinder } from '../../../src/web/search/keys/current-offsets.ts';
+import { KeyHash, NewestByKey } from '../../../src/web/search/keys/newest-by-key.ts';
+import { firstSeed } from '../../support/seeds.ts';
+import { Dice } from './support/random-documents.ts';
 
 test('keys that do not fit into one table are found in several passes, up to a limit', async () => {
   await using chronik = await Chronik.start();
@@ -40,4 +43,28 @@ test('keys that do not fit into one table are found in several passes, up to a l
   } finally {
     kafka.close();
   }
+});
+
+test('the newest record of each key is found in a table that is thinned out many times', () => {
+  const dice = new Dice(firstSeed());
+  const [partitions, records] = [4, 30_000];
+  const newest = new NewestByKey({ hash: new KeyHash(), index: 0, count: 1 }, partitions * records, 2 ** 20);
+  const expected = new Map();
+  for (let partition = 0; partition < partitions; partition++) {
+    const own = new Map();
+    for (let at = 0; at < records; at++) {
+      // Each offset comes once, out of order.
+      const [key, offset] = [`k${dice.below(9_000)}`, (at * 7_919) % records];
+      const record = { partition, offset, timestamp: dice.below(20), isTombstone: dice.below(5) === 0 };
+      newest.add(Buffer.from(key), 0, key.length, partition, offset, record.timestamp, record.isTombstone);
+      if (!(own.get(key)?.offset > offset)) own.set(key, record);
+    }
+    for (const [key, record] of own) if (!(expected.get(key)?.timestamp > record.timestamp)) expected.set(key, record);
+  }
+  const live = [...expected.values()].filter(({ isTombstone }) => !isTombstone);
+  for (const [at, offsets] of newest.liveOffsets(partitions).entries())
+    assert.deepEqual(
+      offsets.sort(),
+      Float64Array.from(live.flatMap(({ partition, offset }) => (partition === at ? offset : []))).sort(),
+    );
 });

@@ -16,7 +16,7 @@ const KEPT_MS = 30_000;
 const SPARSE = 8;
 
 export interface CurrentTask {
-  /** Maximum size of a hash table. A second one has the keys that are in several partitions. */
+  /** Maximum size of the table of keys. */
   readonly tableBytes: number;
 }
 
@@ -61,10 +61,7 @@ async function inPasses(lookUp: KeyLookUp & CurrentTask, count: number, tools: K
   const passes: Float64Array[][] = [];
   for (let index = 0; index < count; index++) {
     const newest = new NewestByKey({ hash, index, count }, recordsMax, tableBytes);
-    for (const range of ranges) {
-      await addKeys(lookUp, range, tools, newest);
-      newest.endPartition();
-    }
+    for (const range of ranges) await addKeys(lookUp, range, tools, newest);
     passes.push(newest.liveOffsets((ranges.at(-1)?.partition ?? 0) + 1));
   }
   const listsOf = ({ partition }: ScanRange): Float64Array[] => passes.map((lists) => lists[partition]!);

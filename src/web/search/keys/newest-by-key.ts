@@ -2,14 +2,14 @@ import { randomFillSync } from 'node:crypto';
 
 /** A slot has a hash of 96 bits, the partition, the offset and the timestamp. */
 const SLOT_BYTES = 32;
-const FIRST_SLOTS = 1_024;
-const LOAD_MAX = 0.75;
-const GROWTH = 8;
 const [INTEGERS, DOUBLES] = [SLOT_BYTES / 4, SLOT_BYTES / 8];
-/** Positions in a slot. The partition is stored plus 1, negated for a tombstone; 0 marks a free slot. */
+/** Positions in a slot. The partition is stored plus 1, negated for a tombstone; 0 marks a slot that has lost its key. */
 const [PARTITION, OFFSET, TIMESTAMP] = [3, 2, 3];
-/** Records wait in groups of this size, so that the processor loads their slots at the same time. */
-const WAITING_MAX = 64;
+/** A bucket of this many slots fits into the processor's cache. */
+const BUCKET_SLOTS = 16_384;
+/** A bucket is first thinned out at this size, and then whenever it has grown by this factor. */
+const [FIRST_SLOTS, GROWTH] = [1_024, 6];
+const LOAD_MAX = 0.8;
 
 /** The table cannot hold more keys. */
 export class TableFullError extends Error {}
@@ -21,7 +21,7 @@ export class TableFullError extends Error {}
 export class KeyHash {
   readonly #seeds = randomFillSync(new Int32Array(3));
 
-  write(bytes: Uint8Array, from: number, to: number, lanes: Int32Array, start: number): void {
+  write(bytes: Uint8Array, from: number, to: number, lanes: Int32Array): void {
     let a = this.#seeds[0]! ^ (to - from);
     let b = this.#seeds[1]!;
     let c = this.#seeds[2]!;
@@ -33,9 +33,9 @@ export class KeyHash {
       b = mix((b + word) | 0) ^ a;
       c = mix((c - word) | 0) ^ b;
     }
-    lanes[start] = mix((a + c) | 0);
-    lanes[start + 1] = mix(b);
-    lanes[start + 2] = mix(c);
+    lanes[0] = mix((a + c) | 0);
+    lanes[1] = mix(b);
+    lanes[2] = mix(c);
   }
 }
 
@@ -46,82 +46,6 @@ function mix(number: number): number {
   return x ^ (x >>> 16);
 }
 
-/** Slots outside the heap. */
-class Slots {
-  readonly integers: Int32Array;
-  readonly doubles: Float64Array;
-  readonly length: number;
-
-  constructor(length: number) {
-    this.length = length;
-    this.integers = new Int32Array(length * INTEGERS);
-    this.doubles = new Float64Array(this.integers.buffer);
-  }
-
-  partitionAt(slot: number): number {
-    return Math.abs(this.integers[slot * INTEGERS + PARTITION]!) - 1;
-  }
-
-  /** Where the search for the key of another slot begins. The order is that of the hashes in a table of any size. */
-  homeOf({ integers }: Slots, slot: number): number {
-    return Math.floor((integers[slot * INTEGERS]! >>> 0) * 2 ** -32 * this.length);
-  }
-
-  /** The slot that has the same key as the other one, or a free one for it. */
-  find(other: Slots, from: number): number {
-    const { integers, length } = this;
-    const a = other.integers[from * INTEGERS]!;
-    const b = other.integers[from * INTEGERS + 1]!;
-    const c = other.integers[from * INTEGERS + 2]!;
-    for (let slot = this.homeOf(other, from); ; slot = slot + 1 === length ? 0 : slot + 1) {
-      const start = slot * INTEGERS;
-      if (integers[start + PARTITION] === 0) return slot;
-      if (integers[start] === a && integers[start + 1] === b && integers[start + 2] === c) return slot;
-    }
-  }
-
-  copy(slot: number, other: Slots, from: number): void {
-    for (let at = 0; at <= PARTITION; at++) this.integers[slot * INTEGERS + at] = other.integers[from * INTEGERS + at]!;
-    this.doubles[slot * DOUBLES + OFFSET] = other.doubles[from * DOUBLES + OFFSET]!;
-    this.doubles[slot * DOUBLES + TIMESTAMP] = other.doubles[from * DOUBLES + TIMESTAMP]!;
-  }
-}
-
-/** A hash table with the newest record of each key in the partition that had it first. */
-class Table {
-  slots: Slots;
-  readonly #slotsMax: number;
-  #count = 0;
-
-  constructor(slotsMax: number) {
-    this.#slotsMax = slotsMax;
-    let length = slotsMax;
-    while (length > GROWTH * FIRST_SLOTS) length = Math.ceil(length / GROWTH);
-    this.slots = new Slots(length);
-  }
-
-  /** False if the key is here with another partition. */
-  add(records: Slots, from: number): boolean {
-    const { slots } = this;
-    const slot = slots.find(records, from);
-    const partition = slots.partitionAt(slot);
-    if (partition >= 0 && partition !== records.partitionAt(from)) return false;
-    if (partition < 0 || slots.doubles[slot * DOUBLES + OFFSET]! < records.doubles[from * DOUBLES + OFFSET]!)
-      slots.copy(slot, records, from);
-    if (partition < 0 && ++this.#count > slots.length * LOAD_MAX) this.#grow();
-    return true;
-  }
-
-  #grow(): void {
-    const old = this.slots;
-    if (old.length >= this.#slotsMax) throw new TableFullError();
-    const slots = new Slots(Math.min(this.#slotsMax, GROWTH * old.length));
-    for (let from = 0; from < old.length; from++)
-      if (old.partitionAt(from) >= 0) slots.copy(slots.find(old, from), old, from);
-    this.slots = slots;
-  }
-}
-
 /** One of `count` equal shares of all keys. `count` is a power of two. */
 export interface Share {
   readonly hash: KeyHash;
@@ -129,25 +53,36 @@ export interface Share {
   readonly count: number;
 }
 
-/** The place of the newest record of each key of a share. Its methods throw TableFullError. */
+/**
+ * The place of the newest record of each key of a share. Records are appended to buckets by their hashes, and a bucket
+ * drops the older ones when it is full: one large hash table would miss the processor's caches for each record.
+ */
 export class NewestByKey {
   readonly #share: Share;
-  readonly #slotsMax: number;
-  readonly #all: Table;
-  /** The records of the present partition whose keys are also in an earlier one. */
-  #disputed: Table | undefined;
-  readonly #waiting = new Slots(WAITING_MAX);
-  #waitingCount = 0;
-  /** Keeps the compiler from dropping the loads that only fill the processor's cache. */
-  touched = 0;
+  readonly #integers: Int32Array;
+  readonly #doubles: Float64Array;
+  readonly #bucketSlots: number;
+  /** By bucket: its slots in use, and the number at which it is thinned out. */
+  readonly #counts: Int32Array;
+  readonly #limits: Int32Array;
+  /** A hash table for one bucket at a time, with slots plus 1. */
+  readonly #known: Int32Array;
+  readonly #lanes = new Int32Array(3);
 
   constructor(share: Share, recordsMax: number, bytesMax: number) {
+    const slots = Math.min(Math.floor(bytesMax / SLOT_BYTES), FIRST_SLOTS + Math.ceil((1.1 * recordsMax) / LOAD_MAX));
+    const buckets = Math.ceil(slots / BUCKET_SLOTS);
     this.#share = share;
-    this.#slotsMax = Math.min(Math.floor(bytesMax / SLOT_BYTES), FIRST_SLOTS + Math.ceil(recordsMax / LOAD_MAX));
-    this.#all = new Table(this.#slotsMax);
+    this.#bucketSlots = Math.floor(slots / buckets);
+    // The system gives memory only to the pages that are written.
+    this.#integers = new Int32Array(slots * INTEGERS);
+    this.#doubles = new Float64Array(this.#integers.buffer);
+    this.#counts = new Int32Array(buckets);
+    this.#limits = new Int32Array(buckets).fill(Math.min(FIRST_SLOTS, this.#bucketSlots));
+    this.#known = new Int32Array(4 * BUCKET_SLOTS);
   }
 
-  /** Adds a record of the present partition, in any order and possibly twice. */
+  /** Partitions come in ascending order, and their records in any order and possibly twice. Throws TableFullError. */
   add(
     key: Uint8Array,
     from: number,
@@ -158,56 +93,104 @@ export class NewestByKey {
     isTombstone: boolean,
   ): void {
     const { hash, index, count } = this.#share;
-    const { integers, doubles } = this.#waiting;
-    const slot = this.#waitingCount;
-    hash.write(key, from, to, integers, slot * INTEGERS);
-    if ((integers[slot * INTEGERS + 1]! & (count - 1)) !== index) return;
-    integers[slot * INTEGERS + PARTITION] = isTombstone ? -partition - 1 : partition + 1;
-    doubles[slot * DOUBLES + OFFSET] = offset;
-    doubles[slot * DOUBLES + TIMESTAMP] = timestamp;
-    if (++this.#waitingCount === WAITING_MAX) this.#addWaiting();
-  }
-
-  /** Partitions come in ascending order. This one takes over a key unless that has a later timestamp in an earlier one. */
-  endPartition(): void {
-    this.#addWaiting();
-    const { slots } = this.#all;
-    const own = this.#disputed?.slots ?? new Slots(0);
-    for (let from = 0; from < own.length; from++) {
-      if (own.partitionAt(from) < 0) continue;
-      const slot = slots.find(own, from);
-      if (slots.doubles[slot * DOUBLES + TIMESTAMP]! <= own.doubles[from * DOUBLES + TIMESTAMP]!)
-        slots.copy(slot, own, from);
-    }
-    this.#disputed = undefined;
+    const lanes = this.#lanes;
+    hash.write(key, from, to, lanes);
+    if ((lanes[1]! & (count - 1)) !== index) return;
+    const bucket = Math.floor((lanes[0]! >>> 0) * 2 ** -32 * this.#counts.length);
+    const slot = bucket * this.#bucketSlots + this.#counts[bucket]!++;
+    for (let lane = 0; lane < PARTITION; lane++) this.#integers[slot * INTEGERS + lane] = lanes[lane]!;
+    this.#integers[slot * INTEGERS + PARTITION] = isTombstone ? -partition - 1 : partition + 1;
+    this.#doubles[slot * DOUBLES + OFFSET] = offset;
+    this.#doubles[slot * DOUBLES + TIMESTAMP] = timestamp;
+    if (this.#counts[bucket]! < this.#limits[bucket]!) return;
+    const left = this.#thinOut(bucket, partition);
+    if (left > LOAD_MAX * this.#bucketSlots) throw new TableFullError();
+    this.#limits[bucket] = Math.min(this.#bucketSlots, Math.max(FIRST_SLOTS, GROWTH * left));
   }
 
   /** By partition, the offsets of the keys whose newest record is no tombstone, in any order. */
   liveOffsets(partitionCount: number): Float64Array[] {
-    const { integers, doubles, length } = this.#all.slots;
-    // Free slots and tombstones are counted at 0, because the processor cannot predict a branch for them.
     const ends = new Int32Array(partitionCount + 1);
-    for (let slot = 0; slot < length; slot++) ends[Math.max(0, integers[slot * INTEGERS + PARTITION]!)]!++;
-    const lists = Array.from(ends, (count, at) => new Float64Array(at === 0 ? 0 : count));
-    for (let slot = 0; slot < length; slot++) {
-      const at = integers[slot * INTEGERS + PARTITION]!;
-      if (at > 0) lists[at]![--ends[at]!] = doubles[slot * DOUBLES + OFFSET]!;
+    for (let bucket = 0; bucket < this.#counts.length; bucket++) {
+      this.#thinOut(bucket, partitionCount);
+      this.#countLive(bucket, ends);
     }
+    const lists = Array.from(ends, (count) => new Float64Array(count));
+    for (let bucket = 0; bucket < this.#counts.length; bucket++) this.#listLive(bucket, ends, lists);
     return lists.slice(1);
   }
 
-  #addWaiting(): void {
-    const waiting = this.#waiting;
-    const count = this.#waitingCount;
-    const { slots } = this.#all;
-    let touched = 0;
-    for (let at = 0; at < count; at++) touched |= slots.integers[slots.homeOf(waiting, at) * INTEGERS]!;
-    this.touched = touched & 1;
-    this.#waitingCount = 0;
-    for (let at = 0; at < count; at++) {
-      if (this.#all.add(waiting, at)) continue;
-      this.#disputed ??= new Table(this.#slotsMax);
-      this.#disputed.add(waiting, at);
+  #countLive(bucket: number, counts: Int32Array): void {
+    const first = bucket * this.#bucketSlots;
+    for (let slot = first, end = first + this.#counts[bucket]!; slot < end; slot++) {
+      const own = this.#integers[slot * INTEGERS + PARTITION]!;
+      if (own > 0) counts[own]!++;
     }
+  }
+
+  #listLive(bucket: number, ends: Int32Array, lists: readonly Float64Array[]): void {
+    const first = bucket * this.#bucketSlots;
+    for (let slot = first, end = first + this.#counts[bucket]!; slot < end; slot++) {
+      const own = this.#integers[slot * INTEGERS + PARTITION]!;
+      if (own > 0) lists[own]![--ends[own]!] = this.#doubles[slot * DOUBLES + OFFSET]!;
+    }
+  }
+
+  /**
+   * Keeps one record of each key in `open`, the partition that can still get records, and one in those before it. Among
+   * partitions, the later timestamp wins, and then the higher partition. Returns the number of records.
+   */
+  #thinOut(bucket: number, open: number): number {
+    const doubles = this.#doubles;
+    const first = bucket * this.#bucketSlots;
+    /** Pairs of slots that have one key in different partitions. */
+    const disputes: number[] = [];
+    const count = this.#dropOlder(first, first + this.#counts[bucket]!, disputes) - first;
+    let lost = 0;
+    for (let at = 0; at < disputes.length; at += 2) {
+      const [lower, higher] = [disputes[at]!, disputes[at + 1]!];
+      if (this.#partitionAt(higher) === open) continue;
+      if (doubles[lower * DOUBLES + TIMESTAMP]! > doubles[higher * DOUBLES + TIMESTAMP]!) this.#copy(lower, higher);
+      this.#integers[lower * INTEGERS + PARTITION] = 0;
+      lost++;
+    }
+    this.#counts[bucket] = lost === 0 ? count : this.#dropOlder(first, first + count, []) - first;
+    return count - lost;
+  }
+
+  /** Keeps the highest offset of each key in each partition. Returns the new end of the slots. */
+  #dropOlder(first: number, end: number, disputes: number[]): number {
+    const [integers, doubles] = [this.#integers, this.#doubles];
+    const mask = (4 << (31 - Math.clz32(end - first || 1))) - 1;
+    const known = this.#known.fill(0, 0, mask + 1);
+    let kept = first;
+    for (let slot = first; slot < end; slot++) {
+      if (integers[slot * INTEGERS + PARTITION] === 0) continue;
+      let place = integers[slot * INTEGERS + 2]! & mask;
+      while (known[place] !== 0 && !this.#haveOneKey(known[place]! - 1, slot)) place = (place + 1) & mask;
+      const other = known[place]! - 1;
+      if (other >= 0 && this.#partitionAt(other) === this.#partitionAt(slot)) {
+        if (doubles[slot * DOUBLES + OFFSET]! > doubles[other * DOUBLES + OFFSET]!) this.#copy(slot, other);
+        continue;
+      }
+      if (other >= 0) disputes.push(other, kept);
+      if (kept < slot) this.#copy(slot, kept);
+      known[place] = ++kept;
+    }
+    return kept;
+  }
+
+  #haveOneKey(a: number, b: number): boolean {
+    for (let lane = 0; lane < PARTITION; lane++)
+      if (this.#integers[a * INTEGERS + lane] !== this.#integers[b * INTEGERS + lane]) return false;
+    return true;
+  }
+
+  #partitionAt(slot: number): number {
+    return Math.abs(this.#integers[slot * INTEGERS + PARTITION]!) - 1;
+  }
+
+  #copy(from: number, to: number): void {
+    for (let at = 0; at < INTEGERS; at++) this.#integers[to * INTEGERS + at] = this.#integers[from * INTEGERS + at]!;
   }
 }
