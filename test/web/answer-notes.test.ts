@@ -26,6 +26,7 @@ const find = (query: string, timeZone = 'UTC') =>
 test('search, Find and MCP get the same warning about a query', async () => {
   await using mcp = await connect(web.url);
   for (const [query, expected, fixed] of [
+    ['urgent and not billing', /capital letters/, 'urgent AND NOT billing'],
     ['priority:urgent and not tag:billing', /capital letters/, 'priority:urgent AND NOT tag:billing'],
     ['not tag:billing', /capital letters/, 'NOT tag:billing'],
     ['prioirty:urgent', /no field prioirty/, 'priority:urgent'],

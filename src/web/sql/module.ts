@@ -77,7 +77,7 @@ class QueryRoutes {
       return reply.type(type).send(text);
     }
     if (format === 'events')
-      return reply.type(type).send(Readable.from(eventAnswer(events, (error) => this.#explain(error))));
+      return reply.type(type).send(Readable.from(eventAnswer(events, (error) => this.#explain(error, reply))));
     const pieces = plainAnswer(events, (kind, texts) => reply.header(`chronik-${kind}`, texts));
     // A failure before the first row gets an error status; a later one aborts the response.
     const first = await pieces.next();
@@ -109,9 +109,10 @@ class QueryRoutes {
     return runQuery(reply.request.services, query, timeoutMs, disconnectSignal(reply));
   }
 
-  #explain(error: unknown): object {
+  #explain(error: unknown, reply: FastifyReply): object {
     if (error instanceof SqlError) return errorBody(error);
-    this.#host.logger.error({ err: error }, 'cannot run a SQL query');
+    // A client stops its query by closing the connection.
+    if (!reply.raw.destroyed) this.#host.logger.error({ err: error }, 'cannot run a SQL query');
     return { error: (error as Error).message, error_type: 'QueryError', status: 500 };
   }
 }

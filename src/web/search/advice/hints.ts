@@ -42,7 +42,7 @@ export function hintFor(text: string, kind: FindKind, isFruitless = false): Quer
     return {
       text: 'A query compares a field with a fixed value. Calculations, calls and comparisons of two fields need JavaScript, which runs only in Find on the page of a topic.',
     };
-  const operators = smallOperatorHint(text);
+  const operators = smallOperatorHint(text, isFruitless);
   if (operators !== undefined) return operators;
   if (/(?:^|\s)[<>]=?(?:\s|$)/.test(withoutStrings(query).replace(/\([^()]*\)/g, '()')))
     return {
@@ -56,11 +56,12 @@ export function hintFor(text: string, kind: FindKind, isFruitless = false): Quer
   return hasSingleEquals ? { text: '= is read as a comparison with the whole value, like ==.' } : undefined;
 }
 
-/** For `and`, `or` and `not` in a text that has conditions, and so is no sentence. */
-export function smallOperatorHint(text: string): QueryHint | undefined {
+/** For `and`, `or` and `not` in a text that has conditions, and so is no sentence, and for a fruitless `and not`. */
+export function smallOperatorHint(text: string, isFruitless = false): QueryHint | undefined {
   const { isOnlyQuery, fields } = translate(text);
   const fixed = text.replace(SMALL_OPERATOR, (token, word?: string) => word?.toUpperCase() ?? token);
-  if (fixed === text || !(isOnlyQuery || fields.length > 0)) return undefined;
+  if (fixed === text || !(isOnlyQuery || fields.length > 0 || (isFruitless && /\s(?:and|or)\s+not\s/i.test(text))))
+    return undefined;
   return {
     text: 'AND, OR and NOT are operators only in capital letters. In small letters they are searched as words.',
     fix: { label: 'Use them as operators', text: fixed, kind: 'q' },

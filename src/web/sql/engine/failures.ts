@@ -1,6 +1,7 @@
 import { editDistance } from '../../../base/index.ts';
 import { COLUMNS_MAX, WIDEN } from '../duck/functions.ts';
 import type { SqlFailure } from '../messages.ts';
+import type { FieldType } from '../types/field-type.ts';
 
 /** An error as the engine describes it. */
 export interface EngineFailure {
@@ -59,17 +60,18 @@ export function positionIn(sql: string, byte: number): number | undefined {
   return byte <= Buffer.byteLength(sql) ? Buffer.from(sql).subarray(0, byte).toString().length : undefined;
 }
 
-/** Translates an engine failure for the query's author. `tables` and `columns`: the existing names, for hints. */
+/** Translates an engine failure for the query's author. `tables`, `columns` and `nested`: the existing names, for hints. */
 export function explainFailure(
   failure: EngineFailure,
   sql: string,
   tables: readonly string[],
   columns: readonly string[],
+  nested: readonly string[],
 ): SqlFailure {
   const { type, message, position, subtype, name, candidates } = failure;
   const at = position === undefined ? {} : { position: positionIn(sql, position) };
   if (type === 'Catalog' && subtype === 'MISSING_ENTRY' && message.startsWith('Table')) {
-    const near = nearest(name ?? '', tables);
+    const near = nearestTable(name ?? '', tables);
     return {
       ...at,
       status: 404,
@@ -85,14 +87,15 @@ export function explainFailure(
       message: `the query needs more memory or disk space than it may use: ${message.split('\n')[0]}`,
       hint: 'read less of the topic, group by less, or raise sql.memory.bytes and sql.spill.bytes',
     };
-  if (subtype === 'COLUMN_NOT_FOUND')
+  const column = subtype === 'COLUMN_NOT_FOUND' ? name : /does not have a column named "(.+)"/.exec(message)?.[1];
+  if (column !== undefined)
     return {
       ...at,
       status: 400,
       type: 'QueryError',
       sqlState: '42703',
-      message: `there is no column ${name}`,
-      hint: columnHint(name ?? '', columns, candidates),
+      message: `there is no column ${column}`,
+      hint: columnHint(column, columns, nested, candidates),
     };
   if (type === 'Permission')
     return { ...at, status: 403, type: 'QueryError', message: 'a query can read topics, but no files and no network' };
@@ -131,8 +134,33 @@ function adviceFor(message: string, rest: readonly string[]): string | undefined
 
 const COLUMNS_SHOWN = 30;
 
-function columnHint(name: string, columns: readonly string[], candidates: string | undefined): string | undefined {
-  const near = nearest(name, columns);
+/** The paths of the fields within structs, such as `customer.city`. */
+export function nestedNames(fields: ReadonlyMap<string, FieldType>, prefix = ''): string[] {
+  return [...fields].flatMap(([name, type]) => [
+    ...(prefix === '' ? [] : [prefix + name]),
+    ...(type.kind === 'struct' ? nestedNames(type.fields, `${prefix}${name}.`) : []),
+  ]);
+}
+
+function nearestTable(name: string, topics: readonly string[]): string | undefined {
+  const base = /^(.+?)_+current$/i.exec(name)?.[1];
+  const topic = base === undefined ? undefined : nearest(base, topics);
+  return topic === undefined ? nearest(name, topics) : `${topic}__current`;
+}
+
+function columnHint(
+  name: string,
+  columns: readonly string[],
+  nested: readonly string[],
+  candidates: string | undefined,
+): string | undefined {
+  // In a join, another table may have a column of this very name.
+  const near =
+    nested.find((path) => path.toLowerCase().endsWith(`.${name.toLowerCase()}`)) ??
+    nearest(
+      name,
+      columns.filter((each) => each !== name),
+    );
   if (near !== undefined) return `did you mean ${near}?`;
   if (columns.length === 0) return candidates ? `there are ${candidates.replaceAll(',', ', ')}` : undefined;
   const more = columns.length > COLUMNS_SHOWN ? ' and others' : '';

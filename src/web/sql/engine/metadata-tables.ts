@@ -12,6 +12,7 @@ import {
   ResourceType,
   type TopicPartition,
 } from '../../../client/index.ts';
+import { describeConfigsApi } from '../../../protocol/generated/describe-configs.ts';
 import { lagOf } from '../../../protocol/index.ts';
 import type { SqlColumn } from '../messages.ts';
 import { METADATA_TABLES } from '../metadata-names.ts';
@@ -33,10 +34,21 @@ const SOURCES = ['', 'topic', 'broker', 'all brokers', 'file or flag', 'default'
 /** Tables about the cluster itself, in the schema `chronik`. Read when a query names them. */
 const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], MetadataTable>> = {
   topics: {
-    columns: { topic: 'VARCHAR', partitions: 'INTEGER', replicas: 'INTEGER', internal: 'BOOLEAN', records: 'BIGINT' },
+    columns: {
+      topic: 'VARCHAR',
+      partitions: 'INTEGER',
+      replicas: 'INTEGER',
+      internal: 'BOOLEAN',
+      records: 'BIGINT',
+      current_table: 'VARCHAR',
+    },
     async read(kafka) {
       const partitions = await readPartitions(kafka);
       const { topics } = await kafka.metadata(null);
+      const compacted = await compactedOf(
+        kafka,
+        topics.flatMap(({ name, isInternal }) => (isInternal ? [] : name!)),
+      );
       const records = new Map<string, number>();
       for (const { topic, records: count } of partitions) records.set(topic, (records.get(topic) ?? 0) + (count ?? 0));
       for (const { topic, records: count } of partitions) if (count === null) records.delete(topic);
@@ -46,6 +58,8 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
         replicas: partitions[0]?.replicaNodes.length ?? 0,
         internal: isInternal,
         records: records.get(name ?? '') ?? null,
+        // Every topic has this table, but only a compacted one is likely to need it.
+        current_table: compacted.has(name!) ? `${name}__current` : null,
       }));
     },
   },
@@ -197,6 +211,19 @@ async function readPartitions(kafka: KafkaClient): Promise<(Row & { topic: strin
       records: start === null || end === null ? null : end - start,
     };
   });
+}
+
+/** Leaves out the topics whose settings the user may not see. */
+async function compactedOf(kafka: KafkaClient, topics: readonly string[]): Promise<ReadonlySet<string>> {
+  const resources = topics.map((resourceName) => ({
+    resourceType: ResourceType.Topic,
+    resourceName,
+    configurationKeys: ['cleanup.policy'],
+  }));
+  const { results } = await kafka.ask(describeConfigsApi, { resources });
+  return new Set(
+    results.flatMap(({ resourceName, configs }) => (configs[0]?.value?.includes('compact') ? resourceName : [])),
+  );
 }
 
 function numberOf(offset: unknown): number | null {

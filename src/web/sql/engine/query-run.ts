@@ -6,7 +6,7 @@ import type { TopicRead } from '../stored/topic-read.ts';
 import { Adaptation } from './adaptation.ts';
 import { attempt, type Result, type RowTarget, tooLarge } from './attempt.ts';
 import { addressWarnings } from './compared-addresses.ts';
-import { type EngineFailure, explainFailure, readMismatch } from './failures.ts';
+import { type EngineFailure, explainFailure, nestedNames, readMismatch } from './failures.ts';
 import { fillTable } from './metadata-tables.ts';
 import { MissingPartitions } from './missing-partitions.ts';
 import type { EngineParts } from './parts.ts';
@@ -33,6 +33,8 @@ const HELD_BYTES_MAX = 8 * 1024 * 1024;
 const EXPLAIN = /^\s*explain\s+(?:analyze\s+)?/i;
 const READS_NO_RECORDS = /^\s*(?:describe\b|desc\b|show\b|explain\s+(?!\s|analyze\b))/i;
 const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables$/i;
+const TABLE_NAMES =
+  'select name from (select unnest([topic, current_table]) as name from chronik.topics) where name is not null order by name';
 
 /**
  * One query, from its text to its last row. A value that does not fit its column restarts the query with wider types,
@@ -57,7 +59,7 @@ export class QueryRun {
     this.#parts = parts;
     this.#query = {
       ...query,
-      sql: SHOW_TABLES.test(sql) ? 'select topic as name from chronik.topics order by topic' : sql,
+      sql: SHOW_TABLES.test(sql) ? TABLE_NAMES : sql,
     };
     this.#signal = signal;
     this.#adaptation = new Adaptation(parts, signal);
@@ -205,7 +207,8 @@ export class QueryRun {
     }
     const fields = [...this.#topics.values()].flatMap(({ table }) => [...table.columnNames().values()]);
     const columns = this.#topics.size === 0 ? [] : [...new Set([...fields, ...RECORD_COLUMNS])];
-    const found = explainFailure(failure, this.#query.sql, await this.#parts.catalog.topicNames(), columns);
+    const nested = [...this.#topics.values()].flatMap(({ table }) => nestedNames(table.fields));
+    const found = explainFailure(failure, this.#query.sql, await this.#parts.catalog.topicNames(), columns, nested);
     const explained = { ...found, position: positionBefore(this.#insertions, found.position) };
     const searched = this.#adaptation.searchedRecords?.toLocaleString('en-US');
     if (searched === undefined) return new SqlError(explained);
