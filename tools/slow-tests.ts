@@ -171,7 +171,6 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/search/clients.test.ts',
   'test/web/search/highlight.test.ts',
   'test/web/search/histories.test.ts',
-  'test/web/store/partition-index.test.ts',
   'test/web/search/pasted.test.ts',
   'test/web/search/sample.test.ts',
   'test/web/search/scroll.test.ts',
@@ -187,4 +186,5 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/sql/page-builder.test.ts',
   'test/web/sql/queries.test.ts',
   'test/web/sql/time-zone.test.ts',
+  'test/web/store/partition-index.test.ts',
 ];

@@ -365,6 +365,7 @@ test('the programs that read pages are known, so that `reads` of their checks ca
     'compat/protocol/access.ts',
     'compat/protocol/clients.ts',
     'compat/web/duckdb.ts',
+    'compat/web/shippers/daemons.ts',
     'test/package/package.long.ts',
   ]);
 });
