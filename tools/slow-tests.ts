@@ -144,6 +144,7 @@ export const SLOW_TESTS: readonly string[] = [
   'test/web/console/share-resets.test.ts',
   'test/web/console/stopped-groups.test.ts',
   'test/web/host/web-process.test.ts',
+  'test/web/ingest/rules.test.ts',
   'test/web/mcp/partial.test.ts',
   'test/web/mcp/tools.test.ts',
   'test/web/messages/copies.test.ts',

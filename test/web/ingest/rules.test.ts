@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { after, before, suite, test } from 'node:test';
+import { Chronik } from '../../../src/server/index.ts';
+import { freePort } from '../../support/free-port.ts';
+
+/** A request of each way in, with one line for this topic. */
+const WAYS = {
+  bulk: (topic: string) => [`/${topic}/_bulk`, '{"index":{}}\n{"n":1}\n', { 'content-type': 'application/x-ndjson' }],
+  otlp: (topic: string) => [
+    '/v1/logs',
+    '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{}]}]}]}',
+    { 'x-chronik-topic': topic },
+  ],
+  csv: (topic: string) => [`/_api/topics/${topic}/records`, 'n\n1\n', { 'content-type': 'text/csv' }],
+} as const satisfies Record<string, (topic: string) => [string, string, Record<string, string>]>;
+
+suite('logs and files obey the rules of producers', () => {
+  let chronik: Chronik;
+  before(async () => {
+    chronik = await Chronik.start({
+      topics: ['app-old', 'other'],
+      consolePort: 0,
+      settings: {
+        listeners: `SASL_PLAINTEXT://127.0.0.1:${await freePort()}`,
+        'sasl.enabled.mechanisms': 'PLAIN',
+        'sasl.jaas.config':
+          'org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="x" user_writer="x" user_creator="x";',
+        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+        'super.users': 'User:admin',
+      },
+    });
+    for (const [principal, operation] of [
+      ['writer', 'Write'],
+      ['creator', 'Write'],
+      ['creator', 'Create'],
+    ])
+      await administer('/_api/access/acls', {
+        principal,
+        operation,
+        resourceType: 'Topic',
+        resourceName: 'app-',
+        patternType: 'Prefixed',
+      });
+  });
+  after(() => chronik.stop());
+
+  async function ask(user: string, path: string, body?: string, headers = {}) {
+    const response = await fetch(chronik.consoleUrl + path, {
+      ...(body !== undefined && { method: 'POST', body }),
+      headers: { authorization: `Basic ${btoa(`${user}:x`)}`, 'content-type': 'application/json', ...headers },
+    });
+    return { status: response.status, text: await response.text() };
+  }
+
+  async function administer(path: string, body?: object) {
+    const { status, text } = await ask('admin', path, body && JSON.stringify(body));
+    assert.ok(status < 300, text);
+    return JSON.parse(text);
+  }
+
+  const countIn = async (topic: string): Promise<number> =>
+    (await administer(`/_api/topics/${topic}/records`)).records.length;
+
+  for (const [name, way] of Object.entries(WAYS)) {
+    test(`${name} needs Write on the topic, and Create for a missing one`, async () => {
+      const [topic, before] = [`app-${name}`, await countIn('app-old')];
+      assert.equal((await ask('writer', ...way('app-old'))).status, 200);
+      assert.equal((await ask('creator', ...way('other'))).status, 403);
+      const refused = await ask('writer', ...way(topic));
+      assert.deepEqual([refused.status, refused.text.includes('needs Create')], [403, true], refused.text);
+      assert.equal((await ask('creator', ...way(topic))).status, 200);
+      assert.deepEqual(await Promise.all(['app-old', 'other', topic].map(countIn)), [before + 1, 0, 1]);
+      assert.equal((await administer(`/_api/topics/${topic}`)).isSearchable, true);
+    });
+
+    test(`${name} stores nothing that schema validation refuses, and says why`, async () => {
+      const topic = `app-strict-${name}`;
+      await administer('/_api/topics', { name: topic, settings: { 'confluent.value.schema.validation': 'true' } });
+      const { text } = await ask('writer', ...way(topic));
+      assert.match(text, /"(reason|errorMessage|error)":"[^"]*schema/);
+      assert.equal(await countIn(topic), 0);
+    });
+  }
+});
