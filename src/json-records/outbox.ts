@@ -12,6 +12,8 @@ const BATCH_BYTES = 512 * 1024;
 /** Upper bounds for what a record and a header take in a batch besides their bytes. */
 const RECORD_BYTES = 36;
 const HEADER_BYTES = 10;
+/** For one UTF-16 unit. */
+const UTF8_BYTES_MAX = 3;
 
 interface Batch {
   readonly builder: RecordBatchBuilder;
@@ -31,14 +33,16 @@ export class Outbox {
   readonly #batches = new Map<number, Batch[]>();
   #keyless: number;
   #count = 0;
+  #expectedBytes: number;
 
-  /** Records without a key begin in the partition `first`. */
+  /** Records without a key begin in the partition `first`. `expectedBytes` of all records spares the batches from growing. */
   constructor(
     topic: string,
     partitions: number,
-    { first = Math.floor(Math.random() * partitions), rules = NO_RULES } = {},
+    { first = Math.floor(Math.random() * partitions), rules = NO_RULES, expectedBytes = 0 } = {},
   ) {
     this.#rules = rules;
+    this.#expectedBytes = expectedBytes;
     this.#topic = topic;
     this.#partitions = partitions;
     this.#keyless = KEYLESS_RECORDS * first;
@@ -53,25 +57,32 @@ export class Outbox {
         400,
         `${place}${this.#topic} has no partition ${partition}: it has ${count}, and they count from 0`,
       );
-    const bytes = headers.reduce(
-      (sum, header) => sum + HEADER_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0),
-      RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0),
-    );
+    let bytes = RECORD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+    for (const header of headers)
+      bytes += HEADER_BYTES + UTF8_BYTES_MAX * header.key.length + (header.value?.length ?? 0);
     const refusal = this.#refusalOf(record, bytes);
     if (refusal !== undefined) throw new HttpError(400, `${place}${refusal}`);
     if (timestamp >= 0 && timestamp < this.#rules.retainedFromMs) this.expiredCount++;
     const chosen =
       partition ?? (key ? partitionForKey(key, count) : Math.floor(this.#keyless++ / KEYLESS_RECORDS) % count);
-    const batches = this.#batches.get(chosen) ?? [];
-    this.#batches.set(chosen, batches);
+    const batches = this.#batches.get(chosen) ?? this.#batches.set(chosen, []).get(chosen)!;
     const sizeBytes = (batches.at(-1)?.builder.sizeBytes ?? Number.POSITIVE_INFINITY) + bytes;
-    if (sizeBytes > Math.min(BATCH_BYTES, this.#rules.batchBytesMax))
-      batches.push({ builder: new RecordBatchBuilder(), indexes: [] });
+    if (sizeBytes > Math.min(BATCH_BYTES, this.#rules.batchBytesMax)) batches.push(this.#newBatch());
     const { builder, indexes } = batches.at(-1)!;
     const before = builder.sizeBytes;
     builder.append(record);
     indexes.push(this.#count++);
     return builder.sizeBytes - before;
+  }
+
+  #newBatch(): Batch {
+    const capacity = Math.min(
+      BATCH_BYTES,
+      this.#rules.batchBytesMax,
+      Math.ceil(this.#expectedBytes / this.#partitions),
+    );
+    this.#expectedBytes -= capacity;
+    return { builder: new RecordBatchBuilder({}, capacity), indexes: [] };
   }
 
   /** `bytes` is an upper bound for the record's size. */

@@ -28,15 +28,15 @@ export class Delivery {
   readonly #outbox: Outbox;
   #count = 0;
 
-  private constructor(reply: FastifyReply, topic: string, partitions: number) {
+  private constructor(reply: FastifyReply, topic: string, partitions: number, expectedBytes: number) {
     this.topic = topic;
     this.#reply = reply;
-    this.#outbox = new Outbox(topic, partitions);
+    this.#outbox = new Outbox(topic, partitions, { expectedBytes });
   }
 
   /** Creates the topic if it is missing. Throws as `finalRefusal` does, or that refusal. */
-  static async open(reply: FastifyReply, topic: string): Promise<Delivery> {
-    return new Delivery(reply, topic, await openTopic(reply.request.services, topic).catch(fail));
+  static async open(reply: FastifyReply, topic: string, expectedBytes = 0): Promise<Delivery> {
+    return new Delivery(reply, topic, await openTopic(reply.request.services, topic).catch(fail), expectedBytes);
   }
 
   /** Copies the record, and returns its position in the result of `send`. */

@@ -46,7 +46,10 @@ export class IndexTargets {
 
   async #find(name: string): Promise<Target | Error> {
     const { topic, day } = await topicOfIndex(this.#reply, name);
-    const delivery = this.#byTopic.get(topic) ?? (await Delivery.open(this.#reply, topic).catch(finalRefusal));
+    // Most requests have one topic. A record needs a little more than its two lines.
+    const expectedBytes = this.#byTopic.size === 0 ? 1.1 * (this.#reply.request.body as Buffer).length : 0;
+    const delivery =
+      this.#byTopic.get(topic) ?? (await Delivery.open(this.#reply, topic, expectedBytes).catch(finalRefusal));
     this.#byTopic.set(topic, delivery);
     if (delivery instanceof Error) return delivery;
     return { delivery, headers: [{ key: DOCUMENT_HEADER, value: Buffer.from(day) }] };
