@@ -4,15 +4,11 @@ import { Chronik } from '../../../src/server/index.ts';
 import { freePort } from '../../support/free-port.ts';
 
 /** A request of each way in, with one line for this topic. */
-const WAYS = {
-  bulk: (topic: string) => [`/${topic}/_bulk`, '{"index":{}}\n{"n":1}\n', { 'content-type': 'application/x-ndjson' }],
-  otlp: (topic: string) => [
-    '/v1/logs',
-    '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{}]}]}]}',
-    { 'x-chronik-topic': topic },
-  ],
-  csv: (topic: string) => [`/_api/topics/${topic}/records`, 'n\n1\n', { 'content-type': 'text/csv' }],
-} as const satisfies Record<string, (topic: string) => [string, string, Record<string, string>]>;
+const WAYS: Record<string, (topic: string) => [path: string, body: string, headers: object]> = {
+  bulk: (topic) => [`/${topic}/_bulk`, '{"index":{}}\n{"n":1}\n', { 'content-type': 'application/x-ndjson' }],
+  otlp: (topic) => ['/v1/logs', '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{}]}]}]}', { 'x-chronik-topic': topic }],
+  csv: (topic) => [`/_api/topics/${topic}/records`, 'n\n1\n', { 'content-type': 'text/csv' }],
+};
 
 suite('logs and files obey the rules of producers', () => {
   let chronik: Chronik;
