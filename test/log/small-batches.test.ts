@@ -38,6 +38,19 @@ test('on a disk with a throughput limit, direct writes are chosen within seconds
   assert.deepEqual(changes, [true]);
 });
 
+test('after one confirmation of direct writes, no trial writes batches twice for minutes', () => {
+  const { load } = newPolicy();
+  load(12, 60, 100);
+  assert.ok(load(240, 60, 100) > 0.999);
+});
+
+test('direct writes that have won by accident are given up within seconds', () => {
+  const { policy, changes, load } = newPolicy();
+  while (changes.length === 0) load(0.1, 60, 100);
+  load(6, 150, 70);
+  assert.deepEqual([changes, policy.isDirect], [[true, false], false]);
+});
+
 test('on a disk that is limited by its syncs, trials become rare and change nothing', () => {
   const { changes, load } = newPolicy();
   assert.ok(load(900, 150, 70) < 0.02);

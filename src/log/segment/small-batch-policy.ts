@@ -85,7 +85,7 @@ export class SmallBatchPolicy {
     else this.#walRate = meanRate;
     if (this.#isTrial) {
       const gainMin = this.#prefersDirect ? 1 : GAIN_MIN;
-      if (this.#windowsLeft <= 0) this.#choose(this.#directRate > gainMin * this.#walRate);
+      if (this.#windowsLeft <= 0) this.#choose(this.#directRate > gainMin * this.#walRate, true);
     } else if (this.#prefersDirect && meanRate < LIGHT_LOAD_SHARE * this.#walRate) this.#choose(false);
     else if (this.#windowsLeft <= 0) {
       this.#isTrial = true;
@@ -100,13 +100,15 @@ export class SmallBatchPolicy {
     this.#windowsLeft = Math.max(this.#windowsLeft, SETTLING_WINDOWS + MEASURED_WINDOWS);
   }
 
-  #choose(isDirect: boolean): void {
+  #choose(isDirect: boolean, isMeasured = false): void {
     const hasChanged = isDirect !== this.#prefersDirect;
     const rates = [this.#directRate, this.#walRate];
     const isClose = Math.min(...rates) > CLOSE_RATIO * Math.max(...rates);
+    // Two clear wins of direct writes show a limited disk, on which each further trial would write everything twice.
+    const grown = isDirect && isMeasured && !isClose ? INTERVAL_WINDOWS_MAX : this.#intervalWindows * INTERVAL_GROWTH;
     this.#intervalWindows = hasChanged
       ? INTERVAL_WINDOWS_MIN
-      : Math.min(isClose ? CLOSE_INTERVAL_WINDOWS_MAX : INTERVAL_WINDOWS_MAX, this.#intervalWindows * INTERVAL_GROWTH);
+      : Math.min(isClose ? CLOSE_INTERVAL_WINDOWS_MAX : INTERVAL_WINDOWS_MAX, grown);
     this.#windowsLeft = this.#intervalWindows;
     this.#prefersDirect = isDirect;
     this.#isTrial = false;
